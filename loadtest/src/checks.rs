@@ -97,7 +97,7 @@ impl<'a> Findings<'a> {
             let (Some((from_us, to_us)), Some(contact)) = (told.talk, self.contact_of(index)) else {
                 continue;
             };
-            let off_us = (contact.talked_ms * 1_000 - (to_us - from_us)).abs();
+            let off_us = ((contact.talked_ms - contact.outage_ms()) * 1_000 - (to_us - from_us)).abs();
             let waited_ms = waits.between(from_us / 1_000, contact.connected_at)
                 + waits.between(to_us / 1_000, contact.connected_at + contact.talked_ms);
             let stalled_ms = waited_ms.max(*withheld_ms);
@@ -220,6 +220,7 @@ impl<'a> Findings<'a> {
             Check::same("each contact's outcome, who ended it, who served it", "", wrong.join("; ")),
             self.talk_times(),
             Check::same("talk time is the time between its facts, to the ms", 0, talks_agree),
+            Check::same("no call has an outage, in ms", 0, contacts().map(|it| it.outage_ms()).sum::<i64>()),
             Check::holds(
                 "offers declined; unanswered or withdrawn",
                 match crossed {

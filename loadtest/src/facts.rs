@@ -31,6 +31,10 @@ pub struct Contact {
     pub talked_ms: i64,
     /// Talk time between the facts' own times, in ms.
     pub talk_between_facts_ms: i64,
+    /// The interruptions of its conversations, as Unix times in ms. One without an end goes on.
+    pub interruptions: Vec<(i64, Option<i64>)>,
+    /// Whether a leg was answered anew during an interruption, as when the agent's home node was lost.
+    pub reconnected: bool,
     /// How long the caller heard prompts, in ms.
     pub heard_ms: i64,
     pub declined_count: usize,
@@ -159,8 +163,21 @@ struct Marks {
 }
 
 impl Contact {
+    /// The part of its talk time in which the parties did not hear each other, in ms.
+    pub fn outage_ms(&self) -> i64 {
+        self.interruptions.iter().filter_map(|(from, to)| Some((*to)? - from)).sum()
+    }
+
+    fn end_interruption(&mut self, at: i64) {
+        if let Some((_, to)) = self.interruptions.last_mut() {
+            to.get_or_insert(at);
+        }
+    }
+
     fn take(&mut self, recorded: &Recorded<ContactFact>) {
         let at = recorded.meta.occurred_at.0;
+        let interrupted = self.interruptions.last().is_some_and(|(_, to)| to.is_none());
+        self.reconnected |= interrupted && matches!(recorded.fact, ContactFact::LegAnswered { .. });
         match &recorded.fact {
             ContactFact::ContactArrived { contact_id, company_id, sip_call_id, .. } => {
                 self.contact_id = contact_id.to_string();
@@ -181,7 +198,15 @@ impl Contact {
             ContactFact::ContactDisconnected { talked_ms: Millis(talked_ms), .. } => {
                 self.talked_ms += talked_ms;
                 self.talk_between_facts_ms += at - self.connected_at;
+                self.end_interruption(at);
             }
+            ContactFact::ConversationInterrupted { since, .. }
+                if self.interruptions.last().is_none_or(|(_, to)| to.is_some()) =>
+            {
+                let resumed_at = self.interruptions.last().and_then(|(_, to)| *to).unwrap_or_default();
+                self.interruptions.push((since.0.max(resumed_at), None));
+            }
+            ContactFact::ConversationResumed { .. } => self.end_interruption(at),
             ContactFact::ContactEnded {
                 cause, by, sip_status, rtp_received_count, rtp_sent_count, ..
             } => {

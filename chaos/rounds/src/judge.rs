@@ -4,6 +4,7 @@ use std::time::Instant;
 
 use serde_json::{Value, json};
 use trunkline_loadtest::facts::{Contact, History};
+use trunkline_model::facts::UNCONFIRMED_GRACE;
 use trunkline_rig::Failure;
 use trunkline_rig::http::text;
 
@@ -219,6 +220,9 @@ pub async fn judge(
             let (cause, after) = (&contact.cause, call.over_at - told.hit_at);
             wrong.push(format!("{name} ended as {cause}, its caller {after} ms after the fault"));
         }
+        if contact.outage_ms() > 0 && !contact.reconnected && !told.fault.needs_sites() {
+            wrong.push(format!("{name} has {} ms of outage, and its audio went on", contact.outage_ms()));
+        }
         if call.code != 0 {
             left.push(format!("{name}: sipp ended with {}", call.code));
         }
@@ -303,14 +307,19 @@ pub async fn judge(
     Ok(Outcome { told, seconds: began.elapsed().as_secs(), failed, overshoots_ms, figures })
 }
 
-/// Overlapping conversations of one agent, by the facts' own times.
+/// Overlapping conversations of one agent, by the facts' own times. An agent that is cut off from a call for longer than
+/// agent-state waits gets other calls, so the log must show that outage.
 fn overlaps(history: &History) -> Vec<String> {
     let mut talks: Vec<(&str, i64, i64, &str)> = history
         .contacts
         .values()
         .filter(|it| it.connected_at > 0)
         .map(|it| {
-            (it.agent_id.as_str(), it.connected_at, it.connected_at + it.talked_ms, it.contact_id.as_str())
+            let long =
+                |(from, to): &&(i64, Option<i64>)| to.is_none_or(|to| to - from >= UNCONFIRMED_GRACE.0);
+            let until =
+                it.interruptions.iter().find(long).map_or(it.connected_at + it.talked_ms, |(from, _)| *from);
+            (it.agent_id.as_str(), it.connected_at, until, it.contact_id.as_str())
         })
         .collect();
     talks.sort_unstable();

@@ -95,7 +95,13 @@ impl Lower {
         let priced_per = [("contact", PricedPer::Contact), ("segment", PricedPer::Segment)];
         contract.priced_per = self.choice(at, "priced_per", node.priced_per.as_ref(), &priced_per);
         contract.effective_at = effective_at.unwrap_or_default();
-        WantedContract { contract, dated: effective_at.is_some() }
+        let prices = node.prices.iter().map(|it| &it.value);
+        let implied = prices.filter(|it| it.first_increment.is_none()).map(|it| it.name.value.clone());
+        WantedContract {
+            contract,
+            dated: effective_at.is_some(),
+            implied_first_increments: implied.collect(),
+        }
     }
 
     /// A contract with one price. The fields common to all contracts are filled in afterwards.
@@ -123,12 +129,18 @@ impl Lower {
         for (key, _) in alone.into_iter().filter(|(_, there)| *there) {
             self.problem(format!("{at}.{key}"), format!("`{key}` goes with a list of `prices`"));
         }
+        let increment_ms = self.span(at, "increment", &node.increment);
         Contract {
             unit,
             price,
             price_per_ms,
-            first_increment_ms: self.span(at, "first_increment", &node.first_increment),
-            increment_ms: self.span(at, "increment", &node.increment),
+            first_increment_ms: self.span_or(
+                at,
+                "first_increment",
+                node.first_increment.as_ref(),
+                increment_ms,
+            ),
+            increment_ms,
             monthly_minimum,
             ..blank(price.currency)
         }
@@ -138,7 +150,7 @@ impl Lower {
         let single = [
             ("unit", node.unit.referenced),
             ("price", node.price.referenced),
-            ("first_increment", node.first_increment.referenced),
+            ("first_increment", node.first_increment.as_ref().map_or(Location::UNKNOWN, |it| it.referenced)),
             ("increment", node.increment.referenced),
             ("monthly_minimum", node.monthly_minimum.as_ref().map_or(Location::UNKNOWN, |it| it.referenced)),
         ];
@@ -199,7 +211,7 @@ impl Lower {
                 nothing
             }
         };
-        let second = Millis::from_secs(1);
+        let next_ms = self.span_or(at, "increment", node.increment.as_ref(), Millis::from_secs(1));
         let (free_ms, free_count) = node.free.as_ref().map_or((Millis::ZERO, 0), |node| {
             self.read(format!("{at}.free"), node, (Millis::ZERO, 0), |text| quantity(text, measure))
         });
@@ -229,8 +241,8 @@ impl Lower {
                 &[("shared", Simultaneous::Shared), ("each", Simultaneous::Each)],
             ),
             steps: Steps {
-                first_ms: self.span_or(at, "first_increment", node.first_increment.as_ref(), second),
-                next_ms: self.span_or(at, "increment", node.increment.as_ref(), second),
+                first_ms: self.span_or(at, "first_increment", node.first_increment.as_ref(), next_ms),
+                next_ms,
                 rounding: self.choice(
                     at,
                     "rounding",

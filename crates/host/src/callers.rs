@@ -59,6 +59,11 @@ const TABLE: &[(&str, &[Row])] = &[
             "MarkInvoicePaid", "GetBillingOverview", "GetQueueCharges",
         ]),
     ]),
+    ("trunkline.billing.v1.ReconciliationService", &[
+        (&[Gateway], &["GetReconciliation", "ListReconciliationContacts"]),
+        // The contacts export has each contact's amount.
+        (&[Reporting], &["ListContactAmounts"]),
+    ]),
     ("trunkline.billing.v1.LedgerService", &[(&[Gateway], &["RebuildLedger"])]),
     ("trunkline.channels.v1.CustomerDataService", &[
         (&[Reporting], &["ExportCustomer", "EraseCustomer"]),
@@ -262,6 +267,7 @@ const TABLE: &[(&str, &[Row])] = &[
         // A margin compares charges with the agents' time.
         (&[Gateway, Billing], &["ListTimesheets"]),
     ]),
+    ("trunkline.reporting.v1.ReportedWorkService", &[(&[Billing], &["ListReportedWork"])]),
     ("trunkline.reporting.v1.ReportStoreService", &[(&[Gateway], &["RebuildReportStore"])]),
     // `trunkline verify`, beside the gateway.
     ("trunkline.stores.v1.StoreService", &[(&[Gateway], &["GetStore", "ListStoreTotals"])]),

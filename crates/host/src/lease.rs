@@ -8,6 +8,7 @@ mod renewer;
 use std::future::poll_fn;
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::task::Poll;
 use std::time::Duration;
 
@@ -141,6 +142,7 @@ impl Candidate<'_> {
         let until = sent_at + moved + ttl;
         tracing::info!(resource = self.resource, epoch = granted.epoch, "lease taken");
         let tenure = Tenure::new(self.resource, Epoch(granted.epoch), self.clock, until, self.doubt);
+        tenure.learn_feature_level(granted.feature_level);
         let previous = granted.previous_renewed_at_ms;
         let previous_renewed_at = (previous != 0).then_some(Timestamp(previous));
         Ok(Lease::kept(self, tenure, previous_renewed_at, until, ttl))
@@ -268,6 +270,7 @@ struct Shared {
     clock: Clock,
     doubt: ExpiryPolicy,
     state: watch::Sender<State>,
+    feature_level: AtomicU32,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -281,7 +284,7 @@ impl Tenure {
     pub fn new(resource: &str, epoch: Epoch, clock: &Clock, until: Timestamp, doubt: ExpiryPolicy) -> Self {
         let (resource, clock) = (resource.to_owned(), clock.clone());
         let (state, _) = watch::channel(State::Held { until });
-        Self(Arc::new(Shared { resource, epoch, clock, doubt, state }))
+        Self(Arc::new(Shared { resource, epoch, clock, doubt, state, feature_level: AtomicU32::new(0) }))
     }
 
     /// Resolves when a renewal is refused, the lease expires (unless the policy keeps it in doubt), or it is released.
@@ -306,6 +309,15 @@ impl Tenure {
     /// Whether the lease is held at `now`, by this side's clock.
     pub fn valid(&self, now: Timestamp) -> bool {
         matches!(*self.0.state.borrow(), State::Held { until } if now < until)
+    }
+
+    /// Agent-state's feature level at the grant or the last renewal.
+    pub fn feature_level(&self) -> u32 {
+        self.0.feature_level.load(Ordering::Relaxed)
+    }
+
+    fn learn_feature_level(&self, level: u32) {
+        self.0.feature_level.fetch_max(level, Ordering::Relaxed);
     }
 
     /// Resolves once the lease is held, or once it is not: over, or in doubt. Cancel-safe.

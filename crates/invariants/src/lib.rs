@@ -5,6 +5,7 @@
 //! violation that it is for.
 
 pub mod checks;
+mod folds;
 mod history;
 pub mod recount;
 mod recovered;

@@ -19,10 +19,17 @@ fn read_facts<'a, F: LogFact>(
     records: &'a [(Cell, Delivered<F>)],
     read: &'a ReadRanges,
 ) -> impl Iterator<Item = &'a Recorded<F>> {
+    read_records(records, read).flat_map(|it| &it.outcome.facts)
+}
+
+fn read_records<'a, F: LogFact>(
+    records: &'a [(Cell, Delivered<F>)],
+    read: &'a ReadRanges,
+) -> impl Iterator<Item = &'a Delivered<F>> {
     let records = records
         .iter()
         .filter(|(cell, record)| read.get(&(F::LOG, *cell)).is_some_and(|it| record.position.0 < it.start));
-    records.flat_map(|(_, record)| &record.outcome.facts)
+    records.map(|(_, record)| record)
 }
 
 /// Gives `add` the company, time and figures of each contact and each agent's quarter-hour. A contact counts when it arrived.
@@ -31,14 +38,27 @@ pub fn reports(
     read: &ReadRanges,
     mut add: impl FnMut(&str, Timestamp, &[(&'static str, u64)]),
 ) {
-    let Reporting { mut contacts, mut agents, .. } = Reporting::default();
-    read_facts(&history.contacts, read).for_each(|it| contacts.fold(it));
-    read_facts(&history.agents, read).for_each(|it| agents.fold(it));
+    let mut reporting = Reporting::default();
+    for (cell, record) in &history.contacts {
+        let Some(range) = read.get(&(LogName::Contacts, *cell)) else { continue };
+        for event in &record.outcome.facts {
+            if record.position.0 < range.start {
+                reporting.fold_contact(event);
+            } else if record.position.0 < range.end {
+                // Another process reports this cell, and the store has only its agents' time.
+                reporting.fold_foreign_contact(event);
+            }
+        }
+    }
+    for record in read_records(&history.agents, read) {
+        reporting.fold_agents(&record.outcome);
+    }
+    let Reporting { contacts, agents, .. } = reporting;
     for record in contacts.records() {
         let Some(company_id) = &record.company_id else { continue };
         let (company_id, at) = (company_id.as_str(), record.arrived_at);
         add(company_id, at, &[(LISTED, 1)]);
-        add(company_id, at, &contact_totals(&stays(record, &agents.handlings, at)));
+        add(company_id, at, &contact_totals(&stays(record, &agents, at)));
     }
     for ((at, _), quarter) in agents.quarters() {
         quarter.totals().for_each(|(company_id, figure)| add(company_id, *at, &[figure]));

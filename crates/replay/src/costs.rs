@@ -5,9 +5,11 @@
 
 use jiff::civil::Date;
 
+use trunkline_model::vocabulary::Currency;
+use trunkline_tables::amount::{AmountError, WrittenAmount, rate_billionths};
 use trunkline_tables::datetime::{Moment, date, moment};
 use trunkline_tables::fault::Fault;
-use trunkline_tables::notation::{DecimalMark, Evidence, Notation};
+use trunkline_tables::notation::{Evidence, Notation};
 use trunkline_tables::rows::{Field, Rows, SEPARATORS, column};
 use trunkline_tables::text::Text;
 use trunkline_tables::values::RowError;
@@ -44,11 +46,11 @@ pub struct Cost {
     pub rate_date: Option<Date>,
 }
 
-/// Reads the costs of a file.
+/// Reads the costs of a file. `usual` is the currency of rows that name none, or only a symbol such as `$`.
 ///
 /// # Errors
 /// When there is no header, or a row is unreadable or ambiguous.
-pub fn read(file: &Text, notation: Notation) -> Result<Vec<Cost>, Fault> {
+pub fn read(file: &Text, notation: Notation, usual: Option<Currency>) -> Result<Vec<Cost>, Fault> {
     let fault = |line, reason| Fault { file: file.name.clone(), line, reason };
     let Some((columns, rows)) = find(file)? else {
         let reason = "no row has the names of the columns: at least `date` and `amount` are needed";
@@ -62,7 +64,7 @@ pub fn read(file: &Text, notation: Notation) -> Result<Vec<Cost>, Fault> {
     let notation = evidence.complete(notation);
     let mut costs = Vec::new();
     for (line, row) in rows {
-        let cost = row.map_err(RowError::Unread).and_then(|row| columns.read(line, &row, notation));
+        let cost = row.map_err(RowError::Unread).and_then(|row| columns.read(line, &row, notation, usual));
         costs.push(cost.map_err(|wrong| match wrong {
             RowError::Unread(reason) | RowError::TwoMeanings(reason) => fault(Some(line), reason),
         })?);
@@ -115,7 +117,13 @@ impl Columns {
         }))
     }
 
-    fn read(&self, line: usize, row: &[Field<'_>], notation: Notation) -> Result<Cost, RowError> {
+    fn read(
+        &self,
+        line: usize,
+        row: &[Field<'_>],
+        notation: Notation,
+        usual: Option<Currency>,
+    ) -> Result<Cost, RowError> {
         let field = |place: Option<usize>| place.and_then(|it| row.get(it)).map_or("", AsRef::as_ref);
         let text = |place| field(place).to_owned();
         let written = field(Some(self.date));
@@ -123,22 +131,28 @@ impl Columns {
             let reason = "this row has no date: take out sums and empty rows";
             return Err(RowError::Unread(reason.to_owned()));
         }
-        let (amount, behind) = money(field(Some(self.amount)));
-        let currency = match field(self.currency) {
-            "" => behind,
-            named => named.to_uppercase(),
+        let amount = WrittenAmount::read(field(Some(self.amount)), notation.decimal_mark).map_err(refusal)?;
+        let named = Some(field(self.currency)).filter(|it| !it.is_empty());
+        let named = named.map(|it| Currency::parse(&it.to_uppercase())).transpose();
+        let currency = match amount.currency(named.map_err(|error| format!("currency: {error}"))?) {
+            Err(AmountError::SeveralCurrencies(..)) | Ok(None) => amount.currency(usual),
+            read => read,
+        };
+        let billionths = |text: &str| {
+            rate_billionths(text)
+                .ok_or_else(|| format!("rate: expected a number such as 0.9137, found `{text}`"))
         };
         let rate = Some(field(self.rate)).filter(|it| !it.is_empty());
         let rate_date = Some(field(self.rate_date)).filter(|it| !it.is_empty());
         Ok(Cost {
             line,
             date: day("date", written, notation)?,
-            micros: decimal("amount", amount, 6, Marks::Any(notation.decimal_mark))?,
-            currency,
+            micros: amount.micros,
+            currency: currency.map_err(refusal)?.map(|it| it.to_string()).unwrap_or_default(),
             price: text(self.price),
             reference: text(self.reference),
             description: text(self.description),
-            rate_billionths: rate.map(|it| decimal("rate", it, 9, Marks::Point)).transpose()?,
+            rate_billionths: rate.map(billionths).transpose()?,
             rate_date: rate_date.map(|it| day("rate date", it, notation)).transpose()?,
         })
     }
@@ -154,71 +168,13 @@ fn day(what: &str, text: &str, notation: Notation) -> Result<Date, RowError> {
     }
 }
 
-/// Splits an amount from its currency: `12,50 €`, `USD 12.50`.
-fn money(text: &str) -> (&str, String) {
-    let outer = |it: char| it.is_alphabetic() || it.is_whitespace() || "€$£".contains(it);
-    let amount = text.trim_matches(outer);
-    let around: String = text.replacen(amount, "", 1).split_whitespace().collect();
-    let currency = match around.as_str() {
-        "€" => "EUR".to_owned(),
-        "£" => "GBP".to_owned(),
-        other => other.to_uppercase(),
-    };
-    (amount, currency)
-}
-
-/// The separators allowed in a number.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Marks {
-    /// Thousands separators and a decimal mark; holds the decimal mark if it is known.
-    Any(Option<DecimalMark>),
-    /// Only a decimal mark: a rate has no thousands separators.
-    Point,
-}
-
-/// Parses a number with at most `places` decimals as a scaled integer: `1.234,50`, `1,234.50`, `1 234.5`, `-12`.
-fn decimal(what: &str, text: &str, places: usize, marks: Marks) -> Result<i64, RowError> {
-    let unread = || RowError::Unread(format!("{what}: expected a number such as 1234.50, found `{text}`"));
-    let bare: String = text.chars().filter(|it| !it.is_whitespace() && *it != '\'' && *it != '’').collect();
-    let (sign, bare) = bare.strip_prefix(['-', '−']).map_or((1, bare.as_str()), |rest| (-1, rest));
-    let last = bare.rfind(['.', ',']);
-    let (whole, fraction) = last.map_or((bare, ""), |at| (&bare[..at], &bare[at + 1..]));
-    let mark = last.and_then(|at| bare[at..].chars().next());
-    let same = mark.is_some_and(|it| whole.contains(it));
-    let thousands = fraction.len() == 3 && (1..=3).contains(&whole.len()) && !whole.starts_with('0');
-    let (whole, fraction) = match mark {
-        // 1.234.567 has no fraction.
-        Some(mark) if same && marks != Marks::Point && groups(bare, mark) => (bare.replace(mark, ""), ""),
-        Some(mark) if thousands && matches!(marks, Marks::Any(Some(it)) if it.character() != mark) => {
-            (bare.replace(mark, ""), "")
+fn refusal(error: AmountError) -> RowError {
+    match error {
+        AmountError::DecimalMark { .. } => {
+            RowError::TwoMeanings(format!("amount: {error}: pass --decimal-mark point or comma"))
         }
-        Some(_) if marks == Marks::Any(None) && thousands => {
-            return Err(RowError::TwoMeanings(format!(
-                "{what}: `{text}` can be {whole}{fraction} or {whole} and a fraction: pass --decimal-mark point or comma"
-            )));
-        }
-        Some(mark) => {
-            let other = if mark == '.' { ',' } else { '.' };
-            let grouped = whole.contains(other);
-            if same || grouped && (marks == Marks::Point || !groups(whole, other)) {
-                return Err(unread());
-            }
-            (whole.replace(other, ""), fraction)
-        }
-        None => (whole.to_owned(), fraction),
-    };
-    let digits = |it: &str| it.bytes().all(|it| it.is_ascii_digit());
-    if whole.is_empty() || !digits(&whole) || !digits(fraction) || fraction.len() > places {
-        return Err(unread());
+        _ => RowError::Unread(format!("amount: {error}")),
     }
-    let number: i64 = format!("{whole}{fraction:0<places$}").parse().map_err(|_| unread())?;
-    Ok(sign * number)
-}
-
-/// Whether `mark` groups the number into thousands.
-fn groups(number: &str, mark: char) -> bool {
-    let mut groups = number.split(mark);
-    groups.next().is_some_and(|first| (1..=3).contains(&first.len())) && groups.all(|it| it.len() == 3)
 }
 
 #[cfg(test)]
@@ -226,7 +182,7 @@ mod tests {
     use super::*;
 
     fn told(text: &str) -> Result<Vec<Cost>, String> {
-        read(&Text::of("costs.csv", text.as_bytes(), None).unwrap(), Notation::default())
+        read(&Text::of("costs.csv", text.as_bytes(), None).unwrap(), Notation::default(), None)
             .map_err(|fault| fault.to_string())
     }
 
@@ -256,20 +212,15 @@ mod tests {
 
     #[test]
     fn an_amount_has_one_meaning_or_says_why_not() {
-        for (text, micros) in [
-            ("1234.5", 1_234_500_000),
-            ("1'234.50", 1_234_500_000),
-            ("1 234,50", 1_234_500_000),
-            ("1.234.567", 1_234_567_000_000),
-            ("1.234.567,8", 1_234_567_800_000),
-            ("0.125", 125_000),
-            ("1234,567", 1_234_567_000),
-        ] {
-            assert_eq!(decimal("amount", text, 6, Marks::Any(None)), Ok(micros), "{text}");
-        }
-        assert_eq!(decimal("amount", "1.500", 6, Marks::Any(Some(DecimalMark::Comma))), Ok(1_500_000_000));
-        assert_eq!(decimal("amount", "1.500", 6, Marks::Any(Some(DecimalMark::Point))), Ok(1_500_000));
-        assert_eq!(decimal("rate", "1,085", 9, Marks::Point), Ok(1_085_000_000));
+        let file = "date;amount\n2026-11-30;(20.25)\n2026-11-30;$1 020.25-\n2026-11-30;−3 €\n";
+        let file = Text::of("costs.csv", file.as_bytes(), None).unwrap();
+        let costs = read(&file, Notation::default(), Currency::parse("CAD").ok()).unwrap();
+        let amounts: Vec<_> = costs.iter().map(|it| (it.micros, it.currency.as_str())).collect();
+        assert_eq!(amounts, [(-20_250_000, "CAD"), (-1_020_250_000, "CAD"), (-3_000_000, "EUR")]);
+        assert_eq!(
+            told("date,amount,currency\n2026-11-30,12 €,USD\n").unwrap_err(),
+            "costs.csv: line 2: amount: the amount is in €, not in USD"
+        );
         for (row, says) in [
             ("2026-11-30,\"1,234\"", "costs.csv: line 2: amount: `1,234` can be 1234 or 1 and a fraction"),
             ("2026-11-30,twelve", "costs.csv: line 2: amount: expected a number such as 1234.50"),

@@ -1,5 +1,6 @@
 //! Reads tables as people save them: encodings, workbooks, rows, numbers and dates.
 
+pub mod amount;
 pub mod datetime;
 pub mod fault;
 pub mod notation;

@@ -1,7 +1,5 @@
 //! Computes the three invoices again: exactly from the facts, and roughly from sipp's clock.
 
-use std::collections::BTreeMap;
-
 use serde_json::Value;
 use trunkline_rig::http::{int, list, text};
 
@@ -19,11 +17,10 @@ fn expected(charges: Charges) -> String {
     format!("{} ms charged, {} micros", charges.charged_ms, charges.total_micros)
 }
 
-/// The measured time of each price; each of the price's lines repeats it.
-fn measured(invoice: &Value) -> BTreeMap<&str, i64> {
-    let of_price =
-        |line| (text(line, "line_id").split('/').nth(2).unwrap_or_default(), int(line, "measured_ms"));
-    list(invoice, "lines").iter().map(of_price).collect()
+/// The measured time of the lines that charge time.
+fn measured(invoice: &Value) -> i64 {
+    let timed = list(invoice, "lines").iter().filter(|line| int(line, "price_per_ms") > 0);
+    timed.map(|line| int(line, "measured_ms")).sum()
 }
 
 fn charged(invoice: &Value) -> i64 {
@@ -97,7 +94,7 @@ fn sessions_by_our_clock(findings: &Findings<'_>) -> Check {
     let lengths = team.filter(|(agent, _)| CYGNUS_TEAM.contains(&agent.id)).map(|(_, it)| it.length_ms());
     let (least, most) = lengths.fold((0, 0), |(least, most), it| (least + it.start(), most + it.end()));
     let invoice = findings.invoices.get("cmp_cygnus").unwrap_or(&Value::Null);
-    let billed: i64 = measured(invoice).values().sum();
+    let billed = measured(invoice);
     let name = "Cygnus' measured time is our clock's";
     let ok = (least..=most).contains(&billed);
     Check::holds(name, format!("{least} to {most} ms"), format!("{billed} ms"), ok)

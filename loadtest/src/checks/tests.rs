@@ -100,7 +100,7 @@ fn findings<'a>(plan: &'a Plan, evidence: &'a Evidence) -> Findings<'a> {
     let lines: Vec<Value> =
         AGENTS.iter().map(|agent| json!({"agentId": agent.id, "durationMs": "10000"})).collect();
     findings.timesheets = json!({ "lines": lines });
-    let line = |contract: &str, count: &str, measured: &str, billed: &str| json!({"lineId": contract, "itemCount": count, "measuredMs": measured, "billedMs": billed});
+    let line = |contract: &str, count: &str, measured: &str, billed: &str| json!({"lineId": contract, "itemCount": count, "measuredMs": measured, "billedMs": billed, "pricePerMs": "60000"});
     let invoice = |line: Value, total: &str| json!({"lines": [line], "totalMicros": total});
     findings.invoices.insert("cmp_aurora", invoice(line("ctr_a", "1", "3000", "6000"), "60000"));
     findings.invoices.insert("cmp_borealis", invoice(line("ctr_b", "0", "0", "0"), "2500000000"));

@@ -1,13 +1,13 @@
 //! Converts the facts of the agents log.
 
-use trunkline_model::facts::{AgentFact, ForcedPresence, ReleaseOutcome};
+use trunkline_model::facts::{AgentFact, ForcedPresence, OutageCause, ReleaseOutcome};
 use trunkline_model::vocabulary::{Channel, is_sealed};
 
 use super::{DecodeError, WireEnum};
 use crate::agents::v1 as wire;
 
 facts! {
-    AgentFact as agent_fact, body Agents, schema version 7 by version_of;
+    AgentFact as agent_fact, body Agents, schema version 8 by version_of;
     AgentSignedIn { agent_id, session_id, site_id }
     AgentSignedOut { agent_id, session_id, reason }
     AgentBecameReady { agent_id }
@@ -16,6 +16,9 @@ facts! {
     AgentPresenceUnsteady { agent_id, change_count | since as since_ms }
     PauseLimitExceeded { agent_id, reason, limit_ms }
     SessionLost { agent_id, session_id }
+    OutageBegan { agent_id, cause | since as since_ms }
+    OutageEnded { agent_id, cause }
+    ReservationInterrupted { agent_id, offer_id | since as since_ms }
     DeviceRegistered { agent_id, device_id, contact_uri, node_id | expires_at as expires_at_ms }
     DeviceUnregistered { agent_id, device_id, reason }
     AgentReserved {
@@ -45,9 +48,12 @@ facts! {
 /// Version 2: wrap-up may have no end; an older reader would take the missing end for the Unix epoch. Version 3: channels; an
 /// older reader would take everything for a call. Version 4: agents write notes, and consult others while the caller waits; an
 /// older reader would charge for a hold. Version 5: calls between colleagues leave a fact. Version 6: notes are sealed; an
-/// older reader would show the ciphertext. Version 7: agents stand by for campaigns.
+/// older reader would show the ciphertext. Version 7: agents stand by for campaigns. Version 8: outages are facts.
 fn version_of(fact: &AgentFact) -> u32 {
     match fact {
+        AgentFact::OutageBegan { .. }
+        | AgentFact::OutageEnded { .. }
+        | AgentFact::ReservationInterrupted { .. } => 8,
         AgentFact::AgentStoodBy { .. }
         | AgentFact::StandByRecalled { .. }
         | AgentFact::StandByEnded { .. } => 7,
@@ -67,6 +73,7 @@ fn version_of(fact: &AgentFact) -> u32 {
 }
 
 values!(ForcedPresence as wire::ForcedPresence [Ready, NotReady, SignedOut]);
+values!(OutageCause as wire::OutageCause [Cluster, Desktop]);
 values!(ReleaseOutcome as wire::ReleaseOutcome [
     Completed, Declined, Unanswered, CallerGone, Rescinded, Expired, Failed, MediaLost, SignedOut, SessionLost
 ]);

@@ -1,8 +1,9 @@
 //! Converts the facts of the billing log.
 
 use trunkline_model::facts::{
-    Activity, BillingFact, ChargedDay, ExchangeRate, InvoiceLine, InvoiceLineKind, IssuedDocument,
-    LineDetails, PassedCost, RatedItem, ServiceCredit, UsageUnit, VatSum, WorkFate, WorkPart, WorkSpan,
+    Activity, BillingFact, ChargedDay, ExchangeRate, FileFormat, FilePart, InvoiceLine, InvoiceLineKind,
+    IssuedDocument, LineDetails, MeasureRule, PassedCost, RatedItem, Remeasurement, ServiceCredit, UsageUnit,
+    VatSum, WorkFate, WorkPart, WorkSpan,
 };
 use trunkline_model::vocabulary::{Channel, CompanyId, ItemId, Timestamp};
 
@@ -10,13 +11,17 @@ use super::{DecodeError, Field};
 use crate::billing::v1 as wire;
 
 facts! {
-    BillingFact as billing_fact, body Billing, schema version 8 by version_of;
+    BillingFact as billing_fact, body Billing, schema version 9 by version_of;
     UsageRated {
         item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms,
-        billed_ms, price, price_per_ms, causes | occurred_at as occurred_at_ms
+        billed_ms, outage_ms, price, price_per_ms, causes | occurred_at as occurred_at_ms
     }
     WorkMeasured {
         item_id, company_id, contact_id, agent_id, session_id, queue_id, wrap_up_code, spans, causes, channel
+        | began_at as began_at_ms, ended_at as ended_at_ms
+    }
+    WorkRemeasured {
+        item_id, company_id, contact_id, remeasurement, billed_ms, outage_ms, spans
         | began_at as began_at_ms, ended_at as ended_at_ms
     }
     MessageCounted {
@@ -26,6 +31,7 @@ facts! {
         item_id, company_id, contact_id, queue_id, wrap_up_code, first_attempt, first_reached, first_result, causes
         | occurred_at as occurred_at_ms
     }
+    ContactExempted { item_id, company_id, contact_id, result, causes | began_at as began_at_ms, ended_at as ended_at_ms }
     UsageUnrated { item_id, company_id, reason, causes }
     WorkReleased { item_id, company_id, charged, measured_ms, reason, causes | occurred_at as occurred_at_ms }
     CostRecorded { item_id, company_id, cost | occurred_at as occurred_at_ms }
@@ -43,6 +49,7 @@ facts! {
         dispute_id, company_id, month, line_id, contact_id, claim, claimed, evidence, evidence_count
     }
     InvoicePaymentMarked { invoice_id, company_id, number, paid_on, reference }
+    DocumentFileStored { invoice_id, company_id, number, part }
 }
 
 /// Version 2: work is measured for tariffs. A reader before it would leave it out of invoices.
@@ -54,8 +61,15 @@ facts! {
 /// Version 7: messages are counted. A reader before it would leave them out of invoices.
 /// Version 8: attempts of campaigns are counted, and stand-by is measured. A reader before it would leave them out of invoices.
 /// Version 8: overflow to a client's centre is an activity. A reader before it does not know it.
+/// Version 9: items are measured again, and a span may have no share of its agent. A reader before it would charge too much.
+/// Version 9: the files of documents are stored. A reader before it does not know the fact.
+/// Version 9: contacts are exempted. A reader before it would charge them.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
+        BillingFact::ContactExempted { .. } => 9,
+        BillingFact::DocumentFileStored { .. } => 9,
+        BillingFact::WorkRemeasured { .. } => 9,
+        BillingFact::WorkMeasured { spans, .. } if spans.iter().any(|it| it.place >= it.at_once.max(1)) => 9,
         BillingFact::AttemptCounted { .. } => 8,
         BillingFact::WorkMeasured { spans, .. }
             if spans.iter().any(|it| it.activity == Activity::StandBy) =>
@@ -118,6 +132,21 @@ message!(IssuedDocument {
 
 optional_boxed!(IssuedDocument);
 
+message!(FilePart { format, offset, byte_count, content });
+values!(FileFormat as wire::FileFormat [Pdf, Ubl, Csv]);
+
+impl Field for Vec<u8> {
+    type Wire = bytes::Bytes;
+
+    fn to_wire(&self) -> Self::Wire {
+        bytes::Bytes::copy_from_slice(self)
+    }
+
+    fn from_wire(wire: Self::Wire, _: &'static str) -> Result<Self, DecodeError> {
+        Ok(wire.to_vec())
+    }
+}
+
 message!(PassedCost { price_name, reference, description, amount, exchange });
 message!(ExchangeRate { currency, billionths, date });
 
@@ -169,7 +198,8 @@ message!(LineDetails {
     period_day_count,
     base_micros,
     minimum_micros,
-    service_credit
+    service_credit,
+    unshared
 });
 message!(ServiceCredit {
     measured_basis_points,
@@ -192,7 +222,7 @@ message!(ChargedDay { date, amount_micros });
 repeated!(ChargedDay);
 message!(RatedItem {
     item_id, line_id, contact_id, agent_id, measured_ms, billed_ms, exact_amount
-    | occurred_at as occurred_at_ms, causes as cause_event_ids; breakdown
+    | occurred_at as occurred_at_ms, causes as cause_event_ids; breakdown, remeasurement
 });
 repeated!(RatedItem);
 
@@ -230,6 +260,15 @@ pub fn recorded_cost(
 
 pub fn rated_items(items: &Vec<RatedItem>) -> Vec<wire::RatedItem> {
     items.to_wire()
+}
+
+message!(Remeasurement { rules, earlier_ms, measured_ms | remeasured_at as remeasured_at_ms });
+values!(MeasureRule as wire::MeasureRule [Ringing, Outage, Sharing, Conversation]);
+repeated_values!(MeasureRule);
+
+/// Converts a remeasurement for responses.
+pub fn remeasurement(remeasurement: &Remeasurement) -> Option<wire::Remeasurement> {
+    remeasurement.to_wire()
 }
 
 message!(WorkSpan { activity, place | from as from_ms, to as to_ms, at_once as contact_count });

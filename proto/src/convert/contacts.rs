@@ -1,8 +1,8 @@
 //! Converts the facts of the contacts log.
 
 use trunkline_model::facts::{
-    AbandonCause, About, AttemptMode, AttemptOutcome, CallFailure, ContactFact, FlowOutReason, LegQuality,
-    MessageAuthor, OfferFailure, SipDialog,
+    AbandonCause, About, AttemptMode, AttemptOutcome, CallFailure, CompletionResult, ContactFact,
+    FlowOutReason, LegQuality, MessageAuthor, OfferFailure, SipDialog,
 };
 use trunkline_model::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
 
@@ -11,13 +11,14 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 11 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 12 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
     ContactMessageAdded {
         contact_id, company_id, queue_id, channel, thread_id, message_number, author, agent_id, first_reply
     }
+    ContactClosedUnanswered { contact_id, company_id, queue_id, agent_id, result, replied | arrived_at as arrived_at_ms }
     BusinessHoursChecked { contact_id, calendar_id, open }
     LegAnswered { contact_id, leg_id, party, agent_id, dialog }
     PromptStarted { contact_id, prompt }
@@ -34,6 +35,8 @@ facts! {
     ContactConnected { contact_id, company_id, queue_id, visit, offer_id, agent_id, leg_id, waited_ms }
     LegHeld { contact_id, leg_id, by }
     LegRetrieved { contact_id, leg_id, by }
+    ConversationInterrupted { contact_id, offer_id | since as since_ms }
+    ConversationResumed { contact_id, offer_id }
     ContactDisconnected { contact_id, company_id, queue_id, offer_id, agent_id, talked_ms, by }
     ContactAbandoned { contact_id, company_id, queue_id, visit, waited_ms }
     ContactFlowedOut { contact_id, company_id, queue_id, visit, waited_ms, reason }
@@ -87,8 +90,12 @@ facts! {
 /// Version 10: digital contacts have messages, and personal values are sealed. A reader before it knows neither.
 /// Version 11: campaigns call leads. A reader before it does not know those facts.
 /// Version 11: calls overflow to a client's centre. A reader before it does not know that reason.
+/// Version 12: conversations are interrupted and resumed. A reader before it does not know those facts.
+/// Version 12: digital contacts are closed unanswered. A reader before it does not know that fact.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::ContactClosedUnanswered { .. } => 12,
+        ContactFact::ConversationInterrupted { .. } | ContactFact::ConversationResumed { .. } => 12,
         ContactFact::AttemptBegun { .. }
         | ContactFact::AttemptAnswered { .. }
         | ContactFact::AttemptFailed { .. }
@@ -193,6 +200,7 @@ message!(SipDialog {
 optional_boxed!(SipDialog);
 
 values!(MessageAuthor as crate::common::v1::MessageAuthor [Customer, Agent, Bot]);
+values!(CompletionResult as crate::common::v1::CompletionResult [Unanswered, NoAnswerNeeded, Spam]);
 values!(Party as wire::Party [Caller, Agent, System, Outside]);
 values!(ContactEndCause as wire::ContactEndCause [
     Completed, Abandoned, LeftInFlow, Closed, Blocked, UnknownNumber, Overloaded, FlowedOut, MediaLost, Drained,
@@ -220,6 +228,14 @@ values!(AbandonCause as wire::AbandonCause [NoAgent, HungUp, AgentLost, NodeStop
 /// When it is zero or not known.
 pub fn read_attempt_mode(number: i32) -> Result<AttemptMode, DecodeError> {
     Field::from_wire(number, "mode")
+}
+
+/// Decodes the result in a request to complete a contact; `None` for zero.
+///
+/// # Errors
+/// When it is not known.
+pub fn read_completion_result(number: i32) -> Result<Option<CompletionResult>, DecodeError> {
+    (number != 0).then(|| Field::from_wire(number, "result")).transpose()
 }
 
 /// Why a contact leaves its queue, as a number in a message.

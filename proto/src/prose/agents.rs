@@ -1,6 +1,6 @@
 //! Describes the facts of the agents log.
 
-use trunkline_model::facts::AgentFact as Fact;
+use trunkline_model::facts::{AgentFact as Fact, OutageCause};
 use trunkline_model::vocabulary::{Channel, Millis};
 
 use super::{clock, seconds, short, words};
@@ -34,6 +34,12 @@ pub(super) fn agent(fact: &Fact) -> String {
             format!("{} is not ready for longer than {}: {reason}", short(agent_id), seconds(*limit_ms))
         }
         Fact::SessionLost { agent_id, .. } => format!("desktop of {} is gone", short(agent_id)),
+        Fact::OutageBegan { agent_id, cause, since } => {
+            format!("{} has an outage of the {} since {}", short(agent_id), failed(*cause), clock(*since))
+        }
+        Fact::OutageEnded { agent_id, cause } => {
+            format!("the outage of the {} is over for {}", failed(*cause), short(agent_id))
+        }
         Fact::DeviceRegistered { agent_id, device_id, node_id, expires_at, .. } => format!(
             "{} of {} can be called through {} until {}",
             short(device_id),
@@ -62,6 +68,9 @@ pub(super) fn agent(fact: &Fact) -> String {
         }
         Fact::ReservationReleased { agent_id, offer_id, outcome, .. } => {
             format!("released {} from {}: {}", short(agent_id), short(offer_id), words(outcome.as_str()))
+        }
+        Fact::ReservationInterrupted { agent_id, offer_id, since } => {
+            format!("{} on {} is without its node since {}", short(agent_id), short(offer_id), clock(*since))
         }
         Fact::ReservationUnconfirmed { agent_id, offer_id, resolves_at, .. } => {
             let at = clock(*resolves_at);
@@ -128,4 +137,11 @@ pub(super) fn agent(fact: &Fact) -> String {
 /// Empty for calls, which are nearly all contacts.
 fn by(channel: Channel) -> String {
     if channel == Channel::Voice { String::new() } else { format!(" by {channel}") }
+}
+
+fn failed(cause: OutageCause) -> &'static str {
+    match cause {
+        OutageCause::Cluster => "cluster",
+        OutageCause::Desktop => "desktop",
+    }
 }

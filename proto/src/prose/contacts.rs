@@ -74,6 +74,14 @@ pub(super) fn contact(fact: &Fact) -> String {
         }
         Fact::LegHeld { by, .. } => format!("put on hold by {}", side(*by)),
         Fact::LegRetrieved { by, .. } => format!("taken off hold by {}", side(*by)),
+        Fact::ConversationInterrupted { offer_id, since, .. } => match offer_id {
+            Some(offer_id) => format!("interrupted for {} since {}", short(offer_id), clock(*since)),
+            None => format!("interrupted since {}", clock(*since)),
+        },
+        Fact::ConversationResumed { offer_id, .. } => match offer_id {
+            Some(offer_id) => format!("resumed for {}", short(offer_id)),
+            None => "resumed".to_owned(),
+        },
         Fact::ContactDisconnected { agent_id, talked_ms, by, .. } => {
             format!("disconnected from {} by {}, talked {}", short(agent_id), side(*by), seconds(*talked_ms))
         }
@@ -200,6 +208,10 @@ pub(super) fn contact(fact: &Fact) -> String {
         Fact::ContactMessageAdded { message_number, author, agent_id, .. } => {
             let writer = agent_id.as_ref().map_or_else(|| format!("the {}", author.as_str()), short);
             format!("message {message_number} written by {writer}")
+        }
+        Fact::ContactClosedUnanswered { agent_id, result, replied, .. } => {
+            let reply = if *replied { "a last reply" } else { "a reply" };
+            format!("closed by {} without {reply}: {}", short(agent_id), words(result.as_str()))
         }
         Fact::ListeningEnded { agent_id, .. } => format!("{} listens no more", short(agent_id)),
         Fact::LegMeasured { party, agent_id, quality, .. } => {

@@ -205,8 +205,17 @@ pub(super) fn billing(fact: &BillingFact) -> String {
             let all = spans.iter().map(|it| it.to.since(it.from)).sum();
             format!("work of {} measured for {}", seconds(all), short(company_id))
         }
+        BillingFact::WorkRemeasured { item_id, company_id, remeasurement, .. } => {
+            let rules: Vec<&str> = remeasurement.rules.iter().map(|it| it.as_str()).collect();
+            let (earlier, measured) = (seconds(remeasurement.earlier_ms), seconds(remeasurement.measured_ms));
+            let (item, company, rules) = (short(item_id), short(company_id), rules.join(", "));
+            format!("{item} of {company} measured again: {measured} instead of {earlier} ({rules})")
+        }
         BillingFact::MessageCounted { company_id, author, .. } => {
             format!("{} message counted for {}", author.as_str(), short(company_id))
+        }
+        BillingFact::ContactExempted { company_id, result, .. } => {
+            format!("free for {}: {}", short(company_id), result.as_str().replace('_', " "))
         }
         BillingFact::AttemptCounted { company_id, .. } => {
             format!("attempt counted for {}", short(company_id))
@@ -256,6 +265,10 @@ pub(super) fn billing(fact: &BillingFact) -> String {
             "" => format!("{} marked as unpaid", short(invoice_id)),
             day => format!("{} paid on {day}", short(invoice_id)),
         },
+        BillingFact::DocumentFileStored { invoice_id, part, .. } => {
+            let (extension, stored) = (part.format.extension(), part.content.len());
+            format!("{stored} of {} bytes of {}.{extension} stored", part.byte_count, short(invoice_id))
+        }
         BillingFact::DisputeWithdrawn { dispute_id, .. } => format!("{} withdrawn", short(dispute_id)),
     }
 }

@@ -263,7 +263,7 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
             let (resource, holder) = (resource(it.resource)?, id(&it.holder, "holder")?);
             (it.command_id, Action::ReleaseLease { resource, holder, epoch: Epoch(it.epoch) })
         }
-        Logged::DeadlineTick(it) => (it.command_id, Action::Expire),
+        Logged::DeadlineTick(it) => (it.command_id, if it.resumes { Action::Resume } else { Action::Expire }),
         Logged::OutboxAdvance(it) => {
             (it.command_id, Action::AdvancePublished { through: it.published_raft_index, term: it.term })
         }

@@ -124,6 +124,7 @@ async fn compare(
     for cell in (0..log.cell_count()).map(Cell) {
         let lane = lane_end(log, cell).await?;
         let last = lane.last.map(|stored| last_fact(cell, &stored)).transpose()?;
+        let last = last.map(|(key, fact)| (key.index, fact));
         end.last = end.last.take().into_iter().chain(last).max_by_key(|(index, _)| *index);
         // A recovery fences this cell last.
         if cell == Cell(0) {
@@ -222,7 +223,8 @@ impl Leading {
         let state = if kept {
             Vec::new()
         } else {
-            encode_state(&logged.into_state(epoch.0, at, self.consensus.clocks().now()))
+            let (now, feature_level) = (self.consensus.clocks().now(), self.consensus.feature_level());
+            encode_state(&logged.into_state(epoch.0, at, now, feature_level))
         };
         self.begin_history(history_id.clone(), epoch.0, state).await?;
         tracing::info!(history_id, sessions_kept = kept, "the voters have begun the history of a recovery");

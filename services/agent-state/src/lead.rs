@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
-use trunkline_agent_state_rules::Reply;
+use trunkline_agent_state_rules::{FEATURE_LEVEL_OUTAGES, Reply};
 use trunkline_directory_rules::Directory;
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{AgentId, Epoch, Timestamp};
@@ -24,6 +24,8 @@ use crate::roster::{DeviceOwners, define_roster, has_call, let_finish, roster};
 
 /// The pause before something that failed is tried again.
 const PAUSE: Duration = Duration::from_millis(500);
+/// An idle leader ticks this often while an agent is signed in, so that a longer gap between two commands means an outage.
+const IDLE_TICK_EVERY: Duration = Duration::from_secs(1);
 /// How long the agents log may take to open before this voter is ready without it.
 const OPENS_WITHIN: Duration = Duration::from_secs(5);
 /// After this many pauses the leader logs which voters hold the feature level back. A group that has just started is complete
@@ -96,6 +98,10 @@ impl Leading {
         self.mint.command().to_string()
     }
 
+    fn tick(&self) -> Logged {
+        Logged::DeadlineTick(api::DeadlineTick { command_id: self.command_id(), resumes: false })
+    }
+
     async fn announce(&self) {
         while let Err(error) = self.consensus.settle(&self.address).await {
             tracing::warn!(%error, "could not settle who belongs to the cluster");
@@ -133,7 +139,7 @@ impl Leading {
         }
     }
 
-    /// Proposes a tick whenever something is due.
+    /// Proposes a tick whenever something is due, and when there are no other commands.
     async fn keep_time(&self) {
         let mut applied = self.consensus.machine().applied();
         loop {
@@ -141,16 +147,21 @@ impl Leading {
             let deadline = self.consensus.machine().view().machine.next_deadline();
             tokio::select! {
                 biased;
-                changed = applied.changed() => if changed.is_err() { return },
-                () = self.consensus.clocks().sleep_until(deadline) => {
-                    let tick = Logged::DeadlineTick(api::DeadlineTick { command_id: self.command_id() });
-                    if let Err(error) = self.propose(tick).await {
-                        tracing::debug!(%error, "tick was not taken");
-                        tokio::time::sleep(PAUSE).await;
-                    }
-                }
+                changed = applied.changed() => if changed.is_err() { return } else { continue },
+                () = self.consensus.clocks().sleep_until(deadline) => {}
+                () = tokio::time::sleep(IDLE_TICK_EVERY) => if !self.watches_for_outages() { continue },
+            }
+            if let Err(error) = self.propose(self.tick()).await {
+                tracing::debug!(%error, "tick was not taken");
+                tokio::time::sleep(PAUSE).await;
             }
         }
+    }
+
+    fn watches_for_outages(&self) -> bool {
+        let view = self.consensus.machine().view();
+        let state = view.machine.state();
+        state.feature_level >= FEATURE_LEVEL_OUTAGES && state.agents.values().any(|it| it.session.is_some())
     }
 
     /// Publishes the outbox. Raft retains the facts that the log does not accept, so this voter still serves its clients when
@@ -197,7 +208,7 @@ impl Leading {
     /// A new epoch for the lane; each is used once. The index of a committed entry is higher than any epoch that a leader has
     /// used, this one included, even after a restart within one term.
     pub async fn new_epoch(&self) -> Result<Epoch, ProposeError> {
-        let tick = Logged::DeadlineTick(api::DeadlineTick { command_id: self.command_id() });
+        let tick = self.tick();
         let (index, _) = self.propose_at(tick).await?;
         Ok(Epoch(index + self.consensus.machine().view().machine.state().index_offset))
     }

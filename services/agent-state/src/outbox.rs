@@ -15,7 +15,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
-use trunkline_agent_state_rules::{OutboxFact, OutboxKey, index_of};
+use trunkline_agent_state_rules::{FEATURE_LEVEL_OUTAGES, OutboxFact, OutboxKey, index_of};
 use trunkline_model::facts::{AgentFact, Outcome};
 use trunkline_model::vocabulary::{Cell, Epoch, EventId, Position};
 use trunkline_proto::convert::WireFact;
@@ -30,6 +30,8 @@ use crate::raft::ProposeError;
 
 /// Facts taken out of the state at once.
 const TAKE_COUNT_MAX: usize = 1024;
+/// A record with this many facts is full. An outage has facts for every agent at one index, which might not fit into one record.
+const RECORD_FACT_COUNT: usize = 2048;
 /// How long non-urgent facts may be held back for batching, so that the log's readers are woken once for all of them.
 /// Shorter than media's wait: routing would take an agent for free if it read of the answer before the reservation.
 const HELD_MAX: Duration = Duration::from_millis(12);
@@ -74,8 +76,8 @@ pub struct Outbox {
 
 struct Published {
     writer: FactWriter<AgentFact>,
-    /// The highest Raft index in this cell.
-    through: u64,
+    /// The last fact in this cell.
+    through: OutboxKey,
     /// The position of the last record in this epoch, which may be its fence record.
     last: Position,
 }
@@ -99,11 +101,11 @@ impl Outbox {
                 FactWriter::open_with(log, cell, history::fence(LANE, epoch, history_id)).await?;
             let through = match tail::last(log, fenced(cell, epoch, fence)).await? {
                 Some(stored) => last_fact(cell, &stored)?.0,
-                None => 0,
+                None => OutboxKey { index: 0, ordinal: 0 },
             };
             // This group's next decisions would be mistaken for ones already published, and be dropped.
-            if through >= epoch.0 {
-                return Err(OutboxError::Older { cell, published: through, now: epoch.0 });
+            if through.index >= epoch.0 {
+                return Err(OutboxError::Older { cell, published: through.index, now: epoch.0 });
             }
             cells.insert(cell, Published { writer, through, last: fence });
         }
@@ -191,23 +193,18 @@ impl Outbox {
             self.open_cells(leading.new_epoch().await?).await?;
         }
         let mut durable = Vec::new();
-        let mut outcomes: BTreeMap<(u64, Cell), Outcome<AgentFact>> = BTreeMap::new();
-        for (key, waiting) in taken {
-            let epoch = self.cells.get(&waiting.cell).map_or(Epoch(0), |it| it.writer.epoch());
-            let outcome = outcomes.entry((key.index, waiting.cell)).or_insert_with(|| Outcome {
-                epoch,
-                consumed: Vec::new(),
-                facts: Vec::new(),
-            });
-            outcome.facts.push(waiting.recorded(*key, leading.consensus.clocks().now()));
-        }
+        // A leader of an earlier level would take the first record of an index for all of it.
+        let splits = leading.consensus.feature_level() >= FEATURE_LEVEL_OUTAGES;
+        let fact_count = if splits { RECORD_FACT_COUNT } else { usize::MAX };
+        let unpublished =
+            taken.iter().filter(|(key, it)| self.cells.get(&it.cell).is_none_or(|cell| cell.through < *key));
         let mut tickets: Vec<(Cell, AppendTicket)> = Vec::new();
-        for ((index, cell), outcome) in outcomes {
+        for (cell, record) in records(unpublished, fact_count) {
             let published = self.cells.get_mut(&cell);
             let published = published.ok_or(LogError::UnknownPartition { log: AGENTS, cell })?;
-            if index <= published.through {
-                continue;
-            }
+            let now = leading.consensus.clocks().now();
+            let facts = record.iter().map(|(key, waiting)| waiting.recorded(*key, now)).collect();
+            let outcome = Outcome { epoch: published.writer.epoch(), consumed: Vec::new(), facts };
             loop {
                 match published.writer.append(&outcome) {
                     Ok(ticket) => {
@@ -220,7 +217,7 @@ impl Outbox {
                     Err(error) => return Err(error.into()),
                 }
             }
-            published.through = index;
+            published.through = record.last().map_or(published.through, |(key, _)| *key);
         }
         durable.extend(all(tickets).await?);
         for (cell, position) in durable {
@@ -234,6 +231,26 @@ impl Outbox {
         }
         Ok(())
     }
+}
+
+type KeyedFact = (OutboxKey, OutboxFact);
+
+/// Groups facts into records: one for each Raft index and cell. After `fact_count` facts, the next agent begins a new record; a
+/// release and its wrap-up stay together.
+fn records<'a>(
+    facts: impl Iterator<Item = &'a KeyedFact>,
+    fact_count: usize,
+) -> Vec<(Cell, Vec<&'a KeyedFact>)> {
+    let mut parts: BTreeMap<(u64, Cell), Vec<Vec<&KeyedFact>>> = BTreeMap::new();
+    for entry @ (key, waiting) in facts {
+        let parts = parts.entry((key.index, waiting.cell)).or_default();
+        let same_agent = |(_, last): &&KeyedFact| last.fact.agent_id() == waiting.fact.agent_id();
+        match parts.last_mut() {
+            Some(part) if part.len() < fact_count || part.last().is_some_and(same_agent) => part.push(entry),
+            _ => parts.push(vec![entry]),
+        }
+    }
+    parts.into_iter().flat_map(|((_, cell), parts)| parts.into_iter().map(move |it| (cell, it))).collect()
 }
 
 /// Waits until all appends are durable; returns their positions, in order.
@@ -251,17 +268,19 @@ fn fenced(cell: Cell, epoch: Epoch, at: Position) -> Fenced<'static> {
     Fenced { log: AGENTS, cell, lane: LANE, epoch, at }
 }
 
-/// The index of a record's facts, and the last of them.
+/// The last fact of a record, with its key.
 ///
 /// # Errors
 /// When agent-state cannot have written the record.
-pub fn last_fact(cell: Cell, stored: &Stored) -> Result<(u64, AgentFact), OutboxError> {
+pub fn last_fact(cell: Cell, stored: &Stored) -> Result<(OutboxKey, AgentFact), OutboxError> {
     let undecodable = |reason| LogError::Undecodable { log: AGENTS, cell, position: stored.position, reason };
     let outcome = AgentFact::decode_outcome(&stored.record.payload);
     let outcome = outcome.map_err(|error| undecodable(error_chain(&error)))?;
     let last = outcome.facts.last().ok_or_else(|| undecodable("an outcome without facts".to_owned()))?;
     let event_id = last.meta.event_id.clone();
-    Ok((index_of(&event_id).ok_or(OutboxError::Stranger { event_id })?, last.fact.clone()))
+    let ordinal = event_id.as_str().rsplit('-').next().and_then(|it| it.parse().ok());
+    let (index, ordinal) = index_of(&event_id).zip(ordinal).ok_or(OutboxError::Stranger { event_id })?;
+    Ok((OutboxKey { index, ordinal }, last.fact.clone()))
 }
 
 const AGENTS: trunkline_model::vocabulary::LogName = trunkline_model::vocabulary::LogName::Agents;
@@ -316,6 +335,20 @@ mod tests {
         let refused = Outbox::open(&log, Epoch(305), String::new()).await.map(|_| ()).unwrap_err();
         assert!(matches!(refused, OutboxError::Older { published: 500, now: 305, .. }), "{refused}");
         assert!(Outbox::open(&log, Epoch(501), String::new()).await.is_ok());
+    }
+
+    #[test]
+    fn a_full_record_ends_between_two_agents() {
+        let facts = [(1, "agt_a"), (1, "agt_b"), (1, "agt_b"), (1, "agt_c"), (2, "agt_c")];
+        let facts = (0..).zip(facts).map(|(ordinal, (index, agent_id))| {
+            let (fact, traceparent) = (samples::signed_in(&samples::id(agent_id)), String::new());
+            let waiting =
+                OutboxFact { cell: Cell(0), sequence: 1, occurred_at: Default::default(), traceparent, fact };
+            (OutboxKey { index, ordinal }, waiting)
+        });
+        let facts: Vec<_> = facts.collect();
+        let lengths = |count| records(facts.iter(), count).iter().map(|(_, it)| it.len()).collect::<Vec<_>>();
+        assert_eq!((lengths(2), lengths(usize::MAX)), (vec![3, 1, 1], vec![4, 1]));
     }
 
     #[test]

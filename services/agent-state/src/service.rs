@@ -499,6 +499,7 @@ impl AgentStateService for Service {
             epoch: epoch.0,
             expires_at_ms: expires_at.0,
             previous_renewed_at_ms: previous_renewed_at.map_or(0, |at| at.0),
+            feature_level: self.consensus.feature_level(),
         })
     }
 
@@ -507,7 +508,7 @@ impl AgentStateService for Service {
         request: Request<api::RenewLeaseRequest>,
     ) -> Result<Response<api::RenewLeaseResponse>, Status> {
         command!(self, request, RenewLease, "renew_lease", CommandResult::LeaseRenewed { expires_at } =>
-            api::RenewLeaseResponse { expires_at_ms: expires_at.0 })
+            api::RenewLeaseResponse { expires_at_ms: expires_at.0, feature_level: self.consensus.feature_level() })
     }
 
     async fn release_lease(

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use trunkline_billing_rules::{Terms, Work, rate};
+use trunkline_billing_rules::{Terms, unwritten};
 use trunkline_model::facts::{BillingFact, LogFact as _};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
@@ -23,9 +23,9 @@ use trunkline_runtime_host::store_admin::{
 use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
 
 use crate::figures::Figures;
-use crate::inputs::{Inputs, WORK_COUNT_MAX};
+use crate::inputs::{Ends, Inputs};
 use crate::ledger_log::{LedgerLog, Stopped};
-use crate::price::waiting_of;
+use crate::price::{waiting_of, written};
 use crate::store::{LedgerSchema, OpenWork, Store, StoreError};
 use crate::view::SharedView;
 
@@ -148,44 +148,39 @@ async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store)
     let mut terms = Terms::default();
     let directory = read_directory(log, |it| it.outcome.facts.iter().for_each(|it| terms.fold(it))).await?;
     let mut inputs = Inputs::open(log, cell, OpenWork::default()).await?;
-    if let Some(decided) = ledger.consumed(LogName::Contacts) {
-        while let Some(next) = inputs.contacts.next_to(decided).await? {
-            let work = inputs.talked_alone(&next);
-            wait(&terms, cell, &mut ledger, store, work).await?;
-        }
+    if fold_inputs(platform, cell, &terms, &mut inputs, &mut ledger, store).await? {
+        let open_work = inputs.open_work(&directory);
+        store.run(move |store| store.save_open_work(cell, open_work)).await?;
     }
-    if let Some(decided) = ledger.consumed(LogName::Agents) {
-        while let Some(next) = inputs.agents.next_to(decided).await? {
-            let work = inputs.engagements.fold(&next.outcome);
-            wait(&terms, cell, &mut ledger, store, work).await?;
+    drop(Figures::open(log, cell, view, store).await);
+    Ok(())
+}
+
+/// Reads the inputs as far as the owner has, and stores the work that has no price. Returns false at work for which the ledger
+/// lacks a fact, as after an owner of an earlier release: the next owner must then read the inputs from their start.
+async fn fold_inputs(
+    platform: &Platform,
+    cell: Cell,
+    terms: &Terms,
+    inputs: &mut Inputs,
+    ledger: &mut LedgerLog,
+    store: &Store,
+) -> Result<bool, Stopped> {
+    let mut ends =
+        Ends { contacts: ledger.consumed(LogName::Contacts), agents: ledger.consumed(LogName::Agents) };
+    while let Some(work) = inputs.batch_in_step(&mut ends).await? {
+        let written = written(store, terms, &work).await?;
+        if work.iter().any(|it| !unwritten(terms, it, &written, platform.clock.now()).is_empty()) {
+            return Ok(false);
+        }
+        let waiting = waiting_of(terms, cell, &work, &written, None);
+        if !waiting.is_empty() {
+            ledger.enter(Vec::new(), waiting).await?;
         }
     }
     if let Some(decided) = ledger.consumed(LogName::Campaigns) {
         // An attempt never waits for a price.
         while inputs.campaigns.next_to(decided).await?.is_some() {}
     }
-    let open_work = inputs.open_work(&directory);
-    store.run(move |store| store.save_open_work(cell, open_work)).await?;
-    drop(Figures::open(log, cell, view, store).await);
-    Ok(())
-}
-
-/// Stores the work that has no price.
-async fn wait(
-    terms: &Terms,
-    cell: Cell,
-    ledger: &mut LedgerLog,
-    store: &Store,
-    work: Vec<Work>,
-) -> Result<(), Stopped> {
-    for work in work.chunks(WORK_COUNT_MAX) {
-        let rated: Vec<_> = work.iter().map(|it| (it.clone(), rate(terms, it))).collect();
-        let item_ids: Vec<_> = work.iter().map(|it| it.item_id.clone()).collect();
-        let known = store.run(move |store| store.standing(item_ids)).await?;
-        let waiting = waiting_of(terms, cell, &rated, &known, None);
-        if !waiting.is_empty() {
-            ledger.enter(Vec::new(), waiting).await?;
-        }
-    }
-    Ok(())
+    Ok(true)
 }

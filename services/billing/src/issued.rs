@@ -2,9 +2,10 @@
 
 use tokio::sync::oneshot;
 use trunkline_billing_rules::{
-    CostEntry, DisputeClaim, Document, InvoiceError, InvoiceInputs, InvoiceLine, Ledger, LineCredit, Month,
-    Payment, Refused, Settled, Terms, Unpriced, month_again, pinned_terms,
+    CostEntry, DisputeClaim, Document, Documents, InvoiceError, InvoiceInputs, InvoiceLine, Ledger,
+    LineCredit, Month, Payment, Refused, Settled, Terms, Unpriced, month_again, pinned_terms,
 };
+use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
 use crate::store::{CompanyDocuments, Settling, Store, StoreError};
@@ -39,6 +40,10 @@ pub(crate) enum IssuerCommand {
     },
     Withdraw {
         dispute_id: DisputeId,
+    },
+    /// Stores the files that a document lacks.
+    StoreFiles {
+        invoice_id: InvoiceId,
     },
     /// Records passed-on costs. Each has a reference.
     Record(Vec<CostEntry>),
@@ -90,7 +95,8 @@ impl InvoiceMonth {
         let own = month.to_string();
         for invoice in docs.documents.standing(company_id).filter(|it| it.says.month != own) {
             if let Some(of) = Month::parse(&invoice.says.month) {
-                settled.insert(invoice.says.month.clone(), add_up(store, terms, invoice, of)?);
+                settled
+                    .insert(invoice.says.month.clone(), add_up(store, terms, &docs.documents, invoice, of)?);
             }
         }
         let mut settling = None;
@@ -122,6 +128,7 @@ impl InvoiceMonth {
 fn add_up(
     store: &Store,
     terms: &Terms,
+    documents: &Documents,
     invoice: &Document,
     month: Month,
 ) -> Result<Result<Vec<InvoiceLine>, InvoiceError>, StoreError> {
@@ -130,12 +137,18 @@ fn add_up(
     let Some(reach) = terms.reach(company_id, month) else {
         return Ok(Err(InvoiceError::UnknownZone(terms.time_zone().to_owned())));
     };
-    let definitions = terms.digest_for(company_id, reach.1);
+    let mut definitions = terms.digest_for(company_id, reach.1);
+    // The lines depend on the credits for single contacts too.
+    if let Some(last) = documents.contact_credits(company_id, name).last() {
+        let mut hasher = StateHasher::new();
+        hasher.text(&definitions.to_string()).text(last.invoice_id.as_str());
+        definitions = hasher.finish();
+    }
     if let Some(lines) = store.settled(company_id, name, &definitions)? {
         return Ok(Ok(lines));
     }
     let settling = store.begin_settling(company_id, name, reach, &definitions)?;
-    let lines = month_again(&terms, &store.ledger(company_id, month, reach)?, invoice);
+    let lines = month_again(&terms, &store.ledger(company_id, month, reach)?, documents, invoice);
     if let Ok(lines) = &lines {
         store.settle(&settling, lines.clone())?;
     }

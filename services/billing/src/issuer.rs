@@ -7,6 +7,9 @@
 //! A command is answered once its record is durable and has been read back. If that fails, the issuer restarts from the log, and
 //! a retry of the command returns the earlier decision.
 //!
+//! A document's files are written to the log just before it, so an issued document has them. Files without a document are never
+//! served. Documents that were issued without files get them while the issuer is idle, or when one is requested.
+//!
 //! A log that is lost takes its last documents with it. Each number is therefore noted in the archive before it is used, and a
 //! recovery tells the issuer which numbers to skip.
 
@@ -14,13 +17,12 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 use trunkline_billing_rules::{
-    Decision, DisputeClaim, DisputeTarget, InvoiceError, Month, Refused, Terms, answer, cancel, cost_item,
-    credit, credit_granted, evidence, issue, mark_paid, object, object_running, pinned_terms, record_costs,
-    withdraw,
+    Decision, DisputeClaim, DisputeInputs, InvoiceError, Ledger, Refused, Terms, answer, cancel, cost_item,
+    credit, credit_granted, disputed_month, issue, mark_paid, object, pinned_terms, record_costs, withdraw,
 };
-use trunkline_model::facts::{BillingFact, LogFact, Meta, Outcome, Recorded};
+use trunkline_model::facts::{BillingFact, FileFormat, FilePart, LogFact, Meta, Outcome, Recorded};
 use trunkline_model::vocabulary::{
-    Cell, CompanyId, DisputeId, Epoch, EventId, LogName, Millis, SellerId, Timestamp,
+    Cell, CompanyId, Epoch, EventId, InvoiceId, LogName, Millis, SellerId, Timestamp,
 };
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::IdGenerator;
@@ -33,6 +35,7 @@ use trunkline_runtime_log::{LogError, Pace};
 
 use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
 use crate::ledger_log::{LedgerLog, Stopped};
+use crate::print::{Fonts, Printable};
 use crate::store::{CompanyDocuments, Settling, Store, StoreError};
 use crate::view::SharedView;
 
@@ -43,6 +46,8 @@ const PARTITION: Cell = Cell(0);
 const ORDER_COUNT_MAX: usize = 256;
 /// The number of other writers' records after which the read position is saved to the store.
 const PASSED_COUNT_MAX: u32 = 4_096;
+/// The most bytes of files in one record: an eighth of what a record may have on Kafka by default.
+const FILE_BYTES_MAX: usize = 128 * 1024;
 /// How long the archive may take to note a number.
 const RESERVED_WITHIN: Duration = Duration::from_secs(10);
 
@@ -52,6 +57,7 @@ pub(crate) async fn run(
     ttl: Millis,
     address: &str,
     view: &SharedView,
+    fonts: &Fonts,
     component: &Component,
     shutdown: &Shutdown,
 ) {
@@ -68,7 +74,7 @@ pub(crate) async fn run(
         let closing = Closing(view);
         view.lock().issuer_elsewhere = false;
         let store = view.lock().store.session();
-        let ended = own(platform, epoch, view, &store, || component.ready()).await;
+        let ended = own(platform, epoch, view, &store, fonts, || component.ready()).await;
         drop(closing);
         ended
     };
@@ -93,6 +99,7 @@ pub(crate) async fn own(
     epoch: Epoch,
     view: &SharedView,
     store: &Store,
+    fonts: &Fonts,
     ready: impl Fn(),
 ) -> Result<(), Stopped> {
     let (writer, fence) = FactWriter::open(&platform.log, PARTITION, LANE, epoch).await?;
@@ -103,15 +110,17 @@ pub(crate) async fn own(
     let skipped = recoveries(&platform.log).await?.into_iter().flat_map(|it| it.skipped_numbers);
     let skipped =
         skipped.filter_map(|(seller, (_, last))| Some((SellerId::parse(&seller).ok()?, last))).collect();
+    let mut without_files = store.run(|store| store.documents_without_files()).await?;
     let (sender, mut orders) = mpsc::channel(ORDER_COUNT_MAX);
     view.lock().orders = Some(sender);
     tracing::info!(%epoch, "documents are issued here");
     ready();
     log.reader.pace(Pace::Unhurried);
-    let mut issuer = Issuer { platform, view, store, writer, log, skipped };
+    let mut issuer = Issuer { platform, view, store, fonts, writer, log, skipped };
     let mut passed_count = 0;
     loop {
         tokio::select! {
+            biased;
             asked = orders.recv() => match asked {
                 Some(asked) => issuer.take(asked).await?,
                 None => return Ok(()),
@@ -126,6 +135,11 @@ pub(crate) async fn own(
                     passed_count = 0;
                 }
             }
+            () = std::future::ready(()), if !without_files.is_empty() => {
+                if let Some((company_id, invoice_id)) = without_files.pop() {
+                    issuer.store_files(&company_id, &[invoice_id], &[]).await?;
+                }
+            }
         }
     }
 }
@@ -134,6 +148,7 @@ struct Issuer<'a> {
     platform: &'a Platform,
     view: &'a SharedView,
     store: &'a Store,
+    fonts: &'a Fonts,
     writer: FactWriter<BillingFact>,
     /// Positioned after the last record that this issuer wrote.
     log: LedgerLog,
@@ -144,10 +159,13 @@ struct Issuer<'a> {
 impl Issuer<'_> {
     async fn take(&mut self, asked: IssuerRequest) -> Result<(), Stopped> {
         let IssuerRequest { company_id, order, answer } = asked;
+        if let IssuerCommand::StoreFiles { invoice_id } = &order {
+            self.store_files(&company_id, std::slice::from_ref(invoice_id), &[]).await?;
+        }
         let now = self.platform.clock.now();
         let (terms, mint) = (self.view.lock().terms.clone(), self.platform.mint.clone());
-        let skipped = self.skipped.clone();
-        let decide = move |store: &Store| decide(&mint, store, &terms, &skipped, &company_id, &order, now);
+        let (skipped, whose) = (self.skipped.clone(), company_id.clone());
+        let decide = move |store: &Store| decide(&mint, store, &terms, &skipped, &whose, &order, now);
         let mut decided = self.store.run(decide).await?;
         if let Ok((Decision::Decided(_, facts), _)) = &decided
             && let Err(refused) = reserve_numbers(self.platform, facts).await
@@ -163,7 +181,12 @@ impl Issuer<'_> {
                     }
                     _ => None,
                 });
-                self.append(facts, now).await?;
+                let issued: Vec<InvoiceId> = facts.iter().filter_map(issued_id).collect();
+                let facts: Vec<_> = facts.into_iter().map(|fact| self.record(fact, now)).collect();
+                if !issued.is_empty() {
+                    self.store_files(&company_id, &issued, &facts).await?;
+                }
+                self.append(facts).await?;
                 // Without an archive, the ledger is the only other place that knows the number.
                 self.store.run(|store| store.sync()).await?;
                 if let Some((settling, mut lines)) = settling.zip(lines) {
@@ -179,9 +202,50 @@ impl Issuer<'_> {
         Ok(())
     }
 
-    /// Writes the facts of one decision, and reads them back.
-    async fn append(&mut self, facts: Vec<BillingFact>, now: Timestamp) -> Result<(), Stopped> {
-        let facts = facts.into_iter().map(|fact| self.record(fact, now)).collect();
+    /// Writes the files that documents lack. `decision` has the facts that are about to issue them, if they are new.
+    async fn store_files(
+        &mut self,
+        company_id: &CompanyId,
+        invoice_ids: &[InvoiceId],
+        decision: &[Recorded<BillingFact>],
+    ) -> Result<(), Stopped> {
+        let whose = company_id.clone();
+        let mut docs = self.store.run(move |store| store.company_documents(&whose)).await?;
+        decision.iter().for_each(|it| docs.fold(it));
+        for invoice_id in invoice_ids {
+            let Some(document) = docs.documents.get(company_id, invoice_id) else { continue };
+            let (printable, id) = (Printable::issued(&docs, document), invoice_id.clone());
+            let stored = self.store.run(move |store| store.files(&id)).await?;
+            let mut parts = Vec::new();
+            for format in FileFormat::ALL.into_iter().filter(|it| !stored.complete.contains_key(it)) {
+                match printable.write(format, printable.language(), self.fonts).await {
+                    Ok(content) => parts.extend(file_parts(format, &content)),
+                    // A missing font, or a currency that XML cannot express, blocks no invoice. The download says why.
+                    Err(_) => {
+                        tracing::info!(%invoice_id, ?format, "a document cannot be written in this format")
+                    }
+                }
+            }
+            let (mut facts, mut byte_count) = (Vec::new(), 0);
+            for (number, part) in (stored.last_number + 1..).zip(parts) {
+                if byte_count + part.content.len() > FILE_BYTES_MAX {
+                    self.append(std::mem::take(&mut facts)).await?;
+                    byte_count = 0;
+                }
+                byte_count += part.content.len();
+                let (invoice_id, company_id) = (invoice_id.clone(), company_id.clone());
+                let fact = BillingFact::DocumentFileStored { invoice_id, company_id, number, part };
+                facts.push(self.record(fact, self.platform.clock.now()));
+            }
+            if !facts.is_empty() {
+                self.append(facts).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Writes one record, and reads it back.
+    async fn append(&mut self, facts: Vec<Recorded<BillingFact>>) -> Result<(), Stopped> {
         let outcome = Outcome { epoch: self.writer.epoch(), consumed: Vec::new(), facts };
         let position = self.writer.append(&outcome)?.await?;
         let records = self.log.records_to(position).await?;
@@ -200,7 +264,8 @@ impl Issuer<'_> {
         let (sequence, of) = match &fact {
             BillingFact::InvoiceIssued { number, invoice_id, .. }
             | BillingFact::CreditNoteIssued { number, invoice_id, .. } => (*number, invoice_id.as_str()),
-            BillingFact::InvoicePaymentMarked { number, invoice_id, .. } => (*number, invoice_id.as_str()),
+            BillingFact::InvoicePaymentMarked { number, invoice_id, .. }
+            | BillingFact::DocumentFileStored { number, invoice_id, .. } => (*number, invoice_id.as_str()),
             BillingFact::DisputeOpened { dispute_id, .. }
             | BillingFact::ChargeDisputed { dispute_id, .. } => (1, dispute_id.as_str()),
             BillingFact::DisputeAnswered { dispute_id, .. }
@@ -209,12 +274,18 @@ impl Issuer<'_> {
             | BillingFact::UsageRated { item_id, .. }
             | BillingFact::UsageUnrated { item_id, .. }
             | BillingFact::WorkMeasured { item_id, .. }
+            | BillingFact::WorkRemeasured { item_id, .. }
             | BillingFact::MessageCounted { item_id, .. }
             | BillingFact::AttemptCounted { item_id, .. }
+            | BillingFact::ContactExempted { item_id, .. }
             | BillingFact::WorkReleased { item_id, .. } => (1, item_id.as_str()),
         };
-        // The number of a payment mark may equal that of its invoice.
-        let kind = if matches!(fact, BillingFact::InvoicePaymentMarked { .. }) { "p" } else { "" };
+        // The number of a payment mark or of a file's part may equal that of its document.
+        let kind = match fact {
+            BillingFact::InvoicePaymentMarked { .. } => "p",
+            BillingFact::DocumentFileStored { .. } => "f",
+            _ => "",
+        };
         let name = format!("b-{}-{kind}{sequence}", of.replace('_', "-"));
         let event_id = EventId::from_name(&name).unwrap_or_else(|_| self.platform.mint.event());
         let causation_id = match &fact {
@@ -234,6 +305,21 @@ impl Issuer<'_> {
         };
         Recorded { meta, fact }
     }
+}
+
+fn issued_id(fact: &BillingFact) -> Option<InvoiceId> {
+    match fact {
+        BillingFact::InvoiceIssued { invoice_id, .. } | BillingFact::CreditNoteIssued { invoice_id, .. } => {
+            Some(invoice_id.clone())
+        }
+        _ => None,
+    }
+}
+
+fn file_parts(format: FileFormat, content: &[u8]) -> Vec<FilePart> {
+    let (offsets, byte_count) = ((0_u64..).step_by(FILE_BYTES_MAX), content.len() as u64);
+    let parts = offsets.zip(content.chunks(FILE_BYTES_MAX));
+    parts.map(|(offset, part)| FilePart { format, offset, byte_count, content: part.to_vec() }).collect()
 }
 
 /// Notes the numbers of new documents in the archive, if there is one.
@@ -276,7 +362,8 @@ fn decide(
         let decision = decision.and_then(|mut decision| {
             if let Decision::Decided(_, facts) = &mut decision {
                 let CompanyDocuments { documents, disputes } = &folio.docs;
-                credit_granted(documents, disputes, facts, || mint.invoice(), now)?;
+                let inputs = DisputeInputs { terms, ledger: &folio.ledger, documents, disputes };
+                credit_granted(&inputs, facts, || mint.invoice(), now)?;
             }
             Ok(decision)
         });
@@ -299,13 +386,23 @@ fn decide(
         IssuerCommand::MarkPaid { invoice_id, payment } => {
             mark_paid(documents, company_id, invoice_id, payment.as_ref(), now).map(document)
         }
-        IssuerCommand::Object(objection) => {
-            open_dispute(store, terms, &docs, company_id, objection, &mint.dispute(), now)?.map(dispute)
+        IssuerCommand::StoreFiles { invoice_id } => Ok(document(Decision::Stands(invoice_id.clone()))),
+        IssuerCommand::Object(claim) => {
+            disputed_work(store, terms, &docs, company_id, claim)?.and_then(|ledger| {
+                let inputs = DisputeInputs { terms, ledger: &ledger, documents, disputes };
+                object(&inputs, company_id, claim, &mint.dispute(), now).map(dispute)
+            })
         }
         IssuerCommand::Answer { dispute_id, credited_micros, answer: words } => {
-            let note = mint.invoice();
-            answer(documents, disputes, company_id, dispute_id, *credited_micros, words, &note, now)
-                .map(dispute)
+            let work = match disputes.get(company_id, dispute_id).filter(|_| *credited_micros != 0) {
+                Some(granted) => disputed_work(store, terms, &docs, company_id, &granted.objection)?,
+                None => Ok(Ledger::default()),
+            };
+            work.and_then(|ledger| {
+                let inputs = DisputeInputs { terms, ledger: &ledger, documents, disputes };
+                answer(&inputs, company_id, dispute_id, *credited_micros, words, &mint.invoice(), now)
+                    .map(dispute)
+            })
         }
         IssuerCommand::Withdraw { dispute_id } => withdraw(disputes, company_id, dispute_id).map(dispute),
         IssuerCommand::Record(costs) => {
@@ -322,48 +419,22 @@ fn decide(
     Ok(decision.map(|it| (it, None)))
 }
 
-/// Reads the disputed month and decides. A month that has an invoice is disputed on that invoice. Blocks.
-fn open_dispute(
+/// Reads the work of the month that a claim is about. Blocks.
+fn disputed_work(
     store: &Store,
     terms: &Terms,
-    CompanyDocuments { documents, disputes }: &CompanyDocuments,
+    docs: &CompanyDocuments,
     company_id: &CompanyId,
-    objection: &DisputeClaim,
-    dispute_id: &DisputeId,
-    now: Timestamp,
-) -> Result<Result<Decision<DisputeId>, Refused>, StoreError> {
-    let unknown_zone = |zone: &str| Ok(Err(InvoiceError::UnknownZone(zone.to_owned()).into()));
-    let invoice = match &objection.target {
-        DisputeTarget::Invoice(invoice_id) => documents.get(company_id, invoice_id),
-        DisputeTarget::Month(month) => {
-            let invoice = documents.invoice_of(company_id, &month.to_string());
-            if invoice.is_none() {
-                let Some(reach) = terms.reach(company_id, *month) else {
-                    return unknown_zone(terms.time_zone());
-                };
-                let ledger = store.ledger(company_id, *month, reach)?;
-                return Ok(object_running(
-                    (terms, &ledger),
-                    disputes,
-                    company_id,
-                    objection,
-                    dispute_id,
-                    now,
-                ));
-            }
-            invoice
-        }
+    claim: &DisputeClaim,
+) -> Result<Result<Ledger, Refused>, StoreError> {
+    let (month, invoice) = match disputed_month(&docs.documents, company_id, claim) {
+        Ok(found) => found,
+        Err(refused) => return Ok(Err(refused)),
     };
-    let Some(invoice) = invoice else { return Ok(Err(Refused::UnknownInvoice)) };
-    let objection =
-        DisputeClaim { target: DisputeTarget::Invoice(invoice.invoice_id.clone()), ..objection.clone() };
-    let pinned = pinned_terms(terms, invoice);
-    let corrected = invoice.line(&objection.line_id).map(|it| it.corrected_month.as_str());
-    let month = Month::parse(corrected.filter(|it| !it.is_empty()).unwrap_or(&invoice.says.month));
-    let reach = month.and_then(|month| Some((month, pinned.reach(company_id, month)?)));
-    let Some((month, reach)) = reach else { return unknown_zone(&invoice.says.time_zone) };
-    let ledger = store.ledger(company_id, month, reach)?;
-    let items = evidence(terms, &ledger, invoice, &objection.line_id, objection.contact_id.as_ref());
-    let decide = |items| object(documents, disputes, company_id, &objection, items, dispute_id);
-    Ok(items.map_err(Refused::from).and_then(decide))
+    let pinned = invoice.map(|it| pinned_terms(terms, it));
+    let terms = pinned.as_deref().unwrap_or(terms);
+    match terms.reach(company_id, month) {
+        Some(reach) => store.ledger(company_id, month, reach).map(Ok),
+        None => Ok(Err(InvoiceError::UnknownZone(terms.time_zone().to_owned()).into())),
+    }
 }

@@ -33,7 +33,7 @@ pub(crate) struct LedgerLog {
     store: Store,
     pub reader: FactReader<BillingFact>,
     proof: Option<(Option<Position>, EventId)>,
-    /// The last record of each input that an outcome consumed.
+    /// The position in each input that the last outcome with one consumed.
     consumed: BTreeMap<LogName, Position>,
 }
 
@@ -118,10 +118,8 @@ impl LedgerLog {
         if let Some(first) = record.outcome.facts.first() {
             self.proof = Some((before, first.meta.event_id.clone()));
         }
-        for it in &record.outcome.consumed {
-            let last = self.consumed.entry(it.log).or_insert(it.position);
-            *last = it.position.max(*last);
-        }
+        // A position goes back when an owner reads the logs anew.
+        self.consumed.extend(record.outcome.consumed.iter().map(|it| (it.log, it.position)));
     }
 
     /// The position up to which the outcomes read so far have decided all work of an input.

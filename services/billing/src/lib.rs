@@ -4,13 +4,13 @@
 //! Its state is the fold of that log and of its inputs. The history is on disk ([`store`]), and a restart resumes from there.
 
 mod config;
-mod engagements;
 mod figures;
 mod hosting;
 mod inputs;
 mod issued;
 mod issuer;
 mod ledger_log;
+mod meter;
 pub mod offline;
 mod owner;
 mod price;
@@ -31,6 +31,7 @@ use tonic::{Request, Response, Status};
 use trunkline_billing_api::agreements::v1::agreement_service_server::AgreementServiceServer;
 use trunkline_billing_api::v1::billing_service_server::BillingServiceServer;
 use trunkline_billing_api::v1::ledger_service_server::{LedgerService, LedgerServiceServer};
+use trunkline_billing_api::v1::reconciliation_service_server::ReconciliationServiceServer;
 use trunkline_billing_api::v1::{RebuildLedgerRequest, RebuildLedgerResponse};
 use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
 use trunkline_runtime::grpc::ServeError;
@@ -79,7 +80,7 @@ pub fn run(
 ) -> ServiceFuture<BillingError> {
     Box::pin(async move {
         let platform = platform.for_service("billing");
-        let fonts = config.read_fonts().map_err(BillingError::Fonts)?;
+        let fonts: print::Fonts = config.read_fonts().map_err(BillingError::Fonts)?.into();
         let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
         let cell_count = platform.log.cell_count();
         let path = platform.data_dir.join(STORE_FILE);
@@ -105,15 +106,16 @@ pub fn run(
                 });
             }
         });
-        let issuer = (platform.clone(), view.clone(), shutdown.clone());
+        let issuer = (platform.clone(), view.clone(), fonts.clone(), shutdown.clone());
         let (component, ttl) = (platform.health.component("billing/documents"), config.lease_ttl());
         shutdown.spawn("billing/issuer", async move {
-            let (platform, view, group) = issuer;
-            issuer::run(&platform, ttl, &address, &view, &component, &group).await;
+            let (platform, view, fonts, group) = issuer;
+            issuer::run(&platform, ttl, &address, &view, &fonts, &component, &group).await;
         });
         let bills =
             Arc::new(BillingApi::new(view, platform.clock.clone()).beside(&platform).with_fonts(fonts));
         let routes = Routes::new(BillingServiceServer::from_arc(bills.clone()))
+            .add_service(ReconciliationServiceServer::new(service::ReconciliationApi::new(bills.clone())))
             .add_service(AgreementServiceServer::from_arc(bills))
             .add_service(StoreServiceServer::new(admin.clone()))
             .add_service(LedgerServiceServer::new(RebuildApi(admin)));

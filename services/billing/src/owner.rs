@@ -3,7 +3,8 @@
 //!
 //! The store holds each log's read position and the work in progress. A tenure therefore resumes where the last one stopped, or
 //! from the start of the logs if there is no store. Item ids are derived from the work, so the ledger recognises work that was
-//! priced before. The price does not depend on which log was read first.
+//! priced before. The price does not depend on which log was read first. Work that an earlier release measured differently is
+//! measured again when the owner comes to it.
 //!
 //! A contract may apply retroactively. The owner then prices the stored work that had no price.
 
@@ -26,7 +27,7 @@ use trunkline_runtime_log::LogError;
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 
 use crate::figures::Figures;
-use crate::inputs::{DIRECTORY, Inputs, reader};
+use crate::inputs::{DIRECTORY, Ends, Inputs, reader};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::standby::LedgerStandby;
 use crate::store::{OpenWork, Place, Store, StoreError};
@@ -152,21 +153,12 @@ pub(crate) async fn own(
     tracing::info!(%cell, %epoch, "billing is owned");
 
     view.lock().fell_behind(cell, "it is rating the work that ended before the takeover");
-    view.lock().engagements.insert(cell, inputs.engagements.clone());
+    view.lock().meters.insert(cell, inputs.meter.clone());
     let mut kept_at = Instant::now();
-    if let Some(end) = log.end(LogName::Contacts, cell).await? {
-        while let Some(delivered) = inputs.contacts.next_to(end).await? {
-            let work = inputs.talked(delivered)?;
-            owner.price(&mut inputs, work).await?;
-            owner.keep_sometimes(&mut inputs, &mut kept_at).await?;
-        }
-    }
-    if let Some(end) = log.end(LogName::Agents, cell).await? {
-        while let Some(delivered) = inputs.agents.next_to(end).await? {
-            let work = inputs.worked(delivered)?;
-            owner.price(&mut inputs, work).await?;
-            owner.keep_sometimes(&mut inputs, &mut kept_at).await?;
-        }
+    let mut ends = Ends::of(log, cell).await?;
+    while let Some(work) = inputs.batch_in_step(&mut ends).await? {
+        owner.price(&mut inputs, work).await?;
+        owner.keep_sometimes(&mut inputs, &mut kept_at).await?;
     }
     if let Some(end) = log.end(LogName::Campaigns, cell).await? {
         while let Some(delivered) = inputs.campaigns.next_to(end).await? {

@@ -1,9 +1,10 @@
 //! Prices work that ended, and writes its items.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_billing_rules::{Terms, UnpricedPart, Work, rate, unpriced_parts};
+use trunkline_billing_rules::{Ledger, Terms, UnpricedPart, Work, item_ids, rate, unpriced_parts, unwritten};
 use trunkline_model::facts::{BillingFact, LogFact as _, Meta, Outcome, Recorded, UsageUnit};
+use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, EventId, ItemId, LogName};
 use trunkline_runtime::telemetry::Span;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
@@ -12,27 +13,31 @@ use trunkline_runtime_log::LogError;
 use crate::inputs::Inputs;
 use crate::ledger_log::Stopped;
 use crate::owner::Owner;
-use crate::store::{ItemStatus, Waiting};
+use crate::store::{Store, StoreError, Waiting};
 
-struct StoredWork {
-    items: BTreeMap<ItemId, ItemStatus>,
-    sequences: BTreeMap<CompanyId, u64>,
+/// The entries that a store has of some pieces of work.
+pub(crate) async fn written<'a>(
+    store: &Store,
+    terms: &Terms,
+    work: impl IntoIterator<Item = &'a Work>,
+) -> Result<Ledger, StoreError> {
+    let item_ids: BTreeSet<ItemId> = work.into_iter().flat_map(|it| item_ids(terms, it)).collect();
+    store.run(move |store| store.entries(item_ids)).await
 }
-
-type Rated = (Work, Vec<BillingFact>);
 
 /// Unpriced or contradictory work, for each company that would pay for it. `again` is the company under which all of it was
 /// stored as unpriced until now.
 pub(crate) fn waiting_of(
     terms: &Terms,
     cell: Cell,
-    rated: &[Rated],
-    known: &BTreeMap<ItemId, ItemStatus>,
+    work: &[Work],
+    written: &Ledger,
     again: Option<&CompanyId>,
 ) -> Vec<Waiting> {
     let mut waiting = Vec::new();
-    for (work, facts) in rated {
-        if known.get(&work.item_id) == Some(&ItemStatus::Decided) && again.is_none() {
+    for work in work {
+        let decided = written.contains(&work.item_id) && !written.unrated().contains_key(&work.item_id);
+        if decided && again.is_none() {
             continue;
         }
         let mut parts: BTreeMap<CompanyId, Vec<UnpricedPart>> = BTreeMap::new();
@@ -40,8 +45,9 @@ pub(crate) fn waiting_of(
         for part in unpriced_parts(terms, work) {
             parts.entry(part.company_id.clone()).or_default().push(part);
         }
-        let unrated = facts.iter().filter(|it| matches!(it, BillingFact::UsageUnrated { .. }));
-        parts.extend(unrated.map(|it| (it.company_id().clone(), Vec::new())));
+        if work.measured.is_err() {
+            parts.extend(rate(terms, work).iter().map(|it| (it.company_id().clone(), Vec::new())));
+        }
         let of_company = |(company_id, parts)| Waiting { cell, company_id, work: work.clone(), parts };
         waiting.extend(parts.into_iter().map(of_company));
     }
@@ -58,7 +64,7 @@ impl Owner<'_> {
         self.append(inputs, work, None).await
     }
 
-    /// Writes the priced items that were not written before, and stores the unpriced work. `again` is the company under which it
+    /// Writes what the ledger lacks of the work, and stores the unpriced work. `again` is the company under which it
     /// was stored as unpriced until now.
     pub async fn append(
         &mut self,
@@ -66,56 +72,30 @@ impl Owner<'_> {
         work: Vec<Work>,
         again: Option<&CompanyId>,
     ) -> Result<(), Stopped> {
-        let rated: Vec<Rated> = work
-            .into_iter()
-            .map(|work| {
-                let facts = rate(&self.terms, &work);
-                (work, facts)
-            })
-            .collect();
-        let known = self.known(&rated).await?;
-        let waiting = waiting_of(&self.terms, self.cell, &rated, &known.items, again);
-        let (facts, spans) = self.decide(&rated, known);
+        let mut written = written(self.store, &self.terms, &work).await?;
+        let waiting = waiting_of(&self.terms, self.cell, &work, &written, again);
+        let (now, mut facts, mut spans) = (self.platform.clock.now(), Vec::new(), Vec::new());
+        let mut sequences: BTreeMap<CompanyId, u64> = BTreeMap::new();
+        for work in &work {
+            for fact in unwritten(&self.terms, work, &written, now) {
+                let company_id = fact.company_id().clone();
+                if !sequences.contains_key(&company_id) {
+                    let whose = company_id.clone();
+                    sequences.extend(self.store.run(move |store| store.sequences([whose])).await?);
+                }
+                let sequence = sequences.entry(company_id).or_default();
+                *sequence += 1;
+                let kind = if matches!(fact, BillingFact::WorkRemeasured { .. }) { "m" } else { "b" };
+                let (recorded, span) = self.record(kind, work, fact, *sequence);
+                // The batch may contain the same work twice.
+                written.fold(&recorded);
+                facts.push(recorded);
+                spans.push(span);
+            }
+        }
         self.write(inputs, facts, waiting).await?;
         drop(spans);
         Ok(())
-    }
-
-    async fn known(&mut self, rated: &[Rated]) -> Result<StoredWork, Stopped> {
-        let facts = || rated.iter().flat_map(|(_, facts)| facts);
-        let mut item_ids: Vec<ItemId> = rated.iter().map(|(work, _)| work.item_id.clone()).collect();
-        item_ids.extend(facts().filter_map(|it| it.item_id().cloned()));
-        item_ids.sort_unstable();
-        item_ids.dedup();
-        let mut company_ids: Vec<CompanyId> = facts().map(|it| it.company_id().clone()).collect();
-        company_ids.sort_unstable();
-        company_ids.dedup();
-        let asked = self.store.run(move |store| {
-            Ok(StoredWork { items: store.standing(item_ids)?, sequences: store.sequences(company_ids)? })
-        });
-        Ok(asked.await?)
-    }
-
-    /// The items of work that was not priced before, each with its span.
-    fn decide(&self, rated: &[Rated], mut known: StoredWork) -> (Vec<Recorded<BillingFact>>, Vec<Span>) {
-        let mut items = Vec::new();
-        for (work, facts) in rated {
-            if known.items.contains_key(&work.item_id) {
-                continue;
-            }
-            for fact in facts {
-                let item_id = fact.item_id().unwrap_or(&work.item_id);
-                if known.items.contains_key(item_id) {
-                    continue;
-                }
-                // The batch may contain the same work twice.
-                known.items.insert(item_id.clone(), ItemStatus::Decided);
-                let sequence = known.sequences.entry(fact.company_id().clone()).or_default();
-                *sequence += 1;
-                items.push(self.record("b", work, fact.clone(), *sequence));
-            }
-        }
-        items.into_iter().unzip()
     }
 
     /// Writes the facts of one decision, and applies them to the store once they are durable.
@@ -162,7 +142,7 @@ impl Owner<'_> {
                 tracing::warn!(%item_id, reason, "work cannot be priced");
                 telemetry.counter(names::ITEMS_UNRATED, &[("reason", reason)]).inc();
             }
-            BillingFact::WorkReleased { .. } => {}
+            BillingFact::WorkReleased { .. } | BillingFact::WorkRemeasured { .. } => {}
             _ => {
                 let unit = work.unit.map_or("none", UsageUnit::as_str);
                 telemetry.counter(names::ITEMS_RATED, &[("unit", unit)]).inc();

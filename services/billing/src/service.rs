@@ -10,6 +10,7 @@ mod items;
 mod lines;
 mod margin;
 mod overview;
+mod reconciliation;
 mod rows;
 mod suspended;
 mod workbook;
@@ -47,6 +48,7 @@ use trunkline_runtime_host::owners::{Owners, addresses};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
+pub(crate) use self::reconciliation::ReconciliationApi;
 use crate::service::items::Pages;
 use crate::service::lines::{explained_lines, requested_language};
 use crate::store::{Store, StoreError};
@@ -96,8 +98,8 @@ impl BillingApi {
         Self { reporting, quality, folder, ..self }
     }
 
-    pub fn with_fonts(self, fonts: Vec<Vec<u8>>) -> Self {
-        Self { fonts: fonts.into(), ..self }
+    pub fn with_fonts(self, fonts: Arc<[Vec<u8>]>) -> Self {
+        Self { fonts, ..self }
     }
 
     /// Runs a store query on a blocking thread, with the current terms.

@@ -3,16 +3,18 @@
 //! The billing log has the priced items, but neither the work in progress nor the work without a price. So the standby also folds the
 //! inputs, in one batch a second. It saves the open work only while the ledger has everything that an owner would write for the
 //! work that has ended. A tenure starts from the store alone, so it can miss nothing.
+//!
+//! An owner of an earlier release measures no item again. Its standby then saves no open work, and reads the logs anew when it
+//! takes over.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep_until};
-use trunkline_billing_rules::{Terms, Work, rate};
+use trunkline_billing_rules::{Terms, Work, unwritten};
 use trunkline_model::facts::{BillingFact, DirectoryFact};
-use trunkline_model::vocabulary::{Cell, CompanyId, ItemId, LogName, Millis, Position};
+use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Millis, Position};
 use trunkline_runtime_host::owner::Standby;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::snapshots::read_directory;
@@ -20,10 +22,10 @@ use trunkline_runtime_log::Pace;
 use trunkline_runtime_log::facts::FactReader;
 
 use crate::figures::Figures;
-use crate::inputs::{Inputs, attempts};
+use crate::inputs::{Ends, Inputs, attempts};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::owner::{KEPT_EVERY, LookBacks, WAITING_COUNT, fold_directory, reopen_after};
-use crate::price::waiting_of;
+use crate::price::{waiting_of, written};
 use crate::store::{Place, Store};
 use crate::view::SharedView;
 
@@ -37,6 +39,8 @@ const OWNER_LAG_MAX: Millis = Millis::from_secs(10);
 struct PendingWork {
     work: Work,
     origin: Origin,
+    /// Whether the ledger has its items, and lacks only their new times.
+    priced: bool,
 }
 
 enum Origin {
@@ -63,6 +67,8 @@ pub(crate) struct LedgerStandby {
     inputs: Inputs,
     figures: Figures,
     pending: Vec<PendingWork>,
+    /// Whether work was dropped that an owner has yet to write something for.
+    dropped_work: bool,
     saved_at: Instant,
     due_at: Instant,
 }
@@ -98,6 +104,7 @@ impl LedgerStandby {
                 inputs: Inputs::open(log, cell, open_work).await?,
                 figures: Figures::open(log, cell, view, &store).await,
                 pending: Vec::new(),
+                dropped_work: false,
                 saved_at: Instant::now(),
                 due_at: Instant::now(),
             });
@@ -109,15 +116,14 @@ impl LedgerStandby {
         standby.inputs.unhurried();
         standby.ledger.reader.pace(Pace::Background);
         standby.directory.pace(Pace::Background);
-        view.lock().engagements.insert(cell, standby.inputs.engagements.clone());
+        view.lock().meters.insert(cell, standby.inputs.meter.clone());
         Ok(standby)
     }
 
     /// Reads every log to its end, or until the limit of pending work is reached. Returns whether it reached the ends.
     async fn catch_up(&mut self) -> Result<bool, Stopped> {
         let (log, cell) = (self.platform.log.clone(), self.cell);
-        let (contacts_end, agents_end) =
-            (log.end(LogName::Contacts, cell).await?, log.end(LogName::Agents, cell).await?);
+        let mut ends = Ends::of(&log, cell).await?;
         let campaigns_end = log.end(LogName::Campaigns, cell).await?;
         if let Some(end) =
             log.end(LogName::Billing, cell).await?.filter(|it| Some(*it) > self.ledger.reader.position())
@@ -137,19 +143,16 @@ impl LedgerStandby {
         loop {
             self.settle().await?;
             if self.pending.len() >= PENDING_COUNT_MAX {
+                self.drop_passed_work();
+            }
+            if self.pending.len() >= PENDING_COUNT_MAX {
                 return Ok(false);
             }
             self.save_when_due().await?;
             self.look_back().await?;
-            while let Some(end) = contacts_end.filter(|_| self.pending.len() < PENDING_COUNT_MAX) {
-                let Some(record) = self.inputs.contacts.next_to(end).await? else { break };
-                let work = self.inputs.talked_alone(&record);
-                self.await_items(work, LogName::Contacts, record.position);
-            }
-            while let Some(end) = agents_end.filter(|_| self.pending.len() < PENDING_COUNT_MAX) {
-                let Some(record) = self.inputs.agents.next_to(end).await? else { break };
-                let work = self.inputs.engagements.fold(&record.outcome);
-                self.await_items(work, LogName::Agents, record.position);
+            while self.pending.len() < PENDING_COUNT_MAX {
+                let Some((work, log, position)) = self.inputs.next_in_step(&mut ends).await? else { break };
+                self.await_items(work, log, position);
             }
             while let Some(end) = campaigns_end.filter(|_| self.pending.len() < PENDING_COUNT_MAX) {
                 let Some(record) = self.inputs.campaigns.next_to(end).await? else { break };
@@ -163,8 +166,11 @@ impl LedgerStandby {
     }
 
     fn await_items(&mut self, work: Vec<Work>, log: LogName, position: Position) {
-        self.pending
-            .extend(work.into_iter().map(|work| PendingWork { work, origin: Origin::Input(log, position) }));
+        self.pending.extend(work.into_iter().map(|work| PendingWork {
+            work,
+            origin: Origin::Input(log, position),
+            priced: false,
+        }));
     }
 
     /// Makes the unpriced work pending that a retroactive contract may cover.
@@ -177,8 +183,11 @@ impl LedgerStandby {
                 self.store.run(move |store| store.waiting(&whose, &place, true, WAITING_COUNT)).await?;
             self.looking_back = page.last().map(|last| (company_id.clone(), last.place()));
             for it in page.into_iter().filter(|it| it.cell == self.cell) {
-                self.pending
-                    .push(PendingWork { work: it.work, origin: Origin::Unpriced(company_id.clone()) });
+                self.pending.push(PendingWork {
+                    work: it.work,
+                    origin: Origin::Unpriced(company_id.clone()),
+                    priced: false,
+                });
             }
         }
         Ok(())
@@ -190,23 +199,20 @@ impl LedgerStandby {
         if self.pending.is_empty() || self.ledger.reader.position().is_none() {
             return Ok(());
         }
-        let rated: Vec<Vec<BillingFact>> =
-            self.pending.iter().map(|it| rate(&self.terms, &it.work)).collect();
-        let mut item_ids: BTreeSet<ItemId> = self.pending.iter().map(|it| it.work.item_id.clone()).collect();
-        item_ids.extend(rated.iter().flatten().filter_map(|it| it.item_id().cloned()));
-        let known: BTreeMap<_, _> = self.store.run(move |store| store.standing(item_ids)).await?;
-        let mut waiting = Vec::new();
-        for (it, facts) in std::mem::take(&mut self.pending).into_iter().zip(rated) {
-            let written = |fact: &BillingFact| fact.item_id().is_some_and(|id| known.contains_key(id));
-            if !known.contains_key(&it.work.item_id) && !facts.iter().all(written) {
-                self.pending.push(it);
+        let written = written(&self.store, &self.terms, self.pending.iter().map(|it| &it.work)).await?;
+        let (now, mut waiting) = (self.platform.clock.now(), Vec::new());
+        for it in std::mem::take(&mut self.pending) {
+            let owed = unwritten(&self.terms, &it.work, &written, now);
+            if !owed.is_empty() {
+                let priced = owed.iter().all(|it| matches!(it, BillingFact::WorkRemeasured { .. }));
+                self.pending.push(PendingWork { priced, ..it });
                 continue;
             }
             let again = match &it.origin {
                 Origin::Input(..) => None,
                 Origin::Unpriced(company_id) => Some(company_id),
             };
-            waiting.extend(waiting_of(&self.terms, self.cell, &[(it.work, facts)], &known, again));
+            waiting.extend(waiting_of(&self.terms, self.cell, &[it.work], &written, again));
         }
         if !waiting.is_empty() {
             self.ledger.enter(Vec::new(), waiting).await?;
@@ -214,9 +220,21 @@ impl LedgerStandby {
         Ok(())
     }
 
+    /// Makes room by dropping the pending work that the owner has read without writing its facts.
+    fn drop_passed_work(&mut self) {
+        let count = self.pending.len();
+        self.pending.retain(|it| match it.origin {
+            Origin::Input(log, position) => {
+                self.ledger.consumed(log).map_or(!it.priced, |read| read < position)
+            }
+            Origin::Unpriced(_) => true,
+        });
+        self.dropped_work |= self.pending.len() < count;
+    }
+
     async fn save_when_due(&mut self) -> Result<(), Stopped> {
         let settled = self.pending.is_empty() && self.looking_back.is_none() && self.look_backs.is_empty();
-        if settled && self.saved_at.elapsed() >= KEPT_EVERY {
+        if settled && !self.dropped_work && self.saved_at.elapsed() >= KEPT_EVERY {
             let (cell, open_work) = (self.cell, self.inputs.open_work(&self.directory));
             self.store.run(move |store| store.save_open_work(cell, open_work)).await?;
             self.saved_at = Instant::now();
@@ -227,7 +245,7 @@ impl LedgerStandby {
     /// Whether the owner has yet to read the record that ended some work long ago.
     fn owner_lags(&self) -> bool {
         let now = self.platform.clock.now();
-        self.pending.iter().any(|it| match it.origin {
+        self.pending.iter().filter(|it| !it.priced).any(|it| match it.origin {
             Origin::Input(log, position) => {
                 self.ledger.consumed(log) < Some(position) && it.work.ended_at + OWNER_LAG_MAX < now
             }

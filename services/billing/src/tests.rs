@@ -4,6 +4,7 @@ mod issuing;
 mod measures;
 mod recovery;
 mod releasing;
+mod remeasuring;
 mod standby;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -130,6 +131,18 @@ impl World {
         let wrapping_up = call.wrapping_up(START + at + 54_000);
         self.agents.write(at + 34_000, [call.released(ReleaseOutcome::Completed), wrapping_up]).await;
         self.agents.write(at + 54_000, [call.wrapped_up()]).await;
+    }
+
+    /// The agent is reserved, accepts and is connected.
+    async fn answer(&mut self, at: i64, call: &Call) {
+        self.agents.write(at, [call.reserved(), call.accepted()]).await;
+        self.contacts.write(at, [call.connected()]).await;
+    }
+
+    /// The agent leaves the conversation, and is released without wrap-up.
+    async fn leave(&mut self, at: i64, call: &Call) {
+        self.contacts.write(at, [call.disconnected()]).await;
+        self.agents.write(at, [call.released(ReleaseOutcome::Completed)]).await;
     }
 
     async fn session(&mut self, at: i64, minutes: i64) {

@@ -1,4 +1,4 @@
-//! The state that RPCs read: the store, the terms, the agents' engagements, and the cells that have not caught up.
+//! The state that RPCs read: the store, the terms, the work in progress, and the cells that have not caught up.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -9,8 +9,8 @@ use trunkline_billing_rules::{Ledger, Terms, going_on};
 use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
 use trunkline_runtime::health::Component;
 
-use crate::engagements::SharedEngagements;
 use crate::issued::IssuerRequest;
+use crate::meter::SharedMeter;
 use crate::release::Releasing;
 use crate::store::Store;
 
@@ -20,7 +20,7 @@ pub(crate) struct View {
     pub store: Store,
     /// The terms, from the cell that has read the directory furthest.
     pub terms: Arc<Terms>,
-    pub engagements: BTreeMap<Cell, SharedEngagements>,
+    pub meters: BTreeMap<Cell, SharedMeter>,
     /// Command channel of the issuer; `None` unless it runs in this process.
     pub orders: Option<mpsc::Sender<IssuerRequest>>,
     /// Whether another process is the issuer.
@@ -45,7 +45,7 @@ impl SharedView {
         let view = View {
             store,
             terms: Arc::default(),
-            engagements: BTreeMap::new(),
+            meters: BTreeMap::new(),
             orders: None,
             issuer_elsewhere: false,
             standing_by: BTreeSet::new(),
@@ -65,8 +65,8 @@ impl SharedView {
 impl View {
     /// A company's work in progress at `now`, as a separate book that follows the ledger.
     pub fn going_on(&self, company_id: &CompanyId, now: Timestamp) -> Ledger {
-        let engagements: Vec<_> = self.engagements.values().map(SharedEngagements::lock).collect();
-        going_on(&self.terms, engagements.iter().map(|it| &**it), company_id, now)
+        let meters: Vec<_> = self.meters.values().map(SharedMeter::lock).collect();
+        going_on(&self.terms, meters.iter().map(|it| &**it), company_id, now)
     }
 
     /// Takes a cell's terms, unless another cell has read further.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use trunkline_agent_state_api::v1 as api;
 use trunkline_channels_rules::{Effect, Reservation};
-use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::facts::{FEATURE_LEVEL_OUTAGES, ReleaseOutcome};
 use trunkline_model::vocabulary::{AgentId, ContactId, NodeId};
 use trunkline_proto::convert::release_outcome_number;
 use trunkline_runtime::grpc::reason_of;
@@ -45,18 +45,27 @@ pub(crate) fn carry_out(port: &Port, effect: Effect) {
     tokio::spawn(async move {
         match effect {
             Effect::Release(reservation, outcome) => Box::pin(release(&port, &reservation, outcome)).await,
-            Effect::Confirm(reservation, lost_at) => {
-                if Box::pin(confirm(&port, &reservation)).await == Some(false) {
+            // If the tenure has ended, the next one asks again.
+            Effect::Confirm(reservation, lost_at) => match Box::pin(confirm(&port, &reservation)).await {
+                Some(true) if records_outages(&port) => {
+                    port.act(move |it| it.resume_conversation(&reservation)).await.ok();
+                }
+                Some(false) => {
                     let Reservation { contact_id, offer_id, .. } = reservation;
                     let outcome = ReleaseOutcome::MediaLost;
-                    // If the tenure has ended, the next one asks again.
                     port.act(move |it| it.reservation_lost(&contact_id, &offer_id, outcome, lost_at))
                         .await
                         .ok();
                 }
-            }
+                Some(true) | None => {}
+            },
         }
     });
+}
+
+/// Whether every reader of the contacts log knows the facts of an interruption.
+pub(crate) fn records_outages(port: &Port) -> bool {
+    port.grant().tenure.feature_level() >= FEATURE_LEVEL_OUTAGES
 }
 
 async fn release(port: &Port, reservation: &Reservation, outcome: ReleaseOutcome) {

@@ -37,7 +37,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "channels",
         file: "index",
-        version: 2,
+        version: 3,
         writes: &[LogName::Threads, LogName::Contacts],
         reads: &[LogName::Agents],
         single: false,
@@ -171,7 +171,14 @@ impl CellService for Context {
         let lost_at = port.grant().previous_renewed_at.unwrap_or_else(|| port.platform().clock.now());
         let (contacts, uncounted) =
             port.rows(|rows| (Index(rows).held_contacts(), Index(rows).uncounted()))?;
-        let mut commands = vec![Command::<Self>::new(move |it| it.resume_reservations(lost_at))];
+        let mut commands = Vec::new();
+        if reservations::records_outages(port) {
+            for contact_id in contacts.iter().map(|it| it.contact_id.clone()) {
+                commands
+                    .push(Command::<Self>::new(move |it| it.interrupt_conversation(&contact_id, lost_at)));
+            }
+        }
+        commands.push(Command::<Self>::new(move |it| it.resume_reservations(lost_at)));
         let (open_until, mut unopened_count) = (tokio::time::Instant::now() + REFERENCES_TIME_MAX, 0_u32);
         for contact in contacts {
             let opening = Box::pin(port.platform().keys.open(&contact.about.reference));

@@ -200,6 +200,7 @@ impl Owner<'_> {
         let mut notices = document.kept_secrets.fill(wanted, directory, at, || self.platform.mint.random());
         notices.extend(wanted.keep(directory, now));
         notices.extend(wanted.keep_portal_changes(directory, at, known, order.forced));
+        notices.extend(wanted.keep_first_increments(directory));
         order.place(&notices)
     }
 

@@ -23,8 +23,7 @@ const AGENT_COUNT_MAX: usize = 100;
 pub(crate) async fn run(port: Port) {
     let (mut stated, mut failing) = (None, false);
     loop {
-        let month =
-            port.context().with_directory(LocalMonth::last_due).filter(|it| stated.as_ref() != Some(it));
+        let month = port.context().with_directory(LocalMonth::last_due);
         let companies: Vec<CompanyId> = port.context().with_directory(|directory, now| {
             directory
                 .last_companies(now)
@@ -35,9 +34,12 @@ pub(crate) async fn run(port: Port) {
         let mut result = Ok(());
         for company_id in &companies {
             result = result.and(draw(&port, company_id, false).await.map(drop));
+            if let Some(month) = &month {
+                result = result.and(Box::pin(publish_terms(&port, company_id, month)).await);
+            }
         }
-        if let Some(month) = month {
-            let outcome = Box::pin(state_month(&port, &companies, &month)).await;
+        if let Some(month) = month.filter(|it| stated.as_ref() != Some(it)) {
+            let outcome = Box::pin(state_month(&port, &month)).await;
             // Without a configuration there is nothing to state yet.
             stated = Some(month).filter(|_| outcome.is_ok() && !companies.is_empty());
             result = result.and(outcome);
@@ -67,20 +69,26 @@ pub(crate) async fn draw(port: &Port, company_id: &CompanyId, early: bool) -> Re
     }
 }
 
-async fn state_month(port: &Port, companies: &[CompanyId], month: &LocalMonth) -> Result<(), Status> {
-    for company_id in companies {
+/// Publishes a company's terms for every month up to `last` that lacks them, one month a record.
+async fn publish_terms(port: &Port, company_id: &CompanyId, last: &LocalMonth) -> Result<(), Status> {
+    let (company, last) = (company_id.clone(), last.clone());
+    for month in port.read(move |rows| terms::unpublished(rows, &company, &last)).await? {
         let agreed =
-            port.context().with_directory(|directory, _| terms::agreed(directory, company_id, month));
+            port.context().with_directory(|directory, _| terms::agreed(directory, company_id, &month));
+        if agreed.is_empty() {
+            continue;
+        }
         let (company, of_month) = (company_id.clone(), month.clone());
         let measured = port.read(move |rows| {
-            let due = agreed.iter().filter(|_| terms::published(rows, &company, &of_month).is_none());
-            due.map(|term| terms::measure(rows, &company, &of_month, term)).collect::<Vec<_>>()
+            agreed.iter().map(|term| terms::measure(rows, &company, &of_month, term)).collect::<Vec<_>>()
         });
-        let (figures, company_id, month) = (measured.await?, company_id.clone(), month.clone());
-        if !figures.is_empty() {
-            port.run(move |decision| terms::publish(decision, &company_id, &month, figures)).await?;
-        }
+        let (figures, company_id) = (measured.await?, company_id.clone());
+        port.run(move |decision| terms::publish(decision, &company_id, &month, figures)).await?;
     }
+    Ok(())
+}
+
+async fn state_month(port: &Port, month: &LocalMonth) -> Result<(), Status> {
     for agents in agents_of(port, month).chunks(AGENT_COUNT_MAX) {
         let (statements, month) =
             (measure_kpis(port, agents.to_vec(), month, Adherence::Required).await?, month.clone());

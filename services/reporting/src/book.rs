@@ -1,26 +1,25 @@
 //! The book: reporting's in-memory state. It holds the folds of everything in progress, the position reached in each partition,
 //! and the log positions of these contacts' facts. Finished contacts are in the store.
 
+mod folded;
+
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use trunkline_directory_rules::{AgentNumbers, Directory};
-use trunkline_model::facts::{
-    AgentFact, BillingFact, Company, ContactFact, Delivered, DirectoryFact, Outcome, Recorded, RoutingFact,
-};
-use trunkline_model::kernel::Projection;
+use trunkline_model::facts::{Company, Delivered};
 use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, LogName, Millis, Position, Timestamp,
 };
-use trunkline_proto::convert::WireFact;
-use trunkline_reporting_rules::{
-    AudioPeer, AudioTotals, ContactHandlings, ContactRecord, INTERVAL, Quarter, Reporting, signs_in_early,
-};
+use trunkline_reporting_rules::{AudioPeer, AudioTotals, ContactRecord, ContactWork, Quarter, Reporting};
 use trunkline_runtime::error_chain;
 use trunkline_runtime_log::FenceState;
+use trunkline_work::AgentState;
 
+pub use self::folded::Folded;
 use crate::desks::Desks;
-use crate::rows::{SheetRow, StoredContact, Story, WatermarkRow};
+use crate::rows::{RecordRef, SheetRow, StoredContact, Story, WatermarkRow};
 use crate::store::{
     Applied, AudioQuarters, Checkpoint, Recalled, RetentionDays, Store, StoreError, StoreSnapshot, day_of,
 };
@@ -50,6 +49,8 @@ pub struct Watermark {
     /// When the newest fact happened; `None` when no record had one.
     pub newest_at: Option<Timestamp>,
     pub fact_count: u64,
+    /// Whether another process reports its contacts, so that it was read only for timesheets.
+    pub foreign: bool,
 }
 
 /// Everything in memory. Folds, watermarks and stories change together, under one lock, and are stored together.
@@ -76,8 +77,8 @@ pub struct ReportState {
     strangers: BTreeSet<ContactId>,
     /// Partitions that have not reached the end that they had at the start.
     behind: BTreeSet<Partition>,
-    /// Whether it follows the agents of a cell whose contacts another process reports.
-    shares_cells: bool,
+    /// The cells whose contacts it reports; all of them when empty.
+    cells: Vec<u32>,
     /// The audio quality of the legs since the last checkpoint.
     audio: AudioQuarters,
     /// The checkpoint that is being written. A failed write may have reached the disk, so it is repeated unchanged.
@@ -97,77 +98,10 @@ pub struct ReportState {
 #[derive(Debug, Default)]
 struct Changed {
     contacts: BTreeSet<ContactId>,
+    /// Contacts in the fold of work.
+    open_work: BTreeSet<ContactId>,
     agents: BTreeSet<AgentId>,
     partitions: BTreeSet<Partition>,
-}
-
-/// A log whose facts reporting folds, or only indexes.
-pub trait Folded: WireFact {
-    /// Whether the fact may concern an evicted contact, which must then be reloaded.
-    const RECALLS: bool = false;
-    fn fold(book: &mut ReportState, event: &Recorded<Self>);
-    /// Whether a record continues a stream of another partition, which has not been folded that far.
-    fn is_early(_: &ReportState, _: &Outcome<Self>) -> bool {
-        false
-    }
-}
-
-impl Folded for ContactFact {
-    const RECALLS: bool = true;
-
-    fn fold(book: &mut ReportState, event: &Recorded<Self>) {
-        if let Some((peer, totals)) = AudioTotals::of_fact(&event.fact) {
-            let record = book.reporting.contacts.get(event.fact.contact_id());
-            // A repeated fact counts once, as in the contact's record.
-            if record.is_none_or(|it| it.sequence < event.meta.sequence) {
-                book.audio
-                    .entry((event.meta.occurred_at.floor_to(INTERVAL), peer))
-                    .or_default()
-                    .merge(&totals);
-            }
-        }
-        book.reporting.contacts.fold(event);
-        if let ContactFact::ContactEnded { contact_id, .. } = &event.fact {
-            book.ended.insert((event.meta.occurred_at, contact_id.clone()));
-        }
-    }
-}
-
-impl Folded for AgentFact {
-    const RECALLS: bool = true;
-
-    fn is_early(book: &ReportState, outcome: &Outcome<Self>) -> bool {
-        let sheets = book.reporting.agents.sheets();
-        signs_in_early(outcome, |agent_id| sheets.get(agent_id).map_or(0, |it| it.sequence))
-    }
-
-    fn fold(book: &mut ReportState, event: &Recorded<Self>) {
-        if let AgentFact::AgentSignedOut { agent_id, .. } = &event.fact {
-            // It ends all work of the agent, and names no contact.
-            book.changed.contacts.extend(book.reporting.agents.handlings.open_of(agent_id).cloned());
-        }
-        book.desks.fold(&event.fact, event.meta.occurred_at);
-        book.reporting.agents.fold(event);
-        if let Some(agent_id) = event.fact.agent_id() {
-            book.changed.agents.insert(agent_id.clone());
-        }
-    }
-}
-
-impl Folded for DirectoryFact {
-    fn fold(book: &mut ReportState, event: &Recorded<Self>) {
-        book.reporting.definitions.fold(event);
-        book.directory.fold(event);
-        book.agent_numbers.take(&event.fact);
-    }
-}
-
-impl Folded for RoutingFact {
-    fn fold(_: &mut ReportState, _: &Recorded<Self>) {}
-}
-
-impl Folded for BillingFact {
-    fn fold(_: &mut ReportState, _: &Recorded<Self>) {}
 }
 
 impl ReportState {
@@ -192,30 +126,47 @@ impl ReportState {
         }
         let mut newest_at = watermark.and_then(|it| it.newest_at);
         let mut fact_count = watermark.map_or(0, |it| it.fact_count);
+        let foreign = self.is_foreign(partition);
         for event in &delivered.outcome.facts {
-            let contact_id = event.fact.contact();
-            // The first fact of a stream cannot concern an evicted contact.
-            if let Some(contact_id) = contact_id.filter(|_| F::RECALLS && event.meta.sequence > 1) {
-                self.recall(contact_id);
-            }
-            F::fold(self, event);
             newest_at = newest_at.max(Some(event.meta.occurred_at));
             fact_count += 1;
-            if let Some(contact_id) = contact_id {
+            if let Some(contact_id) = event.fact.contact().filter(|_| !foreign) {
+                // The first fact of a stream cannot concern an evicted contact.
+                if F::RECALLS && event.meta.sequence > 1 {
+                    self.recall(contact_id);
+                }
                 let chapter = (F::LOG, cell, delivered.position);
                 self.stories.entry(contact_id.clone()).or_default().insert(chapter, before);
                 self.changed.contacts.insert(contact_id.clone());
             }
         }
+        if foreign {
+            F::fold_foreign(self, &delivered.outcome);
+        } else {
+            F::fold(self, &delivered.outcome);
+        }
         let position = delivered.position;
         self.watermarks
-            .insert(partition, Watermark { position, fence: fence.clone(), newest_at, fact_count });
+            .insert(partition, Watermark { position, fence: fence.clone(), newest_at, fact_count, foreign });
         self.changed.partitions.insert(partition);
+    }
+
+    /// Whether another process reports the contacts of a partition, so that only timesheets read it.
+    fn is_foreign(&self, (log, cell): Partition) -> bool {
+        log == LogName::Contacts && !self.cells.is_empty() && !self.cells.contains(&cell.0)
+    }
+
+    /// Whether a log has more than [`trunkline_work::BACKLOG_MAX`] halves of work whose other halves the cell's other log has yet to read.
+    /// Returns that other partition.
+    pub fn waits_for(&self, (log, cell): Partition) -> Option<Partition> {
+        let awaited = self.reporting.agents.fold.backlog(cell).awaited()?;
+        let waits = matches!(log, LogName::Contacts | LogName::Agents) && log != awaited;
+        Some((awaited, cell)).filter(|it| waits && self.behind.contains(it))
     }
 
     fn recall(&mut self, contact_id: &ContactId) {
         let Reporting { contacts, agents, .. } = &self.reporting;
-        if contacts.get(contact_id).is_some() || agents.handlings.of_contact(contact_id).is_some() {
+        if contacts.get(contact_id).is_some() || !agents.work.of_contact(contact_id).is_empty() {
             return;
         }
         let Some(store) = self.store.as_ref().filter(|_| !self.strangers.contains(contact_id)) else {
@@ -230,7 +181,7 @@ impl ReportState {
                     self.ended.extend(record.end.map(|end| (end.at, contact_id.clone())));
                     self.reporting.contacts.put_back(record);
                 }
-                self.reporting.agents.handlings.put_back(contact_id, folder.work);
+                self.reporting.agents.work.put_back(contact_id, folder.work);
                 self.stories.entry(contact_id.clone()).or_default().extend(folder.story);
             }
             Err(error) => {
@@ -243,8 +194,16 @@ impl ReportState {
     /// Marks these partitions as not caught up yet.
     pub fn follow(&mut self, partitions: impl IntoIterator<Item = Partition>) {
         self.behind = partitions.into_iter().collect();
-        let elsewhere = |cell: Cell| !self.behind.contains(&(LogName::Contacts, cell));
-        self.shares_cells = self.behind.iter().any(|(_, cell)| elsewhere(*cell));
+    }
+
+    /// Sets the cells whose contacts it reports; all of them when empty.
+    pub fn report_cells(&mut self, cells: &[u32]) {
+        self.cells = cells.to_vec();
+    }
+
+    /// Whether it has read contacts only for timesheets that it must report now.
+    pub fn lacks_contacts(&self) -> bool {
+        self.watermarks.iter().any(|(partition, mark)| mark.foreign && !self.is_foreign(*partition))
     }
 
     /// Marks a partition as caught up, or as unreadable for now.
@@ -291,7 +250,7 @@ impl ReportState {
             self.ended.extend(record.end.map(|end| (end.at, contact_id.clone())));
             self.reporting.contacts.restore(record);
         }
-        self.reporting.agents.handlings.restore(contact_id, folder.work);
+        self.reporting.agents.work.restore(contact_id, folder.work);
         self.stories.insert(contact_id.clone(), folder.story);
     }
 
@@ -300,13 +259,32 @@ impl ReportState {
         self.checkpoint_number = number;
     }
 
-    pub fn restore_mark(&mut self, partition: Partition, mark: Watermark) {
+    /// `clock` is that of the partition's log in the fold of work.
+    pub fn restore_mark(&mut self, partition: Partition, mark: Watermark, clock: Option<Timestamp>) {
+        let Reporting { contacts, agents, .. } = &mut self.reporting;
+        let mut clocks = agents.fold.clocks(partition.1);
         match partition.0 {
-            LogName::Contacts => self.reporting.contacts.restore_newest_at(mark.newest_at),
-            LogName::Agents => self.reporting.agents.restore_newest_at(mark.newest_at),
+            LogName::Contacts => {
+                contacts.restore_newest_at(mark.newest_at.filter(|_| !mark.foreign));
+                clocks.contacts = clock.unwrap_or_default();
+            }
+            LogName::Agents => {
+                agents.restore_newest_at(mark.newest_at);
+                clocks.agents = clock.unwrap_or_default();
+            }
             _ => {}
         }
+        agents.fold.restore_clocks(partition.1, clocks);
         self.watermarks.insert(partition, mark);
+    }
+
+    fn clock(&self, (log, cell): Partition) -> Option<Timestamp> {
+        let clocks = self.reporting.agents.fold.clocks(cell);
+        match log {
+            LogName::Contacts => Some(clocks.contacts),
+            LogName::Agents => Some(clocks.agents),
+            _ => None,
+        }
     }
 
     /// Each company's retention limits. A removed company keeps its last limits.
@@ -330,10 +308,9 @@ impl ReportState {
         self.watermarks.values().map(|it| it.fact_count).sum()
     }
 
-    /// What agents did for a contact in memory.
-    pub fn work_of(&self, contact_id: &ContactId) -> &ContactHandlings {
-        static NONE: ContactHandlings = ContactHandlings::new();
-        self.reporting.agents.handlings.of_contact(contact_id).unwrap_or(&NONE)
+    /// What agents did for a contact in memory, as reports count it.
+    pub fn work_of(&self, record: &ContactRecord) -> Cow<'_, ContactWork> {
+        self.reporting.agents.work_of(record)
     }
 
     /// The store that has its history.
@@ -345,19 +322,29 @@ impl ReportState {
         self.store.as_ref().is_some_and(|store| store.file.outdated())
     }
 
-    /// Everything that is in memory of a contact.
+    /// Everything that is in memory of a contact, as reports count it.
     pub fn folder(&self, contact_id: &ContactId) -> StoredContact {
+        let mut folder = self.stored_form(contact_id);
+        if let Some(Cow::Owned(work)) = folder.record.as_ref().map(|it| self.work_of(it)) {
+            folder.work = work;
+        }
+        folder
+    }
+
+    /// A contact without the work that is not finished. That is stored with the fold of work.
+    fn stored_form(&self, contact_id: &ContactId) -> StoredContact {
         StoredContact {
             record: self.reporting.contacts.get(contact_id).cloned(),
-            work: self.work_of(contact_id).clone(),
+            work: self.reporting.agents.work.of_contact(contact_id).clone(),
             story: self.stories.get(contact_id).cloned().unwrap_or_default(),
         }
     }
 
-    fn over(&self) -> BTreeSet<ContactId> {
+    /// The contacts to evict. `finished` says whether a contact's work is finished.
+    fn over(&self, finished: impl Fn(&ContactId) -> bool) -> BTreeSet<ContactId> {
         let heard_to = self.heard_to();
         let over = self.ended.iter().take_while(|(ended_at, _)| *ended_at + CLOSED_AFTER <= heard_to);
-        let over = over.filter(|(_, contact_id)| self.reporting.agents.handlings.over(contact_id));
+        let over = over.filter(|(_, contact_id)| finished(contact_id));
         let over: Vec<&(Timestamp, ContactId)> = over.take(CLOSED_COUNT_MAX).collect();
         let due =
             |(ended_at, _): &&(Timestamp, ContactId)| *ended_at + CLOSED_AFTER + CLOSED_EVERY <= heard_to;
@@ -372,41 +359,52 @@ impl ReportState {
         if self.pending.is_some() {
             return self.pending.clone();
         }
-        let Changed { contacts, agents, partitions } = std::mem::take(&mut self.changed);
+        let Changed { contacts, open_work, agents, partitions } = std::mem::take(&mut self.changed);
         if partitions.is_empty() && contacts.is_empty() && !self.crowded {
             return None;
         }
         let mut checkpoint = Checkpoint::default();
-        let over = self.over();
+        let over = {
+            let finished = self.reporting.agents.finished();
+            checkpoint.orphans = self.orphans(&finished);
+            self.over(&finished)
+        };
         self.crowded = over.len() == CLOSED_COUNT_MAX;
         for contact_id in &over {
-            let folder = self.folder(contact_id);
+            let folder = self.stored_form(contact_id);
             if folder.record.is_some() {
                 checkpoint.closed.push((contact_id.clone(), folder));
             }
         }
         checkpoint.recalled = std::mem::take(&mut self.recalled);
         for contact_id in contacts.difference(&over) {
-            let folder = self.folder(contact_id);
+            let folder = self.stored_form(contact_id);
             if folder.record.is_none() && folder.work.is_empty() {
                 checkpoint.late.push((contact_id.clone(), folder.story.clone()));
             }
             checkpoint.open.push((contact_id.clone(), folder));
         }
-        let sheets = self.reporting.agents.sheets();
-        let changed =
-            agents.iter().filter_map(|agent_id| Some((agent_id.clone(), sheets.get(agent_id)?.into())));
-        checkpoint.sheets = changed.collect::<Vec<(AgentId, SheetRow)>>();
+        let (sheets, fold) = (self.reporting.agents.sheets(), &self.reporting.agents.fold);
+        let signed_out = AgentState::default();
+        let sheet = |agent_id: AgentId| {
+            let row =
+                SheetRow::new(sheets.get(&agent_id)?, fold.agents().get(&agent_id).unwrap_or(&signed_out));
+            Some((agent_id, row))
+        };
+        checkpoint.sheets = agents.into_iter().filter_map(sheet).collect();
+        let state = |contact_id: ContactId| {
+            let state = fold.contacts().get(&contact_id).cloned();
+            (contact_id, state)
+        };
+        checkpoint.open_work = open_work.into_iter().map(state).collect();
         checkpoint.quarters = self.reporting.agents.take_quarters();
         checkpoint.audio = std::mem::take(&mut self.audio);
         for partition in partitions {
             // The directory is folded again at each start.
             if let Some(it) = self.watermarks.get(&partition).filter(|_| partition.0 != LogName::Directory) {
-                let mark = WatermarkRow::new(it.position.0, it.newest_at, it.fact_count, &it.fence);
-                checkpoint.marks.push((partition, mark));
+                checkpoint.marks.push((partition, WatermarkRow::new(it, self.clock(partition))));
             }
         }
-        checkpoint.orphans = self.orphans();
         self.closing = over;
         self.checkpoint_number += 1;
         checkpoint.number = self.checkpoint_number;
@@ -443,20 +441,25 @@ impl ReportState {
     }
 
     /// Work that ended an hour ago for contacts that never appeared here: another process reports them.
-    fn orphans(&self) -> Vec<(ContactId, StoredContact)> {
-        // Imported work is old when it is read, and its contact may be in the part of the log that is not read yet.
-        if !self.shares_cells && self.behind.iter().any(|(log, _)| *log == LogName::Contacts) {
-            return Vec::new();
-        }
+    fn orphans(&self, finished: impl Fn(&ContactId) -> bool) -> Vec<(ContactId, StoredContact)> {
         let Reporting { contacts, agents, .. } = &self.reporting;
         let newest_at = agents.newest_at().unwrap_or_default();
-        let orphan = |contact_id: &&ContactId| {
-            let mut work = agents.handlings.of_contact(contact_id).into_iter().flat_map(|it| it.values());
-            contacts.get(contact_id).is_none()
-                && work.all(|it| it.over_at.is_some_and(|at| at + ORPHANED_AFTER <= newest_at))
+        // Imported work is old when it is read, and its contact may be in the part of the log that is not read yet.
+        let awaited = |(_, cell, _): &RecordRef| {
+            let partition = (LogName::Contacts, *cell);
+            self.behind.contains(&partition) && !self.is_foreign(partition)
         };
-        let orphans = agents.handlings.contacts().filter(orphan).take(CLOSED_COUNT_MAX);
-        orphans.map(|contact_id| (contact_id.clone(), self.folder(contact_id))).collect()
+        let orphan = |(contact_id, work): &(&ContactId, &ContactWork)| {
+            contacts.get(contact_id).is_none()
+                && work
+                    .offers
+                    .values()
+                    .all(|it| it.ended_at.is_none_or(|at| at + ORPHANED_AFTER <= newest_at))
+                && finished(contact_id)
+                && !self.stories.get(*contact_id).is_some_and(|story| story.keys().any(awaited))
+        };
+        let orphans = agents.work.contacts().filter(orphan).take(CLOSED_COUNT_MAX);
+        orphans.map(|(contact_id, _)| (contact_id.clone(), self.stored_form(contact_id))).collect()
     }
 
     /// What the store holds now, and the contacts in memory that it does not hold.
@@ -495,12 +498,12 @@ impl ReportState {
                 self.ended.remove(&(end.at, contact_id.clone()));
             }
             self.reporting.contacts.take_out(contact_id, &digest.record);
-            self.reporting.agents.handlings.take_out(contact_id, &digest.work);
+            self.reporting.agents.work.take_out(contact_id, &digest.work);
             self.stories.remove(contact_id);
         }
         for ((contact_id, _), digest) in checkpoint.orphans.iter().zip(&applied.orphans) {
             if !self.changed.contacts.contains(contact_id) {
-                self.reporting.agents.handlings.take_out(contact_id, &digest.work);
+                self.reporting.agents.work.take_out(contact_id, &digest.work);
                 self.stories.remove(contact_id);
             }
         }

@@ -33,6 +33,8 @@ struct CatchUpProgress {
     partitions: BTreeMap<Partition, Timestamp>,
     /// Those that cannot be read now.
     stopped: BTreeSet<Partition>,
+    /// Those that another one waits for. They are read however far ahead they are.
+    hurried: BTreeSet<Partition>,
     /// The start, current and target position of each partition.
     ways: BTreeMap<Partition, [u64; 3]>,
     began: Instant,
@@ -72,6 +74,7 @@ impl CatchUp {
         let behind = CatchUpProgress {
             partitions: partitions.into_iter().map(|it| (it, Timestamp(i64::MIN))).collect(),
             stopped: BTreeSet::new(),
+            hurried: BTreeSet::new(),
             ways: BTreeMap::new(),
             began: now,
             fact_count: 0,
@@ -141,9 +144,20 @@ impl CatchUp {
         }
         self.0.moved.notify_waiters();
         let near = |behind: &CatchUpProgress| {
-            behind.partitions.values().min().is_none_or(|it| at <= *it + AHEAD_MAX)
+            behind.hurried.contains(&partition)
+                || behind.partitions.values().min().is_none_or(|it| at <= *it + AHEAD_MAX)
         };
         self.until(near).await;
+    }
+
+    /// Sets whether another partition waits for this one. It must then not wait itself, for that one or any other.
+    pub fn hurry(&self, partition: Partition, hurried: bool) {
+        if hurried {
+            self.behind().hurried.insert(partition);
+            self.0.moved.notify_waiters();
+        } else {
+            self.behind().hurried.remove(&partition);
+        }
     }
 
     pub fn caught_up(&self, partition: Partition) {

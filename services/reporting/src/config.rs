@@ -14,7 +14,7 @@ pub struct ReportingConfig {
     /// How often what was folded is stored, in milliseconds: 50 to 60,000. After a crash at most this much is folded
     /// again from the logs.
     pub checkpoint_every_ms: u64,
-    /// The cells whose companies this process reports; all of them when empty. It folds no contacts of other cells. For a company that
+    /// The cells whose companies this process reports; all of them when empty. It keeps no contacts of other cells. For a company that
     /// has moved, it must name the former cells too.
     pub cells: Vec<u32>,
     /// The report store is copied to the archive after so many new records, 1 to 1,000,000,000. A process on an empty disk begins with

@@ -46,6 +46,7 @@ pub fn name_parties(line: &mut FactLine, fact: &AnyFact) {
             | ContactFact::OfferFailed { agent_id, .. }
             | ContactFact::OfferWithdrawn { agent_id, .. }
             | ContactFact::ContactDisconnected { agent_id, .. }
+            | ContactFact::ContactClosedUnanswered { agent_id, .. }
             | ContactFact::ConsultationBegan { agent_id, .. }
             | ContactFact::ConsultationEnded { agent_id: Some(agent_id), .. }
             | ContactFact::ContactJoined { agent_id: Some(agent_id), .. }

@@ -124,8 +124,8 @@ pub(crate) fn partitions(log: &SharedLog, config: &ReportingConfig) -> Vec<Parti
     let all = cells.flat_map(|cell| LogName::ALL.map(|log| (log, cell)));
     all.filter(|(log, cell)| match log {
         LogName::Directory => *cell == Cell(0),
-        // Timesheets cover all cells, so that any process can answer.
-        LogName::Agents => true,
+        // Timesheets cover all cells, so that any process can answer. Their slices are cut from both logs.
+        LogName::Agents | LogName::Contacts => true,
         LogName::Reports
         | LogName::Audit
         | LogName::Threads

@@ -22,9 +22,10 @@ use crate::catch_up::CatchUp;
 /// The pause before a partition that could not be read is read again.
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
 
-/// How long the sign-in of a moved agent waits for the agent's earlier facts, and how often it checks for them.
+/// How long the sign-in of a moved agent waits for the agent's earlier facts.
 const FORMER_CELL_TIME_MAX: Duration = Duration::from_secs(60);
-const FORMER_CELL_CHECK_EVERY: Duration = Duration::from_millis(5);
+/// How often a partition that waits for another one checks on it.
+const CHECK_EVERY: Duration = Duration::from_millis(5);
 
 /// The book, shared by the folds and the RPCs. Held for the time of one record or one answer.
 #[derive(Clone, Default)]
@@ -144,6 +145,7 @@ async fn read<F: Folded + Traced>(
                 catch_up.advanced(partition, delivered.position, at, fact_count).await;
             }
             book.room().await;
+            await_other_half(book, catch_up, partition).await;
         }
     }
     book.lock().caught_up(partition);
@@ -196,8 +198,19 @@ async fn await_former_cell<F: Folded>(book: &SharedBook, catch_up: &CatchUp, out
             tracing::warn!("an agent's earlier facts are in no cell: the timesheet goes on without them");
             return;
         }
-        tokio::time::sleep(FORMER_CELL_CHECK_EVERY).await;
+        tokio::time::sleep(CHECK_EVERY).await;
     }
+}
+
+/// Waits while the other log of the cell lacks too much of this one's work. Time does not tell that for an import, whose facts
+/// are older than those before them.
+async fn await_other_half(book: &SharedBook, catch_up: &CatchUp, partition: Partition) {
+    let Some(other) = book.lock().waits_for(partition) else { return };
+    catch_up.hurry(other, true);
+    while book.lock().waits_for(partition).is_some() {
+        tokio::time::sleep(CHECK_EVERY).await;
+    }
+    catch_up.hurry(other, false);
 }
 
 /// The spans of a fact that was folded live. A rebuild emits none.
@@ -229,8 +242,9 @@ impl Traced for ContactFact {
 mod tests {
     use std::sync::Arc;
 
-    use trunkline_model::samples::{FactRecorder, id, signed_in, signed_out};
-    use trunkline_model::vocabulary::{AgentId, Epoch, LogName, Timestamp};
+    use trunkline_model::facts::ReleaseOutcome;
+    use trunkline_model::samples::{self, FactRecorder, id, signed_in, signed_out};
+    use trunkline_model::vocabulary::{AgentId, ContactEndCause, Epoch, LogName, Timestamp};
     use trunkline_runtime::health::Health;
     use trunkline_runtime_log::facts::FactWriter;
     use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
@@ -238,6 +252,53 @@ mod tests {
     use super::*;
     use crate::hosting::store_now;
     use crate::store::Store;
+    use trunkline_work::BACKLOG_MAX;
+
+    #[tokio::test]
+    async fn the_contacts_log_waits_while_the_agents_log_lacks_too_much_of_its_work() {
+        const RECORD_LEN: usize = 100;
+        const CALL_COUNT: usize = BACKLOG_MAX + 3 * RECORD_LEN;
+        let dir = tempfile::tempdir().unwrap();
+        let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.path().join("log"), "test", 1)).unwrap();
+        let (log, mut pen): (SharedLog, _) = (Arc::new(log), FactRecorder::default());
+        let (mut media, _) = FactWriter::<ContactFact>::open(&log, Cell(0), "media", Epoch(1)).await.unwrap();
+        let (mut state, _) = FactWriter::<AgentFact>::open(&log, Cell(0), "agents", Epoch(1)).await.unwrap();
+        let calls: Vec<_> = (0..CALL_COUNT).map(|it| samples::call(&format!("c{it}"))).collect();
+        for calls in calls.chunks(RECORD_LEN) {
+            let facts = calls
+                .iter()
+                .flat_map(|it| [it.arrived(), it.connected(), it.ended(ContactEndCause::Completed)]);
+            media.append(&pen.outcome(0, facts)).unwrap().await.unwrap();
+            let facts = calls
+                .iter()
+                .flat_map(|it| [it.reserved(), it.accepted(), it.released(ReleaseOutcome::Completed)]);
+            state.append(&pen.outcome(0, facts)).unwrap().await.unwrap();
+        }
+
+        let [contacts, agents] = [LogName::Contacts, LogName::Agents].map(|it| (it, Cell(0)));
+        let book = SharedBook::default();
+        book.lock().follow([contacts, agents]);
+        let catch_up = CatchUp::new(Health::new().component("reporting"), [contacts, agents]);
+        // Time holds no import back, because its facts are older than those before them.
+        catch_up.hurry(contacts, true);
+        let first = tokio::spawn(follow::<ContactFact>(
+            log.clone(),
+            Cell(0),
+            book.clone(),
+            catch_up.clone(),
+            Telemetry::off(),
+        ));
+        // A partition that is this far ahead goes on only when the other one waits for it, or has caught up.
+        catch_up.advanced(agents, Position(0), Timestamp(86_400_000), 0).await;
+        assert_eq!(book.lock().reporting.contacts.len(), BACKLOG_MAX + RECORD_LEN);
+
+        let second =
+            tokio::spawn(follow::<AgentFact>(log, Cell(0), book.clone(), catch_up.clone(), Telemetry::off()));
+        catch_up.done().await;
+        [first, second].iter().for_each(tokio::task::JoinHandle::abort);
+        let work = &book.lock().reporting.agents;
+        assert_eq!((work.work.contacts().count(), work.fold.contacts().len()), (CALL_COUNT, 0));
+    }
 
     /// Agents of a year ago have booked 90,000 quarter-hours, which are read within a moment.
     #[tokio::test]

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use trunkline_reporting_rules::ContactRecord;
 
-use crate::rows::StoredContact;
+use crate::rows::{StoredContact, talk_only};
 use crate::store::{Checkpoint, Store, StoreError};
 
 const BATCH_LEN: usize = 20_000;
@@ -15,8 +15,10 @@ pub fn write(data_dir: &Path, contacts: impl IntoIterator<Item = ContactRecord>)
     let (mut batch, mut count) = (Checkpoint::default(), 0);
     let mut contacts = contacts.into_iter().peekable();
     while let Some(record) = contacts.next() {
-        let contact_id = record.contact_id.clone();
-        batch.closed.push((contact_id, StoredContact { record: Some(record), ..StoredContact::default() }));
+        let (contact_id, work) = (record.contact_id.clone(), talk_only(&record));
+        batch
+            .closed
+            .push((contact_id, StoredContact { record: Some(record), work, ..StoredContact::default() }));
         count += 1;
         if batch.closed.len() == BATCH_LEN || contacts.peek().is_none() {
             store.apply(&batch)?;

@@ -169,12 +169,13 @@ impl StoreService for HostedReports {
         let (rebuilt, path) = (rebuilt.to_owned(), self.file().path().to_owned());
         let partitions = partitions(&self.platform.log, &self.config);
         let old_count = self.book.lock().record_count();
-        let (shared, followed) = (self.book.clone(), partitions.clone());
+        let (shared, followed, cells) = (self.book.clone(), partitions.clone(), self.config.cells.clone());
         let store = blocking(move || {
             let _writer = shared.writer();
             rename_into_place(&rebuilt, &path).map_err(|error| StoreError::file(&path, error))?;
             let (store, mut book) = Store::open_or_quarantine(&path)?;
             book.follow(followed);
+            book.report_cells(&cells);
             let mut old = shared.lock();
             book.take_definitions(&mut old);
             *old = book;

@@ -38,6 +38,7 @@ use trunkline_reporting_api::v1::privacy_service_server::PrivacyServiceServer;
 use trunkline_reporting_api::v1::report_store_service_server::{
     ReportStoreService, ReportStoreServiceServer,
 };
+use trunkline_reporting_api::v1::reported_work_service_server::ReportedWorkServiceServer;
 use trunkline_reporting_api::v1::reporting_service_server::ReportingServiceServer;
 use trunkline_reporting_api::v1::script_service_server::ScriptServiceServer;
 use trunkline_reporting_api::v1::{RebuildReportStoreRequest, RebuildReportStoreResponse};
@@ -105,7 +106,7 @@ pub fn run(
         })
         .await??;
         let published = publisher::up_to_date(&platform.log, &config, published).await?;
-        let (store, mut book) = up_to_date(&platform.log, store, book).await?;
+        let (store, mut book) = up_to_date(&platform.log, &config, store, book).await?;
         // A book that starts empty answers nothing until it has caught up.
         let anew = book.watermarks.is_empty();
         let rebuilt = rebuild_path(&path);
@@ -147,6 +148,7 @@ pub fn run(
         let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
             .add_service(ScriptServiceServer::new(ScriptApi::new(reports.clone(), &platform)))
             .add_service(ActivitySpanServiceServer::new(reports.clone()))
+            .add_service(ReportedWorkServiceServer::new(reports.clone()))
             .add_service(DemandServiceServer::new(reports.clone()))
             .add_service(IntradayServiceServer::new(reports.with_workforce(&platform)))
             .add_service(PrivacyServiceServer::new(privacy))
@@ -168,19 +170,26 @@ pub fn run(
     })
 }
 
-/// The stored book, if the logs contain everything that it was folded from. Otherwise they are different logs, and it starts
-/// over.
+/// The stored book, if the logs contain everything that it was folded from, and it has the contacts of the process's cells.
+/// Otherwise it starts over.
 async fn up_to_date(
     log: &SharedLog,
+    config: &ReportingConfig,
     store: Store,
-    book: ReportState,
+    mut book: ReportState,
 ) -> Result<(Store, ReportState), ReportingError> {
-    if !is_ahead(log, &book).await? {
+    book.report_cells(&config.cells);
+    if book.lacks_contacts() {
+        tracing::warn!("report store lacks the contacts of a cell in `cells`; it is set aside and rebuilt");
+    } else if is_ahead(log, &book).await? {
+        tracing::warn!("report store is ahead of the log; it is set aside and rebuilt");
+    } else {
         return Ok((store, book));
     }
-    tracing::warn!("report store is ahead of the log; it is set aside and rebuilt");
     drop(book);
-    Ok(tokio::task::spawn_blocking(move || store.begin_anew()).await??)
+    let (store, mut book) = tokio::task::spawn_blocking(move || store.begin_anew()).await??;
+    book.report_cells(&config.cells);
+    Ok((store, book))
 }
 
 /// Whether a book was folded from records that the logs lack.

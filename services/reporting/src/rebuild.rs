@@ -33,7 +33,7 @@ pub(crate) async fn build(
 ) -> Result<(), ReportingError> {
     let path = path.to_owned();
     let (store, book) = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
-    let (store, mut book) = up_to_date(&platform.log, store, book).await?;
+    let (store, mut book) = up_to_date(&platform.log, config, store, book).await?;
     let partitions = partitions(&platform.log, config);
     book.follow(partitions.iter().copied());
     let book = SharedBook::new(book);

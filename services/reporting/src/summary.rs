@@ -53,7 +53,8 @@ pub(crate) fn in_memory(book: &ReportState) -> Result<(StoreSummary, Option<Stor
     for (partition, mark) in &book.watermarks {
         if [LogName::Contacts, LogName::Agents].contains(&partition.0) {
             let end = mark.position.0 + 1;
-            summary.read.insert(*partition, end..end);
+            // Of another process's contacts it has only the agents' time.
+            summary.read.insert(*partition, if mark.foreign { 0..end } else { end..end });
         }
     }
     let (past, records) = book.whole()?;
@@ -61,7 +62,7 @@ pub(crate) fn in_memory(book: &ReportState) -> Result<(StoreSummary, Option<Stor
         let Some(company_id) = &record.company_id else { continue };
         let (company_id, at) = (company_id.as_str(), record.arrived_at);
         summary.add(company_id, at, &[(LISTED, 1)]);
-        summary.add(company_id, at, &contact_totals(&stays(record, &book.reporting.agents.handlings, at)));
+        summary.add(company_id, at, &contact_totals(&stays(record, &book.reporting.agents, at)));
     }
     for ((at, _), quarter) in book.unstored(past.as_ref()) {
         quarter.totals().for_each(|(company_id, figure)| summary.add(company_id, *at, &[figure]));

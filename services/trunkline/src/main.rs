@@ -115,6 +115,8 @@ enum Command {
     Report(reports::report::ReportArgs),
     /// Print the invoice of a company for a month, as a table, PDF, XML, CSV or XLSX; issue, cancel, credit and list invoices.
     Invoice(billing::invoice::InvoiceArgs),
+    /// Lead from a month's report to each line of its invoice, and list the contacts of a row.
+    Reconcile(billing::reconcile::ReconcileArgs),
     /// Show where the time of a month went, list suspended work, and release it.
     Work(billing::work::WorkArgs),
     /// List and record costs that a company's contract passes on, such as a carrier's bill.
@@ -218,6 +220,7 @@ fn main() -> ExitCode {
             Command::Invoice(args) => billing::invoice::run(args).await,
             Command::Work(args) => billing::work::run(args).await,
             Command::Costs(args) => billing::costs::run(args).await,
+            Command::Reconcile(args) => billing::reconcile::run(args).await,
             Command::Margin(args) => billing::margin::run(args).await,
             Command::Contact(args) => inspect::contact::run(args).await,
             Command::Leads(command) => campaigns::leads::run(command).await,

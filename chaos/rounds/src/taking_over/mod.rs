@@ -33,6 +33,8 @@ const KEPT_PERCENT_MIN: usize = 95;
 const SILENCE_MS_MAX: i64 = 5_000;
 /// How far the end of a conversation in the log may be from the time at which all parties hang up, in ms.
 const TALK_OFF_MS_MAX: i64 = 2_000;
+/// How far an outage may differ from the silence that the parties heard, in ms. It begins at the node's last lease renewal.
+const OUTAGE_OFF_MS_MAX: i64 = 1_500;
 /// How long the calls may take to be up.
 const UP_WITHIN: Duration = Duration::from_secs(60);
 /// How long the calls go on after the node's death.
@@ -229,6 +231,15 @@ async fn judge(
     let apart = apart.map(|it| (it.connected_at + it.talked_ms - gone_at).abs());
     let talk_off_ms = apart.max().unwrap_or(0);
     check("talk is counted to its end", talk_off_ms <= TALK_OFF_MS_MAX, format!("{talk_off_ms} ms apart"));
+    let outages = || contacts().filter(|it| it.cause == "completed").map(|it| it.outage_ms());
+    let (shortest, longest) = (outages().min().unwrap_or(0), outages().max().unwrap_or(0));
+    let heard =
+        silences.first().copied().unwrap_or(0) - OUTAGE_OFF_MS_MAX..=silence_ms_max + OUTAGE_OFF_MS_MAX;
+    check(
+        "the silence is outage",
+        shortest > 0 && heard.contains(&shortest) && heard.contains(&longest),
+        format!("{shortest} to {longest} ms, and at most {silence_ms_max} ms of silence"),
+    );
 
     // The lost node stays down. All other services must know of every call.
     cluster.caught_up(&operator).await?;
@@ -238,7 +249,7 @@ async fn judge(
     let invoice = operator.get("/v1/companies/cmp_keep/invoices/running").await?;
     let sum = |name| list(&invoice, "lines").iter().map(|line| int(line, name)).sum::<i64>();
     let (items, billed_ms) = (sum("item_count"), sum("measured_ms"));
-    let talked_ms: i64 = contacts().map(|it| it.talk_between_facts_ms).sum();
+    let talked_ms: i64 = contacts().map(|it| it.talk_between_facts_ms - it.outage_ms()).sum();
     let once = items == CALL_COUNT as i64 && billed_ms == talked_ms;
     check("the invoice has each call once", once, format!("{items} items, {billed_ms} of {talked_ms} ms"));
     let verified = cluster.trunkline().run(&["verify", "--json"]).await?;

@@ -4,10 +4,10 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_model::facts::{AgentFact, Recorded};
-use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
-use trunkline_reporting_rules::Agents;
+use trunkline_agent_state_rules::index_of;
+use trunkline_model::facts::{AgentFact, Outcome, Recorded};
+use trunkline_model::vocabulary::{AgentId, Epoch, Millis, Timestamp};
+use trunkline_reporting_rules::Reporting;
 
 use super::{Committed, Verdict};
 
@@ -47,19 +47,20 @@ impl SecondsAddUp {
     }
 
     pub(crate) fn end<'a>(&self, facts: impl Iterator<Item = &'a Recorded<AgentFact>>) -> Verdict {
-        let mut timesheets = Agents::default();
-        facts.for_each(|fact| timesheets.fold(fact));
-        let until = timesheets.newest_at().unwrap_or_default();
+        let (mut reporting, facts) = (Reporting::default(), Vec::from_iter(facts.cloned()));
+        // The facts of one decision are one record.
+        for record in
+            facts.chunk_by(|one, next| index_of(&one.meta.event_id) == index_of(&next.meta.event_id))
+        {
+            reporting.fold_agents(&Outcome { epoch: Epoch(1), consumed: Vec::new(), facts: record.to_vec() });
+        }
+        let until = reporting.agents.newest_at().unwrap_or_default();
+        let sheets = reporting.agents.sheets_until(until);
         for (agent_id, (since, total)) in &self.0 {
-            let open = since.map_or(Millis::ZERO, |since| until.max(since).since(since));
-            let sheet = timesheets.sheets().get(agent_id);
-            let signed_in = sheet.map_or(Millis::ZERO, |it| it.signed_in_ms(until));
-            let booked = sheet.map_or(Millis::ZERO, |it| it.booked_until(until).values().copied().sum());
-            if signed_in != *total + open || booked != signed_in {
-                let was = *total + open;
-                return Err(format!(
-                    "{agent_id} was signed in for {was}, reported {signed_in}, booked {booked}"
-                ));
+            let was = *total + since.map_or(Millis::ZERO, |since| until.max(since).since(since));
+            let booked = sheets.get(agent_id).map_or(Millis::ZERO, |it| it.booked.values().copied().sum());
+            if booked != was {
+                return Err(format!("{agent_id} was signed in for {was}, and the timesheet has {booked}"));
             }
         }
         Ok(())

@@ -10,7 +10,7 @@ use trunkline_sim::{Bug, Plan, Tally, run};
 const SEED_COUNT: u64 = 80;
 const SEED_COUNT_LONG: u64 = 5_000;
 
-fn number(name: &str) -> Option<u64> {
+pub fn number(name: &str) -> Option<u64> {
     let text = std::env::var(name).ok()?;
     Some(text.parse().unwrap_or_else(|_| panic!("{name}={text} is not a number")))
 }

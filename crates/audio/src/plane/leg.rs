@@ -86,6 +86,7 @@ pub(super) struct Leg {
     /// Random numbers: for the numbering of packets, the spread of reports, and the CNAME (RFC 7022 §4.2).
     random: [u64; 3],
     stats: LegStats,
+    heard_at: Option<Instant>,
 }
 
 struct Peer {
@@ -115,6 +116,7 @@ impl Leg {
             g722: [None, None],
             random,
             stats: LegStats::default(),
+            heard_at: None,
         }
     }
 
@@ -141,7 +143,8 @@ impl Leg {
             ..rtcp.quality(now)
         });
         let lost_count = quality.as_ref().map_or(0, |it| it.inbound_lost_count);
-        LegStats { lost_count, quality, ..self.stats.clone() }
+        let silent_for = self.heard_at.map(|at| now.saturating_duration_since(at));
+        LegStats { lost_count, silent_for, quality, ..self.stats.clone() }
     }
 
     /// Whether the leg hears music, so that no other leg hears it.
@@ -180,6 +183,7 @@ impl Leg {
                 return Received::Other;
             }
             rtcp.reception.count(&header);
+            self.heard_at = Some(now);
             return Received::Skipped;
         };
         let latched = match self.transport.latch.check_source(now, source, header.ssrc, header.sequence) {
@@ -196,6 +200,7 @@ impl Leg {
             rtcp.reception.jitter.update(clock, header.timestamp, header.marker);
         }
         self.stats.rtp_received_count += 1;
+        self.heard_at = Some(now);
         self.stats.received_bytes += payload.len() as u64;
         if remote.held {
             return Received::Skipped;

@@ -1,5 +1,7 @@
 //! The counts of a leg, and the loss and jitter of a stream as RFC 3550 defines them.
 
+use std::time::Duration;
+
 use trunkline_model::facts::LegQuality;
 use trunkline_model::vocabulary::Millis;
 
@@ -35,6 +37,8 @@ pub struct LegStats {
     /// Packets that the system refused to send.
     pub send_failed_count: u64,
     pub rtcp_received_count: u64,
+    /// The time since the peer's last RTP packet, comfort noise included. `None` before its first.
+    pub silent_for: Option<Duration>,
     pub(super) quality: Option<LegQuality>,
 }
 

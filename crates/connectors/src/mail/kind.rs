@@ -84,7 +84,7 @@ const AUTO_REPLY_SUBJECTS: &[&str] = &[
 pub enum MailKind {
     /// A person.
     Person,
-    /// A mailing list, a newsletter or a no-reply sender. It may need work, but gets no automatic reply.
+    /// A mailing list, a newsletter, a no-reply sender, or what a spam filter has flagged. It may need work, but gets no automatic reply.
     Bulk,
     /// A program that says so, such as a web form or a shop.
     Generated,
@@ -141,7 +141,7 @@ impl Signs<'_> {
                 MailKind::AutoReply
             } else if self.is_auto_submitted() || self.has_null_sender() {
                 MailKind::Generated
-            } else if self.is_bulk() {
+            } else if self.is_bulk() || self.is_flagged_as_spam() {
                 MailKind::Bulk
             } else {
                 MailKind::Person
@@ -256,6 +256,14 @@ impl Signs<'_> {
                 .iter()
                 .any(|it| self.header(it).is_some_and(|it| it != "no"))
             || self.has_auto_reply_subject()
+    }
+
+    /// The verdicts of SpamAssassin, Rspamd and Exchange. Exchange takes a confidence level from 5 on as spam.
+    fn is_flagged_as_spam(&self) -> bool {
+        let says_yes =
+            |name: &&str| self.header(name).is_some_and(|it| it.starts_with("yes") || it == "true");
+        let level = self.header("x-ms-exchange-organization-scl").and_then(|it| it.parse::<i8>().ok());
+        ["x-spam-flag", "x-spam-status", "x-spam"].iter().any(says_yes) || level.is_some_and(|it| it >= 5)
     }
 
     fn is_bulk(&self) -> bool {

@@ -132,6 +132,22 @@ fn automatic_mail_is_told_from_a_customer_who_uses_the_same_words() {
 }
 
 #[test]
+fn mail_that_a_spam_filter_has_flagged_is_bulk() {
+    for (header, kind) in [
+        ("X-Spam-Flag: YES", MailKind::Bulk),
+        ("X-Spam-Flag: NO", MailKind::Person),
+        ("X-Spam-Status: Yes, score=7.1 required=5.0", MailKind::Bulk),
+        ("X-Spam-Status: No, score=-1.9 tests=BAYES_00", MailKind::Person),
+        ("X-Spam: Yes", MailKind::Bulk),
+        ("X-MS-Exchange-Organization-SCL: 5", MailKind::Bulk),
+        ("X-MS-Exchange-Organization-SCL: 1", MailKind::Person),
+        ("X-MS-Exchange-Organization-SCL: -1", MailKind::Person),
+    ] {
+        assert_eq!(parse(&format!("{HEAD}{header}\r\n\r\nBuy now")).kind, kind, "{header}");
+    }
+}
+
+#[test]
 fn the_signs_of_a_thread_come_most_direct_first() {
     let reply = parse(
         "From: a@example.com\nTo: Help+T0ken@Shop.example, help+x@other.example\nSubject: Re: a [#x] [#41]\n\

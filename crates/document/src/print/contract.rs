@@ -96,7 +96,7 @@ fn price(it: &Price) -> Map {
         .texts("wrap_up_codes", &it.wrap_up_codes)
         .texts("counts", it.activities.iter().filter(|_| !usual).map(|it| it.as_str()))
         .when("simultaneous", it.simultaneous == Simultaneous::Each, "each")
-        .span("first_increment", it.steps.first_ms, 1_000)
+        .span("first_increment", it.steps.first_ms, it.steps.next_ms.0)
         .span("increment", it.steps.next_ms, 1_000)
         .when("rounding", it.steps.rounding == Rounding::Nearest, "nearest")
         .when("seconds", it.steps.seconds == Seconds::Down, "down")

@@ -15,13 +15,14 @@ parts! {
         version: DocumentSchema = NEEDED, "1, 2, 3, …";
         /// When it takes effect; a first version may be retroactive. Without it, the date of the revision that adds it.
         effective_from: Option<Text> = NOTHING, "`2026-01-01` or `2026-01-01T00:00:00Z`";
-        /// What is paid for: talk time; with hold and wrap-up; or the signed-in time of the agents with this `team_company`.
+        /// What is paid for: the conversation, hold included; that with wrap-up and the time of consulted colleagues; or the
+        /// signed-in time of the agents with this `team_company`. Outages are free.
         unit: Text = NEEDED, "`talk_time`, `work_time` or `signed_in_time`";
         /// The price, with at most six decimals.
         price: Text = NEEDED, "`0.12 EUR per minute` or `per hour`";
-        /// The least that is charged for one contact or session.
-        first_increment: Text = NEEDED, "span, at most 1h";
-        /// Longer times are rounded up to multiples of this.
+        /// The least that is charged for one contact or session. Without it, one `increment`.
+        first_increment: Option<Text> = NOTHING, "span, at most 1h";
+        /// Time beyond the first increment is rounded up to multiples of this.
         increment: Text = NEEDED, "span, at most 1h";
         /// The least that a month costs.
         monthly_minimum: Option<Text> = NOTHING, "`500.00 EUR`";
@@ -62,12 +63,13 @@ parts! {
         /// Only contacts with one of these wrap-up codes. Needed for `results`.
         wrap_up_codes: Vec<Text> = NOTHING, "list of text";
         /// Which seconds count. Without it, of contacts talk, hold, consultation and wrap-up; of teams all signed-in time.
+        /// An outage never counts, also if `lost` is named.
         counts: Vec<Text> = NOTHING, "list of `ring`, `talk`, `hold`, `consultation`, `wrap_up`, `outside`, `overflow`, `automated`, `lost`, `idle`, `paused`, `stand_by`";
         /// What an agent's second costs that was for several contacts: it is divided among them, or charged to each.
         simultaneous: Option<Text> = "shared", "`shared` or `each`";
-        /// The least that is charged for one contact or session.
-        first_increment: Option<Text> = "1s", "span, at most 1h";
-        /// Longer times are rounded to multiples of this.
+        /// The least that is charged for one contact or session. Without it, one `increment`.
+        first_increment: Option<Text> = NOTHING, "span, at most 1h";
+        /// Time beyond the first increment is rounded to multiples of this.
         increment: Option<Text> = "1s", "span, at most 1h";
         /// Whether time beyond the first increment is rounded up or to the nearest.
         rounding: Option<Text> = "up", "`up` or `nearest`";

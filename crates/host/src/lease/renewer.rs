@@ -39,6 +39,7 @@ impl LeaseRenewer {
             };
             match answer {
                 Ok(renewed) => {
+                    self.tenure.learn_feature_level(renewed.feature_level);
                     if let Some(by) = ahead(sent_at, renewed.expires_at_ms, self.ttl) {
                         // The clock was set forward, so this renewal does not extend the tenure.
                         tracing::warn!(

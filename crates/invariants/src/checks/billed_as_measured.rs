@@ -1,4 +1,5 @@
-//! Billed time is the measured time between the facts that an item names, rounded up by the contract's increments. Work that goes
+//! Billed time is the time of the work's slices, rounded up by the contract's increments. An item of an earlier release may
+//! instead have the time between the facts that it names; `agent_time_agrees` bounds that difference. Work that goes
 //! over a change of price or the end of a month has an item for each part, and together they measure that time. Each piece of work
 //! is billed once, and no two items of one unit overlap for one agent. Items of digital contacts may overlap, because each is billed
 //! by its own time.
@@ -8,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_billing_rules::{Engagements, Item, Ledger, Talks, Terms, Work, billed, rate};
+use trunkline_billing_rules::{Item, Ledger, Terms, billed, rate};
 use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, LogFact, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
@@ -20,16 +21,13 @@ use crate::history::{History, facts};
 
 pub const INVARIANT: Invariant = Invariant {
     name: "billed_as_measured",
-    promise: "an item bills the time between its facts, once, without overlap, and no work is left out",
+    promise: "an item bills the time of its work, once, without overlap, and no work is left out",
     check,
 };
 
 /// Measures every item again, and looks for work without one.
 pub fn check(history: &History) -> Vec<Violation> {
-    let mut terms = Terms::default();
-    for seen in history.directory_facts() {
-        terms.fold(&Recorded { meta: seen.meta.clone(), fact: seen.fact.clone() });
-    }
+    let terms = history.terms();
     let mut ledger = Ledger::default();
     let mut twice = Vec::new();
     for seen in history.billing_facts() {
@@ -39,7 +37,7 @@ pub fn check(history: &History) -> Vec<Violation> {
             twice.push(Violation::at(INVARIANT.name, seen.place, &seen.meta.event_id, "priced before"));
         }
     }
-    let times = times(history);
+    let (times, sliced) = (times(history), sliced(history, &terms));
     let written: BTreeSet<&ContactId> = facts(&history.contacts)
         .filter_map(|seen| match &seen.fact {
             ContactFact::ContactDescribed { contact_id, about } if about.channel != Channel::Voice => {
@@ -55,8 +53,9 @@ pub fn check(history: &History) -> Vec<Violation> {
         match measure(item, &times) {
             Err(message) => found.push(wrong(message)),
             Ok((measured, begin, end)) => {
-                if measured != item.measured_ms {
-                    found.push(wrong(format!("its facts measure {measured}, it says {}", item.measured_ms)));
+                let sliced = sliced.get(&item.item_id).copied().unwrap_or(measured);
+                if ![sliced, measured].contains(&item.measured_ms) {
+                    found.push(wrong(format!("its slices measure {sliced}, it says {}", item.measured_ms)));
                 }
                 if item.contact_id.as_ref().is_none_or(|contact_id| !written.contains(contact_id)) {
                     let spans = spans.entry((item.agent_id.as_ref(), item.unit)).or_default();
@@ -70,6 +69,20 @@ pub fn check(history: &History) -> Vec<Violation> {
     found.extend(left_out(history, &ledger));
     found.extend(unmeasured(history));
     found
+}
+
+/// The time of each piece of work and of each of its parts, by their items.
+fn sliced(history: &History, terms: &Terms) -> BTreeMap<ItemId, Millis> {
+    let mut times = BTreeMap::new();
+    for work in history.billable_work(|_, _, _| true) {
+        times.extend(work.measured.ok().map(|it| (work.item_id.clone(), it)));
+        for fact in rate(terms, &work) {
+            if let BillingFact::UsageRated { item_id, measured_ms, .. } = fact {
+                times.insert(item_id, measured_ms);
+            }
+        }
+    }
+    times
 }
 
 /// When each fact that can bound work happened.
@@ -113,9 +126,10 @@ fn increments(terms: &Terms, item: &Item) -> Option<String> {
         return Some(format!("no contract {} version {}", item.contract_id, item.contract_version));
     };
     let mut expected = billed(item.measured_ms, contract.first_increment_ms, contract.increment_ms);
-    // Time is rounded once for all parts of the work, and the last part gets the difference.
+    // Time is rounded once for all parts of the work, by the first one's version, and the last part gets the difference.
     let added = item.billed_ms - item.measured_ms;
-    let most = contract.first_increment_ms + contract.increment_ms;
+    let versions = (1..=item.contract_version).filter_map(|it| terms.contract(&item.contract_id, it));
+    let most = versions.map(|it| it.first_increment_ms + it.increment_ms).max().unwrap_or_default();
     if offset(item).is_some() && Millis::ZERO <= added && added < most {
         expected = item.billed_ms;
     }
@@ -152,23 +166,8 @@ fn left_out(history: &History, ledger: &Ledger) -> Vec<Violation> {
         let read = consumed.get(&(LogName::Directory, *cell)).is_none_or(|last| record.position <= *last);
         record.outcome.facts.iter().filter(|_| read).for_each(|it| terms.fold(it));
     }
-    let mut work: Vec<Work> = Vec::new();
-    let mut talks = Talks::default();
-    for (cell, record) in &history.contacts {
-        let ended: Vec<Work> = record.outcome.facts.iter().flat_map(|it| talks.fold(it)).collect();
-        if seen_end(LogName::Contacts, *cell, record.position) {
-            work.extend(ended);
-        }
-    }
-    let mut engagements: BTreeMap<Cell, Engagements> = BTreeMap::new();
-    for (cell, record) in &history.agents {
-        let ended = engagements.entry(*cell).or_default().fold(&record.outcome);
-        if seen_end(LogName::Agents, *cell, record.position) {
-            work.extend(ended);
-        }
-    }
-    // Earlier versions wrote no entry for a lost wait, which has no price.
-    let open = work.iter().filter(|it| !ledger.contains(&it.item_id) && !it.is_lost_wait());
+    let work = history.billable_work(seen_end);
+    let open = work.iter().filter(|it| !ledger.contains(&it.item_id));
     let priced: Vec<BillingFact> = open.flat_map(|it| rate(&terms, it)).collect();
     let missing: BTreeSet<&ItemId> =
         priced.iter().filter_map(BillingFact::item_id).filter(|it| !ledger.contains(it)).collect();

@@ -58,7 +58,8 @@ fn rounded_once<'a>(terms: &Terms, items: impl Iterator<Item = &'a Item>) -> Vec
     }
     let wrong =
         contacts.into_iter().filter(|(_, items)| items.len() > 1).filter_map(|((contact_id, _), items)| {
-            let version = contract(items.iter().min_by_key(|it| it.occurred_at - it.measured_ms)?)?;
+            let timed = items.iter().filter(|it| it.measured_ms > Millis::ZERO);
+            let version = contract(timed.min_by_key(|it| it.occurred_at - it.measured_ms - it.outage_ms)?)?;
             let measured: Millis = items.iter().map(|it| it.measured_ms).sum();
             let charged: Millis = items.iter().map(|it| it.billed_ms).sum();
             let (first, next) = (version.first_increment_ms.0, version.increment_ms.0.max(1));

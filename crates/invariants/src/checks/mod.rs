@@ -16,6 +16,7 @@ pub mod reservations_expire;
 pub mod served_are_invoiced;
 pub mod served_in_order;
 pub mod stale_epochs_are_void;
+pub mod statements_reconcile;
 pub mod streams_have_no_gaps;
 pub mod visits_end_once;
 pub mod work_seconds_add_up;
@@ -87,6 +88,7 @@ pub const INVARIANTS: &[Invariant] = &[
     lines_sum_their_items::INVARIANT,
     agent_time_agrees::INVARIANT,
     served_are_invoiced::INVARIANT,
+    statements_reconcile::INVARIANT,
     oversight::offers_are_certified::INVARIANT,
     oversight::changes_are_approved::INVARIANT,
     campaigns::one_call_per_person::INVARIANT,

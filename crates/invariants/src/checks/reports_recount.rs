@@ -1,7 +1,8 @@
 //! Reports equal a recount: `entered = answered + abandoned + flowed_out + waiting`, queue by queue.
 //!
-//! A contact is offered to a queue once. If it overflows and returns, its last exit counts. Callbacks and outbound calls
-//! are offered to no queue, because no caller waits on the line, until an agent transfers them to another one.
+//! A contact is offered to a queue once. If it overflows and returns, its last exit counts. Callbacks, outbound
+//! calls and campaign calls are offered to no queue, also after a transfer. A queue that an agent consults is offered the
+//! contact only when the agent hands the caller over to the colleague that answered.
 //!
 //! The recount has no intervals, segments or folds: it counts facts. A visit that ended with its contact, as after the
 //! loss of a node, counts as flowed out.
@@ -10,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_model::facts::{ContactFact, Recorded};
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{CompanyId, ContactEndCause, ContactId, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactEndCause, ContactId, QueueId, Timestamp};
 use trunkline_reporting_rules::{Reporting, VisitCounts};
 
 use super::{Invariant, Violation};
@@ -72,8 +73,10 @@ struct Contact<'a> {
     waits_in: Option<Queue<'a>>,
     /// It is in a queue, as an offered contact or not.
     queued: bool,
-    /// Its caller is not on the line.
+    /// The centre has called its customer, or is to.
     dialled: bool,
+    /// The colleague that is on the line for a consultation, with that colleague's queue.
+    consulted: Option<(&'a AgentId, Queue<'a>)>,
 }
 
 impl<'a> Contact<'a> {
@@ -121,8 +124,24 @@ fn recount(history: &History) -> BTreeMap<Queue<'_>, VisitCounts> {
             ContactFact::ContactConnected { .. } => {
                 contact.leave(Wait::Answered);
                 contact.of_this_wait.clear();
-                contact.dialled = false;
             }
+            ContactFact::ConsultationBegan { company_id, queue_id, agent_id, .. } => {
+                contact.consulted = Some((agent_id, (company_id, queue_id)));
+            }
+            ContactFact::ConsultationEnded { .. } => contact.consulted = None,
+            ContactFact::ContactDisconnected { agent_id, .. } => {
+                contact.consulted.take_if(|(colleague_id, _)| *colleague_id == agent_id);
+            }
+            ContactFact::ContactTransferred { to_agent_id, .. } => {
+                let consulted = contact.consulted.take();
+                if let Some((_, queue)) = consulted.filter(|(it, _)| Some(*it) == to_agent_id.as_ref()) {
+                    contact.enter(queue);
+                    contact.leave(Wait::Answered);
+                    contact.of_this_wait.clear();
+                }
+            }
+            // Spam and a contact that needs no answer are offered to no queue.
+            fact if fact.exemption().is_some() => contact.queues.values_mut().for_each(|wait| *wait = None),
             ContactFact::ContactAbandoned { .. }
             | ContactFact::ContactEnded { cause: ContactEndCause::Abandoned, .. } => {
                 contact.leave(Wait::Abandoned);

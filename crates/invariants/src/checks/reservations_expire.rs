@@ -2,7 +2,7 @@
 //! return.
 //!
 //! Otherwise an agent stays reserved for a caller who left long ago. The facts carry the machine's time: a deadline
-//! takes effect before any fact with a later time.
+//! takes effect before any fact with a later time. An import writes without the machine.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ pub fn check(history: &History) -> Vec<Violation> {
     // The deadline of an unaccepted offer, whatever happens to its node.
     let mut offered: BTreeMap<(Cell, &OfferId), Timestamp> = BTreeMap::new();
     let mut found = Vec::new();
-    for seen in history.agent_facts() {
+    for seen in history.agent_facts().filter(|it| !it.meta.imported()) {
         let now = seen.meta.occurred_at;
         let cell = seen.place.cell;
         let overdue: Vec<_> = deadlines

@@ -8,14 +8,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_billing_rules::{Ledger, Month, Terms, contacts_invoiced};
+use trunkline_billing_rules::{Ledger, Month, contacts_invoiced};
 use trunkline_model::contact::{ContactHistory, QueueOutcome};
 use trunkline_model::facts::{
     Activity, BillingFact, ContactFact, Contract, FlowOutReason, Measure, Price, PricedPer, UsageUnit,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{CompanyId, ContactId, OfferId, Timestamp};
-use trunkline_reporting_rules::{Figures, HandlingIndex, Reporting, Scope, stays};
+use trunkline_reporting_rules::{Figures, Scope, stays};
+use trunkline_work::{Finished, WorkActivity};
 
 use super::{Invariant, Violation};
 use crate::history::History;
@@ -28,8 +29,8 @@ pub const INVARIANT: Invariant = Invariant {
 
 /// Counts each contact that has ended in the facts, in reports and on the invoices of all months.
 pub fn check(history: &History) -> Vec<Violation> {
-    let (terms, mut reporting) = (terms(history), Reporting::default());
-    history.contacts.iter().flat_map(|(_, it)| &it.outcome.facts).for_each(|it| reporting.contacts.fold(it));
+    let (terms, (reporting, finished)) = (history.terms(), history.reporting());
+    let lost: BTreeSet<&OfferId> = finished.iter().filter_map(all_outage).collect();
     let mut served: BTreeMap<&ContactId, Vec<&OfferId>> = BTreeMap::new();
     for seen in history.contact_facts() {
         if let ContactFact::ContactConnected { contact_id, offer_id, .. }
@@ -46,7 +47,7 @@ pub fn check(history: &History) -> Vec<Violation> {
         let offers = served.get(contact_id).map_or(&[][..], Vec::as_slice);
         let was = if offers.is_empty() { "never served" } else { "served" };
         let mut figures = Figures::default();
-        figures.add_contact(&stays(record, &HandlingIndex::default(), end.at), Scope::COMPANY);
+        figures.add_contact(&stays(record, &reporting.agents, end.at), Scope::COMPANY);
         if figures.work.handled_count != u64::from(!offers.is_empty()) {
             let message = format!("{was}, and handled {} times in reports", figures.work.handled_count);
             found.push(Violation::of(INVARIANT.name, contact_id, message));
@@ -54,7 +55,10 @@ pub fn check(history: &History) -> Vec<Violation> {
         // Work that billing has not priced yet is `billed_as_measured`'s concern.
         let Some(entries) = entries.get(contact_id) else { continue };
         let contracts = terms.contracts_in(company_id, entries.from, entries.to.max(end.at));
-        let first_priced = offers.first().is_some_and(|it| entries.offers.contains(name(it.as_str(), '_')));
+        let first_priced = offers
+            .iter()
+            .find(|it| !lost.contains(**it))
+            .is_some_and(|it| entries.offers.contains(name(it.as_str(), '_')));
         let at_least = usize::from(first_priced && contracts.iter().all(|it| counts_every_contact(it)));
         let at_most: usize = contracts.iter().map(|it| count_max(it, offers.len())).sum();
         let count = invoiced.get(contact_id).copied().unwrap_or_default();
@@ -70,10 +74,17 @@ pub fn check(history: &History) -> Vec<Violation> {
     found
 }
 
+/// The offer of work whose whole conversation was an outage, which is free.
+fn all_outage(finished: &Finished) -> Option<&OfferId> {
+    let Finished::Work(work) = finished else { return None };
+    let has = |wanted: fn(WorkActivity) -> bool| work.slices.iter().any(|it| wanted(it.activity));
+    (has(|it| it == WorkActivity::Outage) && !has(WorkActivity::on_line)).then_some(&work.subject.offer_id)
+}
+
 /// How often each contact is counted on the invoices of all months. A month without an invoice counts nothing:
 /// `lines_sum_their_items` reports it.
 pub fn invoice_counts(history: &History) -> BTreeMap<ContactId, usize> {
-    let (terms, mut ledger) = (terms(history), Ledger::default());
+    let (terms, mut ledger) = (history.terms(), Ledger::default());
     let mut months: BTreeSet<(&CompanyId, Month)> = BTreeSet::new();
     for event in history.billing.iter().flat_map(|(_, it)| &it.outcome.facts) {
         ledger.fold(event);
@@ -95,12 +106,6 @@ pub fn invoice_counts(history: &History) -> BTreeMap<ContactId, usize> {
         }
     }
     counts
-}
-
-fn terms(history: &History) -> Terms {
-    let mut terms = Terms::default();
-    history.directory.iter().flat_map(|(_, it)| &it.outcome.facts).for_each(|it| terms.fold(it));
-    terms
 }
 
 /// A contact's entries in the billing log.
@@ -171,7 +176,7 @@ fn counts_every_contact(contract: &Contract) -> bool {
 /// How often a contract may count a contact that so many agents were connected to.
 fn count_max(contract: &Contract, agent_count: usize) -> usize {
     let per_price = match contract.priced_per {
-        // One price for work time counts no contacts: it charges an agent's time, also that for a customer who did not answer.
+        // One price for work time counts no contacts: it has an item for each answer of an agent, also if the customer did not answer.
         _ if contract.tariff.is_none() && contract.unit == UsageUnit::WorkTime => agent_count.max(1),
         PricedPer::Contact => agent_count.min(1),
         PricedPer::Segment => agent_count,

@@ -38,11 +38,17 @@ fn one<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> Vec<Violation> {
             cells.entry((seen.meta.stream.as_str(), seen.meta.sequence)).or_default().push(seen.place.cell);
         }
     }
-    let mut ids = BTreeSet::new();
+    let (mut ids, mut imported) = (BTreeSet::new(), BTreeSet::new());
     let mut found = Vec::new();
     for seen in facts(records) {
         let stream = seen.meta.stream.as_str();
-        let before = last.insert((seen.place.cell, stream), seen.meta.sequence).unwrap_or_default();
+        let mut before = last.insert((seen.place.cell, stream), seen.meta.sequence).unwrap_or_default();
+        // Agent-state does not know an agent's imported facts, and numbers its own from 1.
+        if seen.meta.imported() {
+            imported.insert(stream);
+        } else if imported.remove(stream) && seen.meta.sequence == 1 {
+            before = 0;
+        }
         let elsewhere =
             |number| cells.get(&(stream, number)).is_some_and(|it| !it.contains(&seen.place.cell));
         if seen.meta.sequence <= before || !(before + 1..seen.meta.sequence).all(elsewhere) {

@@ -1,13 +1,11 @@
-//! Every second of a session belongs to exactly one activity: the sum of the timesheet is the wall clock.
+//! Every millisecond of a session is booked exactly once: the sum of the timesheet is the wall clock.
 //!
 //! Otherwise an agent is paid, or a company charged, for time that never passed.
 
 use std::collections::BTreeMap;
 
-use trunkline_model::facts::{AgentFact, Recorded};
-use trunkline_model::kernel::Projection;
+use trunkline_model::facts::AgentFact;
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
-use trunkline_reporting_rules::Agents;
 
 use super::{Invariant, Violation};
 use crate::history::History;
@@ -20,11 +18,9 @@ pub const INVARIANT: Invariant = Invariant {
 
 /// Folds the timesheets, and measures the sessions by their first and last fact alone.
 pub fn check(history: &History) -> Vec<Violation> {
-    let mut agents = Agents::default();
     let mut sessions: BTreeMap<&AgentId, (Option<Timestamp>, Millis)> = BTreeMap::new();
     let mut newest = Timestamp(i64::MIN);
     for seen in history.agent_facts() {
-        agents.fold(&Recorded { meta: seen.meta.clone(), fact: seen.fact.clone() });
         let at = seen.meta.occurred_at;
         newest = newest.max(at);
         match seen.fact {
@@ -40,12 +36,11 @@ pub fn check(history: &History) -> Vec<Violation> {
             _ => {}
         }
     }
-    let mut found = Vec::new();
+    let (sheets, mut found) = (history.reporting().0.agents.sheets_until(newest), Vec::new());
     for (agent_id, (since, total)) in sessions {
         let wall_clock = total + since.map_or(Millis::ZERO, |since| newest.since(since));
-        let sheet = agents.sheets().get(agent_id);
         let booked: Millis =
-            sheet.map(|it| it.booked_until(newest).values().copied().sum()).unwrap_or_default();
+            sheets.get(agent_id).into_iter().flat_map(|it| it.booked.values()).copied().sum();
         if booked != wall_clock {
             let message = format!("{booked} are booked, the sessions took {wall_clock}");
             found.push(Violation::of(INVARIANT.name, agent_id, message));

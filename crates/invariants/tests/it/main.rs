@@ -7,7 +7,7 @@ mod architecture;
 mod planted;
 mod planted_campaigns;
 mod planted_oversight;
+mod planted_statements;
 mod priced_as_modelled;
-mod stories;
 mod transfers;
 mod work_seconds;

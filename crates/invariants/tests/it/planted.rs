@@ -153,6 +153,13 @@ fn a_reservation_that_outlives_its_expiry_is_found() {
         pen.agents(110_000, vec![reserved(4, 8, 1, 130_000)]);
         pen.agents(130_001, vec![AgentFact::AgentBecameReady { agent_id: agent(2) }]);
     });
+    // An import into a stopped cluster ends no offer.
+    check(&[], |pen| {
+        pen.agents(110_000, vec![reserved(4, 8, 1, 130_000)]);
+        pen.agents(130_001, vec![AgentFact::AgentBecameReady { agent_id: agent(2) }]);
+        let (_, imported) = pen.history.agents.last_mut().unwrap();
+        imported.outcome.facts[0].meta.event_id = trunkline_model::samples::id("evt_import-table-a1");
+    });
     // An accepted one has no deadline any more, until its node is lost.
     check(&["reservations_expire"], |pen| {
         pen.agents(110_000, vec![reserved(4, 8, 1, 130_000)]);
@@ -394,7 +401,7 @@ fn an_item_that_bills_other_time_than_was_measured_is_found() {
 
 #[test]
 fn work_left_out_or_billed_twice_is_found() {
-    check(&["billed_as_measured"], |pen| {
+    check(&["billed_as_measured", "statements_reconcile"], |pen| {
         pen.history.billing.pop();
     });
     check(&["billed_as_measured"], |pen| {
@@ -472,7 +479,7 @@ fn an_agent_whose_time_is_in_no_report_is_found() {
 
 #[test]
 fn an_abandoned_call_on_an_invoice_is_found() {
-    check(&["served_are_invoiced"], |pen| {
+    check(&["served_are_invoiced", "statements_reconcile"], |pen| {
         // Under the contract for talk time alone.
         let retired =
             DirectoryFact::DefinitionRetired { kind: DefinitionKind::Contract, key: "ctr_work".to_owned() };

@@ -8,13 +8,13 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 use trunkline_agent_state_rules::{Action, CommandSequence, Wish};
-use trunkline_billing_rules::{Engagements, Talks, Work};
+use trunkline_billing_rules::{Meter, Work};
 use trunkline_media_rules::*;
-use trunkline_model::facts::{About, CallFailure, ContactFact, Outcome, WrapUpMode};
-use trunkline_model::kernel::{Engine, Projection};
+use trunkline_model::facts::{About, CallFailure, ContactFact, WrapUpMode};
+use trunkline_model::kernel::Engine;
 use trunkline_model::samples::{FactRecorder, id, phone};
 use trunkline_model::vocabulary::*;
-use trunkline_reporting_rules::{Agents, Contacts};
+use trunkline_reporting_rules::Reporting;
 
 use crate::priced_as_modelled::priced_as_modelled;
 use crate::work_seconds::{MEDIA, NAMES, ROUTING, World, agent, queue};
@@ -175,30 +175,22 @@ impl Centre {
             let said = CommandSequence::default();
             self.world.ask(Action::SignOut { agent_id: agent(name), reason: String::new(), said });
         }
-        let (mut sheets, mut engagements) = (Agents::default(), Engagements::default());
+        let (mut pen, mut meter, mut reporting) =
+            (FactRecorder::default(), Meter::default(), Reporting::default());
         let mut work: Vec<Work> = Vec::new();
-        // The facts of one command are one record.
-        let mut records: BTreeMap<u64, Vec<_>> = BTreeMap::new();
-        for (key, posted) in &self.world.machine.state().outbox {
-            let recorded = posted.recorded(*key, posted.occurred_at);
-            sheets.fold(&recorded);
-            records.entry(key.index).or_default().push(recorded);
+        for record in self.world.records() {
+            reporting.fold_agents(&record);
+            work.extend(meter.fold_agents(&record));
         }
-        for (_, facts) in records {
-            let outcome = Outcome { facts, ..trunkline_model::samples::record(1, 1, []) };
-            work.extend(engagements.fold(&outcome));
-        }
-        let (mut pen, mut talks, mut contacts) =
-            (FactRecorder::default(), Talks::default(), Contacts::default());
         for (at, fact) in &self.log {
             let recorded = pen.write(at.0, fact.clone());
-            work.extend(talks.fold(&recorded));
-            contacts.fold(&recorded);
+            reporting.fold_contact(&recorded);
+            work.extend(meter.fold_contact(&recorded));
         }
         priced_as_modelled(&self.log, &work);
         let mut text = String::new();
         for name in NAMES {
-            let booked = sheets.sheets()[&agent(name)].booked_until(Timestamp(self.world.now));
+            let booked = &reporting.agents.sheets()[&agent(name)].booked;
             let paid = booked.iter().filter(|(account, _)| account.company_id.is_some());
             let sheet: Vec<String> =
                 paid.map(|(account, it)| format!("{} {}", account.activity.as_str(), it.0 / 1_000)).collect();
@@ -217,7 +209,7 @@ impl Centre {
                 writeln!(text, "charged without an agent: {spent:?}").unwrap();
             }
         }
-        let record = contacts.records().next().unwrap();
+        let record = reporting.contacts.records().next().unwrap();
         let talked: Vec<String> = record
             .history
             .agents
@@ -268,12 +260,12 @@ fn after_a_blind_transfer_each_agent_has_its_own_talk() {
             it.tell(110, Input::CallerBye);
         },
         expect![[r#"
-            anna: talk 60, ring 2, wrap_up 2
-            ben: talk 30, ring 2, wrap_up 2
+            anna: ring 2, talk 60, wrap_up 2
+            ben: ring 2, talk 30, wrap_up 2
+            charged TalkTime of agt_anna: 60 {"talk": 60}
             charged WorkTime of agt_anna: 62 {"ring": 2, "talk": 60, "wrap_up": 2}
+            charged TalkTime of agt_ben: 30 {"talk": 30}
             charged WorkTime of agt_ben: 32 {"ring": 2, "talk": 30, "wrap_up": 2}
-            charged TalkTime of agt_anna: 60 {}
-            charged TalkTime of agt_ben: 30 {}
             report: 2 visits, talked agt_anna 60, agt_ben 30
         "#]],
     );
@@ -288,10 +280,10 @@ fn a_number_outside_talks_without_an_agent() {
             it.tell(110, Input::CallerBye);
         },
         expect![[r#"
-            anna: talk 60, ring 2, wrap_up 2
+            anna: ring 2, talk 60, wrap_up 2
             ben: 
+            charged TalkTime of agt_anna: 60 {"talk": 60}
             charged WorkTime of agt_anna: 62 {"ring": 2, "talk": 60, "wrap_up": 2}
-            charged TalkTime of agt_anna: 60 {}
             charged without an agent: {"outside": 30}
             report: 1 visits, talked agt_anna 60
         "#]],
@@ -308,11 +300,11 @@ fn a_consultation_is_neither_talk_nor_hold() {
             it.tell(130, Input::CallerBye);
         },
         expect![[r#"
-            anna: talk 80, hold 40, ring 2, wrap_up 2
-            ben: hold 30, ring 2
+            anna: ring 2, talk 80, consult 40, wrap_up 2
+            ben: ring 2, consult 30
             charged WorkTime of agt_ben: 30 {"consultation": 30, "ring": 2}
+            charged TalkTime of agt_anna: 120 {"consultation": 40, "talk": 80}
             charged WorkTime of agt_anna: 122 {"consultation": 40, "ring": 2, "talk": 80, "wrap_up": 2}
-            charged TalkTime of agt_anna: 120 {}
             report: 1 visits, talked agt_anna 120
         "#]],
     );
@@ -328,12 +320,12 @@ fn a_caller_left_to_the_colleague_is_the_colleague_s_from_then_on() {
             it.tell(170, Input::CallerBye);
         },
         expect![[r#"
-            anna: talk 60, hold 40, ring 2, wrap_up 2
-            ben: talk 60, hold 30, ring 2, wrap_up 2
+            anna: ring 2, talk 60, consult 40, wrap_up 2
+            ben: ring 2, talk 60, consult 30, wrap_up 2
+            charged TalkTime of agt_anna: 100 {"consultation": 40, "talk": 60}
             charged WorkTime of agt_anna: 102 {"consultation": 40, "ring": 2, "talk": 60, "wrap_up": 2}
+            charged TalkTime of agt_ben: 60 {"talk": 60}
             charged WorkTime of agt_ben: 92 {"consultation": 30, "ring": 2, "talk": 60, "wrap_up": 2}
-            charged TalkTime of agt_anna: 100 {}
-            charged TalkTime of agt_ben: 60 {}
             report: 1 visits, talked agt_anna 100, agt_ben 60
         "#]],
     );
@@ -350,12 +342,12 @@ fn three_together_are_two_agents_who_talk() {
             it.tell(170, Input::CallerBye);
         },
         expect![[r#"
-            anna: talk 90, hold 20, ring 2, wrap_up 2
-            ben: talk 80, hold 10, ring 2, wrap_up 2
+            anna: ring 2, talk 90, consult 20, wrap_up 2
+            ben: ring 2, talk 80, consult 10, wrap_up 2
+            charged TalkTime of agt_anna: 110 {"consultation": 20, "talk": 90}
             charged WorkTime of agt_anna: 112 {"consultation": 20, "ring": 2, "talk": 90, "wrap_up": 2}
+            charged TalkTime of agt_ben: 80 {"talk": 80}
             charged WorkTime of agt_ben: 92 {"consultation": 10, "ring": 2, "talk": 80, "wrap_up": 2}
-            charged TalkTime of agt_anna: 110 {}
-            charged TalkTime of agt_ben: 80 {}
             report: 1 visits, talked agt_anna 110, agt_ben 80
         "#]],
     );
@@ -374,10 +366,10 @@ fn a_number_outside_that_is_consulted_costs_its_own_time() {
             it.tell(130, Input::CallerBye);
         },
         expect![[r#"
-            anna: talk 80, hold 40, ring 2, wrap_up 2
+            anna: ring 2, talk 80, consult 40, wrap_up 2
             ben: 
+            charged TalkTime of agt_anna: 120 {"consultation": 40, "talk": 80}
             charged WorkTime of agt_anna: 122 {"consultation": 40, "ring": 2, "talk": 80, "wrap_up": 2}
-            charged TalkTime of agt_anna: 120 {}
             charged without an agent: {"outside": 30}
             report: 1 visits, talked agt_anna 120
         "#]],
@@ -390,10 +382,10 @@ fn a_number_outside_that_is_consulted_costs_its_own_time() {
             it.tell(170, Input::CallerBye);
         },
         expect![[r#"
-            anna: talk 60, hold 40, ring 2, wrap_up 2
+            anna: ring 2, talk 60, consult 40, wrap_up 2
             ben: 
+            charged TalkTime of agt_anna: 100 {"consultation": 40, "talk": 60}
             charged WorkTime of agt_anna: 102 {"consultation": 40, "ring": 2, "talk": 60, "wrap_up": 2}
-            charged TalkTime of agt_anna: 100 {}
             charged without an agent: {"outside": 90}
             report: 1 visits, talked agt_anna 100
         "#]],
@@ -401,7 +393,7 @@ fn a_number_outside_that_is_consulted_costs_its_own_time() {
 }
 
 #[test]
-fn an_agent_that_calls_a_customer_works_while_it_rings_and_talks_from_the_answer() {
+fn an_agent_that_calls_a_customer_is_charged_from_the_answer() {
     let bill = |signal| {
         let (placed, owner) = placed_terms(agent("anna"), Timestamp(0));
         let (number, time_zone) = (phone("+4930111111"), "UTC".to_owned());
@@ -419,17 +411,17 @@ fn an_agent_that_calls_a_customer_works_while_it_rings_and_talks_from_the_answer
         centre.bill()
     };
     expect![[r#"
-        anna: talk 80, ring 2, wrap_up 2
+        anna: ring 2, dial 20, talk 60, wrap_up 2
         ben: 
-        charged WorkTime of agt_anna: 82 {"ring": 2, "talk": 80, "wrap_up": 2}
-        charged TalkTime of agt_anna: 60 {}
+        charged TalkTime of agt_anna: 60 {"talk": 60}
+        charged WorkTime of agt_anna: 62 {"ring": 22, "talk": 60, "wrap_up": 2}
         report: 1 visits, talked agt_anna 60
     "#]]
     .assert_eq(&bill(CallSignal::Answered));
     expect![[r#"
-        anna: talk 20, ring 2
+        anna: ring 2, dial 20
         ben: 
-        charged WorkTime of agt_anna: 20 {"ring": 22}
+        charged WorkTime of agt_anna: 0 {"ring": 22}
         report: 1 visits, talked 
     "#]]
     .assert_eq(&bill(CallSignal::Failed(CallFailure::Unanswered)));

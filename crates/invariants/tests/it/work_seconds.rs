@@ -8,13 +8,14 @@ use trunkline_agent_state_rules::{
     Action, Command, CommandSequence, Device, FEATURE_LEVEL, ForcedState, Machine, QueuePolicy, Roster,
     Stage, Wish,
 };
-use trunkline_model::facts::{AgentFact, ReleaseOutcome, WrapUpMode};
-use trunkline_model::kernel::Projection;
+use trunkline_model::facts::{AgentFact, Outcome, ReleaseOutcome, WrapUpMode};
+use trunkline_model::samples::{Call, FactRecorder, call, record};
 use trunkline_model::vocabulary::{
     AgentId, Cell, Channel, ChannelRule, Channels, CommandId, CompanyId, ContactId, DeviceId, Epoch, Millis,
     NodeId, OfferId, QueueId, SessionId, Timestamp,
 };
-use trunkline_reporting_rules::{Activity, Agents};
+use trunkline_reporting_rules::{Reporting, Timesheet};
+use trunkline_work::WorkActivity;
 
 pub const NAMES: [&str; 2] = ["anna", "ben"];
 pub const ROUTING: Epoch = Epoch(2);
@@ -98,6 +99,40 @@ impl World {
         };
         // Rejections are valid parts of a history.
         let _ = self.machine.apply(self.index, 1, command);
+    }
+
+    /// The agents log. The facts of one command are one record.
+    pub fn records(&self) -> Vec<Outcome<AgentFact>> {
+        let mut records: BTreeMap<u64, Vec<_>> = BTreeMap::new();
+        for (key, posted) in &self.machine.state().outbox {
+            records.entry(key.index).or_default().push(posted.recorded(*key, posted.occurred_at));
+        }
+        records.into_values().map(|facts| Outcome { facts, ..record(1, 1, []) }).collect()
+    }
+
+    /// The timesheets until now, if each conversation lasts from the accept of its reservation to the release.
+    fn timesheets(&self) -> BTreeMap<AgentId, Timesheet> {
+        let (mut reporting, mut pen, mut on_line) =
+            (Reporting::default(), FactRecorder::default(), BTreeMap::new());
+        for record in self.records() {
+            reporting.fold_agents(&record);
+            for it in record.facts {
+                let fact = match it.fact {
+                    AgentFact::ReservationAccepted { agent_id, offer_id, contact_id, .. } => {
+                        let call = Call { agent_id, offer_id: offer_id.clone(), contact_id, ..call("any") };
+                        Some(on_line.entry(offer_id).or_insert(call).connected())
+                    }
+                    AgentFact::ReservationReleased { offer_id, .. } => {
+                        on_line.remove(&offer_id).map(|it| it.disconnected())
+                    }
+                    _ => None,
+                };
+                if let Some(fact) = fact {
+                    reporting.fold_contact(&pen.write(it.meta.occurred_at.0, fact));
+                }
+            }
+        }
+        reporting.agents.sheets_until(Timestamp(self.now))
     }
 
     /// What the next step of a history asks for.
@@ -240,17 +275,14 @@ fn a_contact_that_is_passed_on_gives_each_agent_the_time_it_had_it() {
     }
     world.now = 270_000;
     world.ask(Action::Expire);
-    let mut sheets = Agents::default();
-    for (key, posted) in &world.machine.state().outbox {
-        sheets.fold(&posted.recorded(*key, posted.occurred_at));
-    }
+    let sheets = world.timesheets();
     let time_for_it = |name: &str| -> Vec<(&str, i64)> {
-        let booked = sheets.sheets()[&agent(name)].booked_until(Timestamp(world.now));
+        let booked = sheets[&agent(name)].booked.clone();
         let paid = booked.into_iter().filter(|(account, _)| account.company_id.is_some());
         paid.map(|(account, it)| (account.activity.as_str(), it.0)).collect()
     };
-    assert_eq!(time_for_it("anna"), [("talk", 60_000), ("ring", 1_000), ("wrap_up", 2_000)]);
-    assert_eq!(time_for_it("ben"), [("talk", 200_000), ("ring", 500), ("wrap_up", 2_000)]);
+    assert_eq!(time_for_it("anna"), [("ring", 1_000), ("talk", 60_000), ("wrap_up", 2_000)]);
+    assert_eq!(time_for_it("ben"), [("ring", 500), ("talk", 200_000), ("wrap_up", 2_000)]);
 }
 
 /// Wall clock of an agent's sessions: of those that ended, and the beginning of the one that has not.
@@ -273,12 +305,11 @@ proptest! {
             let action = world.action(what, NAMES[who], which);
             world.ask(action);
         }
-        let (mut sheets, mut clocks) = (Agents::default(), BTreeMap::<AgentId, WallClock>::new());
+        let (sheets, mut clocks) = (world.timesheets(), BTreeMap::<AgentId, WallClock>::new());
         let (mut began, mut took) = (BTreeMap::new(), BTreeMap::<AgentId, Millis>::new());
         let (mut on_hold, mut held) = (BTreeMap::new(), BTreeMap::<AgentId, Millis>::new());
-        for (key, posted) in &world.machine.state().outbox {
+        for posted in world.machine.state().outbox.values() {
             let at = posted.occurred_at;
-            sheets.fold(&posted.recorded(*key, at));
             // A hold ends with its retrieval or with the contact.
             if let AgentFact::ReservationHeld { agent_id, offer_id, .. } = &posted.fact {
                 on_hold.insert(offer_id.clone(), (agent_id.clone(), at));
@@ -312,9 +343,7 @@ proptest! {
         let until = world.machine.state().now;
         for (agent_id, clock) in clocks {
             let wall_clock = clock.ended + clock.since.map_or(Millis::ZERO, |since| until.since(since));
-            let sheet = &sheets.sheets()[&agent_id];
-            prop_assert_eq!(sheet.signed_in_ms(until), wall_clock);
-            let booked = sheet.booked_until(until);
+            let Timesheet { booked, contact_time, .. } = &sheets[&agent_id];
             prop_assert_eq!(booked.values().copied().sum::<Millis>(), wall_clock);
             // The second measure: what each contact took, however many there were at once.
             let with_open = |ended: &BTreeMap<AgentId, Millis>, open: &BTreeMap<OfferId, (AgentId, Timestamp)>| {
@@ -322,19 +351,25 @@ proptest! {
                 let open: Millis = open.map(|(_, since)| until.since(*since)).sum();
                 ended.get(&agent_id).copied().unwrap_or_default() + open
             };
-            let contact_time = sheet.until(until).contact_time;
             prop_assert_eq!(contact_time.values().copied().sum::<Millis>(), with_open(&took, &began));
-            let on_hold_for = contact_time.iter().filter(|(account, _)| account.activity == Activity::Hold);
-            prop_assert_eq!(on_hold_for.map(|(_, it)| *it).sum::<Millis>(), with_open(&held, &on_hold));
-            for (account, first) in &booked {
+            // The hold of written work is an outage while the desktop is lost.
+            let [hold, outage] = [WorkActivity::Hold, WorkActivity::Outage].map(|activity| {
+                contact_time.iter().filter(|(account, _)| account.activity == activity).map(|(_, it)| *it).sum::<Millis>()
+            });
+            prop_assert!((hold..=hold + outage).contains(&with_open(&held, &on_hold)));
+            for (account, share) in booked {
                 let whole = contact_time.get(account).copied().unwrap_or_default();
-                prop_assert!(account.company_id.is_none() || *first <= whole, "first of those at once");
+                prop_assert!(account.company_id.is_none() || *share <= whole, "a share of the contact time");
             }
             // What a company pays for has a company, and a pause has its reason.
             for account in booked.keys() {
-                let paid = !matches!(account.activity, Activity::Paused | Activity::Idle);
+                let paid = match account.activity {
+                    WorkActivity::Paused | WorkActivity::Idle => false,
+                    WorkActivity::Outage => account.company_id.is_some(),
+                    _ => true,
+                };
                 prop_assert_eq!((account.company_id.is_some(), account.channel.is_some()), (paid, paid));
-                prop_assert_eq!(!account.reason.is_empty(), account.activity == Activity::Paused);
+                prop_assert_eq!(!account.reason.is_empty(), account.activity == WorkActivity::Paused);
             }
         }
     }

@@ -18,7 +18,7 @@ pub(super) const WORDS: Translations = Translations {
     reference: "Ihr Zeichen",
     vat_id: "Ihre USt-IdNr.",
     to_pay: "zahlbar bis",
-    in_your_favour: "zu Ihren Gunsten",
+    credited: "gutgeschrieben",
     by_day: "Leistungen je Tag, ohne USt",
     service: "Leistung",
     quantity: "Menge",
@@ -31,7 +31,7 @@ pub(super) const WORDS: Translations = Translations {
     before_vat: "Netto",
     paid: "Bereits gezahlt",
     total: "Zu zahlen",
-    total_credit: "Zu Ihren Gunsten",
+    total_credit: "Gutgeschrieben",
     // The wording that § 14a UStG prescribes.
     reverse_charge: "Steuerschuldnerschaft des Leistungsempfängers",
     export: "Leistung an einen Empfänger außerhalb der EU",

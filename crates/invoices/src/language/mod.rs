@@ -42,7 +42,7 @@ pub(crate) struct Translations {
     pub reference: &'static str,
     pub vat_id: &'static str,
     pub to_pay: &'static str,
-    pub in_your_favour: &'static str,
+    pub credited: &'static str,
     pub by_day: &'static str,
     pub service: &'static str,
     pub quantity: &'static str,

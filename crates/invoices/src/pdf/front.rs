@@ -84,7 +84,7 @@ impl Composer<'_> {
         let payable = language.money(document.totals.payable, document.currency);
         self.paragraph(text, &payable, self.shrunk(&payable, strong(28.0), text.width));
         let due = match (document.kind, document.payment.due_on) {
-            (Kind::CreditNote, _) => words.in_your_favour.to_owned(),
+            (Kind::CreditNote, _) => words.credited.to_owned(),
             (Kind::Preview, _) => words.no_invoice.to_owned(),
             (Kind::Invoice, Some(due_on)) => format!("{} {}", words.to_pay, language.date(due_on)),
             (Kind::Invoice, None) => String::new(),

@@ -8,7 +8,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 590040
+    checksum 928267
     records {
         About { channel, reference, subject, link, author }
         AgentSegment { offer_id, agent_id, visit, role, began_at, joined_at, ended_at, transferred }
@@ -25,13 +25,15 @@ crate::canonical! {
             AgentBecameReady { agent_id }, AgentBecameNotReady { agent_id, reason, until },
             AgentForced { agent_id, presence, author, reason, not_ready_reason, duration_ms },
             AgentPresenceUnsteady { agent_id, change_count, since }, PauseLimitExceeded { agent_id, reason, limit_ms },
-            SessionLost { agent_id, session_id }, DeviceRegistered { agent_id, device_id, contact_uri, node_id, expires_at },
+            SessionLost { agent_id, session_id }, OutageBegan { agent_id, cause, since }, OutageEnded { agent_id, cause },
+            DeviceRegistered { agent_id, device_id, contact_uri, node_id, expires_at },
             DeviceUnregistered { agent_id, device_id, reason },
             AgentReserved { agent_id, offer_id, contact_id, company_id, queue_id, token, node_id, routing_epoch, expires_at, channel },
             ReservationAccepted { agent_id, offer_id, contact_id, token },
             ReservationHeld { agent_id, offer_id, contact_id, token, consulting },
             ReservationRetrieved { agent_id, offer_id, contact_id, token },
             ReservationReleased { agent_id, offer_id, contact_id, token, outcome },
+            ReservationInterrupted { agent_id, offer_id, since },
             ReservationUnconfirmed { agent_id, offer_id, contact_id, token, resolves_at },
             ReservationTakenOver { agent_id, offer_id, contact_id, token, node_id },
             AgentStoodBy { agent_id, offer_id, campaign_id, company_id, queue_id, token, node_id, expires_at },
@@ -59,8 +61,9 @@ crate::canonical! {
         MessageAuthor { Customer, Agent, Bot }
         Origin { Inbound, Callback, ManualOutbound, Campaign }
         Party { Caller, Agent, System, Outside }
-        QueueEntry { First, Overflow, Transfer, Requeue, Callback, Outbound }
+        QueueEntry { First, Overflow, Transfer, Requeue, Callback, Outbound, Consultation }
         QueueOutcome { Answered(it), Abandoned, FlowedOut(it) }
+        OutageCause { Cluster, Desktop }
         ReleaseOutcome {
             Completed, Declined, Unanswered, CallerGone, Rescinded, Expired, Failed, MediaLost, SignedOut, SessionLost
         }

@@ -2,7 +2,7 @@
 
 use super::segment::{AgentRole, AgentSegment, QueueEntry, QueueExit, QueueOutcome, QueueSegment};
 use crate::facts::{ContactFact, FlowOutReason};
-use crate::vocabulary::{AgentId, ContactEndCause, OfferId, Timestamp};
+use crate::vocabulary::{AgentId, CompanyId, ContactEndCause, OfferId, QueueId, Timestamp};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Origin {
@@ -35,7 +35,7 @@ impl Origin {
 pub struct ContactHistory {
     /// How the contact began. An inbound call becomes a callback when its caller asks for one before reaching an agent.
     pub origin: Origin,
-    /// The queue visits, in order.
+    /// The queue visits, in order, with the consultations of queues.
     pub queues: Vec<QueueSegment>,
     /// The agents' parts, in the order in which they began.
     pub agents: Vec<AgentSegment>,
@@ -64,17 +64,10 @@ impl ContactHistory {
                 self.next_entry = Some(QueueEntry::Callback);
             }
             ContactFact::ContactQueueRequested { company_id, queue_id, visit, .. }
-                if self.queues.iter().all(|segment| segment.visit != *visit) =>
+                if self.visit(*visit).is_none() =>
             {
                 let entry = self.next_entry.take().unwrap_or_else(|| self.implied_entry());
-                self.queues.push(QueueSegment {
-                    visit: *visit,
-                    company_id: company_id.clone(),
-                    queue_id: queue_id.clone(),
-                    entry,
-                    entered_at: at,
-                    exit: None,
-                });
+                self.enter_queue(*visit, company_id, queue_id, entry, at);
             }
             ContactFact::ContactConnected { offer_id, agent_id, visit, .. } => {
                 let role = match self.handlers().last() {
@@ -85,14 +78,40 @@ impl ContactHistory {
                 self.leave_queue(*visit, at, QueueOutcome::Answered(offer_id.clone()));
                 self.begin(offer_id, agent_id, role, at).joined_at.get_or_insert(at);
             }
-            ContactFact::ConsultationRequested { taken_over, .. } => self.takeover_requested = *taken_over,
-            ContactFact::ConsultationBegan { offer_id, agent_id, .. } => {
+            ContactFact::ConsultationRequested {
+                company_id,
+                queue_id,
+                visit,
+                colleague_id,
+                taken_over,
+                ..
+            } => {
+                self.takeover_requested = *taken_over;
+                if colleague_id.is_none() || self.is_other_queue(queue_id) {
+                    self.enter_queue(*visit, company_id, queue_id, QueueEntry::Consultation, at);
+                }
+            }
+            ContactFact::ConsultationBegan {
+                company_id,
+                queue_id,
+                visit,
+                offer_id,
+                agent_id,
+                rang_ms,
+                ..
+            } => {
+                // A history that an earlier release saved during the request has no visit for it.
+                if self.visit(*visit).is_none() && self.is_other_queue(queue_id) {
+                    self.enter_queue(*visit, company_id, queue_id, QueueEntry::Consultation, at - *rang_ms);
+                }
+                self.leave_queue(*visit, at, QueueOutcome::Answered(offer_id.clone()));
                 let takeover = std::mem::take(&mut self.takeover_requested);
                 let role = if takeover { AgentRole::Takeover } else { AgentRole::Consulted };
                 self.begin(offer_id, agent_id, role, at);
             }
-            ContactFact::ConsultationEnded { agent_id, .. } => {
+            ContactFact::ConsultationEnded { agent_id, visit, .. } => {
                 self.takeover_requested = false;
+                self.leave_queue(*visit, at, UNANSWERED_CONSULTATION);
                 self.end_agents(at, |it| Some(&it.agent_id) == agent_id.as_ref() && it.joined_at.is_none());
             }
             ContactFact::ContactJoined { offer_id: Some(offer_id), agent_id: Some(agent_id), .. } => {
@@ -116,8 +135,12 @@ impl ContactHistory {
             }
             ContactFact::ContactEnded { cause, .. } => {
                 self.end_agents(at, |_| true);
-                if let Some(visit) = self.waiting().map(|segment| segment.visit) {
-                    self.leave_queue(visit, at, outcome_of_end(*cause));
+                for segment in self.queues.iter_mut().filter(|it| it.exit.is_none()) {
+                    let outcome = match segment.entry {
+                        QueueEntry::Consultation => UNANSWERED_CONSULTATION,
+                        _ => outcome_of_end(*cause),
+                    };
+                    segment.exit = Some(QueueExit { at, outcome });
                 }
             }
             // No other fact begins or ends a segment. `reports_recount` checks that over the logs.
@@ -125,14 +148,30 @@ impl ContactHistory {
         }
     }
 
+    /// The visits that brought the customer to a queue, in order: all but consultations.
+    pub fn customer_visits(&self) -> impl DoubleEndedIterator<Item = &QueueSegment> {
+        self.queues.iter().filter(|segment| segment.entry != QueueEntry::Consultation)
+    }
+
+    /// The visit of the queue that has the customer, or had the customer last.
+    pub fn last_visit(&self) -> Option<&QueueSegment> {
+        self.customer_visits().next_back()
+    }
+
+    /// The visit with this number.
+    pub fn visit(&self, visit: u32) -> Option<&QueueSegment> {
+        self.queues.iter().find(|segment| segment.visit == visit)
+    }
+
+    /// The visit in which the customer waits. An agent's wait for a colleague is not the customer's.
     pub fn waiting(&self) -> Option<&QueueSegment> {
-        self.queues.iter().find(|segment| segment.exit.is_none())
+        self.customer_visits().find(|segment| segment.exit.is_none())
     }
 
     /// When the present wait began, across overflows; `None` unless the contact waits.
     pub fn waiting_since(&self) -> Option<Timestamp> {
         self.waiting()?;
-        self.queues.iter().rfind(|it| it.entry != QueueEntry::Overflow).map(|it| it.entered_at)
+        self.customer_visits().rfind(|it| it.entry != QueueEntry::Overflow).map(|it| it.entered_at)
     }
 
     /// The segment of an offer; `None` when its agent was never connected.
@@ -160,13 +199,29 @@ impl ContactHistory {
     }
 
     fn implied_entry(&self) -> QueueEntry {
-        let Some(previous) = self.queues.last() else { return QueueEntry::First };
+        let Some(previous) = self.last_visit() else { return QueueEntry::First };
         match (previous.exit.as_ref().map(|exit| &exit.outcome), previous.entry) {
             (Some(QueueOutcome::Answered(_)), _) => QueueEntry::Requeue,
             // Every attempt to reach the customer is a visit of its own.
             (_, entry @ (QueueEntry::Callback | QueueEntry::Outbound)) => entry,
             _ => QueueEntry::Overflow,
         }
+    }
+
+    fn is_other_queue(&self, queue_id: &QueueId) -> bool {
+        self.last_visit().is_some_and(|segment| segment.queue_id != *queue_id)
+    }
+
+    fn enter_queue(
+        &mut self,
+        visit: u32,
+        company_id: &CompanyId,
+        queue_id: &QueueId,
+        entry: QueueEntry,
+        entered_at: Timestamp,
+    ) {
+        let (company_id, queue_id) = (company_id.clone(), queue_id.clone());
+        self.queues.push(QueueSegment { visit, company_id, queue_id, entry, entered_at, exit: None });
     }
 
     fn leave_queue(&mut self, visit: u32, at: Timestamp, outcome: QueueOutcome) {
@@ -186,10 +241,12 @@ impl ContactHistory {
         let known = self.agents.iter().position(|segment| segment.offer_id == *offer_id);
         let index = known.unwrap_or(self.agents.len());
         if known.is_none() {
+            let answered = self.queues.iter().find(|segment| segment.answered_by(offer_id));
+            let visit = answered.or_else(|| self.last_visit()).map_or(0, |segment| segment.visit);
             self.agents.push(AgentSegment {
                 offer_id: offer_id.clone(),
                 agent_id: agent_id.clone(),
-                visit: self.queues.last().map_or(0, |segment| segment.visit),
+                visit,
                 role,
                 began_at: at,
                 joined_at: None,
@@ -212,7 +269,14 @@ impl ContactHistory {
         let on_line = |it: &&mut AgentSegment| Some(&it.agent_id) == to && it.ended_at.is_none();
         match self.agents.iter_mut().find(on_line) {
             Some(target) if target.role == AgentRole::Takeover => return,
-            Some(target) => target.role = AgentRole::WarmTransfer,
+            Some(target) => {
+                target.role = AgentRole::WarmTransfer;
+                let mut consultations =
+                    self.queues.iter_mut().filter(|it| it.entry == QueueEntry::Consultation);
+                if let Some(segment) = consultations.find(|it| it.answered_by(&target.offer_id)) {
+                    segment.entry = QueueEntry::Transfer;
+                }
+            }
             None => self.next_entry = Some(QueueEntry::Transfer),
         }
         if let Some(segment) = self.agents.iter_mut().rfind(|it| it.agent_id == *from && it.role.handles()) {
@@ -220,6 +284,9 @@ impl ContactHistory {
         }
     }
 }
+
+/// The agent withdraws a consultation that no colleague answers. The customer has not abandoned that queue.
+const UNANSWERED_CONSULTATION: QueueOutcome = QueueOutcome::FlowedOut(FlowOutReason::CalledOff);
 
 /// How a contact that ends while it waits has left its queue.
 fn outcome_of_end(cause: ContactEndCause) -> QueueOutcome {

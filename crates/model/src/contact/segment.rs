@@ -5,7 +5,7 @@ use crate::vocabulary::{AgentId, CompanyId, Millis, OfferId, QueueId, Timestamp}
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueSegment {
-    /// The visit's number within the contact, from 1. Consultations take numbers too, so there may be gaps.
+    /// The visit's number within the contact, from 1. A call to a named colleague takes a number too, so there may be gaps.
     pub visit: u32,
     pub company_id: CompanyId,
     pub queue_id: QueueId,
@@ -19,6 +19,11 @@ impl QueueSegment {
     /// The wait in this queue; `None` while the contact waits.
     pub fn waited_ms(&self) -> Option<Millis> {
         self.exit.as_ref().map(|exit| exit.at.since(self.entered_at))
+    }
+
+    /// Whether the agent of this offer answered the visit.
+    pub fn answered_by(&self, offer_id: &OfferId) -> bool {
+        matches!(&self.exit, Some(QueueExit { outcome: QueueOutcome::Answered(it), .. }) if it == offer_id)
     }
 
     pub fn outcome_name(&self) -> &'static str {
@@ -45,7 +50,7 @@ pub enum QueueEntry {
     First,
     /// The previous queue sent the caller on without an agent. The caller's wait continues.
     Overflow,
-    /// An agent transferred the caller. A new wait begins.
+    /// An agent transferred the caller. A new wait begins: the caller's, or in a warm transfer the agent's for a colleague.
     Transfer,
     /// The contact had an agent and returned without a transfer, as an e-mail does after its agent signs out.
     Requeue,
@@ -53,12 +58,27 @@ pub enum QueueEntry {
     Callback,
     /// An agent or a campaign called the customer.
     Outbound,
+    /// An agent consults the queue, and keeps the caller. The visit becomes a [`Transfer`](Self::Transfer) when the agent
+    /// hands the caller over to the colleague that answered it.
+    Consultation,
 }
 
 impl QueueEntry {
     /// Every entry. Stored rows hold a position in this list, so new entries go at the end.
-    pub const ALL: [Self; 6] =
-        [Self::First, Self::Overflow, Self::Transfer, Self::Requeue, Self::Callback, Self::Outbound];
+    pub const ALL: [Self; 7] = [
+        Self::First,
+        Self::Overflow,
+        Self::Transfer,
+        Self::Requeue,
+        Self::Callback,
+        Self::Outbound,
+        Self::Consultation,
+    ];
+
+    /// Whether the centre calls the customer in this visit.
+    pub const fn dials(self) -> bool {
+        matches!(self, Self::Callback | Self::Outbound)
+    }
 
     /// The name in the API and in exports.
     pub const fn as_str(self) -> &'static str {
@@ -69,6 +89,7 @@ impl QueueEntry {
             Self::Requeue => "requeue",
             Self::Callback => "callback",
             Self::Outbound => "outbound",
+            Self::Consultation => "consultation",
         }
     }
 }
@@ -95,7 +116,8 @@ pub struct AgentSegment {
     /// The offer, which also names the agent's reservation in the agents log.
     pub offer_id: OfferId,
     pub agent_id: AgentId,
-    /// The visit that the agent answered, or during whose conversation the agent was called in.
+    /// The visit that the agent answered; for a colleague that was called by name, the visit of the agent that called.
+    /// Its queue is that of the agent's reservation.
     pub visit: u32,
     /// The agent's role so far: a consulted colleague may become a conference member, then a transfer's target.
     pub role: AgentRole,
@@ -174,7 +196,7 @@ crate::saved_records! {
 }
 
 crate::saved_choices! {
-    QueueEntry { First, Overflow, Transfer, Requeue, Callback, Outbound }
+    QueueEntry { First, Overflow, Transfer, Requeue, Callback, Outbound, Consultation }
     QueueOutcome { Answered(offer_id), Abandoned, FlowedOut(reason) }
     AgentRole { FirstHandler, BlindTransfer, WarmTransfer, Consulted, Conference, Takeover, Requeued }
 }

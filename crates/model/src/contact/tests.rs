@@ -134,3 +134,93 @@ fn the_final_result_is_that_of_the_last_handler_that_chose_one() {
     assert_eq!(result("sale", ""), Some("sale"));
     assert_eq!(result("", ""), None);
 }
+
+/// Ben as an agent of the experts' queue.
+fn expert(visit: u32) -> Call {
+    Call { visit, queue_id: id("que_experts"), ..anna_and_ben().1 }
+}
+
+/// The queue of each agent segment.
+fn agents_queues(history: &ContactHistory) -> Vec<&str> {
+    history.agents.iter().map(|it| history.visit(it.visit).unwrap().queue_id.as_str()).collect()
+}
+
+#[test]
+fn a_consultation_of_a_queue_becomes_a_transfer_to_it_with_the_hand_over() {
+    let (anna, ben) = (call("one"), expert(2));
+    let facts = [
+        anna.requested(),
+        anna.connected(),
+        anna.consults_queue(&ben),
+        ben.consultation_began(),
+        ben.joined(),
+        anna.disconnected(),
+        anna.transferred(Some(&ben)),
+    ];
+    let after = |count: usize| history(facts[..count].to_vec());
+    assert_eq!((after(3).waiting(), after(3).waiting_since()), (None, None));
+    let conference = after(5);
+    assert_eq!(entries(&conference), [QueueEntry::First, QueueEntry::Consultation]);
+    assert_eq!(conference.last_visit().unwrap().queue_id, anna.queue_id);
+    assert_eq!(agents_queues(&conference), [anna.queue_id.as_str(), "que_experts"]);
+    let it = after(7);
+    assert_eq!(entries(&it), [QueueEntry::First, QueueEntry::Transfer]);
+    let last = it.last_visit().unwrap();
+    assert_eq!((&last.queue_id, last.waited_ms()), (&ben.queue_id, Some(Millis(1_000))));
+    assert!(last.answered_by(&ben.offer_id));
+}
+
+#[test]
+fn a_colleague_that_is_called_by_name_works_for_the_queue_that_has_the_caller() {
+    let (anna, ben) = (call("one"), expert(2));
+    let cleo =
+        |like: &Call| Call { visit: 3, offer_id: id("ofr_cleo"), agent_id: id("agt_cleo"), ..like.clone() };
+    let consulted = [anna.requested(), anna.connected(), anna.consults_queue(&ben), ben.consultation_began()];
+    let back =
+        [ben.consultation_ended(), anna.consults(&cleo(&anna), false), cleo(&anna).consultation_began()];
+    let it = history(consulted.iter().cloned().chain(back));
+    assert_eq!(agents_queues(&it), [anna.queue_id.as_str(), "que_experts", anna.queue_id.as_str()]);
+    let handed_over = [
+        ben.joined(),
+        anna.disconnected(),
+        anna.transferred(Some(&ben)),
+        ben.consults(&cleo(&ben), true),
+        cleo(&ben).consultation_began(),
+    ];
+    let it = history(consulted.into_iter().chain(handed_over));
+    assert_eq!(agents_queues(&it), [anna.queue_id.as_str(), "que_experts", "que_experts"]);
+    assert_eq!(it.queues.len(), 2);
+}
+
+#[test]
+fn an_unanswered_consultation_is_called_off_even_when_the_caller_hangs_up() {
+    let (anna, ben) = (call("one"), expert(2));
+    for end in [ben.consultation_ended(), anna.ended(ContactEndCause::Abandoned)] {
+        let it = history([anna.requested(), anna.connected(), anna.consults_queue(&ben), end]);
+        assert_eq!(it.queues[1].flow_out_reason(), Some(FlowOutReason::CalledOff));
+        assert_eq!(it.last_visit().unwrap().outcome_name(), "answered");
+    }
+}
+
+#[test]
+fn a_hand_over_before_the_answer_is_a_visit_of_its_own() {
+    let (anna, asked, ben) = (call("one"), expert(2), expert(3));
+    let it = history([
+        anna.requested(),
+        anna.connected(),
+        anna.consults_queue(&asked),
+        asked.consultation_ended(),
+        anna.disconnected(),
+        anna.transferred(None),
+        ben.requested(),
+    ]);
+    assert_eq!(entries(&it), [QueueEntry::First, QueueEntry::Consultation, QueueEntry::Transfer]);
+    assert_eq!(it.waiting_since(), Some(Timestamp(6_000)));
+}
+
+#[test]
+fn a_history_that_was_saved_without_the_visit_of_a_request_gets_it_with_the_answer() {
+    let (anna, ben) = (call("one"), expert(2));
+    let it = history([anna.requested(), anna.connected(), ben.consultation_began()]);
+    assert_eq!(agents_queues(&it), [anna.queue_id.as_str(), "que_experts"]);
+}

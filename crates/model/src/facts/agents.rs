@@ -33,6 +33,10 @@ facts! {
         PauseLimitExceeded { agent_id: AgentId, reason: String, limit_ms: Millis },
         /// The session's desktop did not renew its lease in time. The session continues.
         SessionLost { agent_id: AgentId, session_id: SessionId },
+        /// The agent cannot serve anyone, and has not been able to since `since`, which may be before this fact.
+        OutageBegan { agent_id: AgentId, cause: OutageCause, since: Timestamp },
+        /// A sign-out also ends an outage, without this fact.
+        OutageEnded { agent_id: AgentId, cause: OutageCause },
         /// A device can be called for the agent until `expires_at`.
         DeviceRegistered {
             agent_id: AgentId,
@@ -76,6 +80,8 @@ facts! {
             token: u64,
             outcome: ReleaseOutcome,
         },
+        /// The node that carries a reservation or a stand-by has lost its lease, and was last alive at `since`.
+        ReservationInterrupted { agent_id: AgentId, offer_id: OfferId, since: Timestamp },
         /// The node that carries the contact lost its lease; the reservation resolves once, at `resolves_at` at the latest.
         ReservationUnconfirmed {
             agent_id: AgentId,
@@ -193,6 +199,21 @@ impl ForcedPresence {
     }
 }
 
+/// Why an agent cannot serve anyone.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum OutageCause {
+    /// Agent-state did not run, or had no leader.
+    Cluster,
+    /// The agent's desktop stopped sending heartbeats.
+    Desktop,
+}
+
+/// The reason of the pause between sign-in and the first presence that the agent chooses.
+pub const REASON_SIGNED_IN: &str = "signed in";
+
+/// The reason of the pause that follows the loss of an agent's desktop.
+pub const REASON_LOST: &str = "desktop gone";
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ReleaseOutcome {
     Completed,
@@ -283,3 +304,7 @@ impl LogFact for AgentFact {
 /// How long a reservation may stay unconfirmed after its media node lost or renewed its lease. Then it ends as `media_lost`. That is
 /// long enough for the node to return or for another node to take the call over, and keeps the agent from work only briefly.
 pub const UNCONFIRMED_GRACE: Millis = Millis::from_secs(10);
+
+/// From this feature level of agent-state on, outages are facts, in the contacts log too. The voters are upgraded last, so every
+/// reader knows those facts by then.
+pub const FEATURE_LEVEL_OUTAGES: u32 = 10;

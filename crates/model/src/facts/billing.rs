@@ -1,6 +1,8 @@
 //! The facts of the billing log, which billing writes.
 
-use super::{Activity, IssuedDocument, LogFact, MessageAuthor, PassedCost, RatedItem};
+use super::{
+    Activity, CompletionResult, FilePart, IssuedDocument, LogFact, MessageAuthor, PassedCost, RatedItem,
+};
 use crate::vocabulary::{
     AgentId, Channel, CompanyId, ContactId, ContractId, Currency, DisputeId, EventId, InvoiceId, ItemId,
     LogName, Millis, Money, QueueId, SessionId, Timestamp,
@@ -25,6 +27,8 @@ facts! {
             measured_ms: Millis,
             /// As charged: measured, raised to the first increment, then rounded up to a whole number of increments.
             billed_ms: Millis,
+            /// The outage within the work; no part of `measured_ms`.
+            outage_ms: Millis,
             /// Price of one `price_per_ms`.
             price: Money,
             price_per_ms: Millis,
@@ -70,6 +74,22 @@ facts! {
             /// The contact's channel; a call unless it is a digital contact.
             channel: Channel,
         },
+        /// An item that an earlier release wrote was measured again under corrected rules. The new times supersede the item's.
+        WorkRemeasured {
+            item_id: ItemId,
+            company_id: CompanyId,
+            contact_id: Option<ContactId>,
+            remeasurement: Remeasurement,
+            /// Of an item with one price; else zero.
+            billed_ms: Millis,
+            /// Of an item with one price; else zero.
+            outage_ms: Millis,
+            /// Of an item under a tariff; else empty.
+            spans: Vec<WorkSpan>,
+            /// For an item with one price, both are its `occurred_at`.
+            began_at: Timestamp,
+            ended_at: Timestamp,
+        },
         /// A message was counted for a company whose tariff has a price for it.
         MessageCounted {
             item_id: ItemId,
@@ -94,6 +114,17 @@ facts! {
             first_reached: bool,
             first_result: bool,
             occurred_at: Timestamp,
+            causes: Vec<EventId>,
+        },
+        /// A contact was spam or needed no answer, so its other entries are free under every price.
+        ContactExempted {
+            item_id: ItemId,
+            company_id: CompanyId,
+            contact_id: ContactId,
+            result: CompletionResult,
+            /// The contact's arrival. The entry lasts as long as the contact, so every month of the contact finds it.
+            began_at: Timestamp,
+            ended_at: Timestamp,
             causes: Vec<EventId>,
         },
         /// A pass-through cost was recorded for the company. The item id is derived from the cost's reference, so recording it
@@ -181,6 +212,14 @@ facts! {
             paid_on: String,
             reference: String,
         },
+        /// A part of a file of an invoice or credit note. It counts only if the document is issued, before or after it.
+        DocumentFileStored {
+            invoice_id: InvoiceId,
+            company_id: CompanyId,
+            /// The sequence number of this part among those of all files of the document, from 1.
+            number: u64,
+            part: FilePart,
+        },
     }
 
     each company_id: CompanyId;
@@ -196,17 +235,57 @@ impl BillingFact {
             Self::UsageRated { .. }
             | Self::UsageUnrated { .. }
             | Self::WorkMeasured { .. }
+            | Self::WorkRemeasured { .. }
             | Self::MessageCounted { .. }
             | Self::AttemptCounted { .. }
+            | Self::ContactExempted { .. }
             | Self::CostRecorded { .. }
             | Self::WorkReleased { .. } => true,
             Self::InvoiceIssued { .. }
             | Self::CreditNoteIssued { .. }
             | Self::InvoicePaymentMarked { .. }
+            | Self::DocumentFileStored { .. }
             | Self::ChargeDisputed { .. }
             | Self::DisputeOpened { .. }
             | Self::DisputeAnswered { .. }
             | Self::DisputeWithdrawn { .. } => false,
+        }
+    }
+}
+
+/// When and why an item was measured again.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Remeasurement {
+    pub remeasured_at: Timestamp,
+    /// The corrected rules that change the item; at least one.
+    pub rules: Vec<MeasureRule>,
+    /// The item's time before. Under a tariff it is the agent's share of all activities but ringing and outage.
+    pub earlier_ms: Millis,
+    /// The same time as it is measured now.
+    pub measured_ms: Millis,
+}
+
+/// A rule of measuring that earlier releases did not follow.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MeasureRule {
+    /// The time in which the customer's phone rings is no talk.
+    Ringing,
+    /// An outage is no work.
+    Outage,
+    /// A call takes all of its agent's time, and other simultaneous work shares it equally.
+    Sharing,
+    /// A conversation has the start, end and holds that reports count.
+    Conversation,
+}
+
+impl MeasureRule {
+    /// The word used in exports and on the command line.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Ringing => "ringing",
+            Self::Outage => "outage",
+            Self::Sharing => "sharing",
+            Self::Conversation => "conversation",
         }
     }
 }
@@ -219,9 +298,9 @@ pub struct WorkSpan {
     pub from: Timestamp,
     /// The end, exclusive.
     pub to: Timestamp,
-    /// How many contacts the agent had at the same time, this one included.
+    /// How many contacts shared the agent's time.
     pub at_once: u32,
-    /// This contact's index among the concurrent ones, from 0. It decides which gets the milliseconds left over after division.
+    /// This contact's index among them, from 0. From `at_once` on it has no share, as a chat has none during a call.
     pub place: u32,
 }
 
@@ -263,13 +342,16 @@ impl LogFact for BillingFact {
     }
 
     /// Documents are in their seller's stream, where a fact's sequence is the document number. Each cost has its own stream, as
-    /// do the payment marks of an invoice.
+    /// do the payment marks and the files of a document.
     fn stream(&self) -> String {
         if let Self::CostRecorded { item_id, .. } = self {
             return item_id.to_string();
         }
         if let Self::InvoicePaymentMarked { invoice_id, .. } = self {
             return invoice_id.to_string();
+        }
+        if let Self::DocumentFileStored { invoice_id, .. } = self {
+            return format!("{invoice_id}/files");
         }
         let document = match self {
             Self::InvoiceIssued { document, .. } | Self::CreditNoteIssued { document, .. } => {

@@ -2,9 +2,11 @@
 
 mod attempt;
 mod causes;
+mod completion;
 
 pub use self::attempt::*;
 pub use self::causes::*;
+pub use self::completion::*;
 use super::{LogFact, SipDialog};
 use crate::vocabulary::{
     AgentId, AttemptId, CalendarId, CallbackTerms, CallerDigest, CampaignId, Channel, Clause, CompanyId,
@@ -48,6 +50,19 @@ facts! {
             author: MessageAuthor,
             agent_id: Option<AgentId>,
             first_reply: bool,
+        },
+        /// An agent completes a digital contact without replying to the customer's last message, or to the contact at all.
+        /// The end of the contact follows in the same record.
+        ContactClosedUnanswered {
+            contact_id: ContactId,
+            company_id: CompanyId,
+            queue_id: QueueId,
+            agent_id: AgentId,
+            result: CompletionResult,
+            /// Whether an agent replied earlier in the contact. The result is then about the last messages only.
+            replied: bool,
+            /// When the contact's earliest message was received; without a thread, when the contact was opened.
+            arrived_at: Timestamp,
         },
         /// The business hours were looked up.
         BusinessHoursChecked { contact_id: ContactId, calendar_id: CalendarId, open: bool },
@@ -108,6 +123,17 @@ facts! {
         /// One party put the other on hold (re-INVITE with sendonly or inactive).
         LegHeld { contact_id: ContactId, leg_id: LegId, by: Party },
         LegRetrieved { contact_id: ContactId, leg_id: LegId, by: Party },
+        /// The conversation was cut off at `since`, without a party having left: its node was lost, or a phone went silent.
+        /// The interruption lasts until `ConversationResumed` or the end of the conversation.
+        ConversationInterrupted {
+            contact_id: ContactId,
+            /// The offer of the agent that is cut off; `None` for all agents on the line.
+            offer_id: Option<OfferId>,
+            /// The last sign of life.
+            since: Timestamp,
+        },
+        /// The parties hear each other again.
+        ConversationResumed { contact_id: ContactId, offer_id: Option<OfferId> },
         /// Caller and agent no longer hear each other. Talk time ends here.
         ContactDisconnected {
             contact_id: ContactId,
@@ -427,6 +453,14 @@ impl LogFact for ContactFact {
 }
 
 impl ContactFact {
+    /// The result by which the fact exempts its contact from every term and every price.
+    pub fn exemption(&self) -> Option<CompletionResult> {
+        match self {
+            Self::ContactClosedUnanswered { result, replied: false, .. } if result.excuses() => Some(*result),
+            _ => None,
+        }
+    }
+
     /// Whether the write may be delayed and batched, because no service acts on the fact at once. Facts not listed here are
     /// written at once, which is always safe.
     pub fn may_wait(&self) -> bool {

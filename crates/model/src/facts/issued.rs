@@ -56,6 +56,8 @@ pub struct LineDetails {
     pub volume_priced: bool,
     /// The activities whose time the price counts.
     pub activities: Vec<Activity>,
+    /// Whether the price charges each of an agent's simultaneous contacts its full time.
+    pub unshared: bool,
     /// The days for which a prorated fee is due.
     pub day_count: u32,
     /// The days that make the whole fee.
@@ -217,6 +219,39 @@ pub struct IssuedDocument {
     pub request_key: String,
     /// Whether a credit note refunds the whole remainder, so that the month can be invoiced again.
     pub cancelling: bool,
+}
+
+/// A form in which an issued document is stored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FileFormat {
+    Pdf,
+    Ubl,
+    /// The lines as CSV.
+    Csv,
+}
+
+impl FileFormat {
+    /// Every format, in declaration order.
+    pub const ALL: [Self; 3] = [Self::Pdf, Self::Ubl, Self::Csv];
+
+    pub const fn extension(self) -> &'static str {
+        match self {
+            Self::Pdf => "pdf",
+            Self::Ubl => "xml",
+            Self::Csv => "csv",
+        }
+    }
+}
+
+/// Consecutive bytes of a document's file. A part at offset 0 replaces an incomplete file; a complete file never changes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FilePart {
+    pub format: FileFormat,
+    /// Where `content` begins in the file, in bytes.
+    pub offset: u64,
+    /// The length of the whole file.
+    pub byte_count: u64,
+    pub content: Vec<u8>,
 }
 
 /// The billing status of time.

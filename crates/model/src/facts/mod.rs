@@ -69,6 +69,16 @@ pub struct Meta {
     pub traceparent: String,
 }
 
+impl Meta {
+    /// How the id of every fact begins that `trunkline import` writes.
+    pub const IMPORTED: &str = "evt_import-";
+
+    /// Whether an import wrote the fact, so that its times are not those of the log's own writers.
+    pub fn imported(&self) -> bool {
+        self.event_id.as_str().starts_with(Self::IMPORTED)
+    }
+}
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recorded<F> {
     /// Its id, stream, times and causes.

@@ -24,7 +24,7 @@ crate::saved_records! {
     }
     LineDetails {
         subject, surcharges, added_basis_points, band_above_ms, band_up_to_ms, band_above_count, band_up_to_count,
-        volume_priced, activities, day_count, period_day_count, base_micros, minimum_micros, service_credit
+        volume_priced, activities, day_count, period_day_count, base_micros, minimum_micros, service_credit, unshared
     }
     ServiceCredit {
         measured_basis_points, target_basis_points, point_basis_points, whole_points, limit_basis_points,

@@ -211,6 +211,15 @@ impl Call {
         }
     }
 
+    /// The agent asks for any agent of the queue of `colleague`.
+    pub fn consults_queue(&self, colleague: &Call) -> ContactFact {
+        let mut requested = self.consults(colleague, false);
+        if let ContactFact::ConsultationRequested { queue_id, colleague_id, .. } = &mut requested {
+            (*queue_id, *colleague_id) = (colleague.queue_id.clone(), None);
+        }
+        requested
+    }
+
     /// The agent answered a colleague's consultation.
     pub fn consultation_began(&self) -> ContactFact {
         ContactFact::ConsultationBegan {

@@ -137,7 +137,7 @@ impl Timeline<'_> {
     fn consult(&mut self, nth: usize, handler: usize, since: Timestamp) {
         let (segment, handler_left_at) = (&self.call.segments[nth], self.call.segments[handler].ended_at());
         let (contact_id, company_id) = (self.contact_id.clone(), self.company_id.clone());
-        let (queue_id, visit) = (self.import.queue_id(self.position, handler), nth as u32 + 1);
+        let (queue_id, visit) = (self.import.queue_id(self.position, nth), nth as u32 + 1);
         let (offer_id, agent_id, leg_id) =
             (self.import.offer_id(self.position, nth), self.agent_id(nth), self.leg_id(nth));
         self.requested_at = segment.queued_at.max(since).max(self.requested_at).min(segment.dequeued_at());

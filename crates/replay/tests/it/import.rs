@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
-use trunkline_billing_rules::Engagements;
+use trunkline_billing_rules::Meter;
 use trunkline_model::contact::{AgentRole, ContactHistory, Origin, QueueEntry};
-use trunkline_model::facts::{Activity, AgentFact, ContactFact, Meta, Outcome, Recorded};
+use trunkline_model::facts::{Activity, AgentFact, ContactFact, Meta, Outcome, Recorded, UsageUnit};
 use trunkline_model::samples::AWKWARD_TEXT;
 use trunkline_model::vocabulary::{Cell, ContactId, Epoch, Timestamp};
 use trunkline_replay::import::{Definitions, Import, ImportedCalls};
@@ -50,10 +50,17 @@ fn measured(import: &Import) -> Vec<String> {
     let events = import.agent_events(|_| true, &BTreeMap::new());
     let facts: Vec<Recorded<AgentFact>> =
         (1..).zip(events).map(|(nth, it)| recorded(nth, it.at, it.fact)).collect();
-    let work = Engagements::default().fold(&Outcome { epoch: Epoch(1), consumed: Vec::new(), facts });
-    let shown = work.iter().filter(|it| it.contact_id.is_some()).map(|it| {
-        let spans =
-            it.activities.iter().map(|it| (it.activity, it.from.0 / 1_000 - BEGIN, it.to.0 / 1_000 - BEGIN));
+    let mut meter = Meter::default();
+    for call in 0..import.calls.len() {
+        for (nth, (at, fact)) in (1..).zip(import.contact_facts(call)) {
+            meter.fold_contact(&recorded(nth, at, fact));
+        }
+    }
+    let work = meter.fold_agents(&Outcome { epoch: Epoch(1), consumed: Vec::new(), facts });
+    let shown = work.iter().filter(|it| it.unit == Some(UsageUnit::WorkTime)).map(|it| {
+        // The overlap with an earlier call has no share of the agent.
+        let own = it.activities.iter().filter(|it| it.place < it.at_once);
+        let spans = own.map(|it| (it.activity, it.from.0 / 1_000 - BEGIN, it.to.0 / 1_000 - BEGIN));
         let spans: Vec<(Activity, i64, i64)> = spans.collect();
         format!("{} {spans:?}", it.agent_id.as_ref().unwrap())
     });

@@ -223,6 +223,9 @@ pub enum Action {
     },
     /// Fires every deadline due by `proposed_at`. The leader proposes it at the next deadline.
     Expire,
+    /// As [`Action::Expire`], ahead of the first commands of a leader that has committed nothing for some seconds. A gap of more
+    /// than [`super::OUTAGE_AFTER`] since the last command is an outage of every agent that is signed in.
+    Resume,
     /// Every fact up to and including this Raft index is durable in the agents log. Takes effect only in an entry of the term in
     /// which the facts were published: all readers ignore what a leader wrote after it was deposed.
     AdvancePublished {
@@ -263,7 +266,7 @@ impl Action {
             Self::AcquireLease { .. } => 12,
             Self::RenewLease { .. } => 13,
             Self::ReleaseLease { .. } => 14,
-            Self::Expire => 15,
+            Self::Expire | Self::Resume => 15,
             Self::AdvancePublished { .. } => 16,
             Self::RaiseFeatureLevel { .. } => 17,
             Self::ForcePresence { .. } => 18,
@@ -318,6 +321,7 @@ impl Action {
             self,
             Self::KeepSession { .. }
                 | Self::Expire
+                | Self::Resume
                 | Self::AdvancePublished { .. }
                 | Self::RaiseFeatureLevel { .. }
                 | Self::BeginHistory { .. }

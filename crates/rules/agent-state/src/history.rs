@@ -6,7 +6,8 @@ use super::agent::Agent;
 use super::command::Device;
 use super::lease::{Holding, cell_of_resource};
 use super::state::{OutboxFact, OutboxKey, State};
-use trunkline_model::facts::{AgentFact, Recorded, ReleaseOutcome};
+use super::{FEATURE_LEVEL_OUTAGES, OUTAGE_AFTER};
+use trunkline_model::facts::{AgentFact, OutageCause, Recorded, ReleaseOutcome};
 use trunkline_model::vocabulary::{AgentId, Cell, Channel, DeviceId, EventId, Millis, OfferId, Timestamp};
 
 /// The sign-out reason of the sessions that a recovery ends.
@@ -173,7 +174,14 @@ impl LoggedState {
 
     /// A state that continues the log. Its outbox ends every reservation, wrap-up, session and lease at `at`, because the log does
     /// not say all that their rules need. Devices stay registered, and media nodes keep their leases for a while from `now`. Its indexes begin above `index_floor`.
-    pub fn into_state(self, index_floor: u64, at: Timestamp, now: Timestamp) -> State {
+    ///
+    /// Other logs may reach further than this one. Nothing shows that the voters ran in that time, so it is an outage.
+    pub fn into_state(self, index_floor: u64, at: Timestamp, now: Timestamp, feature_level: u32) -> State {
+        let last_times =
+            self.agents.values().map(|it| it.last_at).chain(self.leases.values().map(|it| it.last_at));
+        let down_since = last_times
+            .max()
+            .filter(|since| feature_level >= FEATURE_LEVEL_OUTAGES && at.since(*since) > OUTAGE_AFTER);
         let mut state = State { published: self.last_index, last_index: index_floor + 1, ..State::default() };
         let mut post = |cell: Cell, sequence: &mut u64, occurred_at: Timestamp, facts: Vec<AgentFact>| {
             // An index for each stream: all facts of an index are one record, whose size is limited.
@@ -189,7 +197,13 @@ impl LoggedState {
         for (agent_id, logged) in self.agents {
             let LoggedAgent { cell, mut sequence, last_at, devices, open_work, open_session } = logged;
             let at = at.max(last_at);
-            post(cell, &mut sequence, at, open_work.into_values().chain(open_session).collect());
+            let outage = down_since.filter(|_| open_session.is_some()).map(|since| AgentFact::OutageBegan {
+                agent_id: agent_id.clone(),
+                cause: OutageCause::Cluster,
+                since,
+            });
+            let ends = open_work.into_values().chain(open_session);
+            post(cell, &mut sequence, at, outage.into_iter().chain(ends).collect());
             state
                 .agents
                 .insert(agent_id.clone(), Agent { devices, sequence, ..Agent::new(agent_id, cell, at) });

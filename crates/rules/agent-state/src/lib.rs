@@ -37,7 +37,7 @@ use trunkline_model::vocabulary::{Millis, RINGS_MAX};
 /// The highest feature level that this version supports. A rule that changes the outcome of an existing command applies only
 /// from a given level, which a command in the log raises. So a log is replayed under the rules that decided it, and replicas of
 /// two versions never diverge. Level 0 has the rules of the first version.
-pub const FEATURE_LEVEL: u32 = 9;
+pub const FEATURE_LEVEL: u32 = 10;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
@@ -90,6 +90,9 @@ pub const FEATURE_LEVEL_STAND_BY: u32 = 9;
 /// From this level on, answers to scripts are recorded.
 pub const FEATURE_LEVEL_SCRIPTS: u32 = 9;
 
+/// A longer gap before [`Action::Resume`] is an outage. An election is shorter, and an idle leader ticks more often.
+pub const OUTAGE_AFTER: Millis = Millis::from_secs(5);
+
 /// An agent whose presence has not changed for this long is steady.
 pub const STEADY_AFTER: Millis = Millis::from_secs(60);
 
@@ -123,8 +126,7 @@ pub const SESSION_LEASE: std::ops::RangeInclusive<Millis> = Millis(1_000)..=Mill
 /// enough for a desktop to be restarted or carried home, short enough that an absent agent's timesheet ends the same day.
 pub const LOST_SESSION_LEN_MAX: Millis = Millis::from_secs(1_800);
 
-/// The not-ready reason, and later the sign-out reason, of an agent whose desktop's heartbeat timed out.
-pub const REASON_LOST: &str = "desktop gone";
+pub use trunkline_model::facts::{FEATURE_LEVEL_OUTAGES, REASON_LOST, REASON_SIGNED_IN};
 
 /// For how many Raft indexes a reply is cached for retries.
 pub const ANSWER_INDEX_SPAN: u64 = 16_384;
@@ -140,9 +142,6 @@ pub const REASON_MISSED: &str = "missed offers";
 
 /// The not-ready reason of an agent in a call with a colleague.
 pub const REASON_INTERNAL_CALL: &str = "internal_call";
-
-/// Why an agent is not ready right after signing in.
-pub const REASON_SIGNED_IN: &str = "signed in";
 
 /// The sign-out reason of an agent who was removed from the directory.
 pub const REASON_RETIRED: &str = "no longer in the directory";

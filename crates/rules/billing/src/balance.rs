@@ -3,6 +3,7 @@
 //!
 //! Work is the agents' time on a company's contacts, plus its team's sessions if those are charged. A talk-time contract charges
 //! conversations, and the wrap-up after them is free. Under a tariff, time without an agent is also work if a price counts it.
+//! An outage within the work is always free, and has its own reason.
 
 use std::collections::BTreeMap;
 
@@ -10,11 +11,12 @@ use crate::invoice::InvoiceError;
 use crate::ledger::Ledger;
 use crate::measured::{Charged, MeasuredWork};
 use crate::segments::{invoiced_items, with_margin};
+use crate::tariff::exempt::{exempt_contacts, exempt_items};
 use crate::tariff::quantity::{Charge, Free};
 use crate::terms::Terms;
 use crate::unpriced::{Count, Unpriced};
 use crate::versions::charged;
-use trunkline_model::facts::{PricedPer, WorkFate as Fate, WorkPart};
+use trunkline_model::facts::{Activity, PricedPer, UsageUnit, WorkFate as Fate, WorkPart};
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Month, Timestamp};
 
 /// A month's work time, split into charged, free and suspended.
@@ -53,12 +55,23 @@ pub(super) fn balance_of<'a>(
     let mut balance = WorkBalance::default();
     for item in invoiced_items(terms, books, company_id, from, to) {
         balance.add(Fate::Charged, "", item.measured_ms);
+        // The work around a conversation has the same outage.
+        if item.unit != UsageUnit::TalkTime {
+            balance.add_outage(item.outage_ms);
+        }
         balance.rounding_ms = balance.rounding_ms + (item.billed_ms - item.measured_ms);
     }
+    for (item, why) in exempt_items(books, company_id, from, to) {
+        balance.add(Fate::Free, why.reason(), item.measured_ms);
+        if item.unit != UsageUnit::TalkTime {
+            balance.add_outage(item.outage_ms);
+        }
+    }
     for version in charged {
+        let exempt = exempt_contacts(books, company_id, version.period.0, version.period.1);
         let (from, to) = with_margin(version.period);
         let work: Vec<_> = books.iter().flat_map(|it| it.measured_in(company_id, from, to)).collect();
-        balance.add_version(version, &work);
+        balance.add_version(version, &work, &exempt);
     }
     for unpriced in unpriced {
         balance.add_all(
@@ -66,6 +79,7 @@ pub(super) fn balance_of<'a>(
             "the contract does not charge this activity",
             unpriced.free(company_id, month),
         );
+        balance.add_all(Fate::Free, Free::Outage.reason(), unpriced.outage(company_id, month));
         balance.add_all(Fate::Suspended, "no contract is for it", unpriced.suspended(company_id, month));
     }
     for unrated in books.iter().flat_map(|it| it.unrated_of(company_id, from, to)) {
@@ -96,13 +110,24 @@ impl WorkBalance {
         self.add_all(fate, reason, Count { work_count: 1, measured_ms });
     }
 
+    fn add_outage(&mut self, outage_ms: Millis) {
+        if outage_ms > Millis::ZERO {
+            self.add(Fate::Free, Free::Outage.reason(), outage_ms);
+        }
+    }
+
     fn add_all(&mut self, fate: Fate, reason: &str, count: Count) {
         if count.work_count > 0 {
             self.parts.entry((fate, reason.to_owned())).or_default().merge(count);
         }
     }
 
-    fn add_version(&mut self, version: &Charged<'_>, work: &[&MeasuredWork]) {
+    fn add_version(
+        &mut self,
+        version: &Charged<'_>,
+        work: &[&MeasuredWork],
+        exempt: &BTreeMap<&ContactId, Free>,
+    ) {
         let mut charges: BTreeMap<&str, Vec<(bool, &Charge)>> = BTreeMap::new();
         for price in &version.tariff.prices {
             for charge in version.bill.charges.get(&price.name).into_iter().flatten() {
@@ -127,7 +152,7 @@ impl WorkBalance {
                 self.add_timed(&timed);
                 continue;
             }
-            if work.ended_at < version.period.0 || version.period.1 <= work.began_at {
+            if work.ended_at < version.period.0 || version.period.1 <= work.starts_at() {
                 continue;
             }
             // A price that dates work by its start carries nothing into the next month. If sessions have no price, the work in
@@ -137,7 +162,8 @@ impl WorkBalance {
             if by_time || work.contact_id.is_none() {
                 continue;
             }
-            let measured = within(work, version.period);
+            let measured = within(work, version.period, |it| it != Activity::Lost);
+            self.add_outage(within(work, version.period, |it| it == Activity::Lost));
             let of_contact = work.contact_id.as_ref().and_then(|it| pieces.get(it)).into_iter().flatten();
             match charges.iter().map(|(_, charge)| charge).chain(of_contact).max_by_key(|it| it.charged()) {
                 Some(charge) if charge.charged() > 0 => self.add(Fate::Charged, "", measured),
@@ -146,7 +172,12 @@ impl WorkBalance {
                     self.add(Fate::Free, why.reason(), measured);
                 }
                 None if measured > Millis::ZERO => {
-                    self.add(Fate::Free, "no price of the contract is for it", measured);
+                    let why = work.contact_id.as_ref().and_then(|it| exempt.get(it));
+                    self.add(
+                        Fate::Free,
+                        why.map_or("no price of the contract is for it", |it| it.reason()),
+                        measured,
+                    );
                 }
                 None => {}
             }
@@ -195,7 +226,12 @@ impl TimeSplit {
     }
 }
 
-/// How long a piece of work took within a period.
-fn within(work: &MeasuredWork, (from, to): (Timestamp, Timestamp)) -> Millis {
-    work.spans.iter().map(|it| Millis(it.to.min(to).since(it.from.max(from)).0.max(0))).sum()
+/// The time of the chosen activities of a piece of work within a period.
+fn within(
+    work: &MeasuredWork,
+    (from, to): (Timestamp, Timestamp),
+    chosen: impl Fn(Activity) -> bool,
+) -> Millis {
+    let spans = work.spans.iter().filter(|it| chosen(it.activity));
+    spans.map(|it| Millis(it.to.min(to).since(it.from.max(from)).0.max(0))).sum()
 }

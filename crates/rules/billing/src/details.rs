@@ -4,7 +4,10 @@ use crate::measured::Charged;
 use crate::tariff::bands::steps;
 use crate::tariff::bill::{BillLine, LineKind};
 use crate::tariff::surcharge::{Surcharges, WHOLE};
-use trunkline_model::facts::{BandRule, InvoiceLine, InvoiceLineKind, LineDetails, Price, ServiceCredit};
+use crate::tariff::usage::counts;
+use trunkline_model::facts::{
+    BandRule, InvoiceLine, InvoiceLineKind, LineDetails, Measure, Price, ServiceCredit, Simultaneous,
+};
 use trunkline_model::vocabulary::{Currency, Exact, Millis};
 
 /// The details of a line of `price` in `band` (from 0), at `factor` basis points of the band's price.
@@ -18,14 +21,26 @@ fn price_details(price: &Price, band: usize, factor: i64) -> LineDetails {
     };
     let (above, up_to) = (edge(band), edge(band + 1));
     if price.measure.timed() {
-        let activities = price.activities.clone();
-        LineDetails { band_above_ms: Millis(above), band_up_to_ms: Millis(up_to), activities, ..details }
+        LineDetails {
+            band_above_ms: Millis(above),
+            band_up_to_ms: Millis(up_to),
+            ..with_counted_time(price, details)
+        }
     } else {
         LineDetails {
             band_above_count: above.unsigned_abs(),
             band_up_to_count: up_to.unsigned_abs(),
             ..details
         }
+    }
+}
+
+/// Adds to the details of a line what time its price counts.
+pub(super) fn with_counted_time(price: &Price, details: LineDetails) -> LineDetails {
+    LineDetails {
+        activities: price.activities.iter().copied().filter(|it| counts(&price.activities, *it)).collect(),
+        unshared: price.measure == Measure::ContactTime && price.simultaneous == Simultaneous::Each,
+        ..details
     }
 }
 

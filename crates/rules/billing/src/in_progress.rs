@@ -3,19 +3,19 @@
 use crate::ledger::Ledger;
 use crate::rating::rate;
 use crate::terms::Terms;
-use crate::work::Engagements;
+use crate::work::meter::Meter;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 
 /// The open sessions that a company pays for, priced as if they ended now. Their items already have their final ids, unless they
 /// are split later, such as at the end of the month.
 pub fn going_on<'a>(
     terms: &Terms,
-    engagements: impl IntoIterator<Item = &'a Engagements>,
+    meters: impl IntoIterator<Item = &'a Meter>,
     company_id: &CompanyId,
     now: Timestamp,
 ) -> Ledger {
     let mut book = Ledger::default();
-    let sessions = engagements.into_iter().flat_map(|it| it.sessions(now));
+    let sessions = meters.into_iter().flat_map(|it| it.sessions(now));
     let sessions = sessions.filter(|it| terms.was_in_team(it, company_id));
     for fact in sessions.flat_map(|work| rate(terms, &work)).filter(|it| it.company_id() == company_id) {
         book.take(&fact);

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::details::with_counted_time;
 use crate::ledger::{Item, Ledger};
 use crate::measured::{Charged, MeasuredItem};
 use crate::segments::invoiced_items;
@@ -91,7 +92,7 @@ pub(super) fn whole_invoice(
     if charged.is_empty() {
         return Ok(invoice);
     }
-    invoice.lines.extend(charged.iter().flat_map(|it| it.lines(terms)));
+    invoice.lines.extend(charged.iter().flat_map(|it| it.lines(terms, books)));
     invoice.awaited = charged.iter().flat_map(Charged::awaited).cloned().collect();
     let total = invoice.lines.iter().map(|line| line.amount_micros).try_fold(0_i64, i64::checked_add);
     invoice.total_micros = total.ok_or(InvoiceError::OutOfRange)?;
@@ -219,9 +220,9 @@ fn usage_line(terms: &Terms, group: &[&Item]) -> Result<InvoiceLine, InvoiceErro
     let going_on = group.iter().filter(|it| it.goes_on()).count();
     let (line_id, description) = (first.line_id(), description(first, contract, going_on));
     let price = contract.and_then(|it| it.as_tariff().prices.pop());
-    let activities = price.map(|it| it.activities).unwrap_or_default();
+    let named = LineDetails::named(first.unit.as_str());
     Ok(InvoiceLine {
-        details: Some(Box::new(LineDetails { activities, ..LineDetails::named(first.unit.as_str()) })),
+        details: Some(Box::new(price.iter().fold(named, |named, it| with_counted_time(it, named)))),
         item_count: group.len() as u64,
         measured_ms: group.iter().map(|item| item.measured_ms).sum(),
         billed_ms: group.iter().map(|item| item.billed_ms).sum(),

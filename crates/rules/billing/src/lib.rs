@@ -1,6 +1,6 @@
 //! Rating: computes rated items from facts and contracts, and invoice lines from items.
 //!
-//! [`Talks`] and [`Engagements`] find the [`Work`] in the facts. [`rate`] turns work into items by the [`Terms`] in
+//! [`Meter`] finds the [`Work`] in the facts. [`rate`] turns work into items by the [`Terms`] in
 //! force at its time. The items form the [`Ledger`], and a month of it an [`Invoice`] ([`invoice`]).
 //! Time is rounded per contact (`segments.rs`) or session, money once per line.
 //!
@@ -19,9 +19,10 @@ mod measured;
 mod parts;
 mod rating;
 mod release;
-mod saved;
+mod remeasure;
 mod segments;
 mod staff;
+mod statement;
 mod tariff;
 mod term_results;
 mod terms;
@@ -34,8 +35,8 @@ mod work;
 pub use balance::{WorkBalance, work_balance};
 pub use costs::{CostEntry, CostError, cost_item, name_costs, record_costs};
 pub use dispute::{
-    Dispute, DisputeClaim, DisputeState, DisputeTarget, Disputes, answer, credit_granted, evidence, object,
-    object_running, withdraw,
+    Dispute, DisputeClaim, DisputeInputs, DisputeState, DisputeTarget, Disputes, answer, credit_granted,
+    disputed_month, evidence, object, withdraw,
 };
 pub use in_progress::going_on;
 pub use invoice::{
@@ -44,7 +45,7 @@ pub use invoice::{
 pub use issue::{
     ALREADY_CREDITED, CARRIED_SUFFIX, Decision, Document, Documents, Draft, InvoiceInputs,
     ItemComparisonError, LineCredit, Payment, Problem, Refused, Settled, cancel, correction_cause, credit,
-    credit_request_key, draft, issue, issued_terms, mark_paid, month_again, pinned_terms,
+    credit_request_key, draft, issue, issued_ledger, issued_terms, mark_paid, month_again, pinned_terms,
     tariff_items_of_contact, unreproducible_lines,
 };
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
@@ -52,11 +53,18 @@ pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};
 pub use measured::{MeasuredItem, MeasuredWork};
 pub use rating::{amount, rate};
 pub use release::{Release, ReleaseRejection, release};
+pub use remeasure::{item_ids, unwritten};
 pub use segments::{invoiced_items, round_per_contact};
 pub use staff::{Pay, Staff};
+pub use statement::{
+    EntrySubject, RowKind, SectionSource, Statement, StatementEntry, StatementInputs, StatementRow,
+    StatementSection, contact_amounts, statement, team_agents,
+};
 pub use tariff::adjustments::{ServiceBasis, TermResult};
-pub use tariff::bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill, bill_contacts};
+pub use tariff::bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill};
 pub use tariff::breakdown::Breakdown;
+pub use tariff::estimate::{CallSegment, Estimate};
+pub use tariff::exempt::{exempt_contacts, exempt_items};
 pub use tariff::increments::billed;
 pub use tariff::proration::Days;
 pub use tariff::quantity::{Charge, Free, Portion};
@@ -69,7 +77,7 @@ pub use unpriced::{Count, Unpriced, UnpricedPart, unpriced_parts};
 pub use versions::contacts_invoiced;
 pub use work::campaign::{CountedAttempt, attempt_work};
 pub use work::message::CountedMessage;
-pub use work::talks::Talks;
-pub use work::{Contradiction, Engagements, Piece, Work};
+pub use work::meter::Meter;
+pub use work::{Contradiction, Piece, Work};
 
 pub use trunkline_model::facts::{InvoiceLine, WorkFate as Fate};

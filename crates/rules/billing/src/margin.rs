@@ -1,7 +1,8 @@
 //! A company's revenue and agent cost, hour by hour. Visible only to the operator.
 //!
 //! The cost of an agent's hour is split among the companies served in it, in proportion to the work, so they also bear its idle
-//! time and pauses. An hour without work is assigned to the company whose team the agent is in, if any.
+//! time and pauses. An hour without work is assigned to the company whose team the agent is in, if any. Work is agent time, as in
+//! timesheets. An outage is paid like idle time, and is no company's work.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +22,7 @@ pub struct AgentTime {
     /// When the quarter began.
     pub from: Timestamp,
     pub agent_id: AgentId,
-    /// The company served; `None` when the agent was idle or paused.
+    /// The company served; `None` when the agent was idle or paused, and in an outage.
     pub company_id: Option<CompanyId>,
     pub paused: bool,
     pub ms: Millis,

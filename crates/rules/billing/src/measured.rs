@@ -1,11 +1,12 @@
 //! Months of companies whose contract has a tariff: what the measured work costs.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::ledger::Ledger;
 use crate::tariff::bill::{Bill, BillLine, LineKind};
 use crate::tariff::breakdown::Breakdown;
-use crate::tariff::quantity::Portion;
+use crate::tariff::quantity::{Charge, Portion};
 use crate::tariff::surcharge::{Surcharges, WHOLE};
 use crate::tariff::usage::{Usage, UsageKind};
 use crate::term_results::Service;
@@ -39,7 +40,7 @@ pub struct MeasuredWork {
     pub channel: Channel,
     /// Set only for a cost.
     pub cost: Option<Box<PassedCost>>,
-    /// Set only for a message or an attempt.
+    /// Set only for a message, an attempt or an exemption.
     pub piece: Option<Piece>,
 }
 
@@ -118,6 +119,30 @@ impl MeasuredWork {
                 cost: None,
                 piece: Some(Piece::Message(CountedMessage { author, first_reply })),
             }),
+            BillingFact::ContactExempted {
+                item_id,
+                company_id,
+                contact_id,
+                result,
+                began_at,
+                ended_at,
+                causes,
+            } => Some(Self {
+                item_id,
+                company_id,
+                contact_id: Some(contact_id),
+                agent_id: None,
+                session_id: None,
+                queue_id: None,
+                wrap_up_code: String::new(),
+                spans: Vec::new(),
+                began_at,
+                ended_at,
+                causes,
+                channel: Channel::Voice,
+                cost: None,
+                piece: Some(Piece::Exemption(result)),
+            }),
             BillingFact::AttemptCounted {
                 item_id,
                 company_id,
@@ -149,12 +174,36 @@ impl MeasuredWork {
         }
     }
 
-    /// Whether a phone still rang after the agent's answer: the customer was not reached.
+    /// Whether the customer was not reached: a phone still rang after the entry began, or an outage took the place of the whole
+    /// conversation.
     pub(super) fn only_rang(&self) -> bool {
+        let has = |activity: Activity| self.spans.iter().any(|it| it.activity == activity);
         self.spans.iter().any(|it| it.activity == Activity::Ring && it.to > self.began_at)
+            || has(Activity::Lost)
+                && ![Activity::Talk, Activity::Hold, Activity::Consultation].into_iter().any(has)
     }
 
-    /// Whether this is no work but a queue visit that ended with its media node.
+    /// The start of its time. Ringing precedes `began_at`.
+    pub(super) fn starts_at(&self) -> Timestamp {
+        self.spans.first().map_or(self.began_at, |it| it.from.min(self.began_at))
+    }
+
+    /// Whether the agent lost the contact in an outage.
+    pub(super) fn ends_in_outage(&self) -> bool {
+        let last = self
+            .spans
+            .iter()
+            .rev()
+            .take_while(|it| matches!(it.activity, Activity::WrapUp | Activity::Lost))
+            .last();
+        self.agent_id.is_some() && last.is_some_and(|it| it.activity == Activity::Lost)
+    }
+
+    fn whole_ms(&self) -> Millis {
+        self.spans.iter().map(|it| it.to.since(it.from)).sum()
+    }
+
+    /// Whether this is no work but a queue visit that ended with its media node. Only earlier releases wrote such entries.
     pub(super) fn is_lost_wait(&self) -> bool {
         self.contact_id.is_some() && self.agent_id.is_none() && self.piece.is_none() && self.spans.is_empty()
     }
@@ -199,8 +248,7 @@ pub struct MeasuredItem<'a> {
 impl MeasuredItem<'_> {
     /// The time that its price counts; for a price per piece, the time of the whole work.
     pub fn measured_ms(&self) -> Millis {
-        let whole = || self.work.spans.iter().map(|it| it.to.since(it.from)).sum();
-        self.breakdown.as_deref().map_or_else(whole, Breakdown::counted_ms)
+        self.breakdown.as_deref().map_or_else(|| self.work.whole_ms(), Breakdown::counted_ms)
     }
 }
 
@@ -223,7 +271,8 @@ impl Charged<'_> {
     }
 
     /// Its lines, as on an invoice. A credit or bonus about which nothing was published yet has a line that says so.
-    pub fn lines(&self, terms: &Terms) -> impl Iterator<Item = InvoiceLine> {
+    pub fn lines(&self, terms: &Terms, books: &[&Ledger]) -> impl Iterator<Item = InvoiceLine> {
+        let measured = self.measured_by_line(books);
         let awaited = self.service.awaited.iter().map(|term| {
             let line_id = format!("{}/{}/{term}", self.contract.contract_id, self.contract.version);
             let description = format!("credit or bonus for {term}: no figures are published yet");
@@ -234,12 +283,17 @@ impl Charged<'_> {
         let surcharges = Surcharges::new(self.tariff, terms.time_zone(), terms.calendars()).ok();
         let lines = self.bill.lines.iter().map(move |line| {
             let timed = matches!(line.kind, LineKind::Time(_));
-            let measured = if timed { self.bill.balance(&line.name).measured } else { 0 };
+            let measured_ms = match line.kind {
+                LineKind::Time(band) | LineKind::Pieces(band) => {
+                    measured.get(&(line.name.as_str(), band, line.factor)).copied()
+                }
+                _ => None,
+            };
             let count = |number: i64| u64::try_from(number).unwrap_or_default();
             let (line_id, description) = (self.line_id(line), self.description(line));
             InvoiceLine {
                 item_count: line.item_count,
-                measured_ms: Millis(measured),
+                measured_ms: measured_ms.unwrap_or_default(),
                 billed_ms: Millis(if timed { line.quantity } else { 0 }),
                 price_micros: line.price_micros,
                 price_per_ms: Millis(if timed { line.per } else { 0 }),
@@ -251,6 +305,24 @@ impl Charged<'_> {
             }
         });
         lines.chain(awaited)
+    }
+
+    /// The sum of [`MeasuredItem::measured_ms`] by price, band and factor.
+    fn measured_by_line(&self, books: &[&Ledger]) -> BTreeMap<(&str, usize, i64), Millis> {
+        let mut sums: BTreeMap<_, Millis> = BTreeMap::new();
+        for price in &self.tariff.prices {
+            for charge in self.bill.charges.get(&price.name).into_iter().flatten() {
+                let measured_ms = match price.measure.timed() {
+                    true => Millis(charge.counted()),
+                    false => work_of(charge, books).map_or(Millis::ZERO, MeasuredWork::whole_ms),
+                };
+                for portion in &charge.portions {
+                    let sum = sums.entry((price.name.as_str(), portion.band, portion.factor)).or_default();
+                    *sum = *sum + measured_ms;
+                }
+            }
+        }
+        sums
     }
 
     /// A zero line for each measured term. It supplies the latest figure to a correction that reverses a credit or bonus.
@@ -316,9 +388,7 @@ impl Charged<'_> {
         let mut items = Vec::new();
         for price in &self.tariff.prices {
             for charge in self.bill.charges.get(&price.name).into_iter().flatten() {
-                let find = |item_id: ItemId| books.iter().find_map(|it| it.measured(&item_id));
-                let work = charge.usage.parse().ok().and_then(find);
-                let Some(work) = work else { continue };
+                let Some(work) = work_of(charge, books) else { continue };
                 let first = items.len();
                 items.extend(charge.portions.iter().map(|it| self.item(price, work, it)));
                 if price.measure.timed() {
@@ -352,6 +422,11 @@ impl Charged<'_> {
     }
 }
 
+fn work_of<'a>(charge: &Charge, books: &[&'a Ledger]) -> Option<&'a MeasuredWork> {
+    let item_id: ItemId = charge.usage.parse().ok()?;
+    books.iter().find_map(|it| it.measured(&item_id))
+}
+
 fn kind_of(kind: LineKind) -> InvoiceLineKind {
     match kind {
         LineKind::Time(_) => InvoiceLineKind::Time,
@@ -382,6 +457,7 @@ trunkline_model::canonical! {
             "channel": (*channel != Channel::Voice).then_some(channel),
             "cost": cost.as_ref(),
             "message": if let Some(Piece::Message(it)) = piece { Some(it) } else { None },
+            "exemption": if let Some(Piece::Exemption(it)) = piece { Some(it) } else { None },
             "attempt": if let Some(Piece::Attempt(it)) = piece { Some(it) } else { None }
         }
         CountedMessage { author, first_reply }

@@ -9,7 +9,7 @@
 //! - work that has the item of the whole has no parts. So what was rated before work was cut stays as it was.
 
 use crate::terms::Terms;
-use crate::work::Work;
+use crate::work::{Window, Work};
 use trunkline_model::facts::Contract;
 use trunkline_model::vocabulary::{CompanyId, ItemId, Millis, Month, Timestamp};
 
@@ -20,11 +20,14 @@ pub(super) struct Part<'a> {
     pub company_id: &'a CompanyId,
     pub contract: &'a Contract,
     pub from: Timestamp,
-    pub to: Timestamp,
+    pub window: Window,
     pub measured: Millis,
     /// Its last instant when it was cut there, else when the work ended.
     pub occurred_at: Timestamp,
 }
+
+/// The window of a whole piece of work.
+pub(super) const ALL_TIME: Window = (Timestamp(i64::MIN), Timestamp(i64::MAX));
 
 /// A part before it is known whether another one follows.
 struct Cut<'a> {
@@ -45,7 +48,19 @@ pub(super) struct Gap<'a> {
     pub to: Timestamp,
 }
 
-/// The priced parts of a piece of work, in order of time. A tariff cuts at the end of a month and at a new version by itself, so under
+impl Gap<'_> {
+    pub fn window(&self, work: &Work) -> Window {
+        window(work, self.from, self.to)
+    }
+}
+
+/// The time whose slices belong to a part. The first and the last are open-ended: ringing precedes the first fact of a piece of
+/// work, and a conversation can outlast its reservation.
+fn window(work: &Work, from: Timestamp, to: Timestamp) -> Window {
+    (if from == work.began_at { ALL_TIME.0 } else { from }, if to == work.ended_at { ALL_TIME.1 } else { to })
+}
+
+/// The priced parts of a piece of work, in order of time, also those without any time. A tariff cuts at the end of a month and at a new version by itself, so under
 /// one the work stays whole there.
 ///
 /// Each part is priced by the contract in force at its beginning, as far as that was known when the work ended; where nothing was known,
@@ -99,13 +114,38 @@ fn cut<'a>(terms: &'a Terms, work: &'a Work) -> (Vec<Part<'a>>, Vec<Gap<'a>>) {
     let whole = cuts.len() == 1;
     let priced = cuts.into_iter().filter_map(|it| {
         let (company_id, contract) = it.price?;
-        let measured = work.within(it.from, it.to);
+        let mut window = window(work, it.from, it.to);
+        if it.from == from && contract.tariff.is_some() {
+            window.0 = tariff_begins(terms, work, company_id, contract).unwrap_or(window.0);
+        }
         let item_id = if whole { work.item_id.clone() } else { part_id(&work.item_id, it.from.since(from))? };
         let occurred_at = if it.to == to { to } else { it.to - Millis(1) };
-        let part = Part { item_id, company_id, contract, from: it.from, to: it.to, measured, occurred_at };
-        (whole || measured > Millis::ZERO).then_some(part)
+        Some(Part {
+            item_id,
+            company_id,
+            contract,
+            from: it.from,
+            window,
+            measured: work.within(window),
+            occurred_at,
+        })
     });
     (priced.collect(), gaps)
+}
+
+/// When a contract got its tariff, if that was while the agent's phone rang. The ringing before is free, and counts for no increment.
+fn tariff_begins(
+    terms: &Terms,
+    work: &Work,
+    company_id: &CompanyId,
+    contract: &Contract,
+) -> Option<Timestamp> {
+    let rings_at = work.activities.first().map(|it| it.from).filter(|it| *it < work.began_at)?;
+    let begins = |at: &Timestamp| {
+        let before = terms.price_at(company_id, work.unit, *at - Millis(1), work.ended_at);
+        before.is_none_or(|it| it.tariff.is_none() || it.contract_id != contract.contract_id)
+    };
+    terms.changes(work, rings_at, work.began_at + Millis(1)).into_iter().filter(begins).max()
 }
 
 /// Whether a part continues with this price in this month.
@@ -123,7 +163,7 @@ fn same(before: &Cut<'_>, price: Option<(&CompanyId, &Contract)>, month: Option<
 }
 
 /// The item id of a part, derived from the id of the whole work. `None` when the name leaves no room for the offset.
-fn part_id(whole: &ItemId, offset: Millis) -> Option<ItemId> {
+pub(super) fn part_id(whole: &ItemId, offset: Millis) -> Option<ItemId> {
     let (kind, name) = whole.as_str().split_once('_')?.1.split_once('-')?;
     ItemId::from_name(&format!("{kind}{}-{name}", offset.0)).ok()
 }

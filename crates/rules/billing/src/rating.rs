@@ -3,9 +3,9 @@
 use crate::parts::{Part, parts};
 use crate::tariff::increments::billed;
 use crate::terms::Terms;
-use crate::work::{Piece, Work};
-use trunkline_model::facts::{BillingFact, UsageUnit, WorkSpan};
-use trunkline_model::vocabulary::{Exact, Millis, Money};
+use crate::work::{Piece, Work, exemption};
+use trunkline_model::facts::{Activity, BillingFact, Contract, UsageUnit, WorkSpan};
+use trunkline_model::vocabulary::{Exact, Millis, Money, Timestamp};
 
 /// Prices a piece of work: one fact for each part that has its own price, payer or month (see `parts.rs`).
 ///
@@ -15,6 +15,9 @@ use trunkline_model::vocabulary::{Exact, Millis, Money};
 ///
 /// Time is rounded once for all parts that one contract prices; what rounding adds belongs to the last of them.
 pub fn rate(terms: &Terms, work: &Work) -> Vec<BillingFact> {
+    if let Some(exempted) = exemption::entry(work) {
+        return vec![exempted];
+    }
     if let Err(contradiction) = work.measured {
         let team = || terms.team_at(work, work.ended_at);
         let company_id = work.company_id.as_ref().or_else(team);
@@ -28,24 +31,39 @@ pub fn rate(terms: &Terms, work: &Work) -> Vec<BillingFact> {
         });
         return unrated.into_iter().collect();
     }
-    let parts = parts(terms, work);
+    let mut parts = parts(terms, work);
+    // A tariff can also charge ringing.
+    let timed = |it: &Part<'_>| match it.contract.tariff {
+        Some(_) => it.measured > Millis::ZERO || !work.activities_within(it.window).is_empty(),
+        None => it.measured + work.outage(it.window) > Millis::ZERO,
+    };
+    parts.retain(|it| it.item_id == work.item_id || timed(it));
     let mut facts = Vec::new();
-    for group in parts.chunk_by(|one, next| one.contract.contract_id == next.contract.contract_id) {
+    // A contract may get or lose its tariff during the work.
+    let alike = |one: &Part<'_>, next: &Part<'_>| {
+        one.contract.contract_id == next.contract.contract_id
+            && one.contract.tariff.is_some() == next.contract.tariff.is_some()
+    };
+    for group in parts.chunk_by(alike) {
         let Some(first) = group.first() else { continue };
         if first.contract.tariff.is_some() {
-            facts.extend(group.iter().filter_map(|it| measured(work, it)));
+            facts.extend(group.iter().filter_map(|it| measured(terms, work, it)));
             continue;
         }
         let Some(unit) = work.unit else { continue };
-        let total = group.iter().map(|it| it.measured).sum();
-        let mut left = billed(total, first.contract.first_increment_ms, first.contract.increment_ms);
-        for (nth, part) in group.iter().enumerate() {
-            let billed_ms = if nth + 1 == group.len() { left } else { part.measured };
-            left = left - billed_ms;
-            facts.push(rated(work, unit, part, billed_ms));
-        }
+        let billed_ms = billed_parts(first.contract, group.iter().map(|it| it.measured).collect());
+        facts.extend(group.iter().zip(billed_ms).map(|(part, billed_ms)| rated(work, unit, part, billed_ms)));
     }
     facts
+}
+
+/// The billed time of parts that are rounded once. The last one that has any time carries what that adds.
+pub(super) fn billed_parts(contract: &Contract, mut parts: Vec<Millis>) -> Vec<Millis> {
+    let total = parts.iter().copied().sum();
+    if let Some(last) = parts.iter_mut().rfind(|it| **it > Millis::ZERO) {
+        *last = *last + (billed(total, contract.first_increment_ms, contract.increment_ms) - total);
+    }
+    parts
 }
 
 fn rated(work: &Work, unit: UsageUnit, part: &Part<'_>, billed_ms: Millis) -> BillingFact {
@@ -60,6 +78,7 @@ fn rated(work: &Work, unit: UsageUnit, part: &Part<'_>, billed_ms: Millis) -> Bi
         session_id: work.session_id.clone(),
         measured_ms: part.measured,
         billed_ms,
+        outage_ms: work.outage(part.window),
         price: part.contract.price,
         price_per_ms: part.contract.price_per_ms,
         occurred_at: part.occurred_at,
@@ -69,8 +88,11 @@ fn rated(work: &Work, unit: UsageUnit, part: &Part<'_>, billed_ms: Millis) -> Bi
 
 /// The part as a tariff needs it. A conversation is contained in the agent's work, which has more detail, so only the latter is
 /// measured. A message, an attempt, stand-by or a caller's time without an agent is measured if a price counts it.
-fn measured(work: &Work, part: &Part<'_>) -> Option<BillingFact> {
-    let mut prices = part.contract.tariff.iter().flat_map(|it| &it.prices);
+fn measured(terms: &Terms, work: &Work, part: &Part<'_>) -> Option<BillingFact> {
+    // A part is not cut at a tariff's later versions.
+    let later = terms.versions_in(&part.contract.contract_id, part.from, part.occurred_at);
+    let versions = later.into_iter().map(|(.., it)| it).chain([part.contract]);
+    let mut prices = versions.flat_map(|it| &it.tariff).flat_map(|it| &it.prices);
     if let Some(piece) = work.piece {
         let (item_id, company_id) = (part.item_id.clone(), part.company_id.clone());
         let (queue_id, occurred_at, causes) = (work.queue_id.clone()?, part.occurred_at, work.causes.clone());
@@ -86,6 +108,7 @@ fn measured(work: &Work, part: &Part<'_>) -> Option<BillingFact> {
                 occurred_at,
                 causes,
             },
+            Piece::Exemption(_) => return None,
             Piece::Attempt(attempt) => BillingFact::AttemptCounted {
                 item_id,
                 company_id,
@@ -104,18 +127,13 @@ fn measured(work: &Work, part: &Part<'_>) -> Option<BillingFact> {
     let mut counted = prices.flat_map(|it| &it.activities);
     let measured = match work.unit {
         Some(unit) => unit != UsageUnit::TalkTime,
-        None if work.is_lost_wait() => true,
         None => counted.any(|counted| work.activities.iter().any(|it| it.activity == *counted)),
     };
     if !measured {
         return None;
     }
-    let first = work.activities.first().map_or(part.from, |it| it.from.min(part.from));
-    let from = if part.from == work.began_at { first } else { part.from };
-    let within = |it: &WorkSpan| {
-        let it = WorkSpan { from: it.from.max(from), to: it.to.min(part.to), ..*it };
-        (it.from < it.to).then_some(it)
-    };
+    let spans = work.activities_within(part.window);
+    let (began_at, ended_at) = dates(work, &spans, part.from, part.occurred_at);
     Some(BillingFact::WorkMeasured {
         item_id: part.item_id.clone(),
         company_id: part.company_id.clone(),
@@ -124,12 +142,31 @@ fn measured(work: &Work, part: &Part<'_>) -> Option<BillingFact> {
         session_id: work.session_id.clone(),
         queue_id: work.queue_id.clone(),
         wrap_up_code: work.wrap_up_code.clone(),
-        spans: work.activities.iter().filter_map(within).collect(),
-        began_at: part.from,
-        ended_at: part.occurred_at,
+        spans,
+        began_at,
+        ended_at,
         causes: work.causes.clone(),
         channel: work.channel,
     })
+}
+
+/// The dates of the entry for `spans`, which are the part of a piece of work between `from` and `to`.
+///
+/// Connected work begins with its conversation. Other work begins before the end of its ringing, which is how the entry shows that
+/// it served no customer.
+pub(super) fn dates(
+    work: &Work,
+    spans: &[WorkSpan],
+    from: Timestamp,
+    to: Timestamp,
+) -> (Timestamp, Timestamp) {
+    let to = spans.last().filter(|_| to == work.ended_at).map_or(to, |it| it.to.max(to));
+    let began_at = match (work.connected_at, spans.iter().rfind(|it| it.activity == Activity::Ring)) {
+        (Some(at), _) if at <= to && (from == work.began_at || from < at) => at,
+        (None, Some(ring)) if ring.to <= from => ring.from,
+        _ => from,
+    };
+    (began_at, to)
 }
 
 /// The exact cost of `billed_ms` at `price` per `price_per_ms`. `None` when the span is not positive or the product overflows

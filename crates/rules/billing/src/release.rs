@@ -100,6 +100,7 @@ fn stated(work: &Work, from: Timestamp, to: Timestamp) -> Work {
         activities: vec![WorkSpan::new(activity, from, to)],
         began_at: from,
         ended_at: to,
+        connected_at: None,
         ..work.clone()
     }
 }

@@ -9,12 +9,13 @@ use std::collections::BTreeMap;
 
 use crate::ledger::{Item, Ledger};
 use crate::measured::MeasuredWork;
+use crate::tariff::exempt::exempt_contacts;
 use crate::tariff::increments::billed;
 use crate::tariff::usage::{Usage, UsageKind};
 use crate::terms::Terms;
 use trunkline_model::contact::{AgentRole, AgentSegment, ContactHistory};
 use trunkline_model::facts::{Activity, PricedPer, WorkSpan};
-use trunkline_model::vocabulary::{CompanyId, ContactId, ContractId, Millis, OfferId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, ContractId, ItemId, Millis, OfferId, Timestamp};
 
 /// How far before and after a month the other segments of its contacts are looked for. It covers an e-mail that returns to
 /// its queue over a long weekend.
@@ -32,7 +33,8 @@ pub(super) fn with_margin((from, to): (Timestamp, Timestamp)) -> (Timestamp, Tim
 }
 
 /// The work of a company that a tariff prices in a period. Each inner list is priced as one: the segments of a contact in
-/// the order in which they began, or a single segment, message, session or cost.
+/// the order in which they began, or a single segment, message, session or cost. The lists of an exempt
+/// contact end with its exemption.
 pub(super) fn usage_by_contact(
     books: &[&Ledger],
     company_id: &CompanyId,
@@ -44,10 +46,26 @@ pub(super) fn usage_by_contact(
         books.iter().flat_map(|it| it.measured_in(company_id, from, to)).collect();
     work.sort_by_key(|&it| (&it.contact_id, it.began_at, &it.item_id));
     work.dedup_by_key(|it| &it.item_id);
-    let in_period = |it: &&MeasuredWork| it.began_at < period.1 && period.0 <= it.ended_at;
+    let in_period = |it: &&MeasuredWork| it.starts_at() < period.1 && period.0 <= it.ended_at;
+    let (exemptions, work): (Vec<&MeasuredWork>, Vec<_>) =
+        work.into_iter().partition(|it| it.exemption().is_some());
+    let exemptions: BTreeMap<_, _> =
+        exemptions.into_iter().map(|it| (it.contact_id.clone(), it.usage())).collect();
+    let with_exemption = |work: &MeasuredWork, mut usage: Vec<Usage>| {
+        usage.extend(exemptions.get(&work.contact_id).cloned());
+        usage
+    };
     let (messages, work): (Vec<&MeasuredWork>, Vec<_>) = work.into_iter().partition(|it| it.piece.is_some());
     let mut all: Vec<Vec<Usage>> =
-        messages.into_iter().filter(in_period).map(|it| vec![it.usage()]).collect();
+        messages.into_iter().filter(in_period).map(|it| with_exemption(it, vec![it.usage()])).collect();
+    let mut priced: BTreeMap<&ContactId, Vec<&Item>> = BTreeMap::new();
+    for item in books
+        .iter()
+        .flat_map(|it| it.items_of(company_id, from, to))
+        .filter(|it| it.measured_ms > Millis::ZERO)
+    {
+        item.contact_id.iter().for_each(|contact_id| priced.entry(contact_id).or_default().push(item));
+    }
     for segments in work.chunk_by(|one, next| one.contact_id.is_some() && one.contact_id == next.contact_id) {
         let (lost_waits, segments): (Vec<&MeasuredWork>, Vec<_>) =
             segments.iter().copied().partition(|it| it.is_lost_wait());
@@ -55,17 +73,52 @@ pub(super) fn usage_by_contact(
             continue;
         }
         let segments: Vec<_> = segments.into_iter().map(|it| as_connected(it, &lost_waits)).collect();
-        let usage = contact_usage(&segments, priced_per);
-        match priced_per {
-            PricedPer::Contact => all.push(usage),
-            PricedPer::Segment => all.extend(usage.into_iter().map(|it| vec![it])),
+        let mut usage = contact_usage(&segments, priced_per);
+        let items =
+            segments[0].contact_id.as_ref().and_then(|it| priced.get(it)).map_or(&[][..], Vec::as_slice);
+        for (_, usage) in
+            segments.iter().zip(&mut usage).filter(|(work, _)| continues(work, items, priced_per))
+        {
+            usage.kind = UsageKind::Contact { served: false };
         }
+        let groups = match priced_per {
+            PricedPer::Contact => vec![usage],
+            PricedPer::Segment => per_segment(&segments, usage),
+        };
+        all.extend(groups.into_iter().map(|it| with_exemption(&segments[0], it)));
     }
     all
 }
 
-/// The entry from the customer's side. If the node was lost while the contact still waited, the agent's time counts as ringing,
-/// not talk.
+/// Whether work was answered under a contract with one price, which has these `items` of its contact. A tariff that follows
+/// charges its time, but does not count it as a contact again.
+fn continues(work: &MeasuredWork, items: &[&Item], priced_per: PricedPer) -> bool {
+    let offer = |item_id: &ItemId| item_id.as_str().split_once('-').map(|(_, name)| name.to_owned());
+    let same = |it: &Item| priced_per == PricedPer::Contact || offer(&it.item_id) == offer(&work.item_id);
+    work.agent_id.is_some() && items.iter().any(|it| it.occurred_at <= work.began_at && same(it))
+}
+
+/// Each segment alone, except that an agent who takes a contact over after an outage continues the interrupted segment.
+fn per_segment(segments: &[Cow<'_, MeasuredWork>], usage: Vec<Usage>) -> Vec<Vec<Usage>> {
+    let mut groups: Vec<Vec<Usage>> = Vec::new();
+    // The index of the group, and when its agent was last on the line.
+    let mut interrupted: Option<(usize, Timestamp)> = None;
+    for (work, usage) in segments.iter().zip(usage) {
+        let continued = interrupted.take_if(|(_, since)| work.agent_id.is_some() && *since <= work.began_at);
+        let index = continued.map_or(groups.len(), |(index, _)| index);
+        groups.resize_with(groups.len().max(index + 1), Vec::new);
+        groups[index].push(usage);
+        if work.ends_in_outage() {
+            let served =
+                work.spans.iter().rfind(|it| !matches!(it.activity, Activity::Lost | Activity::WrapUp));
+            interrupted = Some((index, served.map_or(work.began_at, |it| it.to)));
+        }
+    }
+    groups
+}
+
+/// An earlier release's entry from the customer's side. If the node was lost while the contact still waited, the agent's time
+/// counts as ringing, not talk.
 fn as_connected<'a>(work: &'a MeasuredWork, lost_waits: &[&MeasuredWork]) -> Cow<'a, MeasuredWork> {
     let began_in =
         |wait: &&MeasuredWork| (wait.began_at..=wait.ended_at + RENEWAL_GAP_MAX).contains(&work.began_at);
@@ -122,7 +175,11 @@ fn agent_segment(work: &MeasuredWork, earlier: &ContactHistory) -> Option<AgentS
         _ if called_in && joined_at.is_none() => AgentRole::Consulted,
         None => AgentRole::FirstHandler,
         Some(_) if !called_in => AgentRole::BlindTransfer,
-        Some(handler) if handler.ended_at.is_some_and(|at| at + RELEASE_SKEW_MAX < ended_at) => {
+        Some(handler)
+            if handler
+                .ended_at
+                .is_some_and(|at| Some(at) <= joined_at || at + RELEASE_SKEW_MAX < ended_at) =>
+        {
             AgentRole::WarmTransfer
         }
         Some(_) => AgentRole::Conference,
@@ -141,10 +198,10 @@ fn agent_segment(work: &MeasuredWork, earlier: &ContactHistory) -> Option<AgentS
     })
 }
 
-/// The items of a company's one-price contracts that end in `from..to`, as they are invoiced.
+/// The items of a company's one-price contracts that end in `from..to`, as they are invoiced. Those of exempt contacts are left out.
 ///
 /// The ledger rounds each segment alone. Here the time of a contact is rounded once, by the increments of the version under
-/// which it began, and its last item carries what that adds. Items of a version with `priced_per: segment` stay as they are.
+/// which it began, and its last item with any time carries what that adds. Items of a version with `priced_per: segment` stay as they are.
 pub fn invoiced_items<'a>(
     terms: &Terms,
     books: &[&'a Ledger],
@@ -154,6 +211,8 @@ pub fn invoiced_items<'a>(
 ) -> Vec<Cow<'a, Item>> {
     let (wide_from, wide_to) = with_margin((from, to));
     let items = books.iter().flat_map(|&it| it.items_of(company_id, wide_from, wide_to));
+    let exempt = exempt_contacts(books, company_id, from, to);
+    let items = items.filter(|it| it.contact_id.as_ref().is_none_or(|it| !exempt.contains_key(it)));
     let mut items: Vec<Cow<'a, Item>> = items.map(Cow::Borrowed).collect();
     round_per_contact(terms, &mut items);
     items.retain(|it| (from..to).contains(&it.occurred_at));
@@ -174,13 +233,16 @@ pub fn round_per_contact(terms: &Terms, items: &mut [Cow<'_, Item>]) {
     for mut indexes in contacts {
         indexes.sort_by_key(|&index| (items[index].occurred_at, items[index].item_id.clone()));
         let segments = || indexes.iter().map(|&index| &*items[index]);
-        let first = segments().min_by_key(|it| it.occurred_at - it.measured_ms);
+        let timed = segments().filter(|it| it.measured_ms > Millis::ZERO);
+        let first = timed.min_by_key(|it| it.occurred_at - it.measured_ms - it.outage_ms);
         let Some(version) = first.and_then(contract) else { continue };
         let total = segments().map(|it| it.measured_ms).sum();
         let mut added = billed(total, version.first_increment_ms, version.increment_ms) - total;
         for &index in indexes.iter().rev() {
             let item = items[index].to_mut();
-            item.billed_ms = item.measured_ms + std::mem::take(&mut added);
+            let carried =
+                if item.measured_ms > Millis::ZERO { std::mem::take(&mut added) } else { Millis::ZERO };
+            item.billed_ms = item.measured_ms + carried;
         }
     }
 }

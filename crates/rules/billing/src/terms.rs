@@ -19,7 +19,7 @@ use trunkline_model::vocabulary::{
 /// The version of the rules by which a month is added up. Issued invoices pin it, and those of the first rules name none. It
 /// rises with every change that can give the same work another amount: invoiced months are then added up again, and each
 /// difference becomes a correction.
-pub(super) const RULES: &str = "rules/2";
+pub(super) const RULES: &str = "rules/3";
 
 /// A time later than any other.
 const FOR_EVER: Timestamp = Timestamp(i64::MAX);
@@ -139,6 +139,27 @@ impl Projection for Terms {
 }
 
 impl Terms {
+    /// The terms of one company with the versions of one contract, all known from the start.
+    pub(super) fn of_contract(
+        company_id: &CompanyId,
+        versions: &[Contract],
+        time_zone: &str,
+        calendars: BTreeMap<CalendarId, Calendar>,
+    ) -> Self {
+        let always = Timestamp(i64::MIN);
+        let mut terms = Self { calendars, ..Self::default() };
+        terms.time_zones.insert(always, time_zone.to_owned());
+        terms
+            .companies
+            .insert(company_id.clone(), BTreeMap::from([(always, (company_id.to_string(), Cell(0)))]));
+        for it in versions {
+            let (effective_at, value) = (it.effective_at, Some(it.clone()));
+            let dated = Dated { revision_at: always, known_at: always, effective_at, value };
+            terms.contracts.entry(it.contract_id.clone()).or_default().push(dated);
+        }
+        terms
+    }
+
     /// Whether these terms were folded further than the `other` ones.
     pub fn newer_than(&self, other: &Self) -> bool {
         self.sequence > other.sequence
@@ -383,6 +404,26 @@ impl Terms {
     pub(super) fn was_in_team(&self, work: &Work, company_id: &CompanyId) -> bool {
         let teams = work.agent_id.as_ref().and_then(|it| self.teams.get(it));
         teams.into_iter().flatten().any(|it| it.value.as_ref().and_then(Option::as_ref) == Some(company_id))
+    }
+
+    /// The periods in which agents are in a company's team, by agent. A removed agent stays in its team until it signs out.
+    pub(super) fn team_periods(
+        &self,
+        company_id: &CompanyId,
+    ) -> BTreeMap<&AgentId, Vec<(Timestamp, Timestamp)>> {
+        let mut periods: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (agent_id, teams) in &self.teams {
+            let mut until = FOR_EVER;
+            for (from, team) in
+                teams.iter().rev().filter_map(|it| Some((it.effective_at, it.value.as_ref()?)))
+            {
+                if team.as_ref() == Some(company_id) && from < until {
+                    periods.entry(agent_id).or_default().push((from, until));
+                }
+                until = until.min(from);
+            }
+        }
+        periods
     }
 
     pub fn staff(&self) -> &Staff {

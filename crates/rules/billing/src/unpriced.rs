@@ -16,6 +16,8 @@ pub struct Unpriced {
     suspended: BTreeMap<(CompanyId, Month, UsageUnit), Count>,
     /// Agents' time that a contract with one price does not charge.
     free: BTreeMap<(CompanyId, Month), Count>,
+    /// The outages within the agents' work of both kinds.
+    outage: BTreeMap<(CompanyId, Month), Count>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -47,6 +49,8 @@ pub struct UnpricedPart {
     /// The unit that a contract would charge; `None` when there is a contract, which makes this free.
     pub suspended: Option<UsageUnit>,
     pub measured_ms: Millis,
+    /// The outage beside that time. Only an agent's work for a contact has it, so that it counts once.
+    pub outage_ms: Millis,
 }
 
 /// The parts of a piece of work for which there is no price.
@@ -57,7 +61,8 @@ pub fn unpriced_parts(terms: &Terms, work: &Work) -> Vec<UnpricedPart> {
         company_id: gap.company_id.clone(),
         month: gap.month,
         suspended: gap.free.then_some(unit),
-        measured_ms: if gap.free { work.within(gap.from, gap.to) } else { uncharged(terms, work, &gap) },
+        measured_ms: if gap.free { work.within(gap.window(work)) } else { uncharged(terms, work, &gap) },
+        outage_ms: if unit == UsageUnit::WorkTime { work.outage(gap.window(work)) } else { Millis::ZERO },
     });
     parts.collect()
 }
@@ -66,6 +71,10 @@ impl Unpriced {
     /// Counts the time of a piece of work for which there is no price.
     pub fn note(&mut self, terms: &Terms, work: &Work) {
         for part in unpriced_parts(terms, work) {
+            if part.outage_ms > Millis::ZERO {
+                let count = Count { work_count: 1, measured_ms: part.outage_ms };
+                self.put_outage(part.company_id.clone(), part.month, count);
+            }
             self.put(
                 part.company_id,
                 part.month,
@@ -81,6 +90,15 @@ impl Unpriced {
             Some(unit) => self.suspended.entry((company_id, month, unit)).or_default().merge(count),
             None => self.free.entry((company_id, month)).or_default().merge(count),
         }
+    }
+
+    /// Adds previously counted outages.
+    pub fn put_outage(&mut self, company_id: CompanyId, month: Month, count: Count) {
+        self.outage.entry((company_id, month)).or_default().merge(count);
+    }
+
+    pub(super) fn outage(&self, company_id: &CompanyId, month: Month) -> Count {
+        self.outage.get(&(company_id.clone(), month)).copied().unwrap_or_default()
     }
 
     /// The work of companies without a contract, by company, month and unit.
@@ -103,9 +121,10 @@ impl Unpriced {
 /// The uncharged part of an agent's work: all of it, or the wrap-up if the conversation is charged.
 fn uncharged(terms: &Terms, work: &Work, gap: &Gap<'_>) -> Millis {
     let talk = terms.price_at(gap.company_id, Some(UsageUnit::TalkTime), gap.from, work.ended_at);
-    if talk.is_none() {
-        return work.within(gap.from, gap.to);
-    }
-    let wrap_up = work.activities.iter().filter(|it| it.activity == Activity::WrapUp);
-    wrap_up.map(|it| Millis(it.to.min(gap.to).since(it.from.max(gap.from)).0.max(0))).sum()
+    let window = gap.window(work);
+    if talk.is_some() { work.time_of(Activity::WrapUp, window) } else { work.within(window) }
+}
+
+trunkline_model::saved_records! {
+    UnpricedPart { company_id, month, suspended, measured_ms, outage_ms }
 }

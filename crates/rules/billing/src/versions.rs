@@ -1,6 +1,6 @@
 //! Adds up the month of each contract that has a tariff, across its versions.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::invoice::{InvoiceError, rated_micros};
 use crate::ledger::Ledger;
@@ -12,7 +12,7 @@ use crate::tariff::usage::{Usage, served_at};
 use crate::term_results::Service;
 use crate::terms::Terms;
 use trunkline_model::facts::{Contract, Measure, MinimumPeriod, PricedPer};
-use trunkline_model::vocabulary::{CompanyId, ContactId, ItemId, Month, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, ItemId, Millis, Month, Timestamp};
 
 /// The months of a company's contracts with tariffs, by version. The first of the books is the ledger.
 pub(super) fn charged<'a>(
@@ -58,9 +58,20 @@ pub fn contacts_invoiced(
         contacts.extend(served.filter_map(|it| contact_of(&it.first()?.name)));
     }
     let (from, to) = bounds(month, terms.time_zone())?;
-    let mut seen = BTreeSet::new();
-    for item in ledger.items_of(company_id, with_margin((from, to)).0, to) {
+    let (mut seen, (since, until)) = (BTreeSet::new(), with_margin((from, to)));
+    let mut under_tariffs: BTreeMap<&ContactId, Timestamp> = BTreeMap::new();
+    for work in ledger.measured_in(company_id, since, until).filter(|it| served_at(&[it.usage()]).is_some()) {
+        let first = work.contact_id.as_ref().map(|it| under_tariffs.entry(it).or_insert(work.began_at));
+        first.into_iter().for_each(|at| *at = work.began_at.min(*at));
+    }
+    for item in ledger.items_of(company_id, since, to) {
         let Some(contact_id) = &item.contact_id else { continue };
+        let timed = item.measured_ms > Millis::ZERO;
+        // A tariff has counted the contacts that were first served under it.
+        let counted = under_tariffs.get(contact_id).is_some_and(|at| !timed || *at < item.occurred_at);
+        if counted || (!timed && item.outage_ms > Millis::ZERO) {
+            continue;
+        }
         let version = terms.contract(&item.contract_id, item.contract_version);
         let per_segment = version.is_some_and(|it| it.priced_per == PricedPer::Segment);
         if seen.insert((contact_id, item.agent_id.as_ref().filter(|_| per_segment)))

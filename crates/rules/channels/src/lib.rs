@@ -9,11 +9,13 @@
 //! | folds of the threads log; of the contacts and agents logs | `fold/threads.rs`; `fold/contacts.rs` |
 //! | messages, statuses, links and erasure; cases | `decision/messages.rs`; `decision/cases.rs` |
 //! | contacts; their offers; their timers and takeover | `decision/contacts.rs`; `decision/offers.rs`; `decision/timers.rs` |
+//! | when a customer's wait begins | `clock.rs` |
 //! | STOP and START | `decision/opt_outs.rs` |
 //! | opt-outs for the journal, and notices after a recovery | `fold/recovery.rs`, `decision/recovery.rs` |
 //! | what a reply may contain; customers' addresses; a person's role in a message | `reply.rs`; `address.rs`; `parties.rs` |
 
 pub mod address;
+mod clock;
 mod decision;
 mod fold;
 mod index;
@@ -26,6 +28,7 @@ mod rows;
 #[cfg(test)]
 mod tests;
 
+pub use clock::FolderClock;
 pub use decision::{
     Added, CaseChange, Decision, Effect, Incoming, NewMessage, OPTED_OUT_REASON, Offer, Outputs, OwnerState,
     ThreadSigns, TransferTarget, due_at, hex_digest,

@@ -1,6 +1,6 @@
 //! The values of the rows. Each is folded from one log, so the order between the logs does not matter.
 
-use trunkline_model::facts::{About, CaseStatus, DeliveryStatus, MessageKind};
+use trunkline_model::facts::{About, CaseStatus, CompletionResult, DeliveryStatus, MessageKind};
 use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactId, CustomerId, InboxId, MessageId, OfferId, Owner, QueueId, ThreadId,
     Timestamp,
@@ -52,6 +52,8 @@ pub struct MessageRecord {
     pub kind: MessageKind,
     pub agent_id: Option<AgentId>,
     pub added_at: Timestamp,
+    /// When the provider received it from the customer; never after `added_at`.
+    pub sent_at: Timestamp,
     /// `None` unless it is outgoing.
     pub status: Option<DeliveryStatus>,
     /// Why delivery failed, as a code.
@@ -92,12 +94,19 @@ pub struct LiveContact {
     pub held: bool,
     /// `None` when its text is in another system.
     pub thread: Option<(ThreadId, InboxId)>,
+    /// When channels opened it. No timer counts the time before.
     pub arrived_at: Timestamp,
+    /// When the provider received its earliest message; without a thread, `arrived_at`.
+    pub received_at: Timestamp,
     pub last_at: Timestamp,
     /// Its present or last queue visit; `None` while a bot has it.
     pub visit: Option<Visit>,
     pub phase: Phase,
     pub offers: Vec<OpenOffer>,
+    /// Whether any agent has replied in it.
+    pub agent_replied: bool,
+    /// Whether the customer has written since the last reply of an agent. Bulk mail does not count.
+    pub reply_owed: bool,
 }
 
 impl LiveContact {
@@ -118,6 +127,19 @@ impl LiveContact {
 
     pub fn is_with_bot(&self) -> bool {
         self.visit.is_none()
+    }
+
+    /// The result of a completion for which the agent chose `chosen`; `None` when no reply is missing.
+    pub fn completion_result(&self, chosen: Option<CompletionResult>) -> Option<CompletionResult> {
+        match (chosen.filter(|it| it.excuses()), self.agent_replied, self.reply_owed) {
+            (_, true, false) => None,
+            (None, _, true) => Some(CompletionResult::Unanswered),
+            // A contact that got a reply is served, so only its last messages can do without one.
+            (Some(_), true, true) => Some(CompletionResult::NoAnswerNeeded),
+            (Some(chosen), false, _) => Some(chosen),
+            // A thread's contact has only bulk mail then. Any other contact is answered in another system.
+            (None, false, false) => self.thread.is_some().then_some(CompletionResult::NoAnswerNeeded),
+        }
     }
 
     /// Since when the customer has waited for a reply; `None` while it is the customer's turn. An agent that has just accepted the
@@ -183,10 +205,13 @@ trunkline_model::saved_records! {
         last_reply_number, unanswered_since, case_number, other_customer_ids, erased
     }
     ThreadWork { contact_id, counted_number, agent_replied, bot_replied }
-    MessageRecord { number, message_id, kind, agent_id, added_at, status, reason }
+    MessageRecord { number, message_id, kind, agent_id, added_at, sent_at, status, reason }
     CaseRecord { case_number, company_id, thread_id, status, changed_at, due_at, content_id, token_digest, previous_case_number }
     ContactRecord { thread_id, agent_ids }
-    LiveContact { contact_id, company_id, about, held, thread, arrived_at, last_at, visit, phase, offers }
+    LiveContact {
+        contact_id, company_id, about, held, thread, arrived_at, received_at, last_at, visit, phase, offers, agent_replied,
+        reply_owed
+    }
     Visit { queue_id, number, enqueued_at, owner, keeps_place }
     OpenOffer { offer_id, agent_id, since }
     Reservation { offer_id, agent_id, contact_id, token }

@@ -19,6 +19,8 @@ pub struct WantedContract {
     pub contract: Contract,
     /// Whether the document gives an effective date. If not, a known version keeps its date and a new one takes the revision's.
     pub dated: bool,
+    /// The prices for which the document gives no first increment.
+    pub implied_first_increments: Vec<String>,
 }
 
 /// The desired state: every definition that shall exist. Omitted ones are retired.
@@ -96,7 +98,7 @@ impl DesiredState {
             DirectoryFact::TeamDefined(wanted) => self.teams.push(Located { path, wanted }),
             DirectoryFact::PromptDefined(wanted) => self.prompts.push(Located { path, wanted }),
             DirectoryFact::ContractDefined(contract) => {
-                self.contracts.push(Located { path, wanted: WantedContract { contract, dated: true } });
+                self.contracts.push(Located { path, wanted: WantedContract::dated(contract) });
             }
             // The other facts define nothing.
             _ => {}
@@ -135,6 +137,11 @@ impl DesiredState {
 }
 
 impl WantedContract {
+    /// A version that states its date and all its terms.
+    pub(super) fn dated(contract: Contract) -> Self {
+        Self { contract, dated: true, implied_first_increments: Vec::new() }
+    }
+
     /// The contract with its effective date: its own, that of the known version, or the revision's.
     pub(super) fn resolved(&self, known: Option<&Contract>, revision_at: Timestamp) -> Contract {
         let mut contract = self.contract.clone();

@@ -48,7 +48,7 @@ pub(super) fn agent(name: &str, sip_user: &str) -> Agent {
 pub(super) fn contract(of: &str, name: &str, version: u32) -> WantedContract {
     let (company_id, price) = (company(of).company_id, euros("0.12"));
     let contract = Contract { company_id, version, price, ..samples::contract(name) };
-    WantedContract { contract, dated: false }
+    WantedContract { dated: false, ..WantedContract::dated(contract) }
 }
 
 /// Two companies, each with a queue, a flow, a number and a contract; two agents.

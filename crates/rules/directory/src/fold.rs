@@ -3,6 +3,7 @@
 mod cells;
 pub(super) mod certifications;
 mod contract_history;
+mod first_increments;
 mod hash;
 mod inboxes;
 pub(super) mod names;

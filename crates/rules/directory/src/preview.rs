@@ -227,7 +227,7 @@ impl Directory {
         let contracts = self.contract_ids(at).flat_map(|contract_id| self.contract_versions(contract_id));
         let contracts = contracts.map(|contract| Located {
             path: format!("contract {}", contract.contract_id),
-            wanted: WantedContract { contract: contract.clone(), dated: true },
+            wanted: WantedContract::dated(contract.clone()),
         });
         Some(DesiredState {
             operator: Located { path: "operator".to_owned(), wanted: operator },

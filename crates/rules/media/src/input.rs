@@ -169,6 +169,13 @@ pub enum Input {
     },
     /// A party has sent no audio for longer than the configuration allows.
     MediaTimeout,
+    /// Nothing has come from a party since this time, and there is a reason to take the party for lost.
+    Silent {
+        leg: LegRef,
+        since: Timestamp,
+    },
+    /// A party's audio arrives.
+    Heard(LegRef),
     /// The grace period of a shutdown is over.
     Drain,
     /// The company no longer wants a callback, or an agent a call that it placed.

@@ -8,7 +8,7 @@
 //! | arrival, greeting, queue | `mod.rs`, `announcements.rs` |
 //! | IVR and DTMF type-ahead | `ivr.rs` |
 //! | offers to agents | `offers.rs` |
-//! | conversation, hold, loss of the agent's device | `conversation.rs`, `agent_line.rs` |
+//! | conversation, hold, interruption, loss of the agent's device | `conversation.rs`, `agent_line.rs` |
 //! | who may do what, and what an agent sees | `control.rs`, `agent_call.rs` |
 //! | consultation, conference, blind and warm transfer | `consultation.rs`, `transfer.rs` |
 //! | recording; monitoring, whisper, barge | `recording.rs`; `monitoring.rs` |
@@ -66,7 +66,7 @@ pub use dialling::{
 pub use failover::absence::{Absence, LeaseEnd};
 pub use failover::live_contacts::{LiveContact, LiveContacts, PendingCallback};
 pub use failover::lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
-pub use failover::neighbours::Neighbours;
+pub use failover::neighbours::{Neighbours, Takeovers};
 pub use feature_codes::{FeatureKeyMatch, FeatureKeys, KeyCommand};
 pub use home_devices::{FLOW_LOST, HomeDevice, HomeDevices};
 pub use input::{

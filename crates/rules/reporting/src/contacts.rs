@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::handling::{ContactHandlings, Handling};
 use crate::responses::MessageHistory;
+use crate::work::ContactWork;
 use trunkline_model::contact::{ContactHistory, QueueEntry};
-use trunkline_model::facts::{About, ContactFact, Recorded};
+use trunkline_model::facts::{About, CompletionResult, ContactFact, Recorded};
 use trunkline_model::kernel::{Projection, SetHash, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
     AgentId, Channel, CompanyId, ContactEndCause, ContactId, Millis, NodeId, OfferId, Party, PhoneNumber,
@@ -33,6 +33,8 @@ pub struct ContactRecord {
     pub history: ContactHistory,
     /// Its messages. They name no customer, so they stay when personal data is erased.
     pub messages: MessageHistory,
+    /// Why its last agent completed it without a reply.
+    pub completion_result: Option<CompletionResult>,
     pub offers: BTreeSet<OfferId>,
     pub voicemail: Option<LeftVoicemail>,
     /// How it ended; `None` while live.
@@ -85,6 +87,7 @@ impl ContactRecord {
             promised: None,
             history: ContactHistory::default(),
             messages: MessageHistory::default(),
+            completion_result: None,
             offers: BTreeSet::new(),
             voicemail: None,
             end: None,
@@ -94,7 +97,7 @@ impl ContactRecord {
     /// Waiting time of all visits that ended. A wait that continues in the next visit has no gap, as in reports: the caller also
     /// waits while another media node takes the call over.
     pub fn waited_ms(&self) -> Millis {
-        let queues = &self.history.queues;
+        let queues: Vec<_> = self.history.customer_visits().collect();
         let waits = queues.iter().enumerate().filter_map(|(index, it)| {
             let continued = queues.get(index + 1).filter(|next| next.entry == QueueEntry::Overflow);
             continued.map(|next| next.entered_at.since(it.entered_at)).or_else(|| it.waited_ms())
@@ -102,27 +105,19 @@ impl ContactRecord {
         waits.sum()
     }
 
-    /// The time for which agents that have left were connected to the caller, with hold.
-    pub fn talked_ms(&self) -> Millis {
-        self.history.agents.iter().filter_map(|it| Some(it.ended_at?.since(it.joined_at?))).sum()
-    }
-
     /// The last queue; of a scheduled callback that is not due yet, the queue that it will go through.
     pub fn last_queue(&self) -> Option<&QueueId> {
-        let last = self.history.queues.last().map(|it| &it.queue_id);
+        let last = self.history.last_visit().map(|it| &it.queue_id);
         last.or_else(|| self.promised.as_ref()?.queue_id.as_ref())
     }
 
     /// The final result; empty for none. A contact that no agent was connected to has the code of its last attempt.
-    pub fn result<'a>(&self, handlings: &'a ContactHandlings) -> &'a str {
+    pub fn result<'a>(&self, work: &'a ContactWork) -> &'a str {
         if !self.history.served() {
-            let coded = handlings.values().filter(|it| !it.wrap_up_code.is_empty());
+            let coded = work.offers.values().filter(|it| !it.wrap_up_code.is_empty());
             return coded.max_by_key(|it| it.accepted_at).map_or("", |it| &it.wrap_up_code);
         }
-        let code = |it: &'a Handling| it.wrap_up_code.as_str();
-        let result = self
-            .history
-            .final_result(|it| handlings.get(&(it.agent_id.clone(), it.offer_id.clone())).map(code));
+        let result = self.history.final_result(|it| work.of_segment(it).map(|it| it.wrap_up_code.as_str()));
         result.unwrap_or_default()
     }
 
@@ -160,11 +155,10 @@ impl Projection for Contacts {
         let at = event.meta.occurred_at;
         self.newest_at = self.newest_at.max(Some(at));
         let contact_id = event.fact.contact_id();
-        let known = self.records.get(contact_id);
-        if known.is_some_and(|record| event.meta.sequence <= record.sequence) {
+        if self.has_folded(event) {
             return;
         }
-        if known.is_none() {
+        if !self.records.contains_key(contact_id) {
             self.live.insert(contact_id.clone());
         }
         let record =
@@ -211,6 +205,7 @@ impl Projection for Contacts {
             ContactFact::ContactMessageAdded { author, agent_id, .. } => {
                 record.messages.add(at, *author, agent_id.as_ref());
             }
+            ContactFact::ContactClosedUnanswered { result, .. } => record.completion_result = Some(*result),
             ContactFact::OutsideConnected { .. } => record.promised = None,
             ContactFact::CallbackBegun { attempt, .. } => {
                 if let Some(promised) = &mut record.promised {
@@ -234,6 +229,11 @@ impl Projection for Contacts {
 }
 
 impl Contacts {
+    /// Whether the fact is a duplicate. An evicted contact must be reloaded first.
+    pub fn has_folded(&self, event: &Recorded<ContactFact>) -> bool {
+        self.records.get(event.fact.contact_id()).is_some_and(|it| event.meta.sequence <= it.sequence)
+    }
+
     pub fn get(&self, contact_id: &ContactId) -> Option<&ContactRecord> {
         self.records.get(contact_id)
     }
@@ -312,8 +312,8 @@ trunkline_model::canonical! {
     records {
         ContactRecord {
             contact_id, sequence, company_id, caller, callback_number, dialled, sip_call_id, arrived_at, channel, about, promised,
-            history, messages, offers, voicemail, end
-        }
+            history, messages, offers, voicemail, end; completion_result
+        } + { "completion_result": completion_result.as_ref() }
         PromisedCallback { due_at, agent_id, queue_id, attempt_count }
         LeftVoicemail { left_at, queue_id, node_id, recorded_ms, byte_count, sha256 }
         ContactEnd { at, cause, by, sip_status }

@@ -8,12 +8,12 @@ use crate::scope::Scope;
 use crate::terms::{TermMeter, TermPart};
 use crate::visits::CountedVisit;
 use trunkline_model::facts::FlowOutReason;
-use trunkline_model::vocabulary::{AgentId, Millis, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Millis, QueueId, ResponseKind, Timestamp};
 
 pub type FigureCount = fn(&Figures) -> u64;
 
 /// The counts of a report, by their names in requests.
-pub const FIGURE_COUNTS: [(&str, FigureCount); 19] = [
+pub const FIGURE_COUNTS: [(&str, FigureCount); 23] = [
     ("entered", |it| it.visits.entered),
     ("answered", |it| it.visits.answered),
     ("answered_in_time", |it| it.tally.answered_within),
@@ -33,6 +33,10 @@ pub const FIGURE_COUNTS: [(&str, FigureCount); 19] = [
     ("held", |it| it.work.held_count),
     ("requeued", |it| it.requeued.entered),
     ("requeued_abandoned", |it| it.requeued.abandoned),
+    ("no_answer_needed", Figures::no_answer_needed_count),
+    ("spam", Figures::spam_count),
+    ("closed_unanswered", |it| it.responses[ResponseKind::Resolution as usize].closed_unanswered_count),
+    ("last_message_no_answer_needed", |it| it.responses[ResponseKind::Next as usize].no_answer_needed_count),
 ];
 
 /// The figure whose contacts are requested.

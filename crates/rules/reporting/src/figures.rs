@@ -2,15 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use crate::agreements::TermVersion;
+use crate::definition::served_in_time;
 use crate::intervals::VisitCounts;
 use crate::measured::VisitExit;
 use crate::planning::service_level::{Formula, Tally};
+use crate::planning::today::ServiceTarget;
 use crate::responses::ResponseTotals;
 use crate::scope::{Counted, Scope, WaitKind};
 use crate::visits::CountedVisit;
-use crate::work::Work;
+use crate::work::WorkTotals;
 use trunkline_model::facts::FlowOutReason;
-use trunkline_model::vocabulary::{Channel, Millis, ServiceLevel};
+use trunkline_model::vocabulary::{Channel, Millis, ResponseKind, ServiceLevel};
 
 /// Callers who abandon sooner than this are short abandons, unless a definition has its own limit.
 pub const SHORT_ABANDON: Millis = Millis::from_secs(5);
@@ -32,17 +35,22 @@ pub struct Figures {
     pub left: BTreeMap<FlowOutReason, u64>,
     /// The visits that ended, split at their thresholds.
     pub tally: Tally,
+    /// The service level by the agreed definitions: contacts served in time, and contacts that count. Only
+    /// [`Figures::add_under`] counts it.
+    pub service_level: (u64, u64),
+    /// The name of its definition: `mixed` for several, and `None` before the first offered contact.
+    pub definition: Option<&'static str>,
     pub answered_wait_ms: Millis,
     pub abandoned_wait_ms: Millis,
     /// Sum of the waits of all others that ended.
     pub other_wait_ms: Millis,
     /// The longest wait that ended.
     pub wait_ms_max: Millis,
-    pub work: Work,
+    pub work: WorkTotals,
     /// The part of it that belongs to callbacks.
-    pub called_back: Work,
+    pub called_back: WorkTotals,
     /// The part of it that belongs to finished contacts. Averages are taken from it: a call in progress has no handle time yet.
-    pub finished: Work,
+    pub finished: WorkTotals,
     /// The offered contacts, in the order of [`Channel::ALL`].
     pub channels: [VisitCounts; Channel::ALL.len()],
     /// The response times, in the order of `ResponseKind::ALL`.
@@ -83,6 +91,22 @@ impl Figures {
         scope.count(stays).for_each(|it| self.add(&it));
     }
 
+    /// [`Figures::add`], with the service level that the company's terms define.
+    pub fn add_under(&mut self, terms: &[Vec<TermVersion>], counted: &Counted) {
+        self.add(counted);
+        let Some(wait) = counted.offered() else { return };
+        let definition = ServiceTarget::definition_for(terms, wait);
+        let in_time = served_in_time(&definition, wait);
+        let level = (u64::from(in_time == Some(true)), u64::from(in_time.is_some()));
+        self.add_service_level(level, definition.name());
+    }
+
+    fn add_service_level(&mut self, (in_time, count): (u64, u64), definition: &'static str) {
+        self.service_level = (self.service_level.0 + in_time, self.service_level.1 + count);
+        let same = self.definition.is_none_or(|it| it == definition);
+        self.definition = Some(if same { definition } else { "mixed" });
+    }
+
     /// Counts one wait of a contact, with the work that followed it.
     pub fn add(&mut self, counted: &Counted) {
         let it = &counted.wait;
@@ -94,6 +118,7 @@ impl Figures {
         }
         match counted.kind {
             _ if !counted.wait_in_scope => return,
+            WaitKind::Consulted | WaitKind::Exempt => return,
             WaitKind::Requeued => return count(&mut self.requeued, it.leaving),
             WaitKind::Callback => return count(&mut self.callbacks, it.leaving),
             WaitKind::Outbound => return count(&mut self.outbound, it.leaving),
@@ -135,6 +160,16 @@ impl Figures {
         }
     }
 
+    /// The contacts that needed no answer and got none. They are not among the offered ones.
+    pub fn no_answer_needed_count(&self) -> u64 {
+        self.responses[ResponseKind::Resolution as usize].no_answer_needed_count
+    }
+
+    /// The same for spam.
+    pub fn spam_count(&self) -> u64 {
+        self.responses[ResponseKind::Resolution as usize].spam_count
+    }
+
     pub fn merge(&mut self, other: &Figures) {
         self.visits.merge(&other.visits);
         self.requeued.merge(&other.requeued);
@@ -142,6 +177,9 @@ impl Figures {
         self.outbound.merge(&other.outbound);
         other.left.iter().for_each(|(reason, count)| *self.left.entry(*reason).or_default() += count);
         self.tally.merge(&other.tally);
+        if let Some(definition) = other.definition {
+            self.add_service_level(other.service_level, definition);
+        }
         self.answered_wait_ms = self.answered_wait_ms + other.answered_wait_ms;
         self.abandoned_wait_ms = self.abandoned_wait_ms + other.abandoned_wait_ms;
         self.other_wait_ms = self.other_wait_ms + other.other_wait_ms;

@@ -1,8 +1,8 @@
 //! The 15-minute cells in UTC: numerators and denominators, never percentages.
 //!
 //! A contact counts for a queue once, in the interval in which it first came to it, as forecasts and Erlang formulas require. The threshold (directory
-//! log) and the wrap-up (agents log) are joined visit by visit when a report asks for a cell. Each log is folded by
-//! itself, and a cell must not depend on which log was read first. The threshold is the one in force when the visit
+//! log) and the agents' work are joined visit by visit when a report asks for a cell, because
+//! a cell must not depend on which log was read first. The threshold is the one in force when the visit
 //! began.
 
 use std::collections::BTreeMap;
@@ -12,9 +12,8 @@ use crate::definitions::Definitions;
 use crate::figures::Figures;
 use crate::responses::ResponseTotals;
 use crate::scope::Scope;
-use crate::timesheet::Agents;
 use crate::visits::stays;
-use crate::work::Work;
+use crate::work::{Agents, WorkTotals};
 use trunkline_model::vocabulary::{Channel, CompanyId, Millis, QueueId, Timestamp};
 
 /// The width of a cell. Local hours and days are unions of cells.
@@ -68,8 +67,8 @@ pub struct IntervalCell {
     /// The longest wait of any visit that ended.
     pub wait_ms_max: Millis,
     /// All finished work of agents.
-    pub work: Work,
-    pub callback_work: Work,
+    pub work: WorkTotals,
+    pub callback_work: WorkTotals,
     /// The offered contacts, in the order of [`Channel::ALL`].
     pub channels: [VisitCounts; Channel::ALL.len()],
     /// The response times, in the order of `ResponseKind::ALL`.
@@ -111,7 +110,7 @@ pub fn interval_cells(
     let now = contacts.newest_at().unwrap_or_default();
     let mut cells: BTreeMap<(Timestamp, QueueId), Figures> = BTreeMap::new();
     for record in contacts.records() {
-        let mut stays = stays(record, &agents.handlings, now);
+        let mut stays = stays(record, agents, now);
         stays.retain(|stay| stay.company_id == *company_id);
         stays.iter_mut().for_each(|stay| definitions.set_threshold(stay));
         Scope::COMPANY.count_by_queue(&stays, |it| {

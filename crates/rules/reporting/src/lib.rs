@@ -1,8 +1,7 @@
 //! The reports: interval cells, contact records, timesheets, live counts.
 //!
-//! The state consists of one independent fold for each log: [`Contacts`], [`Agents`], [`Definitions`]. No fold reads
-//! another, so the state does not depend on how the logs were interleaved. Numbers that need several logs are joined
-//! when a report asks for them.
+//! The state consists of [`Contacts`], [`Agents`] and [`Definitions`], and does not depend on how the logs were interleaved.
+//! Agents' time comes from `trunkline_work` alone. Other numbers that need several logs are joined when a report asks for them.
 
 mod agreements;
 mod audio_quality;
@@ -11,7 +10,6 @@ mod definition;
 mod definitions;
 mod drill_down;
 mod figures;
-mod handling;
 mod intervals;
 mod live;
 mod measured;
@@ -25,7 +23,6 @@ mod terms;
 #[cfg(test)]
 mod tests;
 mod thresholds;
-mod timesheet;
 mod visits;
 mod work;
 
@@ -36,7 +33,6 @@ pub use definition::{served_in_time, short};
 pub use definitions::{Definitions, Threshold};
 pub use drill_down::{DrillDown, DrillTarget, FIGURE_COUNTS, FigureCount};
 pub use figures::{Figures, Metric, SHORT_ABANDON, WAIT_BOUNDS_SECS};
-pub use handling::{ContactHandlings, Handling, HandlingIndex, SavedAnswers, WrapUp};
 pub use intervals::{INTERVAL, IntervalCell, VisitCounts, interval_cells};
 pub use live::{LiveBoard, live_board};
 pub use measured::{Measured, VisitExit};
@@ -55,14 +51,17 @@ pub use terms::{
     JudgedPeriod, TermDay, TermExpected, TermMeter, TermPart, TermState, TermTally, TermValue, Verdict,
 };
 pub use thresholds::Thresholds;
-pub use timesheet::{
-    Account, Activity, ActivitySpan, Agents, Engagement, Presence, Quarter, SIGNED_IN, Session, Timesheet,
-};
 pub use visits::{CountedVisit, LISTED, contact_totals, stays, stays_with};
-pub use work::Work;
+pub use work::{
+    Account, ActivitySpan, Agents, Annotations, ContactWork, OfferWork, Quarter, Quarters, REPORTED_MARGIN,
+    SavedAnswers, SpanActivity, Timesheet, WorkIndex, WorkTotals, handled_totals, reported_agent,
+    reported_contact,
+};
 
-use trunkline_model::kernel::{StateHash, StateHasher};
+use trunkline_model::facts::{AgentFact, ContactFact, Outcome, Recorded};
+use trunkline_model::kernel::{Projection as _, StateHash, StateHasher};
 use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
+use trunkline_work::Finished;
 
 /// Everything that is counted in one process.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -73,6 +72,28 @@ pub struct Reporting {
 }
 
 impl Reporting {
+    /// Applies a fact of the contacts log, unless it is a duplicate. Returns what it has finished.
+    pub fn fold_contact(&mut self, event: &Recorded<ContactFact>) -> Vec<Finished> {
+        // The fold of work drops an ended contact. It would take a later fact for a new contact that never ends.
+        let ended = self.contacts.get(event.fact.contact_id()).is_some_and(|it| it.end.is_some());
+        let duplicate = self.contacts.has_folded(event);
+        self.contacts.fold(event);
+        if duplicate || ended { Vec::new() } else { self.agents.fold_contact(event) }
+    }
+
+    /// Applies a fact of a cell that another process reports. Timesheets need it; the contact gets no record.
+    pub fn fold_foreign_contact(&mut self, event: &Recorded<ContactFact>) -> Vec<Finished> {
+        // No record tells the sequence. A later fact of a contact that the fold has dropped is a duplicate.
+        let duplicate =
+            event.meta.sequence > 1 && !self.agents.fold.contacts().contains_key(event.fact.contact_id());
+        if duplicate { Vec::new() } else { self.agents.fold_contact(event) }
+    }
+
+    /// Applies a record of the agents log, without its duplicates. Returns what it has finished.
+    pub fn fold_agents(&mut self, outcome: &Outcome<AgentFact>) -> Vec<Finished> {
+        self.agents.fold_agents(outcome)
+    }
+
     /// The interval cells of one company that start in `from..to`.
     pub fn interval_cells(
         &self,

@@ -1,7 +1,7 @@
 //! Live counts of one company.
 
 use crate::contacts::Contacts;
-use crate::timesheet::{Activity, Agents};
+use crate::work::Agents;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 
 /// Live counts of one company. An agent who can serve several companies counts for each of them.
@@ -33,11 +33,9 @@ pub fn live_board(
             board.longest_waiting_since = Some(since);
         }
     }
-    let signed_in = agents.sheets().iter().filter_map(|(id, it)| Some((id, it.session.as_ref()?, it)));
-    for (_, session, sheet) in signed_in.filter(|(agent_id, ..)| serves(agent_id)) {
+    for agent_id in agents.sheets().keys().filter(|it| agents.signed_in(it) && serves(it)) {
         board.signed_in_agent_count += 1;
-        let ready = session.account().activity == Activity::Idle && !sheet.devices.is_empty();
-        board.ready_agent_count += u32::from(ready);
+        board.ready_agent_count += u32::from(agents.available(agent_id));
     }
     board
 }

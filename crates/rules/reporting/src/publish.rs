@@ -14,15 +14,19 @@ pub const LATE_MS: Millis = Millis::from_secs(15 * 60);
 /// A contact that lasts longer than this no longer blocks the publication of its period.
 pub const OPEN_MS_MAX: Millis = Millis::from_secs(24 * 3600);
 
-/// How far back a company's first publications reach. Periods that ended earlier are never published.
-pub const PAST_MS_MAX: Millis = Millis::from_secs(62 * 24 * 3600);
+/// How far back days are published for the first time, as after an import. Months have no such limit: invoices wait for them.
+const DAY_AGE_MAX: Millis = Millis::from_secs(62 * 24 * 3600);
 
 /// What each correction of the counting rules changed. Append an entry with any change that can alter a published
 /// figure: every period that was published under earlier rules is then measured again.
-const RULE_CHANGES: [&str; 2] = [
+const RULE_CHANGES: [&str; 3] = [
     "A caller is offered once and waits from first queueing, across overflows. A transfer is no second \
      call. Handle time includes every agent of a contact. Outbound calls are not callbacks, and a callback counts once.",
     "A contact that the report store held twice counts once.",
+    "A warm transfer to a queue is offered to that queue, and a consulted colleague's time counts in the colleague's queue. \
+     A campaign call, an outbound call or a callback is offered to no queue after a transfer. \
+     Dialling and outages are neither talk nor wrap-up. An e-mail waits from its receipt. Spam and mail that needs no answer \
+     are offered to no queue. A digital contact that ended before any reply is not resolved.",
 ];
 
 pub const RULES_VERSION: u32 = RULE_CHANGES.len() as u32;
@@ -136,9 +140,9 @@ impl Published {
         self.sequences.keys().filter(move |(of, _)| *of == cell).map(|(_, company_id)| company_id)
     }
 
-    /// A company's days and months that have ended and are not published yet, in order. `heard_to` is the event time that the
-    /// facts have reached. `first_since` returns the start of the first visit since a time; it is called when nothing was
-    /// published yet.
+    /// A company's days and months that have ended and are not published yet, in order. `first_at` is the arrival of its first
+    /// contact, which an import may move before periods that are published. `heard_to` is the event time that the facts have
+    /// reached.
     ///
     /// # Errors
     /// When there is no such zone.
@@ -146,15 +150,20 @@ impl Published {
         &self,
         company_id: &CompanyId,
         time_zone: &str,
-        first_since: impl Fn(Timestamp) -> Option<Timestamp>,
+        first_at: Option<Timestamp>,
         heard_to: Timestamp,
     ) -> Result<Vec<Span>, PeriodError> {
         let mut awaited = Vec::new();
-        let earliest = self.periods.get(company_id).and_then(|it| it.values().next());
-        let earliest = earliest.map(|it| it.from).or_else(|| first_since(heard_to - PAST_MS_MAX));
-        let Some(earliest) = earliest else { return Ok(awaited) };
-        for kind in [TermPeriod::Day, TermPeriod::Month] {
-            let begin = self.end_of(company_id, kind).unwrap_or(earliest);
+        let first_published =
+            self.periods.get(company_id).and_then(|it| it.values().next()).map(|it| it.from);
+        for (kind, begins) in [
+            (
+                TermPeriod::Day,
+                [first_at.map(|at| at.max(heard_to - DAY_AGE_MAX)), self.end_of_days(company_id)],
+            ),
+            (TermPeriod::Month, [first_at, first_published]),
+        ] {
+            let Some(begin) = begins.into_iter().flatten().min() else { continue };
             let mut period = Period::holding(kind, begin, time_zone)?;
             while period.to + LATE_MS <= heard_to {
                 let next = period.to;
@@ -173,13 +182,11 @@ impl Published {
         Ok(awaited)
     }
 
-    /// Where the last published day or month ends.
-    fn end_of(&self, company_id: &CompanyId, kind: TermPeriod) -> Option<Timestamp> {
-        let names = self.periods.get(company_id)?.iter();
+    /// Where the last published day ends.
+    fn end_of_days(&self, company_id: &CompanyId) -> Option<Timestamp> {
         // A day has two hyphens, a month one.
-        let hyphens = if kind == TermPeriod::Day { 2 } else { 1 };
-        let mut last = names.rev().filter(|(name, _)| name.matches('-').count() == hyphens);
-        last.next().map(|(_, it)| it.to)
+        let last = self.periods.get(company_id)?.iter().rfind(|(name, _)| name.matches('-').count() == 2);
+        last.map(|(_, it)| it.to)
     }
 }
 

@@ -2,10 +2,10 @@
 //!
 //! A customer's message starts a clock unless one runs, and an agent's reply stops it. Notes, receipts and automatic mail have no
 //! contact fact, and a bot's reply stops no clock. No clock starts before the contact first enters a queue, so a bot's time is
-//! not the agents'. Clocks run on through transfers.
+//! not the agents'. Clocks run on through transfers. A completion is no reply: it ends an open wait with the agent's result.
 
 use crate::contacts::ContactRecord;
-use trunkline_model::facts::MessageAuthor;
+use trunkline_model::facts::{CompletionResult, MessageAuthor};
 use trunkline_model::vocabulary::{AgentId, Channel, ContactEndCause, Millis, ResponseKind, Timestamp};
 
 /// The messages of one contact, as far as figures need them.
@@ -36,6 +36,8 @@ pub struct ResponseTime {
     pub to: Timestamp,
     /// Whether a reply or the completion stopped it. Otherwise it still runs, or the contact ended without one.
     pub answered: bool,
+    /// The result with which the agent ended it unanswered.
+    pub closed: Option<CompletionResult>,
     pub agent_id: Option<AgentId>,
 }
 
@@ -44,6 +46,11 @@ pub struct ResponseTime {
 pub struct ResponseTotals {
     /// The waits that go on, or that ended without an answer.
     pub unanswered_count: u64,
+    /// Of these, those that an agent ended without giving a reason.
+    pub closed_unanswered_count: u64,
+    /// The waits that are in no other number, because no reply was owed.
+    pub no_answer_needed_count: u64,
+    pub spam_count: u64,
     answered: Vec<Millis>,
 }
 
@@ -69,6 +76,11 @@ impl MessageHistory {
 }
 
 impl ResponseTime {
+    /// Whether it shows that its whole contact was spam or needed no answer.
+    pub(crate) fn exempts_contact(&self) -> bool {
+        self.kind == ResponseKind::Resolution && self.closed.is_some_and(CompletionResult::excuses)
+    }
+
     /// How long it took, round the clock.
     pub fn duration_ms(&self) -> Millis {
         self.to.since(self.from)
@@ -81,30 +93,46 @@ pub fn response_times(record: &ContactRecord, now: Timestamp) -> Vec<ResponseTim
         return Vec::new();
     };
     let until = record.end.map_or(now, |end| end.at);
+    let last_agent = record.history.handlers().next_back().map(|it| it.agent_id.clone());
     let time = |kind, since: Timestamp, answer: Option<(Timestamp, Option<AgentId>)>| {
         let (from, answered) = (since.max(first_visit.entered_at), answer.is_some());
-        let (to, agent_id) = answer.unwrap_or((until, None));
-        ResponseTime { kind, from, to: to.max(from), answered, agent_id }
+        let closed = record.completion_result.filter(|_| !answered);
+        let (to, agent_id) = answer.unwrap_or_else(|| (until, closed.and(last_agent.clone())));
+        ResponseTime { kind, from, to: to.max(from), answered, closed, agent_id }
     };
-    let replies = record.messages.waits.iter().map(|it| {
+    let MessageHistory { waits, agent_count, .. } = &record.messages;
+    let replies = waits.iter().map(|it| {
         time(if it.first { ResponseKind::First } else { ResponseKind::Next }, it.asked_at, it.reply.clone())
     });
-    let completed = record.end.filter(|end| end.cause == ContactEndCause::Completed);
-    let completion = completed.zip(record.history.handlers().next_back());
-    let completion = completion.map(|(end, handler)| (end.at, Some(handler.agent_id.clone())));
+    let resolved = match record.completion_result {
+        Some(result) => result.excuses() && *agent_count > 0,
+        // A chat also ends as completed when its visitor gives up on an agent that has accepted it.
+        None => waits.is_empty() || *agent_count > 0,
+    };
+    let completed = record.end.filter(|end| resolved && end.cause == ContactEndCause::Completed);
+    let completion = completed.zip(last_agent.clone()).map(|(end, agent_id)| (end.at, Some(agent_id)));
     replies.chain([time(ResponseKind::Resolution, first_visit.entered_at, completion)]).collect()
 }
 
 impl ResponseTotals {
     pub(crate) fn add(&mut self, time: &ResponseTime) {
-        match time.answered {
-            true => self.answered.push(time.duration_ms()),
-            false => self.unanswered_count += 1,
+        match time.closed {
+            None if time.answered => self.answered.push(time.duration_ms()),
+            None => self.unanswered_count += 1,
+            Some(CompletionResult::Unanswered) => {
+                self.unanswered_count += 1;
+                self.closed_unanswered_count += 1;
+            }
+            Some(CompletionResult::NoAnswerNeeded) => self.no_answer_needed_count += 1,
+            Some(CompletionResult::Spam) => self.spam_count += 1,
         }
     }
 
     pub(crate) fn merge(&mut self, other: &Self) {
         self.unanswered_count += other.unanswered_count;
+        self.closed_unanswered_count += other.closed_unanswered_count;
+        self.no_answer_needed_count += other.no_answer_needed_count;
+        self.spam_count += other.spam_count;
         self.answered.extend(&other.answered);
     }
 

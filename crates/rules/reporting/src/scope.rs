@@ -1,14 +1,15 @@
 //! How one contact counts for a company, for some of its queues, or for one agent.
 //!
 //! A contact is offered to a scope once, when it first comes to one of the scope's queues. An overflow within the scope
-//! continues that wait. A later wait, as after a transfer, is no second offer.
+//! continues that wait. A later wait, as after a transfer, is no second offer. Once the centre has called the
+//! customer, as in a campaign or a callback, the contact is offered to no further queue.
 
 use std::collections::BTreeSet;
 
 use crate::measured::{Measured, VisitExit};
 use crate::responses::ResponseTime;
 use crate::visits::CountedVisit;
-use crate::work::Work;
+use crate::work::WorkTotals;
 use trunkline_model::contact::QueueEntry;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, QueueId};
@@ -26,11 +27,15 @@ pub struct Scope<'a> {
 pub enum WaitKind {
     /// The contact's first wait in the scope. Service levels count no other.
     Offered,
-    /// The waits after transfers, and after an agent gave the contact back.
+    /// The waits after transfers, and after an agent gave the contact back. Also every wait of a customer that the centre called.
     Requeued,
     Callback,
     /// A call that an agent placed.
     Outbound,
+    /// An agent consulted a queue and kept the caller. The work counts, and the wait does not.
+    Consulted,
+    /// Every wait of a contact that was spam or needed no answer. It is offered to no scope, and only its work counts.
+    Exempt,
 }
 
 /// A contact's visits of one kind within a scope, joined into one.
@@ -41,10 +46,11 @@ pub struct Counted {
     pub wait: Measured,
     /// Why the last visit ended without an agent.
     pub reason: Option<FlowOutReason>,
-    /// Whether the wait belongs to the scope. It doesn't when the scope's agent only joined the contact later.
+    /// Whether the wait belongs to the scope. It doesn't when the scope's agent only joined the contact later, nor in a
+    /// consultation.
     pub wait_in_scope: bool,
     /// The work of the scope's agents.
-    pub work: Work,
+    pub work: WorkTotals,
 }
 
 impl<'a> Scope<'a> {
@@ -60,9 +66,13 @@ impl<'a> Scope<'a> {
 
     /// Counts the visits of one contact, given in order. Gives each kind of wait at most once.
     pub fn count(self, stays: &[CountedVisit]) -> impl Iterator<Item = Counted> + use<> {
-        let mut all: [Option<Counted>; 4] = Default::default();
-        let (mut continued, mut earlier) = (None, Work::default());
+        let mut all: [Option<Counted>; 6] = Default::default();
+        let exempt =
+            stays.last().is_some_and(|it| it.measured.responses.iter().any(ResponseTime::exempts_contact));
+        let (mut continued, mut earlier) = (None, WorkTotals::default());
+        let (mut dialled, mut waited) = (false, false);
         for stay in stays {
+            dialled |= stay.entry.dials();
             if stay.entry != QueueEntry::Overflow {
                 continued = None;
             }
@@ -70,19 +80,22 @@ impl<'a> Scope<'a> {
                 continue;
             }
             let kind = match (stay.entry, continued) {
+                _ if exempt => WaitKind::Exempt,
                 (QueueEntry::Callback, _) => WaitKind::Callback,
                 (QueueEntry::Outbound, _) => WaitKind::Outbound,
+                (QueueEntry::Consultation, _) => WaitKind::Consulted,
                 (_, Some(kind)) => kind,
-                _ if all.iter().all(Option::is_none) => WaitKind::Offered,
-                _ => WaitKind::Requeued,
+                _ if dialled || waited => WaitKind::Requeued,
+                _ => WaitKind::Offered,
             };
+            waited |= kind != WaitKind::Consulted;
             continued = Some(kind);
             let counted = match &mut all[kind as usize] {
                 Some(counted) => counted.extend(stay),
                 slot => slot.insert(Counted::begin(kind, stay)),
             };
-            counted.wait_in_scope =
-                self.agent_id.is_none() || self.agent_id == counted.wait.agent_id.as_ref();
+            counted.wait_in_scope = kind != WaitKind::Consulted
+                && (self.agent_id.is_none() || self.agent_id == counted.wait.agent_id.as_ref());
             for (_, work) in stay.work.iter().filter(|(agent_id, _)| self.has_agent(agent_id)) {
                 let work = work.after(&earlier);
                 earlier.merge(&work);
@@ -93,7 +106,7 @@ impl<'a> Scope<'a> {
         }
         // A transferred contact has one handle time, which is known when its last agent has finished.
         all.iter_mut().flatten().for_each(|it| it.wait.in_progress = earlier.unfinished_count > 0);
-        all.into_iter().flatten().filter(|it| it.wait_in_scope || it.work != Work::default())
+        all.into_iter().flatten().filter(|it| it.wait_in_scope || it.work != WorkTotals::default())
     }
 
     /// Counts one contact for each of the scope's queues by itself. The queue is that of [`Counted::wait`].
@@ -115,7 +128,7 @@ impl<'a> Scope<'a> {
         }
         for mut unanswered in self.count(stays).filter(|it| it.wait_in_scope && it.wait.agent_id.is_none()) {
             unanswered.wait.responses.retain(|it| it.agent_id.is_none());
-            each(None, Counted { work: Work::default(), ..unanswered });
+            each(None, Counted { work: WorkTotals::default(), ..unanswered });
         }
     }
 
@@ -123,7 +136,7 @@ impl<'a> Scope<'a> {
     pub fn offered(self, stays: &[CountedVisit]) -> Option<Measured> {
         let mut counted = self.count(stays);
         let Counted { mut wait, mut work, .. } = counted.next().filter(|it| it.kind == WaitKind::Offered)?;
-        for again in counted.filter(|it| it.kind == WaitKind::Requeued) {
+        for again in counted.filter(|it| matches!(it.kind, WaitKind::Requeued | WaitKind::Consulted)) {
             work.merge(&again.work);
             wait.responses.extend(again.wait.responses);
         }
@@ -146,13 +159,18 @@ impl Counted {
             wait: Measured { responses: Vec::new(), ..stay.measured.clone() },
             reason: stay.reason,
             wait_in_scope: true,
-            work: Work::default(),
+            work: WorkTotals::default(),
         }
     }
 
-    /// The work that averages of handle time count: none while the contact is in progress.
-    pub fn finished_work(&self) -> Work {
-        if self.wait.in_progress { Work::default() } else { self.work }
+    /// The wait, if it is one that service levels judge.
+    pub fn offered(&self) -> Option<&Measured> {
+        (self.kind == WaitKind::Offered && self.wait_in_scope).then_some(&self.wait)
+    }
+
+    /// The work that averages of handle time count: none while the contact is in progress, or if it is exempt.
+    pub fn finished_work(&self) -> WorkTotals {
+        if self.wait.in_progress || self.kind == WaitKind::Exempt { WorkTotals::default() } else { self.work }
     }
 
     fn extend(&mut self, stay: &CountedVisit) -> &mut Self {

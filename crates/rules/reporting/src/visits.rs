@@ -1,11 +1,10 @@
 //! The queue visits of a contact, each with the work of its agents, ready to be counted.
 
 use crate::contacts::ContactRecord;
-use crate::handling::{ContactHandlings, Handling, HandlingIndex};
 use crate::measured::{Measured, VisitExit};
 use crate::responses::response_times;
 use crate::scope::{Scope, WaitKind};
-use crate::work::Work;
+use crate::work::{Agents, ContactWork, OfferWork, WorkTotals};
 use trunkline_model::contact::{QueueEntry, QueueOutcome, QueueSegment};
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, Timestamp};
@@ -19,29 +18,28 @@ pub struct CountedVisit {
     /// Why the contact left without an agent.
     pub reason: Option<FlowOutReason>,
     pub entry: QueueEntry,
-    pub work: Vec<(AgentId, Work)>,
+    pub work: Vec<(AgentId, WorkTotals)>,
 }
 
 /// The visits of a contact as of `now`, in order.
-pub fn stays(record: &ContactRecord, handlings: &HandlingIndex, now: Timestamp) -> Vec<CountedVisit> {
-    stays_with(record, handlings.of_contact(&record.contact_id).unwrap_or(&ContactHandlings::new()), now)
+pub fn stays(record: &ContactRecord, agents: &Agents, now: Timestamp) -> Vec<CountedVisit> {
+    stays_with(record, &agents.work_of(record), now)
 }
 
-/// [`stays`] for a caller that holds the contact's own handlings.
-pub fn stays_with(record: &ContactRecord, handlings: &ContactHandlings, now: Timestamp) -> Vec<CountedVisit> {
+/// [`stays`] for a caller that holds the contact's own work.
+pub fn stays_with(record: &ContactRecord, work: &ContactWork, now: Timestamp) -> Vec<CountedVisit> {
     let history = &record.history;
     let mut stays: Vec<CountedVisit> =
         history.queues.iter().map(|segment| stay(record, segment, now)).collect();
     for segment in &history.agents {
         if let Some(index) = history.queues.iter().position(|it| it.visit == segment.visit) {
-            let work = Work::of_segment(history, segment, handlings);
-            stays[index].add(&segment.agent_id, work);
+            stays[index].add(&segment.agent_id, WorkTotals::of_segment(segment, work));
         }
     }
     // An agent that called a customer without an answer has no segment, but has worked and may wrap up.
-    for ((agent_id, offer_id), handling) in handlings {
+    for ((agent_id, offer_id), offer) in &work.offers {
         if history.agent_segment(offer_id).is_none() {
-            add_unconnected(&mut stays, agent_id, handling);
+            add_unconnected(&mut stays, agent_id, offer);
         }
     }
     for time in response_times(record, now) {
@@ -56,11 +54,12 @@ pub fn stays_with(record: &ContactRecord, handlings: &ContactHandlings, now: Tim
 pub const LISTED: &str = "listed";
 
 /// What the visits of one contact add to the totals by which a store is compared with the logs. None depends on the present time.
-pub fn contact_totals(stays: &[CountedVisit]) -> [(&'static str, u64); 7] {
+pub fn contact_totals(stays: &[CountedVisit]) -> [(&'static str, u64); 9] {
     let offered =
         Scope::COMPANY.count(stays).find(|it| it.kind == WaitKind::Offered).map(|it| it.wait.leaving);
-    let sum = |span: fn(&Measured) -> Millis| {
-        stays.iter().map(|it| u64::try_from(span(&it.measured).0).unwrap_or(0)).sum::<u64>()
+    let sum = |span: fn(&WorkTotals) -> Millis| {
+        let work = stays.iter().flat_map(|it| &it.work);
+        work.map(|(_, it)| u64::try_from(span(it).0).unwrap_or(0)).sum::<u64>()
     };
     [
         ("contacts", u64::from(!stays.is_empty())),
@@ -70,6 +69,8 @@ pub fn contact_totals(stays: &[CountedVisit]) -> [(&'static str, u64); 7] {
         ("talk_ms", sum(|it| it.talk_ms)),
         ("hold_ms", sum(|it| it.hold_ms)),
         ("wrap_up_ms", sum(|it| it.wrap_up_ms)),
+        ("dialling_ms", sum(|it| it.dialling_ms)),
+        ("outage_ms", sum(|it| it.outage_ms)),
     ]
 }
 
@@ -103,23 +104,27 @@ fn stay(record: &ContactRecord, segment: &QueueSegment, now: Timestamp) -> Count
     }
 }
 
-fn add_unconnected(stays: &mut [CountedVisit], agent_id: &AgentId, handling: &Handling) {
-    let Some(accepted_at) = handling.accepted_at else { return };
-    let index = stays.iter().rposition(|stay| stay.measured.entered_at <= accepted_at).unwrap_or(0);
-    if let Some(stay) = stays.get_mut(index) {
-        let work = Work::unconnected(stay.entry, handling);
-        if work != Work::default() {
-            if stay.entry == QueueEntry::Outbound {
-                // The call belongs to its agent, answered or not.
-                stay.measured.agent_id.get_or_insert_with(|| agent_id.clone());
-            }
-            stay.add(agent_id, work);
+/// Adds the work to the visit that it was offered for: the last one that had begun, in the queue of the offer.
+fn add_unconnected(stays: &mut [CountedVisit], agent_id: &AgentId, offer: &OfferWork) {
+    let work = WorkTotals::of_offer(offer);
+    let offered_at = offer.accepted_at.or(offer.slices.first().map(|it| it.from));
+    let Some(offered_at) = offered_at.filter(|_| work != WorkTotals::default()) else { return };
+    let begun = |stay: &CountedVisit| stay.measured.entered_at <= offered_at;
+    let in_queue = |stay: &CountedVisit| stay.measured.queue_id == offer.queue_id;
+    let index = stays.iter().rposition(|it| in_queue(it) && begun(it));
+    // The two logs have clocks of their own, so the visit may seem to begin later.
+    let index = index.or_else(|| stays.iter().position(in_queue)).or_else(|| stays.iter().rposition(begun));
+    if let Some(stay) = stays.get_mut(index.unwrap_or(0)) {
+        if stay.entry == QueueEntry::Outbound && offer.accepted_at.is_some() {
+            // The call belongs to its agent, answered or not.
+            stay.measured.agent_id.get_or_insert_with(|| agent_id.clone());
         }
+        stay.add(agent_id, work);
     }
 }
 
 impl CountedVisit {
-    fn add(&mut self, agent_id: &AgentId, work: Work) {
+    fn add(&mut self, agent_id: &AgentId, work: WorkTotals) {
         let it = &mut self.measured;
         it.talk_ms = it.talk_ms + work.talk_ms;
         it.hold_ms = it.hold_ms + work.hold_ms;

@@ -104,6 +104,13 @@ impl EventSource for ContactFact {
             Self::ContactAbandoned { company_id, queue_id, .. } => {
                 begin(EventType::ContactAbandoned, company_id)?.with("queueId", queue_id)
             }
+            Self::ContactClosedUnanswered { company_id, queue_id, agent_id, result, replied, .. } => {
+                begin(EventType::ContactClosedUnanswered, company_id)?
+                    .with("queueId", queue_id)
+                    .with("agentId", agent_id)
+                    .with("result", result.as_str())
+                    .with("replied", replied)
+            }
             Self::VoicemailLeft { company_id, queue_id, .. } => {
                 begin(EventType::VoicemailReceived, company_id)?.with_any("queueId", queue_id.as_ref())
             }

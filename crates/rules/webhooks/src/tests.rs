@@ -1,6 +1,8 @@
 use std::collections::BTreeSet;
 
-use trunkline_model::facts::{Company, ContactFact, DirectoryFact, MessageKind, ThreadFact, Webhook};
+use trunkline_model::facts::{
+    Company, CompletionResult, ContactFact, DirectoryFact, MessageKind, ThreadFact, Webhook,
+};
 use trunkline_model::kernel::{Projection, restored, saved};
 use trunkline_model::samples::{self, FactRecorder, id};
 use trunkline_model::vocabulary::{ContactEndCause, Millis, Timestamp};
@@ -118,6 +120,26 @@ fn a_company_gets_only_its_own_events_and_no_number() {
         (call.agent_id.as_str(), "")
     );
     assert_eq!(events("cmp_boreal"), []);
+}
+
+#[test]
+fn a_contact_that_is_closed_unanswered_is_an_event_with_its_result() {
+    let samples::Call { contact_id, company_id, queue_id, agent_id, .. } = samples::call("c");
+    let (result, replied, arrived_at) = (CompletionResult::Spam, false, Timestamp(0));
+    let fact = ContactFact::ContactClosedUnanswered {
+        contact_id,
+        company_id,
+        queue_id,
+        agent_id,
+        result,
+        replied,
+        arrived_at,
+    };
+    let event = ContactFact::event(&FactRecorder::default().write(5, fact), &id("cmp_aurora")).unwrap();
+    assert_eq!(
+        (event.type_name.as_str(), event.value("result"), event.value("replied")),
+        ("contact.closed_unanswered", "spam", "false")
+    );
 }
 
 #[test]

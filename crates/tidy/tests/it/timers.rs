@@ -16,8 +16,8 @@ const ASLEEP: &[(&str, usize, &str)] = &[
     ("services/routing/src/watch.rs", 2, "changes that are told together; a stream that says it is alive"),
     (
         "services/media/src/call/mod.rs",
-        2,
-        "until the contact's next time; until the caller's session needs a refresh",
+        3,
+        "until the contact's next time; until the caller's session needs a refresh; between looks at a connected call's silence",
     ),
     ("services/media/src/call/internal.rs", 2, "the same for a call between colleagues"),
     (

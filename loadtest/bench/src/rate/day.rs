@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 use trunkline_billing::offline::price_all;
-use trunkline_model::facts::{ContactFact, DirectoryFact, Outcome};
+use trunkline_model::facts::{AgentFact, ContactFact, DirectoryFact, Outcome, ReleaseOutcome};
 use trunkline_model::samples::{FactRecorder, revision};
 use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch};
 use trunkline_proto::convert::WireFact;
@@ -57,8 +57,9 @@ pub async fn run(dir: &Path, calls: u64, verdict: &mut BenchVerdict) -> Result<(
             "per_s": per_s, "memory_mib": memory_mib, "store_mib": std::fs::metadata(&store)?.len() >> 20,
         });
         let counts = (priced.item_count, priced.waiting_count);
+        // Without a contract, a call waits for a price both as talk time and as work time.
         let bars = [
-            Bar::holds("each call is counted once", counts == (item_count, calls - item_count)),
+            Bar::holds("each call is counted once", counts == (item_count, 2 * (calls - item_count))),
             Bar::at_least("per_s", per_s, CALLS_PER_S_MIN),
             Bar::at_most("memory_mib", memory_mib, MEMORY_MIB_MAX),
         ];
@@ -87,7 +88,8 @@ async fn say<F: WireFact>(
 /// Conversations of one company, spread over a day.
 async fn write(log: &SharedLog, calls: u64) -> Result<(), AnyError> {
     let (mut writer, _) = FactWriter::<ContactFact>::open(log, Cell(0), "media/nod_one", Epoch(1)).await?;
-    let mut facts = Vec::new();
+    let (mut agents, _) = FactWriter::<AgentFact>::open(log, Cell(0), "agents", Epoch(1)).await?;
+    let (mut facts, mut agent_facts, mut agent_pen) = (Vec::new(), Vec::new(), FactRecorder::default());
     // A new recorder for each record: it remembers every stream, and each call is in only one record.
     let mut pen = FactRecorder::default();
     for n in 0..calls {
@@ -96,10 +98,14 @@ async fn write(log: &SharedLog, calls: u64) -> Result<(), AnyError> {
         facts.push(pen.write(at, call.connected()));
         facts.push(pen.write(at + talked, call.disconnected()));
         facts.push(pen.write(at + talked, call.ended(ContactEndCause::Completed)));
+        agent_facts.extend(agent_pen.outcome(at, [call.reserved(), call.accepted()]).facts);
+        agent_facts.push(agent_pen.write(at + talked, call.released(ReleaseOutcome::Completed)));
         if n % RECORD_LEN == RECORD_LEN - 1 || n == calls - 1 {
             let outcome =
                 Outcome { epoch: writer.epoch(), consumed: Vec::new(), facts: std::mem::take(&mut facts) };
             writer.append(&outcome)?.await?;
+            let facts = std::mem::take(&mut agent_facts);
+            agents.append(&Outcome { epoch: agents.epoch(), consumed: Vec::new(), facts })?.await?;
             pen = FactRecorder::default();
         }
     }

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use serde_json::json;
-use trunkline_billing_rules::{Billable, Month, Talks, Terms, Usage, UsageKind, Work, bill, rate};
+use trunkline_billing_rules::{Billable, Meter, Month, Terms, Usage, UsageKind, Work, bill, rate};
 use trunkline_model::facts::{
-    Activity, Band, ContactFact, Contract, DirectoryFact, Measure, Minimum, MinimumPeriod, Price, Steps,
-    Surcharge, SurchargeHours, Tariff, WorkSpan,
+    Activity, Band, ContactFact, Contract, DirectoryFact, Measure, Minimum, MinimumPeriod, Price,
+    ReleaseOutcome, Steps, Surcharge, SurchargeHours, Tariff, UsageUnit, WorkSpan,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, Call, FactRecorder, euros, revision};
@@ -93,7 +93,7 @@ pub fn call(n: u64) -> (Call, i64) {
 }
 
 fn work(count: u64) -> Vec<Work> {
-    let (mut talks, mut pen) = (Talks::default(), FactRecorder::default());
+    let (mut meter, mut pen) = (Meter::default(), FactRecorder::default());
     let mut all = Vec::new();
     for n in 0..count {
         let (call, talked) = call(n);
@@ -103,8 +103,11 @@ fn work(count: u64) -> Vec<Work> {
             (at + talked, call.disconnected()),
             (at + talked, call.ended(ContactEndCause::Completed)),
         ];
-        all.extend(facts.into_iter().flat_map(|(at, fact)| talks.fold(&pen.write(at, fact))));
+        all.extend(facts.into_iter().flat_map(|(at, fact)| meter.fold_contact(&pen.write(at, fact))));
+        all.extend(meter.fold_agents(&pen.outcome(at, [call.reserved(), call.accepted()])));
+        all.extend(meter.fold_agents(&pen.outcome(at + talked, [call.released(ReleaseOutcome::Completed)])));
     }
+    all.retain(|it| it.unit == Some(UsageUnit::TalkTime));
     all
 }
 

@@ -1,4 +1,4 @@
-use trunkline_model::facts::{AgentFact, ForcedPresence, ReleaseOutcome};
+use trunkline_model::facts::{AgentFact, ForcedPresence, OutageCause, ReleaseOutcome};
 use trunkline_model::vocabulary::{AgentId, Channel, ContactId, Epoch, Millis, OfferId, Timestamp};
 
 use super::{NOON, Sample, id};
@@ -98,6 +98,16 @@ pub fn agents() -> Vec<Sample<AgentFact>> {
         ),
         (
             "",
+            AgentFact::OutageBegan { agent_id: agent(), cause: OutageCause::Cluster, since: at(-18_000) },
+            "agt_anna has an outage of the cluster since 11:59:42.000",
+        ),
+        (
+            "",
+            AgentFact::OutageEnded { agent_id: agent(), cause: OutageCause::Desktop },
+            "the outage of the desktop is over for agt_anna",
+        ),
+        (
+            "",
             AgentFact::DeviceRegistered {
                 agent_id: agent(),
                 device_id: id("dev_3f2a9c"),
@@ -184,6 +194,11 @@ pub fn agents() -> Vec<Sample<AgentFact>> {
                 outcome: ReleaseOutcome::CallerGone,
             },
             "released agt_anna from ofr_…h38x: caller gone",
+        ),
+        (
+            "",
+            AgentFact::ReservationInterrupted { agent_id: agent(), offer_id: offer(), since: at(-3_000) },
+            "agt_anna on ofr_…h38x is without its node since 11:59:57.000",
         ),
         (
             "",

@@ -1,7 +1,7 @@
 use trunkline_model::facts::{
-    Activity, BankAccount, BillingFact, ChargedDay, ExchangeRate, InvoiceLine, InvoiceLineKind,
-    InvoiceProfile, Invoicing, IssuedDocument, LegalParty, LineDetails, PassedCost, RatedItem, Seller,
-    ServiceCredit, UsageUnit, VatSum, WorkSpan,
+    Activity, BankAccount, BillingFact, ChargedDay, ExchangeRate, FileFormat, FilePart, InvoiceLine,
+    InvoiceLineKind, InvoiceProfile, Invoicing, IssuedDocument, LegalParty, LineDetails, MeasureRule,
+    PassedCost, RatedItem, Remeasurement, Seller, ServiceCredit, UsageUnit, VatSum, WorkSpan,
 };
 use trunkline_model::vocabulary::{Channel, Currency, Millis, Money, Timestamp};
 
@@ -22,6 +22,7 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
                 session_id: None,
                 measured_ms: Millis(61_007),
                 billed_ms: Millis(62_000),
+                outage_ms: Millis::ZERO,
                 price: euros(890_000),
                 price_per_ms: Millis(60_000),
                 occurred_at: NOON,
@@ -45,6 +46,7 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
                 session_id: Some(id("ses_01jnf9gzy0a1b2c3d4e5f6g7h8")),
                 measured_ms: Millis(28_800_000),
                 billed_ms: Millis(28_800_000),
+                outage_ms: Millis::ZERO,
                 price: euros(31_500_000),
                 price_per_ms: Millis(3_600_000),
                 occurred_at: NOON,
@@ -144,6 +146,26 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
                 causes: vec![id("evt_c-01jnf9h3zqv7e0w1m2x4k5t6r8-10")],
             },
             "itm_…r8-1 of cmp_aurora could not be priced: no contract in force",
+        ),
+        (
+            "",
+            BillingFact::WorkRemeasured {
+                item_id: id("itm_w-01jnf9h3zqv7e0w1m2x4k5t6r8"),
+                company_id: id("cmp_aurora"),
+                contact_id: Some(id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8")),
+                remeasurement: Remeasurement {
+                    remeasured_at: NOON + Millis(86_400_000),
+                    rules: vec![MeasureRule::Ringing, MeasureRule::Outage],
+                    earlier_ms: Millis(21_500),
+                    measured_ms: Millis(4_200),
+                },
+                billed_ms: Millis(5_000),
+                outage_ms: Millis(9_300),
+                spans: vec![WorkSpan::new(Activity::Talk, NOON - Millis(4_200), NOON)],
+                began_at: NOON - Millis(4_200),
+                ended_at: NOON,
+            },
+            "itm_…t6r8 of cmp_aurora measured again: 4.200 s instead of 21.500 s (ringing, outage)",
         ),
         (
             "",
@@ -314,6 +336,21 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
             },
             "inv_2026-19 paid on 2026-12-14",
         ),
+        (
+            "",
+            BillingFact::DocumentFileStored {
+                invoice_id: id("inv_2026-19"),
+                company_id: id("cmp_aurora"),
+                number: 2,
+                part: FilePart {
+                    format: FileFormat::Pdf,
+                    offset: 8,
+                    byte_count: 13,
+                    content: b"%%EOF".to_vec(),
+                },
+            },
+            "5 of 13 bytes of inv_2026-19.pdf stored",
+        ),
     ]
 }
 
@@ -332,6 +369,7 @@ fn explained_document() -> IssuedDocument {
         band_up_to_count: 4,
         volume_priced: true,
         activities: vec![Activity::Talk, Activity::Hold],
+        unshared: false,
         day_count: 10,
         period_day_count: 31,
         base_micros: 5_000_000,

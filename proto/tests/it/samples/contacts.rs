@@ -272,6 +272,16 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
         ),
         (
             "",
+            ContactFact::ConversationInterrupted {
+                contact_id: contact(),
+                offer_id: Some(id("ofr_a")),
+                since: Timestamp(NOON.0 - 18_000),
+            },
+            "interrupted for ofr_a since 11:59:42.000",
+        ),
+        ("", ContactFact::ConversationResumed { contact_id: contact(), offer_id: None }, "resumed"),
+        (
+            "",
             ContactFact::ContactDisconnected {
                 contact_id: contact(),
                 company_id: id("cmp_aurora"),

@@ -1,10 +1,11 @@
 //! Messages of digital contacts, their prices, and the integrations of a company.
 
 use trunkline_model::facts::{
-    BillingFact, Bitrix24, Bitrix24User, Company, ContactFact, DirectoryFact, MessageAuthor, Queue, Webhook,
+    BillingFact, Bitrix24, Bitrix24User, Company, CompletionResult, ContactFact, DirectoryFact,
+    MessageAuthor, Queue, Webhook,
 };
 use trunkline_model::samples;
-use trunkline_model::vocabulary::Channel;
+use trunkline_model::vocabulary::{Channel, Millis};
 
 use super::{NOON, Sample, id};
 
@@ -20,7 +21,19 @@ pub fn added() -> Vec<Sample<ContactFact>> {
         agent_id: Some(id("agt_anna")),
         first_reply: true,
     };
-    vec![("", fact, "message 2 written by agt_anna")]
+    let closed = ContactFact::ContactClosedUnanswered {
+        contact_id: id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8"),
+        company_id: id("cmp_aurora"),
+        queue_id: id("que_chat"),
+        agent_id: id("agt_anna"),
+        result: CompletionResult::NoAnswerNeeded,
+        replied: true,
+        arrived_at: NOON,
+    };
+    vec![
+        ("", fact, "message 2 written by agt_anna"),
+        ("", closed, "closed by agt_anna without a last reply: no answer needed"),
+    ]
 }
 
 pub fn counted() -> Vec<Sample<BillingFact>> {
@@ -47,7 +60,20 @@ pub fn counted() -> Vec<Sample<BillingFact>> {
         occurred_at: NOON,
         causes: vec![id("evt_d-01jnf9h3zqv7e0w1m2x4k5t6r8-2")],
     };
-    vec![("", fact, "agent message counted for cmp_aurora"), ("", attempt, "attempt counted for cmp_aurora")]
+    let exempted = BillingFact::ContactExempted {
+        item_id: id("itm_x-01jnf9h3zqv7e0w1m2x4k5t6r8"),
+        company_id: id("cmp_aurora"),
+        contact_id: id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8"),
+        result: CompletionResult::Spam,
+        began_at: NOON - Millis::from_secs(60),
+        ended_at: NOON,
+        causes: vec![id("evt_c-01jnf9h3zqv7e0w1m2x4k5t6r8-9")],
+    };
+    vec![
+        ("", fact, "agent message counted for cmp_aurora"),
+        ("", attempt, "attempt counted for cmp_aurora"),
+        ("", exempted, "free for cmp_aurora: spam"),
+    ]
 }
 
 pub fn integrations() -> Vec<Sample<DirectoryFact>> {

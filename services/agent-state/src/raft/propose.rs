@@ -12,7 +12,7 @@ use parking_lot::MutexGuard;
 use prost::Message;
 use tokio::sync::{Mutex, Notify, oneshot};
 use trunkline_agent_state_api::v1 as api;
-use trunkline_agent_state_rules::{Reply, WISH_COUNT_MAX};
+use trunkline_agent_state_rules::{OUTAGE_AFTER, Reply, WISH_COUNT_MAX};
 
 use super::quorum::Quorum;
 use super::waiting::{FairQueue, Pace, Party};
@@ -65,15 +65,28 @@ type Refused = ClientWriteError<TypeConfig>;
 /// How long a deferred command waits for an entry to join.
 const RIDE_WAIT_MAX: Duration = Duration::from_millis(50);
 
+/// After this time without a commit, an entry begins with a tick that lets the machine look for an outage.
+const RESUMES_AFTER: Duration = Duration::from_millis(OUTAGE_AFTER.0.unsigned_abs() / 2);
+
 struct Waiting {
     command: api::LoggedCommand,
+    /// `None` for a deferred command, which may have been stamped before the process was suspended.
+    stamped_at: Option<Instant>,
     /// `None` for a deferred command.
     reply: Option<oneshot::Sender<Result<(u64, Reply), ProposeError>>>,
 }
 
 impl Waiting {
     fn rider(command: api::LoggedCommand) -> Self {
-        Self { command, reply: None }
+        Self { command, stamped_at: None, reply: None }
+    }
+
+    /// The tick that goes before a batch, at the time of the batch's newest command.
+    fn resuming(batch: &[Self]) -> Self {
+        let proposed_at_ms = batch.iter().map(|it| it.command.proposed_at_ms).max().unwrap_or_default();
+        let tick = api::DeadlineTick { command_id: format!("cmd_resume-{proposed_at_ms}"), resumes: true };
+        let action = Some(api::logged_command::Action::DeadlineTick(tick));
+        Self::rider(api::LoggedCommand { proposed_at_ms, traceparent: String::new(), action })
     }
 }
 
@@ -204,13 +217,19 @@ impl Proposer {
         command: api::LoggedCommand,
     ) -> Result<(u64, Reply), ProposeError> {
         let (reply, answered) = oneshot::channel();
-        self.room.0.join(party, command_id, Waiting { command, reply: Some(reply) });
+        self.room.0.join(
+            party,
+            command_id,
+            Waiting { command, stamped_at: Some(Instant::now()), reply: Some(reply) },
+        );
         answered.await.unwrap_or_else(|_| Err(ProposeError::Stopped("shut down".to_owned())))
     }
 }
 
 async fn run(writer: Writer, turn: WriteTurn, room: Arc<ProposalQueue>, rider: Arc<DeferredCommand>) {
     let mut first = None;
+    // When the newest command that this replica has committed was stamped.
+    let mut committed_at: Option<Instant> = None;
     loop {
         // Lock before building the batch, so that commands that arrive during the wait join it.
         let mine = turn.lock().await;
@@ -223,7 +242,13 @@ async fn run(writer: Writer, turn: WriteTurn, room: Arc<ProposalQueue>, rider: A
         if !batch.is_empty() {
             batch.extend(rider.seat().take().map(Waiting::rider));
             let (count, left_count, began) = (batch.len(), room.count(), Instant::now());
-            writer.commit(batch).await;
+            let stamped_at = batch.iter().filter_map(|it| it.stamped_at).max();
+            if committed_at.is_none_or(|at| at.elapsed() > RESUMES_AFTER) {
+                batch.insert(0, Waiting::resuming(&batch));
+            }
+            if writer.commit(batch).await {
+                committed_at = committed_at.max(stamped_at);
+            }
             room.decided(count, began.elapsed(), left_count);
             continue;
         }
@@ -270,7 +295,8 @@ struct Writer {
 }
 
 impl Writer {
-    async fn commit(&self, batch: Vec<Waiting>) {
+    /// Returns whether the batch is known to be committed.
+    async fn commit(&self, batch: Vec<Waiting>) -> bool {
         let (commands, replies): (Vec<_>, Vec<_>) =
             batch.into_iter().map(|it| (it.command, it.reply)).unzip();
         let payload = api::LoggedBatch { commands }.encode_to_vec();
@@ -287,11 +313,13 @@ impl Writer {
                         }
                     }
                 }
+                true
             }
             Err(error) => {
                 for reply in replies.into_iter().flatten() {
                     let _ = reply.send(Err(error.clone()));
                 }
+                false
             }
         }
     }

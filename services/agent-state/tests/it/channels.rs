@@ -131,7 +131,10 @@ async fn what_cannot_be_is_refused_with_its_place_and_changes_nothing() {
     assert!(message.contains("5000"), "says how much came and how much may: {message}");
     let (code, reason, _) = of(client.reserve_agents(many(1_025)).await.map(drop));
     assert_eq!((code, reason.as_str()), (Code::InvalidArgument, "TOO_MANY_WISHES"));
-    let (code, _, message) = of(client.reserve_agents(many(100_000)).await.map(drop));
+    // Few long wishes, because a busy machine takes longer than a request may to encode many.
+    let long = api::ReservationWish { queue_id: text(5_000), ..wish("a", Channel::Chat) };
+    let large = api::ReserveAgentsRequest { wishes: vec![long; 1_000], ..many(0) };
+    let (code, _, message) = of(client.reserve_agents(large).await.map(drop));
     assert!(matches!(code, Code::OutOfRange | Code::ResourceExhausted), "{code:?}: {message}");
 
     let after = client.list_agents(api::ListAgentsRequest::default()).await.unwrap().agents;

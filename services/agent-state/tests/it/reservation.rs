@@ -96,8 +96,18 @@ async fn a_contact_whose_node_is_lost_goes_on_at_the_first_that_takes_it_over() 
     let over = release("agt_anna", "one", token, other, api::ReservationOutcome::Completed);
     let over = api::ReleaseReservationRequest { node_id: "nod_k".to_owned(), ..over };
     assert!(replica.client.release_reservation(over).await.unwrap().released);
-    let told = facts_when(&log, 1, 10).await;
-    let names: Vec<&str> = told[6..9].iter().map(|fact| fact.split(' ').next().unwrap()).collect();
-    assert_eq!(names, ["ReservationUnconfirmed", "ReservationTakenOver", "ReservationReleased"]);
+    let told = facts_when(&log, 1, 13).await;
+    let names: Vec<&str> = told[6..12].iter().map(|fact| fact.split(' ').next().unwrap()).collect();
+    assert_eq!(
+        names,
+        [
+            "ReservationInterrupted",
+            "ReservationUnconfirmed",
+            "ReservationTakenOver",
+            "OutageBegan",
+            "OutageEnded",
+            "ReservationReleased"
+        ]
+    );
     replica.stop().await;
 }

@@ -174,6 +174,9 @@ impl LineWriter {
             let activities: Vec<&str> = details.activities.iter().map(|it| words.activity(*it)).collect();
             sentences.push(fill(words.counts, &[&activities.join(", ")]));
         }
+        if details.unshared {
+            sentences.push(words.unshared.to_owned());
+        }
         if details.volume_priced && line.kind != InvoiceLineKind::Flat {
             sentences.push(words.volume.to_owned());
         }

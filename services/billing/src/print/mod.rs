@@ -1,5 +1,6 @@
 //! Turns an invoice, a credit note or the preview of one into the document that people and programs read.
 
+mod file;
 mod lines;
 mod quantity;
 mod words;
@@ -18,6 +19,7 @@ use trunkline_model::facts::{
 };
 use trunkline_model::vocabulary::Currency;
 
+pub(crate) use file::{Fonts, Printable};
 pub(crate) use lines::explain;
 use lines::{ExplainedLine, LineId};
 use quantity::Quantity;

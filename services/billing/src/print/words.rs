@@ -26,6 +26,7 @@ pub(super) struct Translations {
     pub flat: &'static str,
     pub version: &'static str,
     pub counts: &'static str,
+    pub unshared: &'static str,
     pub volume: &'static str,
     pub days: &'static str,
     pub unit_count: &'static str,
@@ -39,6 +40,8 @@ pub(super) struct Translations {
     pub no_cap: &'static str,
     pub unpublished: &'static str,
     pub cause: &'static str,
+    /// The contact that a credit note credits, and when it ended.
+    pub credited_contact: &'static str,
     /// How a credit note is paid.
     pub set_off: &'static str,
 }
@@ -86,6 +89,7 @@ static ENGLISH: Translations = Translations {
     flat: "flat fee",
     version: "contract version {}",
     counts: "Time counted: {}.",
+    unshared: "Simultaneous contacts are each charged their full time.",
     volume: "The band's price applies to the whole month.",
     days: "Prorated: {} of {} days.",
     unit_count: "Units: {}.",
@@ -98,6 +102,7 @@ static ENGLISH: Translations = Translations {
     no_cap: "No cap.",
     unpublished: "The figures of the month are not published yet.",
     cause: "Cause: {}.",
+    credited_contact: "Credited: contact {}, ended {}.",
     set_off: "Will be set off against the next invoice.",
 };
 
@@ -148,6 +153,7 @@ static GERMAN: Translations = Translations {
     flat: "Pauschale",
     version: "Vertragsversion {}",
     counts: "Gezählte Zeit: {}.",
+    unshared: "Gleichzeitige Kontakte werden jeweils mit ihrer vollen Zeit berechnet.",
     volume: "Der Preis der Staffel gilt für den ganzen Monat.",
     days: "Anteilig: {} von {} Tagen.",
     unit_count: "Einheiten: {}.",
@@ -160,6 +166,7 @@ static GERMAN: Translations = Translations {
     no_cap: "Keine Obergrenze.",
     unpublished: "Die Kennzahlen des Monats liegen noch nicht vor.",
     cause: "Grund: {}.",
+    credited_contact: "Erstattet: Kontakt {}, beendet {}.",
     set_off: "Wird mit der nächsten Rechnung verrechnet.",
 };
 
@@ -206,6 +213,7 @@ static RUSSIAN: Translations = Translations {
     flat: "фиксированная плата",
     version: "версия договора {}",
     counts: "Учитывается: {}.",
+    unshared: "Одновременные обращения оплачиваются каждое за полное время.",
     volume: "Цена ступени действует на весь месяц.",
     days: "Пропорционально дням: {} из {}.",
     unit_count: "Единиц: {}.",
@@ -218,6 +226,7 @@ static RUSSIAN: Translations = Translations {
     no_cap: "Без ограничения.",
     unpublished: "Показатели месяца ещё не опубликованы.",
     cause: "Причина: {}.",
+    credited_contact: "Возврат за обращение {}, завершённое {}.",
     set_off: "Будет зачтено в следующем счёте.",
 };
 

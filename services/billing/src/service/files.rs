@@ -1,4 +1,4 @@
-//! Sends invoices as files: issued ones, and previews, which are marked as not issued.
+//! Sends invoices as files: issued ones as they were stored, their translations, and previews, which are marked as not issued.
 
 use std::collections::BTreeMap;
 
@@ -10,9 +10,10 @@ use trunkline_billing_api::v1::{
     ListRatedItemsResponse,
 };
 use trunkline_billing_rules::{Draft, Problem, Refused};
-use trunkline_invoices::{Document, Kind, Language, csv, pdf, ubl};
-use trunkline_model::facts::{InvoiceLine, InvoiceProfile, IssuedDocument};
-use trunkline_model::vocabulary::{CompanyId, Currency, ItemId};
+use trunkline_invoices::{Kind, Language};
+use trunkline_model::facts::{FileFormat, InvoiceLine, IssuedDocument};
+use trunkline_model::vocabulary::{CompanyId, Currency, InvoiceId, ItemId};
+use trunkline_proto::convert::rated_items;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::issued::{company, invoice, read_back, refused};
@@ -20,19 +21,23 @@ use super::items::{ItemSource, list};
 use super::lines::requested_language;
 use super::workbook::Workbook;
 use super::{BillingApi, rows};
-use crate::print::{Print, explain};
+use crate::issued::IssuerCommand;
+use crate::print::{Printable, explain};
 
 const PREVIEW: &str = "preview";
 /// The size of one part, in bytes.
 const PART_LEN: usize = 64 * 1024;
 
 struct FileContent {
-    kind: Kind,
+    /// `None` for a preview.
+    invoice_id: Option<InvoiceId>,
     /// The document, or why it cannot be printed: the company has no invoicing settings. Its items are still available.
-    says: Result<IssuedDocument, Status>,
+    printable: Result<Printable, Status>,
     currency: Option<Currency>,
     month: String,
     item_source: ItemSource,
+    /// The lines that a credit note gives back in full; `None` for invoices and cancellations, which have all items.
+    credited_lines: Option<Vec<String>>,
     /// The file's name without its extension.
     name: String,
     /// The English names of its lines, by id, for the files of items.
@@ -51,64 +56,52 @@ pub(super) async fn download(
     if request.format() == InvoiceFormat::ItemsXlsx {
         return workbook(bills, &company_id, &told).await;
     }
-    let (end, media_type) = match request.format() {
-        InvoiceFormat::Unspecified | InvoiceFormat::Pdf => (".pdf", "application/pdf"),
-        InvoiceFormat::Ubl => (".xml", "application/xml"),
-        InvoiceFormat::Csv => (".csv", "text/csv; charset=utf-8"),
-        InvoiceFormat::Items | InvoiceFormat::ItemsXlsx => ("-items.csv", "text/csv; charset=utf-8"),
+    let csv = "text/csv; charset=utf-8";
+    let (format, media_type) = match request.format() {
+        InvoiceFormat::Unspecified | InvoiceFormat::Pdf => (FileFormat::Pdf, "application/pdf"),
+        InvoiceFormat::Ubl => (FileFormat::Ubl, "application/xml"),
+        InvoiceFormat::Csv => (FileFormat::Csv, csv),
+        InvoiceFormat::Items | InvoiceFormat::ItemsXlsx => {
+            let currency = told.currency.map(|it| it.to_string()).unwrap_or_default();
+            let content = item_rows(bills, &request.company_id, &told, &currency).await?;
+            return Ok(parts(content, format!("{}-items.csv", told.name), csv));
+        }
     };
-    let file_name = format!("{}{end}", told.name);
-    let content = if request.format() == InvoiceFormat::Items {
-        let currency = told.currency.map(|it| it.to_string()).unwrap_or_default();
-        item_rows(bills, &request.company_id, &told, &currency).await?
-    } else {
-        let says = told.says?;
-        let nothing = || unprintable(&Problem::Nothing.to_string());
-        let currency = told.currency.ok_or_else(nothing)?;
-        let wanted = if request.language.is_empty() { &says.invoicing.language } else { &request.language };
-        let language = requested_language(wanted)?;
-        let print = Print { kind: told.kind, issued: &says, currency, language };
-        let document = print.document().map_err(|error| unprintable(&error.to_string()))?;
-        let (format, profile, fonts) = (request.format(), says.invoicing.profile, bills.fonts.clone());
-        // Typesetting a long invoice is slow.
-        let written = tokio::task::spawn_blocking(move || {
-            let fonts: Vec<&[u8]> = fonts.iter().map(Vec::as_slice).collect();
-            write(&document, format, profile, pdf::Settings { language, fonts: &fonts })
-        })
-        .await;
-        written.map_err(|error| Status::internal(error.to_string()))??
+    let (printable, mut name) = (told.printable?, told.name);
+    let language = match request.language.as_str() {
+        "" => printable.language(),
+        code => requested_language(code)?,
     };
-    Ok(parts(content, file_name, media_type))
+    let write =
+        async || printable.write(format, language, &bills.fonts).await.map_err(|why| unprintable(&why));
+    let content = match told.invoice_id {
+        Some(invoice_id) if language == printable.language() => {
+            match bills.stored(&invoice_id, format).await? {
+                Some(content) => content,
+                None => {
+                    // If it cannot be written, this says why.
+                    write().await?;
+                    bills
+                        .order(&company_id, IssuerCommand::StoreFiles { invoice_id: invoice_id.clone() })
+                        .await?;
+                    bills
+                        .stored(&invoice_id, format)
+                        .await?
+                        .ok_or_else(|| unprintable("the file could not be stored"))?
+                }
+            }
+        }
+        Some(_) => {
+            name = format!("{name}-{}", request.language);
+            write().await?
+        }
+        None => write().await?,
+    };
+    Ok(parts(content, format!("{name}.{}", format.extension()), media_type))
 }
 
 fn unprintable(why: &str) -> Status {
     status_of(RejectionKind::FailedPrecondition, "NOT_PRINTABLE", why)
-}
-
-fn write(
-    document: &Document,
-    format: InvoiceFormat,
-    profile: InvoiceProfile,
-    settings: pdf::Settings<'_>,
-) -> Result<Vec<u8>, Status> {
-    let checked = document.check().map_err(|error| unprintable(&error.to_string()))?;
-    let written = match format {
-        InvoiceFormat::Csv => Ok(csv::lines(checked).into_bytes()),
-        InvoiceFormat::Ubl => {
-            let profile = match profile {
-                InvoiceProfile::En16931 => ubl::Profile::En16931,
-                InvoiceProfile::Peppol => ubl::Profile::Peppol,
-                InvoiceProfile::Xrechnung => ubl::Profile::XRechnung,
-            };
-            let xml = ubl::write(checked, profile);
-            xml.map(String::into_bytes).map_err(|error| error.to_string())
-        }
-        _ => pdf::write(checked, settings).map_err(|error| match error {
-            pdf::PdfError::Letter { .. } => format!("{error} to the setting `billing.invoice_fonts`"),
-            _ => error.to_string(),
-        }),
-    };
-    written.map_err(|error| unprintable(&error))
 }
 
 async fn issued(bills: &BillingApi, company_id: &CompanyId, invoice_id: &str) -> Result<FileContent, Status> {
@@ -117,14 +110,20 @@ async fn issued(bills: &BillingApi, company_id: &CompanyId, invoice_id: &str) ->
     let docs = bills.company_documents(company_id).await?;
     let found = docs.documents.get(company_id, &invoice_id);
     let found = found.ok_or_else(|| refused(&Refused::UnknownInvoice))?;
-    let says = IssuedDocument::clone(&found.says);
+    let says = &found.says;
+    let credited = found.corrects.as_ref().filter(|_| !found.cancellation);
+    let credited_lines = credited.and_then(|it| docs.documents.get(company_id, it)).map(|invoice| {
+        let whole = says.lines.iter().filter(|it| invoice.line(&it.line_id) == Some(*it));
+        whole.map(|it| it.line_id.clone()).collect()
+    });
     Ok(FileContent {
-        kind: if found.corrects.is_some() { Kind::CreditNote } else { Kind::Invoice },
+        invoice_id: Some(invoice_id),
+        credited_lines,
         month: says.month.clone(),
         item_source: ItemSource::Invoice(found.corrects.as_ref().unwrap_or(&found.invoice_id).clone()),
         name: says.printed_number.replace('/', "-"),
         line_names: line_names(&says.lines, Some(found.currency)),
-        says: Ok(says),
+        printable: Ok(Printable::issued(&docs, found)),
         currency: Some(found.currency),
     })
 }
@@ -136,14 +135,20 @@ async fn running(bills: &BillingApi, company_id: &CompanyId, month: &str) -> Res
         bills.month(&view, month)?
     };
     let draft = bills.draft(company_id, month).await?;
+    let currency = draft.currency;
+    let printable = |says| {
+        let currency = currency.ok_or_else(|| unprintable(&Problem::Nothing.to_string()))?;
+        Ok(Printable { kind: Kind::Preview, says, currency, credited_items: Vec::new() })
+    };
     Ok(FileContent {
-        kind: Kind::Preview,
+        invoice_id: None,
+        credited_lines: None,
         item_source: ItemSource::Preview,
         month: month.to_string(),
         name: format!("{company_id}-{month}-{PREVIEW}"),
         currency: draft.currency,
         line_names: line_names(&draft.lines, draft.currency),
-        says: as_issued(draft),
+        printable: as_issued(draft).and_then(printable),
     })
 }
 
@@ -242,7 +247,12 @@ async fn workbook(
 }
 
 impl BillingApi {
-    /// The next items of a month. Agents are left out where the operator hides them from clients.
+    async fn stored(&self, invoice_id: &InvoiceId, format: FileFormat) -> Result<Option<Vec<u8>>, Status> {
+        let invoice_id = invoice_id.clone();
+        self.ask(move |store, _| Ok(Ok(store.files(&invoice_id)?.complete.remove(&format)))).await
+    }
+
+    /// The next items of a month, or of a credit note. Agents are left out where the operator hides them from clients.
     async fn items(
         &self,
         company_id: &str,
@@ -256,7 +266,14 @@ impl BillingApi {
             page_token,
             ..ListRatedItemsRequest::default()
         };
-        let mut page = list(self, request, told.item_source.clone()).await?;
+        let mut page = ListRatedItemsResponse::default();
+        if let Some(note) = told.printable.as_ref().ok().filter(|it| !it.credited_items.is_empty()) {
+            page.items = rated_items(&note.credited_items);
+        } else {
+            page = list(self, request, told.item_source.clone()).await?;
+            page.items
+                .retain(|it| told.credited_lines.as_ref().is_none_or(|lines| lines.contains(&it.line_id)));
+        }
         if self.view.lock().terms.staff().hidden(self.clock.now()) {
             page.items.iter_mut().for_each(|it| it.agent_id.clear());
         }

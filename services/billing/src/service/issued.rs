@@ -13,7 +13,7 @@ use trunkline_billing_rules::{
 };
 use trunkline_invoices::Language;
 use trunkline_model::vocabulary::{CompanyId, InvoiceId, Timestamp};
-use trunkline_proto::convert::{vat_sums, work_parts};
+use trunkline_proto::convert::{rated_items, vat_sums, work_parts};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
@@ -55,7 +55,7 @@ impl BillingApi {
             IssuerResult::Dispute(_) | IssuerResult::Recorded(_) => None,
         };
         document
-            .map(|it| answer(it, Language::English, self.clock.now()))
+            .map(|it| with_items(&docs, it, Language::English, self.clock.now()))
             .ok_or_else(|| refused(&Refused::UnknownInvoice))
     }
 
@@ -79,6 +79,8 @@ pub(super) fn refused(refusal: &Refused) -> Status {
         Refused::NoCredits => (InvalidArgument, "NO_CREDITS"),
         Refused::Amount { .. } => (InvalidArgument, "MALFORMED_AMOUNT"),
         Refused::TooMuch { .. } | Refused::MoreThanInvoice { .. } => (FailedPrecondition, "TOO_MUCH"),
+        Refused::UsedUp(_) => (FailedPrecondition, "CREDITED_IN_FULL"),
+        Refused::NotReissued(_) => (FailedPrecondition, "NOT_REISSUED"),
         Refused::Text { .. } => (InvalidArgument, "MALFORMED_TEXT"),
         Refused::KeyUsed(_) => (AlreadyExists, "REQUEST_KEY_USED"),
         Refused::UnknownDispute => (NotFound, "UNKNOWN_DISPUTE"),
@@ -158,7 +160,18 @@ pub(super) fn answer(document: &Document, language: Language, now: Timestamp) ->
         payment_reference: document.payment.as_ref().map(|it| it.reference.clone()).unwrap_or_default(),
         outstanding_micros: document.outstanding_micros(),
         overdue: document.overdue(now),
+        paid_micros: document.paid_micros,
+        overpaid_micros: document.overpaid_micros(),
+        replaces_invoice_id: document.replaces.as_ref().map(ToString::to_string).unwrap_or_default(),
+        replacement_invoice_id: document.replacement.as_ref().map(ToString::to_string).unwrap_or_default(),
+        dispute_id: document.dispute_id.as_ref().map(ToString::to_string).unwrap_or_default(),
+        credited_items: Vec::new(),
     }
+}
+
+/// The issued document, with the items that it credits.
+fn with_items(docs: &CompanyDocuments, document: &Document, language: Language, now: Timestamp) -> Invoice {
+    Invoice { credited_items: rated_items(&docs.credited_items(document)), ..answer(document, language, now) }
 }
 
 impl BillingApi {
@@ -273,7 +286,7 @@ pub(super) async fn get(
     let document = docs.documents.get(&company_id, &invoice_id);
     let document = document.ok_or_else(|| refused(&Refused::UnknownInvoice))?;
     Ok(GetInvoiceResponse {
-        invoice: Some(answer(document, requested_language(&request.language)?, bills.clock.now())),
+        invoice: Some(with_items(&docs, document, requested_language(&request.language)?, bills.clock.now())),
     })
 }
 

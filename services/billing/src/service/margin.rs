@@ -124,7 +124,7 @@ fn spent(line: &TimesheetLine) -> Option<AgentTime> {
     Some(AgentTime {
         from: Timestamp(line.from_ms),
         agent_id: AgentId::parse(&line.agent_id).ok()?,
-        company_id: CompanyId::parse(&line.company_id).ok(),
+        company_id: CompanyId::parse(&line.company_id).ok().filter(|_| line.activity != "outage"),
         paused: line.activity == "paused",
         ms: Millis(line.duration_ms),
     })

@@ -1,14 +1,17 @@
-//! Issued documents and disputes. They are kept as facts, and folded for one company at a time.
+//! Issued documents and disputes. They are kept as facts, and folded for one company at a time. Their files are
+//! kept apart, and read for one document at a time.
+
+use std::collections::BTreeMap;
 
 use redb::{ReadableTable, WriteTransaction};
-use trunkline_billing_rules::{Disputes, Documents};
-use trunkline_model::facts::{BillingFact, Recorded};
+use trunkline_billing_rules::{Disputes, Document, Documents};
+use trunkline_model::facts::{BillingFact, FileFormat, FilePart, RatedItem, Recorded};
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{CompanyId, Position, SellerId};
+use trunkline_model::vocabulary::{CompanyId, InvoiceId, Position, SellerId};
 
 use super::enter::Companies;
 use super::rows::{fact_of, fact_row};
-use super::tables::{COMPANIES, DOCUMENTS, SERIES};
+use super::tables::{COMPANIES, DOCUMENTS, FILES, SERIES};
 use super::{Store, StoreError, bad_row, failed};
 
 /// What was issued to a company, and what it disputes.
@@ -19,6 +22,43 @@ pub(crate) struct CompanyDocuments {
     pub disputes: Disputes,
 }
 
+impl CompanyDocuments {
+    pub fn fold(&mut self, recorded: &Recorded<BillingFact>) {
+        self.documents.fold(recorded);
+        self.disputes.fold(recorded);
+    }
+
+    /// The items of the one contact that a credit note credits, as they were disputed; empty for other documents.
+    pub fn credited_items(&self, note: &Document) -> Vec<RatedItem> {
+        let dispute_id = note.dispute_id.as_ref().filter(|_| note.contact_id.is_some());
+        let dispute = dispute_id.and_then(|it| self.disputes.get(&note.company_id, it));
+        dispute.map(|it| it.evidence.clone()).unwrap_or_default()
+    }
+}
+
+/// The stored files of one document.
+#[derive(Debug, Default)]
+pub(crate) struct DocumentFiles {
+    pub complete: BTreeMap<FileFormat, Vec<u8>>,
+    /// The number of the last part, also of an incomplete file.
+    pub last_number: u64,
+    /// The beginning of the file whose parts are being read.
+    begun: Vec<u8>,
+}
+
+impl DocumentFiles {
+    fn add(&mut self, number: u64, part: FilePart) {
+        self.last_number = number;
+        if part.offset == 0 {
+            self.begun.clear();
+        }
+        self.begun.extend(part.content);
+        if self.begun.len() as u64 == part.byte_count {
+            self.complete.entry(part.format).or_insert(std::mem::take(&mut self.begun));
+        }
+    }
+}
+
 pub(super) fn put_document(
     write: &WriteTransaction,
     companies: &mut Companies<'_>,
@@ -26,6 +66,13 @@ pub(super) fn put_document(
     nth: usize,
     recorded: &Recorded<BillingFact>,
 ) -> Result<(), StoreError> {
+    if let BillingFact::DocumentFileStored { invoice_id, number, .. } = &recorded.fact {
+        let mut files = write.open_table(FILES).map_err(failed("write"))?;
+        files
+            .insert((invoice_id.as_str(), *number), fact_row(recorded).as_slice())
+            .map_err(failed("write"))?;
+        return Ok(());
+    }
     let known = companies.get(recorded.fact.company_id())?;
     let key = (known.number, position.0, u32::try_from(nth).unwrap_or(u32::MAX));
     let mut documents = write.open_table(DOCUMENTS).map_err(failed("write"))?;
@@ -70,9 +117,58 @@ impl Store {
         for row in documents.range((number, 0, 0)..(number + 1, 0, 0)).map_err(failed("read"))? {
             let (_, row) = row.map_err(failed("read"))?;
             let recorded = fact_of(row.value()).map_err(bad_row("an issued document"))?;
-            docs.documents.fold(&recorded);
-            docs.disputes.fold(&recorded);
+            docs.fold(&recorded);
         }
         Ok(docs)
+    }
+
+    pub fn files(&self, invoice_id: &InvoiceId) -> Result<DocumentFiles, StoreError> {
+        let table = self.reading()?.open_table(FILES).map_err(failed("read"))?;
+        let (mut files, id) = (DocumentFiles::default(), invoice_id.as_str());
+        for row in table.range((id, 0)..=(id, u64::MAX)).map_err(failed("read"))? {
+            let (_, row) = row.map_err(failed("read"))?;
+            let recorded = fact_of(row.value()).map_err(bad_row("a file of a document"))?;
+            if let BillingFact::DocumentFileStored { number, part, .. } = recorded.fact {
+                files.add(number, part);
+            }
+        }
+        Ok(files)
+    }
+
+    /// The documents of all companies that have no stored file.
+    pub fn documents_without_files(&self) -> Result<Vec<(CompanyId, InvoiceId)>, StoreError> {
+        let read = self.reading()?;
+        let documents = read.open_table(DOCUMENTS).map_err(failed("read"))?;
+        let files = read.open_table(FILES).map_err(failed("read"))?;
+        let mut found = Vec::new();
+        for row in documents.iter().map_err(failed("read"))? {
+            let (_, row) = row.map_err(failed("read"))?;
+            let recorded = fact_of(row.value()).map_err(bad_row("an issued document"))?;
+            if let BillingFact::InvoiceIssued { invoice_id, company_id, .. }
+            | BillingFact::CreditNoteIssued { invoice_id, company_id, .. } = recorded.fact
+                && files.get((invoice_id.as_str(), 1)).map_err(failed("read"))?.is_none()
+            {
+                found.push((company_id, invoice_id));
+            }
+        }
+        Ok(found)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_interrupted_file_is_begun_anew_and_a_complete_one_never_changes() {
+        let mut files = DocumentFiles::default();
+        for (number, (offset, content)) in (1..).zip([(0, "xy"), (0, "ab"), (2, "cd"), (0, "1234")]) {
+            assert_eq!(files.complete.is_empty(), number < 4);
+            files.add(
+                number,
+                FilePart { format: FileFormat::Pdf, offset, byte_count: 4, content: content.into() },
+            );
+        }
+        assert_eq!((files.complete[&FileFormat::Pdf].as_slice(), files.last_number), (&b"abcd"[..], 4));
     }
 }

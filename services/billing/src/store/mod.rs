@@ -28,7 +28,6 @@ use trunkline_runtime_host::store::{RowError, StoreFile};
 pub(crate) use self::documents::CompanyDocuments;
 pub(crate) use self::enter::ReadPosition;
 pub(crate) use self::open_work::OpenWork;
-pub(crate) use self::read::ItemStatus;
 pub(crate) use self::settled::Settling;
 pub use self::tables::LedgerSchema;
 pub(crate) use self::waiting::{Place, Waiting};

@@ -1,7 +1,7 @@
-//! Open work: conversations, engagements and sessions in progress, with the log positions that they reflect.
+//! Open work: contacts, offers and sessions in progress, with the log positions that they reflect.
 
 use redb::ReadableTable;
-use trunkline_billing_rules::{Engagements, Talks};
+use trunkline_billing_rules::Meter;
 use trunkline_model::vocabulary::Cell;
 use trunkline_runtime_host::sources::Marks;
 
@@ -11,8 +11,7 @@ use super::{Store, StoreError, bad_row, failed};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct OpenWork {
-    pub talks: Talks,
-    pub engagements: Engagements,
+    pub meter: Meter,
     /// How far contacts, agents and the directory were read. All work that ended up to there is in the ledger, or waits for a price.
     pub marks: Marks,
 }
@@ -20,7 +19,7 @@ pub(crate) struct OpenWork {
 impl Store {
     /// Saves the open work.
     pub fn save_open_work(&self, cell: Cell, open_work: OpenWork) -> Result<(), StoreError> {
-        let row = state_row(&((open_work.talks, open_work.engagements), open_work.marks.to_bytes()));
+        let row = state_row(&(open_work.meter, open_work.marks.to_bytes()));
         self.write(|write| {
             let mut table = write.open_table(OPEN_WORK).map_err(failed("write"))?;
             table.insert(cell.to_string().as_str(), row.as_slice()).map_err(failed("write"))?;
@@ -35,9 +34,8 @@ impl Store {
         let Some(row) = table.get(cell.to_string().as_str()).map_err(failed("read"))? else {
             return Ok(None);
         };
-        let ((talks, engagements), marks): ((Talks, Engagements), Vec<u8>) =
-            state_of(row.value()).map_err(bad_row("the open work"))?;
+        let (meter, marks): (Meter, Vec<u8>) = state_of(row.value()).map_err(bad_row("the open work"))?;
         let marks = Marks::from_bytes(&marks).ok_or(RowError::State).map_err(bad_row("the open work"))?;
-        Ok(Some(OpenWork { talks, engagements, marks }))
+        Ok(Some(OpenWork { meter, marks }))
     }
 }

@@ -11,15 +11,8 @@ use trunkline_runtime_host::sources::{Mark, Marks};
 
 use super::enter::{CompanyState, Totals, mark_name, totals_of};
 use super::rows::{RowError, fact_of, state_of};
-use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, number_of, table_of};
+use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, index_key, number_of, table_of};
 use super::{ReadPosition, Store, StoreError, bad_row, failed};
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ItemStatus {
-    /// Priced, measured or released; this status is final.
-    Decided,
-    Unrated,
-}
 
 impl Store {
     /// The ledger of a company with everything that happened within `reach` and all that was published of `month` and its quarter.
@@ -28,6 +21,17 @@ impl Store {
         company_id: &CompanyId,
         month: Month,
         reach: (Timestamp, Timestamp),
+    ) -> Result<Ledger, StoreError> {
+        self.ledger_until(company_id, month, reach, u64::MAX)
+    }
+
+    /// As [`Store::ledger`], without the facts after a sequence of the company's stream.
+    pub fn ledger_until(
+        &self,
+        company_id: &CompanyId,
+        month: Month,
+        reach: (Timestamp, Timestamp),
+        sequence: u64,
     ) -> Result<Ledger, StoreError> {
         let read = self.reading()?;
         let mut ledger = Ledger::default();
@@ -40,13 +44,17 @@ impl Store {
         let (from, to) = (reach.0.0, reach.1.0);
         for kind in KINDS {
             // Measured work is indexed by its start, and may extend into the range from before it.
-            let from = if kind == EntryKind::Measured { from.saturating_sub(known.longest) } else { from };
+            let by_start = matches!(kind, EntryKind::Measured | EntryKind::Remeasured);
+            let from = if by_start { from.saturating_sub(known.longest) } else { from };
             let entries = read.open_table(table_of(kind)).map_err(failed("read"))?;
             for row in
                 entries.range((known.number, from, "")..(known.number, to, "")).map_err(failed("read"))?
             {
                 let (key, row) = row.map_err(failed("read"))?;
-                ledger.fold(&fact_of::<BillingFact>(row.value()).map_err(bad_row(key.value().2))?);
+                let recorded = fact_of::<BillingFact>(row.value()).map_err(bad_row(key.value().2))?;
+                if recorded.meta.stream != company_id.as_str() || recorded.meta.sequence <= sequence {
+                    ledger.fold(&recorded);
+                }
             }
         }
         let (first, last) = (month.quarter().0.to_string(), format!("{month}~"));
@@ -59,22 +67,26 @@ impl Store {
         Ok(ledger)
     }
 
-    /// The status of each known item among these.
-    pub fn standing(
-        &self,
-        item_ids: impl IntoIterator<Item = ItemId>,
-    ) -> Result<BTreeMap<ItemId, ItemStatus>, StoreError> {
+    /// A ledger with the entries of these items.
+    pub fn entries(&self, item_ids: impl IntoIterator<Item = ItemId>) -> Result<Ledger, StoreError> {
         let read = self.reading()?;
         let items = read.open_table(ITEMS).map_err(failed("read"))?;
-        let mut found = BTreeMap::new();
+        let mut tables = BTreeMap::new();
+        for kind in KINDS {
+            tables.insert(number_of(kind), read.open_table(table_of(kind)).map_err(failed("read"))?);
+        }
+        let mut ledger = Ledger::default();
         for item_id in item_ids {
-            if let Some(row) = items.get(item_id.as_str()).map_err(failed("read"))? {
-                let unrated = row.value().0 == number_of(EntryKind::Unrated);
-                let standing = if unrated { ItemStatus::Unrated } else { ItemStatus::Decided };
-                found.insert(item_id, standing);
+            for kind in [EntryKind::Priced, EntryKind::Remeasured] {
+                let place = items.get(&*index_key(kind, item_id.as_str())).map_err(failed("read"))?;
+                let Some((number, company, at)) = place.map(|it| it.value()) else { break };
+                let Some(table) = tables.get(&number) else { continue };
+                if let Some(row) = table.get((company, at, item_id.as_str())).map_err(failed("read"))? {
+                    ledger.fold(&fact_of::<BillingFact>(row.value()).map_err(bad_row(&item_id))?);
+                }
             }
         }
-        Ok(found)
+        Ok(ledger)
     }
 
     /// Those of these items that are measured work or recorded costs.

@@ -1,5 +1,7 @@
 //! The tables of the store.
 
+use std::borrow::Cow;
+
 use redb::{TableDefinition, TableError, WriteTransaction};
 use trunkline_billing_rules::EntryKind;
 pub use trunkline_runtime_host::store::META;
@@ -24,20 +26,25 @@ const PRICED: BytesTable = TableDefinition::new("priced");
 const MEASURED: BytesTable = TableDefinition::new("measured");
 const UNRATED: BytesTable = TableDefinition::new("unrated");
 const RELEASED: BytesTable = TableDefinition::new("released");
-/// Where the entry of an item is: kind, company, time.
+const REMEASURED: BytesTable = TableDefinition::new("remeasured");
+/// Where the entry of an item is, by [`index_key`]: kind, company, time.
 pub const ITEMS: TableDefinition<&str, (u8, u32, i64)> = TableDefinition::new("items");
 
 /// Work that is suspended, by its end.
 pub const SUSPENDED: BytesTable = TableDefinition::new("suspended");
 /// Work that its company's contract does not charge, by its end. A retroactive contract may still price it.
 pub const UNCHARGED: BytesTable = TableDefinition::new("uncharged");
-/// The count and time of both, by company, month and unit; without a unit when a contract makes it free.
+/// The count and time of both, by company, month and unit; without a unit when a contract makes it free. Outages within
+/// them count under [`OUTAGE_UNIT`].
 pub const UNPRICED: TableDefinition<(u32, &str, &str), (u64, i64)> = TableDefinition::new("unpriced");
+pub const OUTAGE_UNIT: &str = "outage";
 
 /// Published figures on which credits depend, by company and month.
 pub const FIGURES: TableDefinition<(u32, &str), &[u8]> = TableDefinition::new("figures");
 /// Issued documents and disputes, by company, log position and index in the record.
 pub const DOCUMENTS: TableDefinition<(u32, u64, u32), &[u8]> = TableDefinition::new("documents");
+/// The parts of the files of documents, by document and number.
+pub const FILES: TableDefinition<(&str, u64), &[u8]> = TableDefinition::new("files");
 /// The last number of each seller.
 pub const SERIES: TableDefinition<&str, u64> = TableDefinition::new("series");
 /// The current cost of invoiced months, by company and month.
@@ -49,12 +56,13 @@ pub const fn table_of(kind: EntryKind) -> BytesTable {
         EntryKind::Measured => MEASURED,
         EntryKind::Unrated => UNRATED,
         EntryKind::Released => RELEASED,
+        EntryKind::Remeasured => REMEASURED,
     }
 }
 
 /// Every kind, in the order in which a ledger takes them.
-pub const KINDS: [EntryKind; 4] =
-    [EntryKind::Released, EntryKind::Unrated, EntryKind::Priced, EntryKind::Measured];
+pub const KINDS: [EntryKind; 5] =
+    [EntryKind::Released, EntryKind::Unrated, EntryKind::Priced, EntryKind::Measured, EntryKind::Remeasured];
 
 /// The number that stands for a kind in [`ITEMS`].
 pub const fn number_of(kind: EntryKind) -> u8 {
@@ -63,7 +71,13 @@ pub const fn number_of(kind: EntryKind) -> u8 {
         EntryKind::Measured => 2,
         EntryKind::Unrated => 3,
         EntryKind::Released => 4,
+        EntryKind::Remeasured => 5,
     }
+}
+
+/// The key of an entry in [`ITEMS`]. The new times of an item are an entry beside the item's own.
+pub fn index_key(kind: EntryKind, item_id: &str) -> Cow<'_, str> {
+    if kind == EntryKind::Remeasured { format!("{item_id}/remeasured").into() } else { item_id.into() }
 }
 
 #[derive(Debug)]
@@ -72,7 +86,8 @@ pub struct LedgerSchema;
 impl Schema for LedgerSchema {
     const NAME: &'static str = "ledger's store";
     /// Version 2: the lines of settled months have their details.
-    const VERSION: u8 = 2;
+    /// Version 3: open and unpriced work is measured in work slices, and items can be measured again.
+    const VERSION: u8 = 3;
     const VERSION_READ_MIN: u8 = 1;
 
     fn create_tables(write: &WriteTransaction) -> Result<(), TableError> {
@@ -86,13 +101,19 @@ impl Schema for LedgerSchema {
         write.open_table(UNPRICED)?;
         write.open_table(FIGURES)?;
         write.open_table(DOCUMENTS)?;
+        write.open_table(FILES)?;
         write.open_table(SERIES)?;
         write.open_table(SETTLED).map(drop)
     }
 
-    /// Empties the cache of settled months: an older program computed them by its own rules, and saved their lines in another form.
+    /// Empties what an older program computed by its own rules and saved in another form: the cache of settled months, and open
+    /// and unpriced work. The owner then reads its inputs from their start, and so finds the items to measure again.
     fn adapt_outdated(write: &WriteTransaction) -> Result<(), TableError> {
         write.delete_table(SETTLED)?;
-        write.open_table(SETTLED).map(drop)
+        write.delete_table(OPEN_WORK)?;
+        write.delete_table(SUSPENDED)?;
+        write.delete_table(UNCHARGED)?;
+        write.delete_table(UNPRICED)?;
+        Self::create_tables(write)
     }
 }

@@ -39,6 +39,7 @@ fn fact(kind: u8, n: u8, hours: i64) -> (i64, BillingFact) {
             session_id: None,
             measured_ms: Millis(hours),
             billed_ms: Millis(hours),
+            outage_ms: Millis::ZERO,
             price: euros("1"),
             price_per_ms: Millis(60_000),
             occurred_at: from,
@@ -212,7 +213,7 @@ fn a_month_that_changed_is_not_settled_any_more() {
 }
 
 #[test]
-fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months() {
+fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months_and_open_work() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("ledger.redb");
     let store = Store::open(&path).unwrap();
@@ -225,6 +226,8 @@ fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months() {
         store.begin_settling(&company(0), "2026-03", (Timestamp(0), Timestamp(at)), &definitions).unwrap();
     store.settle(&settling, Vec::new()).unwrap();
     let as_version_1 = store.write(|write| {
+        write.delete_table(tables::table_of(trunkline_billing_rules::EntryKind::Remeasured)).unwrap();
+        write.open_table(tables::OPEN_WORK).unwrap().insert("0", b"of another form".as_slice()).unwrap();
         write
             .open_table(tables::META)
             .unwrap()
@@ -238,6 +241,8 @@ fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months() {
     let store = Store::open(&path).unwrap();
     assert_eq!(store.totals().unwrap().item_count, 1);
     assert_eq!(store.settled(&company(0), "2026-03", &definitions).unwrap(), None);
+    assert!(store.open_work(Cell(0)).unwrap().is_none());
+    store.summary(1).unwrap();
 }
 
 #[test]

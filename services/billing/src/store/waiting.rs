@@ -8,7 +8,7 @@ use trunkline_model::vocabulary::{Cell, CompanyId, ItemId, Millis, Timestamp};
 
 use super::enter::Companies;
 use super::rows::{state_of, state_row};
-use super::tables::{COMPANIES, ITEMS, Key, SUSPENDED, UNCHARGED, UNPRICED, number_of};
+use super::tables::{COMPANIES, ITEMS, Key, OUTAGE_UNIT, SUSPENDED, UNCHARGED, UNPRICED, number_of};
 use super::{Store, StoreError, bad_row, failed};
 
 /// The unpriced part of a piece of work, for one company.
@@ -34,8 +34,10 @@ pub(super) struct UnpricedTables<'t> {
     counts: Table<'t, (u32, &'static str, &'static str), (u64, i64)>,
 }
 
-fn unit_word(part: &UnpricedPart) -> &'static str {
-    part.suspended.map_or("", UsageUnit::as_str)
+/// What a part adds to [`UNPRICED`], by unit.
+fn counted(part: &UnpricedPart) -> impl Iterator<Item = (Month, &'static str, Millis)> {
+    let outage = (part.outage_ms > Millis::ZERO).then_some((part.month, OUTAGE_UNIT, part.outage_ms));
+    [(part.month, part.suspended.map_or("", UsageUnit::as_str), part.measured_ms)].into_iter().chain(outage)
 }
 
 impl<'t> UnpricedTables<'t> {
@@ -86,12 +88,12 @@ impl<'t> UnpricedTables<'t> {
         parts: &[UnpricedPart],
         change: fn(&mut Count, Count),
     ) -> Result<(), StoreError> {
-        for part in parts {
-            let month = part.month.to_string();
-            let key = (company, month.as_str(), unit_word(part));
+        for (month, unit, measured_ms) in parts.iter().flat_map(counted) {
+            let month = month.to_string();
+            let key = (company, month.as_str(), unit);
             let before = self.counts.get(key).map_err(failed("read"))?.map(|it| it.value());
             let mut count = before.map(count_of).unwrap_or_default();
-            change(&mut count, Count { work_count: 1, measured_ms: part.measured_ms });
+            change(&mut count, Count { work_count: 1, measured_ms });
             if count.work_count == 0 {
                 self.counts.remove(key).map_err(failed("write"))?;
             } else {
@@ -120,6 +122,10 @@ impl Store {
                 let (key, count) = row.map_err(failed("read"))?;
                 let (_, month, unit) = key.value();
                 let Some(month) = Month::parse(month) else { continue };
+                if unit == OUTAGE_UNIT {
+                    unpriced.put_outage(company_id.clone(), month, count_of(count.value()));
+                    continue;
+                }
                 let unit = UsageUnit::ALL.into_iter().find(|it| it.as_str() == unit);
                 unpriced.put(company_id.clone(), month, unit, count_of(count.value()));
             }

@@ -78,10 +78,9 @@ async fn a_cost_is_charged_once_however_often_its_file_is_recorded_and_stands_in
     let owned = world.own(1);
     let (platform, view) = (world.platform.clone(), owned.view.clone());
     let store = view.lock().store.session();
-    let issuer =
-        tokio::spawn(
-            async move { issuer::own(&platform, Epoch(1), &view, &store, || {}).await.unwrap_err() },
-        );
+    let issuer = tokio::spawn(async move {
+        issuer::own(&platform, Epoch(1), &view, &store, &Default::default(), || {}).await.unwrap_err()
+    });
     let contact = Call { company_id: company_id.clone(), ..call(1) };
     world.agents.write(0, [contact.reserved()]).await;
     world.agents.write(3_000, [contact.accepted()]).await;

@@ -1,13 +1,16 @@
 //! Issuing over a log: no gaps in the numbers and no duplicates, however issuers stop or compete.
 
+use futures::TryStreamExt as _;
 use trunkline_billing_api::v1::{
-    AnswerDisputeRequest, CancelInvoiceRequest, CreditInvoiceRequest, DisputeState,
-    GetBillingOverviewRequest, GetDisputeRequest, GetInvoiceRequest, Invoice, InvoiceState,
+    AnswerDisputeRequest, CancelInvoiceRequest, CreditInvoiceRequest, DisputeState, DownloadInvoiceRequest,
+    GetBillingOverviewRequest, GetDisputeRequest, GetInvoiceRequest, Invoice, InvoiceFormat, InvoiceState,
     IssueInvoiceRequest, LineCredit, ListDisputesRequest, ListInvoicesRequest, MarkInvoicePaidRequest,
     OpenDisputeRequest, PreviewInvoiceRequest,
 };
 use trunkline_billing_rules::Month;
-use trunkline_model::facts::{BankAccount, Company, Invoicing, LegalParty, Operator, Seller};
+use trunkline_model::facts::{
+    BankAccount, Company, FileFormat, FilePart, Invoicing, LegalParty, Operator, Seller,
+};
 
 use super::*;
 use crate::issuer;
@@ -22,7 +25,15 @@ impl World {
         let mut world = World::new(dir).await;
         world.platform.clock = Clock::manual(Timestamp(FEBRUARY)).0;
         world.define(-2_000).await;
-        let party = LegalParty { name: "Northwind GmbH".to_owned(), ..LegalParty::default() };
+        let party = LegalParty {
+            name: "Northwind GmbH".to_owned(),
+            street: "Hauptstr. 1".to_owned(),
+            postcode: "10115".to_owned(),
+            city: "Berlin".to_owned(),
+            country: "DE".to_owned(),
+            vat_id: "DE136695976".to_owned(),
+            ..LegalParty::default()
+        };
         let seller = Seller {
             seller_id: id("sel_northwind"),
             party: party.clone(),
@@ -59,7 +70,7 @@ impl World {
         let (platform, view) = (self.platform.clone(), owned.view.clone());
         let issuer = tokio::spawn(async move {
             let store = view.lock().store.session();
-            issuer::own(&platform, Epoch(epoch), &view, &store, || {}).await.unwrap_err()
+            issuer::own(&platform, Epoch(epoch), &view, &store, &Default::default(), || {}).await.unwrap_err()
         });
         Issuing { bills: BillingApi::new(owned.view.clone(), self.platform.clock.clone()), owned, issuer }
     }
@@ -69,8 +80,22 @@ impl World {
     async fn check_numbers(&self) -> Vec<String> {
         let mut written = Vec::new();
         let mut standing: BTreeMap<(CompanyId, String), String> = BTreeMap::new();
+        let mut with_files = Vec::new();
         for it in self.billed().await {
+            if let BillingFact::InvoiceIssued { invoice_id, .. }
+            | BillingFact::CreditNoteIssued { invoice_id, .. } = &it.fact
+            {
+                assert!(
+                    with_files.contains(invoice_id),
+                    "{invoice_id} was issued before its files were stored"
+                );
+            }
             match it.fact {
+                BillingFact::DocumentFileStored { invoice_id, part, .. }
+                    if part.format == FileFormat::Csv =>
+                {
+                    with_files.push(invoice_id);
+                }
                 BillingFact::InvoiceIssued { invoice_id, company_id, number, document, .. } => {
                     written.push(invoice_id.to_string());
                     assert_eq!((number, it.meta.sequence), (written.len() as u64, number));
@@ -127,6 +152,19 @@ impl Issuing {
         Ok(answer.into_inner().credit_note.unwrap())
     }
 
+    async fn download(&self, of: &Invoice, format: InvoiceFormat, language: &str) -> (String, Vec<u8>) {
+        let request = DownloadInvoiceRequest {
+            company_id: of.company_id.clone(),
+            invoice_id: of.invoice_id.clone(),
+            format: format.into(),
+            language: language.to_owned(),
+            month: String::new(),
+        };
+        let parts = self.bills.download_invoice(Request::new(request)).await.unwrap().into_inner();
+        let parts: Vec<_> = parts.try_collect().await.unwrap();
+        (parts[0].file_name.clone(), parts.iter().flat_map(|it| it.content.to_vec()).collect())
+    }
+
     async fn kill(self) {
         self.issuer.abort();
         let _ = self.issuer.await;
@@ -143,6 +181,11 @@ async fn an_issuer_killed_at_any_moment_leaves_no_gap_and_nothing_twice() {
         let issuing = world.issuing(round).await;
         // Some rounds end before the issuer has read the log.
         let issuing = if round % 3 == 0 { issuing } else { issuing.ready().await };
+        // On a busy machine every cut may come before the first answer.
+        if round % 6 == 1 {
+            let invoice = issuing.issue(UsageUnit::TalkTime).await.unwrap();
+            answered.extend([invoice.clone(), issuing.cancel(&invoice).await.unwrap()]);
+        }
         {
             let work = async {
                 while !issuing.issuer.is_finished() {
@@ -267,6 +310,12 @@ async fn documents_are_issued_shown_credited_and_disputed_through_the_service() 
     };
     let answered = bills.answer_dispute(Request::new(answer)).await.unwrap().into_inner().dispute.unwrap();
     assert_eq!(answered.state(), DisputeState::Accepted);
+    let (invoice_id, language) = (answered.credit_note_id.clone(), String::new());
+    let asked = GetInvoiceRequest { company_id: company_id.clone(), invoice_id, language };
+    let note = bills.get_invoice(Request::new(asked)).await.unwrap().into_inner().invoice.unwrap();
+    assert_eq!((&note.dispute_id, &note.credited_items), (&opened.dispute_id, &opened.evidence));
+    let xml = String::from_utf8(issuing.download(&note, InvoiceFormat::Ubl, "").await.1).unwrap();
+    assert!(xml.contains(&format!("Credited: contact {}, ended 2026-01-01 ", call(1).contact_id)), "{xml}");
     let asked = GetDisputeRequest { company_id: company_id.clone(), dispute_id: opened.dispute_id };
     let read = bills.get_dispute(Request::new(asked)).await.unwrap().into_inner().dispute.unwrap();
     assert_eq!((&read, read.evidence.len()), (&answered, 1));
@@ -358,4 +407,46 @@ async fn the_overview_follows_a_month_from_its_dispute_to_its_payment_across_a_r
     assert_eq!(documents, [("NW-000002", ""), ("NW-000001", "2026-02-02")]);
     assert_eq!((after.receivables.len(), world.check_numbers().await.len()), (0, 2));
     issuing.kill().await;
+}
+
+#[tokio::test]
+async fn stored_files_are_served_and_a_document_without_files_gets_them_once() {
+    let (dir, earlier_dir) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let earlier = World::to_invoice(earlier_dir.path()).await;
+    let issuing = earlier.issuing(1).await.ready().await;
+    let invoice = issuing.issue(UsageUnit::TalkTime).await.unwrap();
+    let xml = issuing.download(&invoice, InvoiceFormat::Ubl, "").await;
+    issuing.kill().await;
+
+    // The same invoice in another log, with a PDF that this program would not write, and without other files.
+    let world = World::to_invoice(dir.path()).await;
+    let mut facts = earlier.billed().await;
+    facts.retain(|it| match &it.fact {
+        BillingFact::DocumentFileStored { number, .. } => *number == 1,
+        fact => !fact.of_ledger(),
+    });
+    if let BillingFact::DocumentFileStored { part, .. } = &mut facts[0].fact {
+        *part = FilePart { format: FileFormat::Pdf, offset: 0, byte_count: 4, content: b"sent".to_vec() };
+    }
+    let opened = FactWriter::<BillingFact>::open(&world.platform.log, Cell(0), issuer::LANE, Epoch(1));
+    let (mut writer, _) = opened.await.unwrap();
+    writer.append(&Outcome { epoch: Epoch(1), consumed: Vec::new(), facts }).unwrap().await.unwrap();
+
+    for epoch in [2, 3] {
+        let issuing = world.issuing(epoch).await.ready().await;
+        let pdf = issuing.download(&invoice, InvoiceFormat::Pdf, "en").await;
+        assert_eq!(pdf, ("NW-000001.pdf".to_owned(), b"sent".to_vec()));
+        assert_eq!(issuing.download(&invoice, InvoiceFormat::Ubl, "").await, xml);
+        let (name, translated) = issuing.download(&invoice, InvoiceFormat::Pdf, "de").await;
+        assert!(name == "NW-000001-de.pdf" && translated.starts_with(b"%PDF"), "{name}");
+        issuing.kill().await;
+    }
+    let stored = world.billed().await.into_iter().filter_map(|it| match it.fact {
+        BillingFact::DocumentFileStored { part, .. } => Some((it.meta.sequence, part.format)),
+        _ => None,
+    });
+    assert_eq!(
+        stored.collect::<Vec<_>>(),
+        [(1, FileFormat::Pdf), (2, FileFormat::Ubl), (3, FileFormat::Csv)]
+    );
 }

@@ -36,7 +36,7 @@ async fn work_that_goes_on_over_a_restart_is_measured_from_its_beginning() {
     let owned = world.own_with(1, &store);
     world.call(1, 0, UsageUnit::TalkTime).await;
     let call = Call { company_id: company(UsageUnit::TalkTime), ..call(2) };
-    world.contacts.write(100_000, [call.connected()]).await;
+    world.answer(100_000, &call).await;
     owned.until_items(1).await;
     owned.kill().await;
     // The next owner starts from the state saved at the start of the last one.
@@ -47,7 +47,7 @@ async fn work_that_goes_on_over_a_restart_is_measured_from_its_beginning() {
     let contacts = open_work.marks.0.get(&(LogName::Contacts, Cell(0))).map(|it| it.position);
     assert!(contacts > Some(Position(1)), "{contacts:?}");
 
-    world.contacts.write(160_000, [call.disconnected(), call.ended(ContactEndCause::Completed)]).await;
+    world.leave(160_000, &call).await;
     let last = world.own_with(3, &store);
     last.until_items(2).await;
     let bills = BillingApi::new(last.view.clone(), world.platform.clock.clone());
@@ -124,10 +124,10 @@ async fn a_store_with_a_flaw_answers_until_a_new_one_is_there() {
     let owned = world.own_with(1, &store);
     world.call(1, 0, UsageUnit::TalkTime).await;
     let free = Call { company_id: id("cmp_free"), ..call(2) };
-    world.contacts.write(1_000, [free.connected()]).await;
-    world.contacts.write(2_000, [free.disconnected(), free.ended(ContactEndCause::Completed)]).await;
+    world.answer(60_000, &free).await;
+    world.leave(61_000, &free).await;
     owned.until_items(1).await;
-    while store.unpriced(None).unwrap().all().count() == 0 {
+    while store.unpriced(None).unwrap().all().count() < 2 {
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
     let suspended = || {
@@ -177,16 +177,13 @@ async fn a_contact_transferred_over_the_end_of_a_month_and_a_restart_is_rounded_
     let first = Call { company_id: company(UsageUnit::TalkTime), ..call(1) };
     let second = Call { offer_id: id("ofr_second"), agent_id: id("agt_ben"), visit: 2, ..first.clone() };
     let owned = world.own_with(1, &store);
-    world.contacts.write(MONTH_END - 20_000, [first.connected()]).await;
-    world.contacts.write(MONTH_END - 13_000, [first.disconnected()]).await;
+    world.answer(MONTH_END - 20_000, &first).await;
+    world.leave(MONTH_END - 13_000, &first).await;
     owned.until_items(1).await;
     owned.kill().await;
 
-    world.contacts.write(MONTH_END + 5_000, [second.connected()]).await;
-    world
-        .contacts
-        .write(MONTH_END + 13_000, [second.disconnected(), second.ended(ContactEndCause::Completed)])
-        .await;
+    world.answer(MONTH_END + 5_000, &second).await;
+    world.leave(MONTH_END + 13_000, &second).await;
     let again = world.own_with(2, &store);
     again.until_items(2).await;
     let bills = BillingApi::new(again.view.clone(), world.platform.clock.clone());

@@ -10,7 +10,7 @@ use trunkline_model::facts::{About, FlowOutReason};
 use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, Destination, Epoch, OfferId, QueueId, Timestamp,
 };
-use trunkline_proto::convert::{flow_out_reason, read_destination};
+use trunkline_proto::convert::{flow_out_reason, read_completion_result, read_destination};
 use trunkline_runtime_host::guard::may_ask_about;
 
 use super::{ChannelsApi, id, invalid, optional_id, text};
@@ -167,8 +167,10 @@ impl ContactService for ChannelsApi {
     ) -> Result<Response<api::CompleteContactResponse>, Status> {
         let it = request.get_ref();
         let (agent_id, contact_id): (AgentId, ContactId) = (id(&it.agent_id)?, id(&it.contact_id)?);
+        let result =
+            read_completion_result(it.result).map_err(|error| invalid("BAD_RESULT", error.to_string()))?;
         let (port, last_seen_number) = (self.of_agent(&agent_id)?.traced(&request), it.last_seen_number);
-        port.decide(move |it| it.complete(&agent_id, &contact_id, last_seen_number)).await?;
+        port.decide(move |it| it.complete(&agent_id, &contact_id, last_seen_number, result)).await?;
         Ok(Response::new(api::CompleteContactResponse {}))
     }
 }

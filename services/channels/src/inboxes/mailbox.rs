@@ -3,9 +3,11 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use trunkline_channels_rules::FolderClock;
 use trunkline_connectors::ProviderError;
 use trunkline_connectors::mail::{FetchedMail, ImapSession, Mail, MailKind};
 use trunkline_model::facts::{DeliveryStatus, EmailInbox};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::telemetry::names;
 
 use super::health::Job;
@@ -32,19 +34,26 @@ struct Position {
     uid: u32,
     /// Unix time in seconds at which the inbox began. Older mail is not ours.
     began_at_s: i64,
+    clock: FolderClock,
 }
 
 impl Position {
     fn parse(text: &str) -> Option<Self> {
         let mut fields = text.split(':');
-        Some(Self {
-            uid_validity: fields.next()?.parse().ok()?,
-            uid: fields.next()?.parse().ok()?,
-            began_at_s: fields.next()?.parse().ok()?,
-        })
+        let (uid_validity, uid) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
+        let began_at_s: i64 = fields.next()?.parse().ok()?;
+        // Earlier releases stored no clock, and ignore it.
+        let read_until =
+            fields.next().and_then(|it| it.parse().ok()).unwrap_or(began_at_s.saturating_mul(1_000));
+        Some(Self { uid_validity, uid, began_at_s, clock: FolderClock { read_until: Timestamp(read_until) } })
     }
 
     fn text(self) -> String {
+        format!("{}:{}", self.message_name(), self.clock.read_until.0)
+    }
+
+    /// Names the message at this position, the same after every restart.
+    fn message_name(self) -> String {
         format!("{}:{}:{}", self.uid_validity, self.uid, self.began_at_s)
     }
 }
@@ -85,13 +94,16 @@ impl<'a> MailboxReader<'a> {
         let mut session = ImapSession::open(&self.task.dialer, &self.mailbox.imap_url, &login).await?;
         let mut position = Box::pin(self.resume(&mut session)).await?;
         loop {
+            let asked_at = self.task.now();
             for uid in session.uids_after(position.uid).await? {
                 position.uid = uid;
                 if let Some(fetched) = self.fetch(&mut session, uid).await? {
-                    Box::pin(self.take(position, fetched, Some(position))).await?;
+                    let waits_from = position.clock.next_mail(received_at(&fetched), self.task.now());
+                    Box::pin(self.take(position, fetched, waits_from, Some(position))).await?;
                     self.succeeded();
                 }
             }
+            position.clock.caught_up(asked_at);
             self.succeeded();
             session.wait(IDLE_TIME_MAX).await?;
         }
@@ -106,8 +118,9 @@ impl<'a> MailboxReader<'a> {
     async fn resume(&mut self, session: &mut ImapSession) -> Result<Position, ProviderError> {
         let InboxTask { port, inbox, .. } = self.task;
         let now_s = self.task.now().0 / 1_000;
+        let clock = FolderClock { read_until: self.task.now() };
         let mut end =
-            Position { uid_validity: session.uid_validity, uid: session.last_uid, began_at_s: now_s };
+            Position { uid_validity: session.uid_validity, uid: session.last_uid, began_at_s: now_s, clock };
         let stored = port.read(|index| index.position(&inbox.inbox_id)).map_err(not_stored)?;
         match stored.as_deref().and_then(Position::parse) {
             Some(stored) if stored.uid_validity == end.uid_validity => return Ok(stored),
@@ -120,7 +133,10 @@ impl<'a> MailboxReader<'a> {
                     if let Some(fetched) =
                         fetched.filter(|it| it.received_at_s.is_none_or(|at| at >= since_s))
                     {
-                        Box::pin(self.take(Position { uid, ..end }, fetched, None)).await?;
+                        // The new UIDs need not be in the order of arrival, so no mail advances the clock.
+                        let mut clock = stored.clock;
+                        let waits_from = clock.next_mail(received_at(&fetched), self.task.now());
+                        Box::pin(self.take(Position { uid, ..end }, fetched, waits_from, None)).await?;
                     }
                 }
             }
@@ -156,6 +172,7 @@ impl<'a> MailboxReader<'a> {
         &mut self,
         place: Position,
         fetched: FetchedMail,
+        waits_from: Timestamp,
         position: Option<Position>,
     ) -> Result<(), ProviderError> {
         let InboxTask { port, inbox, .. } = self.task;
@@ -168,6 +185,7 @@ impl<'a> MailboxReader<'a> {
         let aliases = if answered { Vec::new() } else { mail.reported_recipients.clone() };
         let mut message = incoming(mail, raw, self.mailbox);
         message.content.aliases = aliases;
+        message.sent_at = Some(waits_from);
         self.flood_guard.check(&mut message, fetched.received_at_s.unwrap_or(self.task.now().0 / 1_000));
         message.position = position.map(Position::text);
         if !Box::pin(port.receive(inbox, message)).await.map_err(not_stored)?.duplicate {
@@ -207,7 +225,7 @@ impl<'a> MailboxReader<'a> {
         let InboxTask { port, inbox, .. } = self.task;
         let content = port.content();
         let noted = content.inbox_state(inbox, PARSING_STATE).await.map_err(not_stored)?.unwrap_or_default();
-        let prefix = format!("{} ", place.text());
+        let prefix = format!("{} ", place.message_name());
         let count: u32 =
             String::from_utf8_lossy(&noted).strip_prefix(&prefix).and_then(|it| it.parse().ok()).unwrap_or(0);
         if count < PARSE_ATTEMPTS_MAX {
@@ -221,5 +239,20 @@ impl<'a> MailboxReader<'a> {
         }
         let unread = tokio::task::spawn_blocking(move || Mail::opaque(&raw)).await;
         unread.map_err(|_| ProviderError::unavailable("the process is shutting down"))
+    }
+}
+
+fn received_at(mail: &FetchedMail) -> Option<Timestamp> {
+    mail.received_at_s.map(|it| Timestamp(it.saturating_mul(1_000)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_position_of_an_earlier_release_has_been_read_until_the_inbox_began() {
+        assert_eq!(Position::parse("7:12:900").unwrap().text(), "7:12:900:900000");
+        assert_eq!(Position::parse("7:12:900:950123").unwrap().clock.read_until, Timestamp(950_123));
     }
 }

@@ -4,8 +4,9 @@ use crate::common;
 use common::{GOOD, told};
 use expect_test::{Expect, expect};
 use trunkline_directory_document::read_contract;
-use trunkline_directory_rules::{Directory, plan};
+use trunkline_directory_rules::{ApplyRevision, Directory, plan};
 use trunkline_model::facts::{Contract, DirectoryFact, PricedPer};
+use trunkline_model::kernel::{Decider, replay};
 use trunkline_model::vocabulary::Timestamp;
 
 const SINGLE: &str = "        unit: talk_time
@@ -202,4 +203,45 @@ fn terms_for_segments_bands_and_the_top_up_are_off_unless_a_contract_names_them(
     assert_eq!(contract(&one_price).priced_per, PricedPer::Segment);
     let circular = told(&paying(&named.replace("prorated: true", "after_credits: true")));
     assert!(circular.contains("the top-up follows from the credits"), "{circular}");
+}
+
+const MINUTES: &str =
+    "prices: [{ name: calls, measure: contact_time, price: 1.00 EUR per minute, increment: 1m }]";
+
+#[test]
+fn the_first_increment_is_one_increment_unless_it_is_given() {
+    let first = |text: &str| contract(&paying(text)).as_tariff().prices[0].steps.first_ms.0;
+    assert_eq!(first(MINUTES), 60_000);
+    assert_eq!(first("unit: talk_time\nprice: 0.12 EUR per minute\nincrement: 6s"), 6_000);
+    assert_eq!(first(&MINUTES.replace("1m", "1m, first_increment: 1s")), 1_000);
+}
+
+#[test]
+fn a_version_that_was_agreed_with_a_first_second_keeps_it_and_gets_a_notice() {
+    let now = common::world::NOW;
+    let wanted = |text: &str| common::read(&paying(text)).wanted;
+    let agreed = MINUTES.replace("1m", "1m, first_increment: 1s");
+    let command = ApplyRevision {
+        wanted: Some(wanted(&agreed)),
+        withdraws: None,
+        author: "ada".to_owned(),
+        effective_at: None,
+        base_revision: 0,
+        source_sha256: "d".repeat(64),
+        cell_count: 1,
+    };
+    let directory: Directory = replay(&Directory::default().decide(now, command).unwrap());
+    let apply = |text: &str| {
+        let mut wanted = wanted(text);
+        let notices = wanted.keep_first_increments(&directory);
+        let notices: String = notices.iter().map(|it| format!("{}: {}", it.path, it.reason)).collect();
+        (plan(&directory, &wanted, now, 1).ok().map(|it| it.changes.len()), notices)
+    };
+    let notice = "companies[0].contracts[0].prices[0].increment: version 1 of ctr_aurora was agreed with a first increment \
+                  of 1s and keeps it: `calls` bills 1s, 1m1s, 2m1s and so on. Add version 2 to bill in steps of 1m, or write \
+                  `first_increment: 1s` to confirm it";
+    assert_eq!(apply(MINUTES), (Some(0), notice.to_owned()));
+    assert_eq!(apply(&agreed), (Some(0), String::new()));
+    // Naming another first increment changes an agreed version.
+    assert_eq!(apply(&MINUTES.replace("1m", "1m, first_increment: 1m")), (None, String::new()));
 }

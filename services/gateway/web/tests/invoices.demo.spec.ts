@@ -1,7 +1,7 @@
-// Aurora's issued invoice for last month: its lines, its credit, its items and a dispute.
+// Aurora's issued invoice for last month: its lines, its credit, its items, a dispute and the reconciliation.
 import type { Api } from './support/api';
 import { expectAccessible } from './support/axe';
-import { AURORA, euros, lastInvoice } from './support/figures';
+import { AURORA, euros, lastInvoice, number } from './support/figures';
 import { expect, test } from './support/fixtures';
 import { timeOut } from './support/outage';
 
@@ -139,4 +139,58 @@ test('a call is disputed, the operator credits a part, and a second claim is wit
   await page.getByRole('link', { name: 'Disputes' }).click();
   await page.getByText('€0.20 of €0.40 credited').first().waitFor();
   await expect(page.locator('tbody tr')).toHaveCount((await disputes()).length);
+});
+
+/** `−1:04:06.250` in milliseconds, or `+1,204` as a number. */
+function signedQuantity(text: string): number {
+  const parts = text.replaceAll(/[^\d:.]/g, '').split(':');
+  const size = parts.reduce((sum, part) => sum * 60 + Number(part), 0) * (parts.length > 1 ? 1000 : 1);
+  return Math.round(size) * (text.startsWith('−') ? -1 : 1);
+}
+
+test('last month reconciles for every client, from the totals of its report @short', async ({ cluster }) => {
+  const { month } = (await lastInvoice(cluster)).invoice;
+  for (const company_id of ['cmp_aurora', 'cmp_borealis', 'cmp_cygnus']) {
+    const statement = await cluster.get('/v1/companies/{company_id}/reconciliation', { company_id, month });
+    const { entries } = await cluster.get('/v1/companies/{company_id}/reconciliation/contacts', { company_id, month });
+    expect([statement.unexplainedCount, entries], company_id).toEqual(['0', []]);
+    const { total } = await cluster.get('/v1/companies/{company_id}/report', { company_id, period: month });
+    const [handled, ...times] = statement.report;
+    expect([String(handled?.pieceCount), ...times.slice(0, 3).map((it) => it.durationMs)]).toEqual([
+      total?.handledCount,
+      total?.talkMs,
+      total?.holdMs,
+      total?.wrapUpMs,
+    ]);
+  }
+});
+
+test('the rows add up as shown, and lead to their contacts', async ({ cluster, signIn }) => {
+  const { invoice, from, to } = await lastInvoice(cluster);
+  const page = await signIn('reader', `/cmp_aurora/reports?from=${from}&to=${to}`);
+  await page.getByRole('link', { name: 'From report to invoice' }).click();
+  await page.getByText('Report and invoice agree: nothing is unexplained.').waitFor();
+  const tables = await page
+    .locator('table.steps')
+    .evaluateAll((found) =>
+      found.map((table) => [...table.querySelectorAll('tbody td:last-child')].map((it) => it.textContent ?? '')),
+    );
+  expect(tables.length).toBeGreaterThan(0);
+  for (const column of tables.map((cells) => cells.map(signedQuantity))) {
+    expect(column.slice(0, -1).reduce((sum, it) => sum + it, 0)).toBe(column.at(-1));
+  }
+  const amounts = await page.locator('.charges .money').allTextContents();
+  expect(amounts.toSorted()).toEqual(invoice.lines.map((it) => euros(it.amountMicros)).toSorted());
+  await expect(page.locator('.items .sums dd')).toHaveText(euros(invoice.netMicros));
+
+  await expect(page.locator('.bill')).toContainText(invoice.number);
+
+  await page.getByRole('link', { name: 'The invoice' }).click();
+  await page.getByRole('link', { name: 'From report to invoice' }).click();
+  await page.getByRole('link', { name: 'Hold', exact: true }).click();
+  const query = { ...AURORA, month: invoice.month, row: 'report/hold' };
+  const { entries, totalCount } = await cluster.get('/v1/companies/{company_id}/reconciliation/contacts', query);
+  await expect(page.locator('.item tfoot')).toContainText(number(totalCount));
+  await page.locator('.item tbody a').first().click();
+  await page.waitForURL(new RegExp(`/calls/${entries[0]?.contactId}`));
 });

@@ -25,6 +25,7 @@ async function clientPages(api: Api): Promise<View[]> {
     ['/cmp_aurora/calls/speech', '.range button'],
     '/cmp_aurora/quality',
     `/cmp_aurora/invoices/${invoice.month}?line=${encodeURIComponent(lineId)}&item=${itemId}`,
+    `/cmp_aurora/invoices/${invoice.month}/reconciliation?row=report%2Fhold`,
     '/cmp_aurora/invoices',
     '/cmp_aurora/disputes',
     `/cmp_aurora/disputes/${disputes[0]?.disputeId}`,

@@ -63,8 +63,17 @@ impl ContactTask {
                 // No party waits for the facts of an agent's ringing or answer.
                 let progress = matches!(event, LegEvent::Alerting | LegEvent::Answered | LegEvent::Failed(_));
                 let durable = !(progress && matches!(leg, LegRef::Agent(_)));
-                let Some(input) = self.input_of(leg, leg_id, &event) else { return Ok(()) };
+                let Some(input) = self.input_of(leg.clone(), leg_id, &event) else { return Ok(()) };
+                // A home node holds the call of a browser that is away, and ends it later.
+                let browser =
+                    self.legs.get(&Role::Party(leg.clone())).is_some_and(|it| it.is_browser() == Some(true));
+                if matches!(event, LegEvent::Ended(reason) if browser || reason == EndReason::Broken) {
+                    self.note_silence(at, &leg, None).await;
+                }
                 self.feed(at, input);
+                if browser && matches!(event, LegEvent::Held(true)) {
+                    self.note_silence(at, &leg, None).await;
+                }
                 // Nor does a lead's way to its agent.
                 self.drain(durable && !self.engine.needs_agent()).await
             }
@@ -133,6 +142,7 @@ impl ContactTask {
                 Input::DeviceRegistered { agent_id }
             }
             CallPhase::Talking if leg.is_some_and(|it| it.browser_gone(&self.node.phones_of(&agent_id))) => {
+                self.note_silence(now, &LegRef::Agent(offer_id.clone()), None).await;
                 Input::DeviceLost { offer_id, may_return: true }
             }
             _ => return Ok(()),

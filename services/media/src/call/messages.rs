@@ -2,7 +2,7 @@
 
 use tracing::info;
 use trunkline_media_rules::{CallRefusal, HangUpCause, Input, LegRef};
-use trunkline_model::vocabulary::{OfferId, Timestamp};
+use trunkline_model::vocabulary::{Millis, OfferId, Timestamp};
 
 use super::dtmf::DtmfSource;
 use super::{CALLER, ContactTask, Fenced, Role};
@@ -87,7 +87,11 @@ impl ContactTask {
             CallMessage::Accept { offer_id, granted } => self.accept_decided(offer_id, granted).await?,
             // A party on hold may send no audio.
             CallMessage::MediaTimeout if self.legs.get(&CALLER).is_some_and(Leg::holds) => {}
-            CallMessage::MediaTimeout => self.turn(now, Input::MediaTimeout).await?,
+            CallMessage::MediaTimeout => {
+                let timeout = i64::try_from(self.node.config.media_timeout_ms).ok().map(Millis);
+                self.note_silence(now, &LegRef::Caller, timeout).await;
+                self.turn(now, Input::MediaTimeout).await?;
+            }
             CallMessage::TakenOver if self.closed => {}
             CallMessage::TakenOver => {
                 info!(contact_id = %self.stream.contact_id, "another media node has taken a contact over");

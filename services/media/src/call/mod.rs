@@ -17,6 +17,7 @@ mod ivr;
 mod messages;
 pub(crate) mod open_lines;
 pub(crate) mod reservation;
+mod silence;
 pub(crate) mod trace;
 mod voicemail;
 
@@ -27,7 +28,7 @@ use futures::future::OptionFuture;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
 use tracing::{error, info, warn};
 use trunkline_media_rules::{Contact, HangUpCause, Input, LegRef, Output, with_dialogs, with_rtp_counts};
-use trunkline_model::facts::{ContactFact, Recorded};
+use trunkline_model::facts::{ContactFact, FEATURE_LEVEL_OUTAGES, Recorded};
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactEndCause, OfferId, Party, PhoneNumber, Timestamp,
@@ -253,6 +254,7 @@ impl ContactTask {
         self.turn(self.last_at, first).await?;
         drop(arrival);
         let (ended, clock) = (self.writer.ended.clone(), self.node.platform.clock.clone());
+        let mut watch_at = clock.now();
         loop {
             if let Some(begun) = self.begun.take_if(|_| !self.legs.any_resuming()) {
                 // The client that opened the contact may have hung up.
@@ -268,6 +270,10 @@ impl ContactTask {
                 Some(message) = self.inbox.recv() => self.receive(message).await?,
                 () = clock.sleep_until(timeout) => self.turn(clock.now(), Input::Tick).await?,
                 () = clock.sleep_until(refresh_at) => self.legs.refresh().await,
+                () = clock.sleep_until(Some(watch_at)), if self.engine.is_connected() => {
+                    watch_at = clock.now() + silence::WATCH_EVERY;
+                    self.watch_legs(clock.now()).await?;
+                }
             }
         }
     }
@@ -290,6 +296,9 @@ impl ContactTask {
             // Before the effects: an agent that is hung up on may dial at once.
             self.publish();
             let mut outputs: VecDeque<Output> = std::iter::from_fn(|| self.engine.poll()).collect();
+            if !outputs.is_empty() && self.writer.tenure().feature_level() < FEATURE_LEVEL_OUTAGES {
+                outputs.retain_mut(without_interruptions);
+            }
             while let Some(output) = outputs.pop_front() {
                 match output {
                     Output::Record { at, facts }
@@ -409,4 +418,13 @@ impl ContactTask {
         };
         facts.into_iter().map(number).collect()
     }
+}
+
+/// Removes the facts that readers of an earlier release would stop at. Returns whether anything is left of the output.
+fn without_interruptions(output: &mut Output) -> bool {
+    let Output::Record { facts, .. } = output else { return true };
+    facts.retain(|it| {
+        !matches!(it, ContactFact::ConversationInterrupted { .. } | ContactFact::ConversationResumed { .. })
+    });
+    !facts.is_empty()
 }

@@ -179,6 +179,11 @@ impl Leg {
         matches!(self.state, LegState::Established)
     }
 
+    /// Whether the leg is established, and waits for no answer to the re-INVITE of a failover.
+    pub fn is_settled(&self) -> bool {
+        self.is_established() && !self.resuming
+    }
+
     /// Whether the party's own call has no answer yet.
     pub fn is_offered(&self) -> bool {
         matches!(self.state, LegState::Offered(_))

@@ -42,6 +42,7 @@ pub(crate) async fn logs(
     let (known, marks) = snapshots::begin::<KnownAgents>(log, Cell(0)).await;
     *node.phones.write() = known.phones;
     *node.routing_owners.lock() = known.owners;
+    *node.neighbours.lock() = trunkline_media_rules::Neighbours::after(known.takeovers);
     let cell_count = log.cell_count();
     for cell in (0..cell_count).map(Cell) {
         let mut agents = marks.reader::<AgentFact>(log, cell).await?;

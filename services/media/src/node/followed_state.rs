@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_media_rules::{LiveContacts, Phones, RoutingOwners};
+use trunkline_media_rules::{LiveContacts, Phones, RoutingOwners, Takeovers};
 use trunkline_model::facts::{AgentFact, ContactFact, Delivered, Outcome};
 use trunkline_model::kernel::Projection;
 use trunkline_model::saved_records;
@@ -16,14 +16,16 @@ use trunkline_runtime_log::SharedLog;
 pub struct KnownAgents {
     pub(crate) phones: Phones,
     pub(crate) owners: RoutingOwners,
+    pub(crate) takeovers: Takeovers,
 }
-saved_records!(KnownAgents { phones, owners });
+saved_records!(KnownAgents { phones, owners, takeovers });
 
 impl KnownAgents {
     pub(crate) fn fold(&mut self, outcome: &Outcome<AgentFact>) {
         for fact in &outcome.facts {
             self.phones.fold(fact);
             self.owners.fold(&fact.fact);
+            self.takeovers.fold(fact.meta.occurred_at, &fact.fact);
         }
     }
 }
@@ -31,7 +33,7 @@ impl KnownAgents {
 /// There is one for all cells; it is kept under cell 0.
 impl Fold for KnownAgents {
     const NAME: &'static str = "media-agents";
-    const VERSION: u32 = 1;
+    const VERSION: u32 = 2;
 
     fn new(_: Cell) -> Self {
         Self::default()

@@ -7,10 +7,12 @@
 //! | `runner.rs` | writes and delivers what is due |
 //! | `record.rs`, `store.rs` | exports and schedules as they are kept on disk |
 //! | `source.rs`, `tables.rs` | where rows come from, and the columns of each table |
+//! | `amounts.rs` | asks billing what each contact costs |
 //! | `targets.rs` | folders, buckets and mail server of the settings |
 //!
 //! Unlike the report store, schedules cannot be rebuilt from the logs, so the directory `reporting/exports` must be backed up.
 
+mod amounts;
 mod config;
 mod queue;
 mod record;
@@ -29,6 +31,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::key_store::Erasure;
 use trunkline_runtime_host::platform::Platform;
 
+use amounts::BillingClient;
 pub use config::ExportsConfig;
 use queue::ExportQueue;
 use service::ExportApi;
@@ -50,7 +53,14 @@ pub(crate) async fn start(
     let (clock, mint) = (platform.clock.clone(), platform.mint.clone());
     let desk = tokio::task::spawn_blocking(move || ExportQueue::open(&dir, limits, clock, mint)).await??;
     let desk = Arc::new(desk);
-    let run = runner::run(desk.clone(), source.clone(), targets.clone(), caught_up, shutdown.clone());
+    let run = runner::run(
+        desk.clone(),
+        source.clone(),
+        BillingClient::new(platform, shutdown),
+        targets.clone(),
+        caught_up,
+        shutdown.clone(),
+    );
     shutdown.spawn("reporting/exports", run);
     Ok((ExportServiceServer::new(ExportApi::new(desk.clone(), source, targets)), ExportFiles(desk)))
 }

@@ -15,12 +15,15 @@ pub(super) enum ExportTable {
     Timesheets,
     Terms,
     Answers,
+    /// The columns of `Intervals`, with each contact counted once for the company.
+    CompanyIntervals,
 }
 
 impl ExportTable {
-    pub(super) const ALL: [ExportTable; 5] = [
+    pub(super) const ALL: [ExportTable; 6] = [
         ExportTable::Contacts,
         ExportTable::Intervals,
+        ExportTable::CompanyIntervals,
         ExportTable::Timesheets,
         ExportTable::Terms,
         ExportTable::Answers,
@@ -31,6 +34,7 @@ impl ExportTable {
         match self {
             ExportTable::Contacts => "contacts",
             ExportTable::Intervals => "intervals",
+            ExportTable::CompanyIntervals => "company_intervals",
             ExportTable::Timesheets => "timesheets",
             ExportTable::Terms => "terms",
             ExportTable::Answers => "answers",

@@ -15,6 +15,7 @@ use trunkline_runtime::files::rename_into_place;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
 
+use super::amounts::{BillingClient, ContactAmounts};
 use super::queue::{Due, ExportQueue, Progress};
 use super::record::{ExportRecord, ExportRequest, ExportTable};
 use super::source::Source;
@@ -28,6 +29,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(1);
 pub(super) async fn run(
     desk: Arc<ExportQueue>,
     source: Arc<dyn Source>,
+    billing: BillingClient,
     targets: Arc<Targets>,
     caught_up: Component,
     shutdown: Shutdown,
@@ -42,7 +44,14 @@ pub(super) async fn run(
         under_way.retain(|it| Arc::strong_count(it) > 1);
         for (record, progress) in write {
             under_way.push(progress.clone());
-            writers.spawn(write_one(desk.clone(), source.clone(), record, progress, shutdown.clone()));
+            writers.spawn(write_one(
+                desk.clone(),
+                source.clone(),
+                billing.clone(),
+                record,
+                progress,
+                shutdown.clone(),
+            ));
         }
         for (record, place) in deliver {
             couriers.spawn(deliver_one(desk.clone(), targets.clone(), record, place));
@@ -80,6 +89,7 @@ async fn due(desk: &Arc<ExportQueue>) -> Option<Due> {
 async fn write_one(
     desk: Arc<ExportQueue>,
     source: Arc<dyn Source>,
+    billing: BillingClient,
     record: ExportRecord,
     progress: Arc<Progress>,
     shutdown: Shutdown,
@@ -88,7 +98,7 @@ async fn write_one(
     let (path, partial) = desk.places(&export_id);
     let bytes_max = desk.bytes_max();
     let written = tokio::task::spawn_blocking(move || {
-        let written = write(&*source, &record.order, &partial, &progress, bytes_max);
+        let written = write(&*source, &billing, &record.order, &partial, &progress, bytes_max);
         let written = written
             .and_then(|it| rename_into_place(&partial, &path).map(|()| it).map_err(|it| it.to_string()));
         let _ = std::fs::remove_file(&partial);
@@ -138,6 +148,7 @@ async fn note(
 /// Writes the rows of an export, day by day.
 fn write(
     source: &dyn Source,
+    billing: &BillingClient,
     order: &ExportRequest,
     path: &Path,
     progress: &Progress,
@@ -148,8 +159,9 @@ fn write(
     let days = order.days().map_err(|error| error.to_string())?;
     let table = tables::table(order.what, zone);
     let mut file = TableFile::create(path, order.format(), table).map_err(|error| in_words(&error))?;
+    let mut amounts = ContactAmounts::new(billing, &company_id);
     for day in &days {
-        write_day(source, &company_id, order, day, &mut file, progress)?;
+        write_day(source, &mut amounts, &company_id, order, day, &mut file, progress)?;
         if progress.cancelled.load(Ordering::Relaxed) {
             return Err("the export was cancelled".to_owned());
         }
@@ -176,6 +188,7 @@ fn in_words(error: &WriteError) -> String {
 
 fn write_day(
     source: &dyn Source,
+    amounts: &mut ContactAmounts<'_>,
     company_id: &CompanyId,
     order: &ExportRequest,
     day: &StepSpan,
@@ -201,9 +214,8 @@ fn write_day(
     let range = (day.from, day.to);
     let filter = order.filter().map_err(|error| error_chain(&error))?;
     let walked = match order.what {
-        ExportTable::Contacts => {
-            source.contacts(company_id, range, filter.as_ref(), &mut |it| put(tables::contact(it)))
-        }
+        ExportTable::Contacts => source
+            .contacts(company_id, range, filter.as_ref(), &mut |it| put(tables::contact(it, amounts.of(it)))),
         ExportTable::Answers => source.contacts(company_id, range, filter.as_ref(), &mut |it| {
             tables::answers(it).try_for_each(&mut put)
         }),
@@ -211,6 +223,9 @@ fn write_day(
             let selected = filter.as_ref().is_none_or(|filter| filter.queue_id == it.queue_id);
             if selected { put(tables::interval(it)) } else { ControlFlow::Continue(()) }
         }),
+        ExportTable::CompanyIntervals => {
+            source.company_intervals(company_id, range, &mut |it| put(tables::interval(it)))
+        }
         ExportTable::Timesheets => {
             source.timesheets(company_id, range, &mut |it| put(tables::timesheet(&day.label, it)))
         }

@@ -52,6 +52,14 @@ pub(crate) trait Source: Send + Sync + 'static {
         each: RowSink<'_, IntervalCell>,
     ) -> Result<(), SourceError>;
 
+    /// The quarter-hours of the whole company that start, in order.
+    fn company_intervals(
+        &self,
+        company_id: &CompanyId,
+        range: (Timestamp, Timestamp),
+        each: RowSink<'_, IntervalCell>,
+    ) -> Result<(), SourceError>;
+
     /// What agents did for the company, by agent.
     fn timesheets(
         &self,
@@ -141,7 +149,7 @@ impl Source for ReportSource {
             let book = self.book.lock();
             let (past, records) = book.whole()?;
             let ours = records.filter(|it| it.company_id.as_ref() == Some(company_id));
-            let ours = ours.filter(|it| wanted.matches(it, book.work_of(&it.contact_id), now));
+            let ours = ours.filter(|it| wanted.matches(it, &book.work_of(it), now));
             let rows =
                 ours.map(|it| ((it.arrived_at, it.contact_id.clone()), Some(book.folder(&it.contact_id))));
             (past, rows.collect::<Vec<((Timestamp, ContactId), Option<StoredContact>)>>())
@@ -188,6 +196,17 @@ impl Source for ReportSource {
             }
             from = until;
         }
+        Ok(())
+    }
+
+    fn company_intervals(
+        &self,
+        company_id: &CompanyId,
+        range: (Timestamp, Timestamp),
+        each: RowSink<'_, IntervalCell>,
+    ) -> Result<(), SourceError> {
+        let cells = self.reports.company_intervals(company_id, range);
+        let _ = cells.map_err(|status| status.message().to_owned())?.iter().try_for_each(each);
         Ok(())
     }
 

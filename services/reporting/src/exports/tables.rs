@@ -12,7 +12,7 @@ const fn column(name: &'static str, kind: Kind) -> Column {
     Column::new(name, kind)
 }
 
-const CONTACTS: [Column; 34] = [
+const CONTACTS: [Column; 40] = [
     column("contact_id", Kind::Text),
     column("arrived_at", Kind::Time),
     column("ended_at", Kind::Time),
@@ -47,9 +47,15 @@ const CONTACTS: [Column; 34] = [
     column("customer_message_count", Kind::Whole),
     column("agent_message_count", Kind::Whole),
     column("bot_message_count", Kind::Whole),
+    column("voicemail", Kind::Duration),
+    column("dialling", Kind::Duration),
+    column("outage", Kind::Duration),
+    column("completion_result", Kind::Text),
+    column("amount", Kind::Decimal { places: 6 }),
+    column("currency", Kind::Text),
 ];
 
-const INTERVALS: [Column; 34] = [
+const INTERVALS: [Column; 39] = [
     column("from_time", Kind::Time),
     column("queue_id", Kind::Text),
     column("entered_count", Kind::Whole),
@@ -84,6 +90,11 @@ const INTERVALS: [Column; 34] = [
     column("chat_count", Kind::Whole),
     column("email_count", Kind::Whole),
     column("task_count", Kind::Whole),
+    column("dialling", Kind::Duration),
+    column("outage", Kind::Duration),
+    column("no_answer_needed_count", Kind::Whole),
+    column("spam_count", Kind::Whole),
+    column("closed_unanswered_count", Kind::Whole),
 ];
 
 const TIMESHEETS: [Column; 6] = [
@@ -129,7 +140,7 @@ const ANSWERS: [Column; 11] = [
 pub(super) fn table(what: ExportTable, time_zone: TimeZone) -> Table {
     let columns = match what {
         ExportTable::Contacts => CONTACTS.to_vec(),
-        ExportTable::Intervals => INTERVALS.to_vec(),
+        ExportTable::Intervals | ExportTable::CompanyIntervals => INTERVALS.to_vec(),
         ExportTable::Timesheets => TIMESHEETS.to_vec(),
         ExportTable::Terms => TERMS.to_vec(),
         ExportTable::Answers => ANSWERS.to_vec(),
@@ -141,7 +152,8 @@ fn joined<'a>(parts: impl Iterator<Item = &'a String>, separator: &str) -> Value
     Value::text(parts.map(String::as_str).collect::<Vec<_>>().join(separator))
 }
 
-pub(super) fn contact(it: &ContactRecord) -> Vec<Value> {
+/// `amount` is in micro-units, with its currency.
+pub(super) fn contact(it: &ContactRecord, amount: Option<(i64, String)>) -> Vec<Value> {
     // As in lists, a contact that reached an agent is answered, however a later wait ended.
     let outcome = match it.queue_segments.last() {
         _ if !it.agent_id.is_empty() => "answered",
@@ -190,6 +202,12 @@ pub(super) fn contact(it: &ContactRecord) -> Vec<Value> {
         Value::count(it.customer_message_count.into()),
         Value::count(it.agent_message_count.into()),
         Value::count(it.bot_message_count.into()),
+        it.voicemail_ms.map_or(Value::Missing, Value::Duration),
+        Value::Duration(it.dialling_ms),
+        Value::Duration(it.outage_ms),
+        Value::text(&it.completion_result),
+        amount.as_ref().map_or(Value::Missing, |(micros, _)| Value::Decimal(*micros)),
+        amount.map_or(Value::Missing, |(_, currency)| Value::Text(currency)),
     ]
 }
 
@@ -249,6 +267,10 @@ pub(super) fn interval(it: &IntervalCell) -> Vec<Value> {
         let counts = it.channels.iter().find(|it| it.channel == channel.as_str());
         row.push(Value::count(counts.map_or(0, |it| it.entered_count)));
     }
+    row.extend([it.dialling_ms, it.outage_ms].map(Value::Duration));
+    let resolution = it.responses.iter().find(|it| it.kind == ResponseKind::Resolution.as_str());
+    let closed_count = resolution.map_or(0, |it| it.closed_unanswered_count);
+    row.extend([it.no_answer_needed_count, it.spam_count, closed_count].map(Value::count));
     row
 }
 
@@ -308,6 +330,16 @@ mod tests {
         table.finish().unwrap();
         let text = std::fs::read_to_string(file.path()).unwrap();
         assert_eq!(text.lines().collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn a_contact_with_a_voicemail_has_its_length() {
+        let place = CONTACTS.iter().position(|it| *it == column("voicemail", Kind::Duration)).unwrap();
+        let exported = |voicemail_ms| {
+            contact(&ContactRecord { voicemail_ms, ..ContactRecord::default() }, None).remove(place)
+        };
+        assert!(matches!(exported(Some(4_200)), Value::Duration(4_200)));
+        assert!(matches!(exported(None), Value::Missing));
     }
 
     #[test]

@@ -8,7 +8,7 @@
 //! may have been interrupted. A period whose figures did not change is not published again.
 //!
 //! An owner also measures every period that was published under earlier counting rules, or that began before the store was
-//! rebuilt, a few in each round.
+//! rebuilt, a few in each round. Years of imported months are likewise published a few in each round.
 
 mod revisions;
 mod source;
@@ -55,8 +55,10 @@ const LEASE_TTL: Millis = Millis::from_secs(15);
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// The retry delay of a failed reader, and of an owner whose topic is missing.
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
-/// How often, in event time, the owner searches for new periods and remeasures those that a live contact blocks.
+/// How often the owner searches for new periods and remeasures those that a live contact blocks.
 const SEARCH_EVERY: Millis = Millis::from_secs(60);
+/// Event time follows the clock at this distance while no fact comes, so that a month ends in an idle cluster too.
+const IDLE_AFTER: Millis = Millis::from_secs(3_600);
 /// During the first read of the reports log, progress is made durable after this many records.
 const DURABLE_EVERY: usize = 500;
 /// The most periods measured at once.
@@ -312,10 +314,10 @@ struct Owner<'a> {
 /// The search for periods that are over and not published.
 #[derive(Default)]
 struct Search {
-    /// The event time reached, in steps of [`SEARCH_EVERY`].
-    at: Timestamp,
-    found: BTreeSet<Span>,
-    over: bool,
+    /// The event time reached and the clock's time, in steps of [`SEARCH_EVERY`]. An import moves no event time.
+    at: [Timestamp; 2],
+    /// The periods that no round has measured since.
+    found: Vec<Span>,
 }
 
 impl Owner<'_> {
@@ -327,11 +329,11 @@ impl Owner<'_> {
         }
         let reached = self.of.source.reached(self.of.cell);
         self.hear(&reached).await?;
-        let Some(heard_to) = reached.heard_to else { return Ok(false) };
+        let Some(heard_to) = self.heard_to(&reached) else { return Ok(false) };
         let mut spans = self.awaited(heard_to).await?;
-        let cell_of =
-            |span: &Span| self.definitions.last_company(&span.company_id, heard_to).map(|it| it.cell);
-        let ours = |span: &&Span| cell_of(span) == Some(self.of.cell);
+        let (definitions, now, own) = (&self.definitions, self.defined_at(heard_to), self.of.cell);
+        let ours =
+            |span: &&Span| definitions.last_company(&span.company_id, now).is_some_and(|it| it.cell == own);
         spans.extend(self.earlier.iter().filter(ours).take(SPAN_COUNT_MAX).cloned());
         loop {
             spans.extend(self.touched.keys().cloned());
@@ -346,9 +348,20 @@ impl Owner<'_> {
             // restart.
             if self.touched.keys().all(|it| spans.contains(it)) {
                 self.publish(spans.into_iter().zip(measurements), &reached).await?;
-                return Ok(!self.search.over);
+                return Ok(!self.search.found.is_empty());
             }
         }
+    }
+
+    /// The time up to which the facts count as complete; `None` before the first fact.
+    fn heard_to(&self, reached: &Reached) -> Option<Timestamp> {
+        let idle_since = (!self.of.source.outdated()).then(|| self.of.platform.clock.now() - IDLE_AFTER);
+        reached.heard_to.map(|at| at.max(idle_since.unwrap_or(at)))
+    }
+
+    /// The time whose definitions say which companies are published. Imported facts are older than their company's definition.
+    fn defined_at(&self, heard_to: Timestamp) -> Timestamp {
+        heard_to.max(self.of.platform.clock.now())
     }
 
     /// Reads every fact up to `reached`, and notes the published periods that it may have changed.
@@ -371,37 +384,40 @@ impl Owner<'_> {
 
     /// The next periods that are over and not published yet.
     async fn awaited(&mut self, heard_to: Timestamp) -> Result<BTreeSet<Span>, LogError> {
-        let at = heard_to.floor_to(SEARCH_EVERY);
-        if self.search.at != at {
-            self.search = Search { at, ..Search::default() };
+        let at = [heard_to, self.of.platform.clock.now()].map(|it| it.floor_to(SEARCH_EVERY));
+        // A search is worked off before the next, so that periods that are held up cannot take every round.
+        if self.search.at != at && self.search.found.is_empty() {
+            self.search = Search { at, found: self.unpublished(heard_to).await? };
         }
-        if self.search.over {
-            return Ok(BTreeSet::new());
-        }
+        let count = self.search.found.len().min(SPAN_COUNT_MAX);
+        Ok(self.search.found.drain(..count).collect())
+    }
+
+    /// All periods of the cell's companies that are over and not published.
+    async fn unpublished(&mut self, heard_to: Timestamp) -> Result<Vec<Span>, LogError> {
         let definitions = &mut self.definitions;
         let learn =
             |it: Delivered<DirectoryFact>| it.outcome.facts.iter().for_each(|it| definitions.fold(it));
         self.directory.fold_to_end(learn).await?;
         let Publisher { cell, source, published, config, .. } = self.of;
-        let zone = self.definitions.operator(heard_to).map_or("UTC", |it| it.time_zone.as_str());
-        let published = published.published();
-        let defined = self.definitions.companies(heard_to).map(|company| &company.company_id);
+        let now = self.defined_at(heard_to);
+        let zone = self.definitions.operator(now).map_or("UTC", |it| it.time_zone.as_str());
+        let defined = self.definitions.companies(now).map(|company| &company.company_id);
         // A removed company may still have an unpublished month.
-        let companies: BTreeSet<_> = defined.chain(published.companies(*cell)).collect();
-        let ours = companies.into_iter().filter(|it| {
-            self.definitions.is_in_cell(it, *cell, heard_to)
-                && config.reports(&self.definitions, it, heard_to)
+        let mut companies: BTreeSet<_> = published.published().companies(*cell).cloned().collect();
+        companies.extend(defined.cloned());
+        companies.retain(|it| {
+            self.definitions.is_in_cell(it, *cell, now) && config.reports(&self.definitions, it, now)
         });
-        let awaited = ours.flat_map(|company_id| {
-            let first_since = |since| source.first_visit_since(company_id, since);
+        let (source, asked) = (source.clone(), Vec::from_iter(companies.clone()));
+        let first = tokio::task::spawn_blocking(move || source.first_arrivals(&asked)).await;
+        let Ok(Some(first)) = first else { return Ok(Vec::new()) };
+        let awaited = companies.iter().flat_map(|company_id| {
+            let first_at = first.get(company_id).copied();
             // The directory accepts only valid zones.
-            published.awaited(company_id, zone, first_since, heard_to).unwrap_or_default()
+            published.published().awaited(company_id, zone, first_at, heard_to).unwrap_or_default()
         });
-        let new = awaited.filter(|span| !self.search.found.contains(span));
-        let spans: BTreeSet<_> = new.take(SPAN_COUNT_MAX).collect();
-        self.search.over = spans.len() < SPAN_COUNT_MAX;
-        self.search.found.extend(spans.iter().cloned());
-        Ok(spans)
+        Ok(awaited.collect())
     }
 
     async fn publish(
@@ -409,11 +425,11 @@ impl Owner<'_> {
         measured: impl Iterator<Item = (Span, Measurement)>,
         reached: &Reached,
     ) -> Result<(), Stopped> {
-        let heard_to = reached.heard_to.unwrap_or_default();
+        let heard_to = self.heard_to(reached).unwrap_or_default();
         for (span, measurement) in measured {
             self.earlier.remove(&span);
             let cause = self.touched.remove(&span);
-            if !self.of.config.reports(&self.definitions, &span.company_id, heard_to) {
+            if !self.of.config.reports(&self.definitions, &span.company_id, self.defined_at(heard_to)) {
                 continue;
             }
             let because = cause.as_ref().map(|(event_id, _)| event_id);

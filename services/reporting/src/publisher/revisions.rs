@@ -340,7 +340,7 @@ fn mark_row(position: Position, fence: &FenceState, rounds: &Rounds) -> MarkRow 
         last: last.map(|it| it.0),
     };
     MarkRow {
-        mark: Some(WatermarkRow::new(position.0, None, 0, fence)),
+        mark: Some(WatermarkRow::of_position(position, fence)),
         rounds: rounds.iter().map(round).collect(),
     }
 }

@@ -38,8 +38,8 @@ pub(crate) trait FigureSource: Send + Sync + 'static {
     fn outdated(&self) -> bool;
     /// When its store replaced one whose figures may have been wrong. `None` until it has caught up.
     fn rebuilt_at(&self) -> Option<Timestamp>;
-    /// The start of a company's first visit since a time.
-    fn first_visit_since(&self, company_id: &CompanyId, since: Timestamp) -> Option<Timestamp>;
+    /// When the first contact of each of these companies arrived. `None` when it cannot answer now.
+    fn first_arrivals(&self, companies: &[CompanyId]) -> Option<BTreeMap<CompanyId, Timestamp>>;
     /// The company and the begin of each visit of a contact.
     fn visits(&self, contact_id: &ContactId) -> Vec<(CompanyId, Timestamp)>;
     /// The figures of every span, in order, all as of the returned position. `None` when it cannot answer now; the caller
@@ -62,21 +62,27 @@ impl FigureSource for SharedBook {
         book.rebuilt_at.filter(|_| !book.is_behind())
     }
 
-    fn first_visit_since(&self, company_id: &CompanyId, since: Timestamp) -> Option<Timestamp> {
-        let (past, mut first) = {
+    fn first_arrivals(&self, companies: &[CompanyId]) -> Option<BTreeMap<CompanyId, Timestamp>> {
+        let mut first = BTreeMap::<CompanyId, Timestamp>::new();
+        let mut note = |company_id: &CompanyId, at: Timestamp| {
+            if first.get(company_id).is_none_or(|known| at < *known) {
+                first.insert(company_id.clone(), at);
+            }
+        };
+        let past = {
             let book = self.lock();
             let (past, records) = readable(book.whole())?;
-            let visits =
-                records.flat_map(|record| &record.history.queues).filter(|it| it.company_id == *company_id);
-            (past, visits.map(|it| it.entered_at).filter(|at| *at >= since).min())
+            for record in records {
+                record.company_id.iter().for_each(|it| note(it, record.arrived_at));
+            }
+            past
         };
         if let Some(past) = past {
-            readable(past.stays(company_id, (since, Timestamp(i64::MAX / 2)), |stays| {
-                let entered = stays.iter().map(|it| it.measured.entered_at).filter(|at| *at >= since);
-                first = entered.chain(first).min();
-            }))?;
+            for company_id in companies {
+                readable(past.first_arrival(company_id))?.into_iter().for_each(|at| note(company_id, at));
+            }
         }
-        first
+        Some(first)
     }
 
     fn visits(&self, contact_id: &ContactId) -> Vec<(CompanyId, Timestamp)> {
@@ -105,8 +111,8 @@ impl FigureSource for SharedBook {
                 })
             };
             let reached = reached(&book, cell);
-            let (work, now) = (&book.reporting.agents.handlings, reached.heard_to.unwrap_or_default());
-            let here = records.map(|record| stays(record, work, now));
+            let (agents, now) = (&book.reporting.agents, reached.heard_to.unwrap_or_default());
+            let here = records.map(|record| stays(record, agents, now));
             let here = here.filter(|it| it.iter().any(|it| wanted(&it.company_id, it.measured.entered_at)));
             let here = here.collect::<Vec<_>>();
             let open = book.reporting.contacts.live().flat_map(|record| &record.history.queues);

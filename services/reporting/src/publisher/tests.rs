@@ -1,7 +1,7 @@
 use std::path::{Path, PathBuf};
 
 use tokio::task::JoinHandle;
-use trunkline_model::facts::{AgentFact, ContactFact, Figure, FlowOutReason, LogFact};
+use trunkline_model::facts::{AgentFact, ContactFact, Figure, FlowOutReason, LogFact, ReleaseOutcome};
 use trunkline_model::samples::{self, FactRecorder, id, revision};
 use trunkline_model::vocabulary::ContactEndCause;
 use trunkline_proto::convert::{self, WireFact};
@@ -255,6 +255,30 @@ async fn a_day_that_was_published_under_earlier_rules_changes_only_by_a_dated_co
     world.folds.iter().for_each(JoinHandle::abort);
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn months_that_are_imported_into_an_idle_cluster_are_published_whatever_their_age() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::new(dir.path()).await;
+    let served = |name| {
+        let call = samples::call(name);
+        let end = call.ended(ContactEndCause::Completed);
+        [call.arrived(), call.requested(), call.connected(), call.disconnected(), end]
+    };
+    // No fact comes after this call of 22 December, and the company is defined in January.
+    world.contacts.write(-10 * 24 * HOUR, served("c1")).await;
+    let (published, owner) = world.own(1);
+    assert_eq!(value(&revision_of(&published, "2025-12", 1).await, "answered"), (1, 1));
+
+    // More months than one round measures.
+    world.contacts.write(-4 * 365 * 24 * HOUR, served("c2")).await;
+    world.contacts.write(0, [samples::call("c3").arrived()]).await;
+    assert_eq!(value(&revision_of(&published, "2022-01", 1).await, "answered"), (1, 1));
+    assert_eq!(value(&revision_of(&published, "2025-11", 1).await, "answered"), (0, 1));
+    assert_eq!(published.newest_figures(&id("cmp_aurora"), "2022-01-02").unwrap(), None);
+    owner.abort();
+    world.folds.iter().for_each(JoinHandle::abort);
+}
+
 /// Opens the store at `path`, and folds the logs into its book without a checkpoint.
 async fn folded(
     platform: &Platform,
@@ -272,7 +296,7 @@ async fn folded(
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrade_or_a_rebuild() {
     for (version, rules_version, told) in
-        [(8, 1, "A contact that the report store held twice counts once."), (9, RULES_VERSION, "")]
+        [(8, 1, "A contact that the report store held twice counts once."), (10, RULES_VERSION, "")]
     {
         let dir = tempfile::tempdir().unwrap();
         let mut world = World::new(dir.path()).await;
@@ -281,6 +305,9 @@ async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrad
         let call = samples::call("c1");
         world.contacts.write(0, [call.arrived(), call.requested(), call.connected()]).await;
         world.contacts.write(60_000, [call.disconnected(), call.ended(ContactEndCause::Completed)]).await;
+        let mut agents = LogWriter::open(&platform.log, "agents").await;
+        agents.write(0, [samples::signed_in(&call.agent_id), call.reserved(), call.accepted()]).await;
+        agents.write(60_000, [call.released(ReleaseOutcome::Completed)]).await;
         world.contacts.write(15 * HOUR, [samples::call("c2").arrived()]).await;
         let (store, book, _, folds) = folded(&platform, &shutdown, &path).await;
         folds.stop().await;
@@ -316,7 +343,8 @@ async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrad
 
         let answered = corrected.corrections.iter().find(|it| it.queue_id.is_none() && it.name == "answered");
         assert_eq!(answered.map(|it| (it.old_numerator, it.new_numerator)), Some((2, 1)));
-        assert_eq!(corrected.rule_change, told);
+        assert!(corrected.rule_change.starts_with(told), "{corrected:?}");
+        assert_eq!(corrected.rule_change.is_empty(), told.is_empty());
         let as_of =
             |hours: i64| published.as_of(&day.company_id, DAY, Timestamp(START + hours * HOUR)).unwrap();
         assert_eq!(as_of(19).map(|(_, it)| it), convert::figures_published(&doubled));

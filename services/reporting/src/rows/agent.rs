@@ -3,56 +3,32 @@
 use std::collections::BTreeMap;
 
 use prost::Message;
-use trunkline_model::vocabulary::{Channel, Millis, Timestamp};
-use trunkline_reporting_rules::{
-    Account, Activity, ActivitySpan, Engagement, Presence, Quarter, Session, Timesheet,
-};
+use trunkline_model::kernel::{restored, saved};
+use trunkline_model::vocabulary::{AgentId, Channel, Millis, Timestamp};
+use trunkline_reporting_rules::{Account, ActivitySpan, Quarter, SpanActivity, Timesheet};
+use trunkline_work::{AgentState, WorkActivity};
 
 use super::RowError;
+use super::work_v9::{self, SessionRow};
 
+/// An agent's timesheet, and what the fold of work holds of the agent.
 #[derive(Clone, PartialEq, Message)]
 pub struct SheetRow {
+    /// Up to store version 9.
     #[prost(uint64, tag = "1")]
     sequence: u64,
+    /// Up to store version 9.
     #[prost(message, optional, tag = "2")]
     session: Option<SessionRow>,
     #[prost(message, repeated, tag = "3")]
     booked: Vec<BookedRow>,
-    #[prost(int64, tag = "4")]
-    ended_sessions_ms: i64,
     #[prost(string, repeated, tag = "5")]
     devices: Vec<String>,
     #[prost(message, repeated, tag = "6")]
     contact_time: Vec<BookedRow>,
-}
-
-#[derive(Clone, PartialEq, Message)]
-struct SessionRow {
-    #[prost(string, tag = "1")]
-    session_id: String,
-    #[prost(int64, tag = "2")]
-    began_at: i64,
-    #[prost(int64, tag = "3")]
-    booked_until: i64,
-    /// Absent when ready.
-    #[prost(string, optional, tag = "4")]
-    not_ready_reason: Option<String>,
-    #[prost(message, repeated, tag = "5")]
-    engagements: Vec<EngagementRow>,
-}
-
-#[derive(Clone, PartialEq, Message)]
-struct EngagementRow {
-    #[prost(string, tag = "1")]
-    offer_id: String,
-    #[prost(string, tag = "2")]
-    activity: String,
-    #[prost(string, tag = "3")]
-    company_id: String,
-    #[prost(string, tag = "4")]
-    channel: String,
-    #[prost(uint64, tag = "5")]
-    place: u64,
+    /// A saved [`AgentState`].
+    #[prost(bytes = "vec", optional, tag = "7")]
+    state: Option<Vec<u8>>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -94,79 +70,32 @@ fn accounts(rows: Vec<BookedRow>) -> Result<BTreeMap<Account, Millis>, RowError>
     rows.into_iter().map(account).collect()
 }
 
-fn activity(word: &str) -> Result<Activity, RowError> {
-    Activity::ALL.into_iter().find(|it| it.as_str() == word).ok_or(RowError::Field("activity"))
+fn activity(word: &str) -> Result<WorkActivity, RowError> {
+    WorkActivity::ALL.into_iter().find(|it| it.as_str() == word).ok_or(RowError::Field("activity"))
 }
 
-impl From<&Timesheet> for SheetRow {
-    fn from(it: &Timesheet) -> Self {
-        let session = it.session.as_ref().map(|session| SessionRow {
-            session_id: session.session_id.to_string(),
-            began_at: session.began_at.0,
-            booked_until: session.booked_until.0,
-            not_ready_reason: match &session.presence {
-                Presence::Ready => None,
-                Presence::NotReady(reason) => Some(reason.clone()),
-            },
-            engagements: session
-                .engagements
-                .iter()
-                .map(|(offer_id, it)| EngagementRow {
-                    offer_id: offer_id.to_string(),
-                    activity: it.activity.as_str().to_owned(),
-                    company_id: it.company_id.to_string(),
-                    channel: it.channel.to_string(),
-                    place: it.place,
-                })
-                .collect(),
-        });
+impl SheetRow {
+    pub fn new(sheet: &Timesheet, state: &AgentState) -> Self {
         Self {
-            sequence: it.sequence,
-            session,
-            booked: booked(&it.booked),
-            contact_time: booked(&it.contact_time),
-            ended_sessions_ms: it.ended_sessions_ms.0,
-            devices: it.devices.iter().map(ToString::to_string).collect(),
+            booked: booked(&sheet.booked),
+            contact_time: booked(&sheet.contact_time),
+            devices: sheet.devices.iter().map(ToString::to_string).collect(),
+            state: Some(saved(state)),
+            ..Self::default()
         }
     }
-}
 
-impl TryFrom<SheetRow> for Timesheet {
-    type Error = RowError;
-
-    fn try_from(row: SheetRow) -> Result<Self, RowError> {
-        Ok(Self {
-            sequence: row.sequence,
-            session: row.session.map(Session::try_from).transpose()?,
-            booked: accounts(row.booked)?,
-            contact_time: accounts(row.contact_time)?,
-            ended_sessions_ms: Millis(row.ended_sessions_ms),
-            devices: row.devices.iter().map(|it| it.parse()).collect::<Result<_, _>>()?,
-        })
-    }
-}
-
-impl TryFrom<SessionRow> for Session {
-    type Error = RowError;
-
-    fn try_from(row: SessionRow) -> Result<Self, RowError> {
-        let mut engagements = BTreeMap::new();
-        for it in row.engagements {
-            let engagement = Engagement {
-                activity: activity(&it.activity)?,
-                channel: channel(&it.channel)?,
-                place: it.place,
-                company_id: it.company_id.parse()?,
-            };
-            engagements.insert(it.offer_id.parse()?, engagement);
-        }
-        Ok(Self {
-            session_id: row.session_id.parse()?,
-            began_at: Timestamp(row.began_at),
-            booked_until: Timestamp(row.booked_until),
-            presence: row.not_ready_reason.map_or(Presence::Ready, Presence::NotReady),
-            engagements,
-        })
+    pub fn decode(self, agent_id: &AgentId) -> Result<(Timesheet, AgentState), RowError> {
+        let state = match self.state {
+            Some(state) => restored(&state).ok_or(RowError::Field("state"))?,
+            None => work_v9::agent_state(agent_id, self.sequence, self.session)?,
+        };
+        let sheet = Timesheet {
+            booked: accounts(self.booked)?,
+            contact_time: accounts(self.contact_time)?,
+            devices: self.devices.iter().map(|it| it.parse()).collect::<Result<_, _>>()?,
+        };
+        Ok((sheet, state))
     }
 }
 
@@ -195,11 +124,15 @@ struct SpanRow {
 
 impl From<&Quarter> for QuarterRow {
     fn from(it: &Quarter) -> Self {
-        let span = |it: &ActivitySpan| SpanRow {
-            from: it.from.0,
-            ms: it.to.since(it.from).0,
-            activity: it.activity.as_str().to_owned(),
-            reason: it.reason.clone(),
+        let span = |it: &ActivitySpan| {
+            let (activity, reason) = match &it.activity {
+                SpanActivity::Engaged => (WorkActivity::Talk, ""),
+                SpanActivity::Outage => (WorkActivity::Outage, ""),
+                SpanActivity::Paused(reason) => (WorkActivity::Paused, reason.as_str()),
+                SpanActivity::Idle => (WorkActivity::Idle, ""),
+            };
+            let (activity, reason) = (activity.as_str().to_owned(), reason.to_owned());
+            SpanRow { from: it.from.0, ms: it.to.since(it.from).0, activity, reason }
         };
         Self {
             booked: booked(&it.booked),
@@ -215,7 +148,13 @@ impl TryFrom<QuarterRow> for Quarter {
     fn try_from(row: QuarterRow) -> Result<Self, RowError> {
         let span = |it: SpanRow| {
             let (from, to) = (Timestamp(it.from), Timestamp(it.from + it.ms));
-            Ok(ActivitySpan { from, to, activity: activity(&it.activity)?, reason: it.reason })
+            let activity = match activity(&it.activity)? {
+                WorkActivity::Outage => SpanActivity::Outage,
+                WorkActivity::Paused => SpanActivity::Paused(it.reason),
+                WorkActivity::Idle => SpanActivity::Idle,
+                _ => SpanActivity::Engaged,
+            };
+            Ok(ActivitySpan { from, to, activity })
         };
         let spans = row.spans.into_iter().map(span).collect::<Result<_, RowError>>()?;
         Ok(Self { booked: accounts(row.booked)?, contact_time: accounts(row.contact_time)?, spans })

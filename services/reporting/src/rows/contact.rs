@@ -1,7 +1,7 @@
 //! The rows of the contacts fold.
 
 use prost::Message;
-use trunkline_model::facts::About;
+use trunkline_model::facts::{About, CompletionResult};
 use trunkline_model::kernel::{restored, saved};
 use trunkline_model::vocabulary::{ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
 use trunkline_proto::contacts::v1 as wire;
@@ -52,6 +52,8 @@ pub struct ContactRow {
     /// The messages in their `Saved` form; empty without any, as before version 8.
     #[prost(bytes = "vec", tag = "30")]
     messages: Vec<u8>,
+    #[prost(string, optional, tag = "31")]
+    completion_result: Option<String>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -118,6 +120,7 @@ impl From<&ContactRecord> for ContactRow {
             called_back: false,
             history: saved(&(it.channel, it.history.clone())),
             messages: if it.messages == MessageHistory::default() { Vec::new() } else { saved(&it.messages) },
+            completion_result: it.completion_result.map(|it| it.as_str().to_owned()),
             about: it.about.as_ref().and_then(convert::about),
             promised: it.promised.as_ref().map(|it| PromisedRow {
                 due_at: it.due_at.0,
@@ -153,6 +156,10 @@ impl TryFrom<ContactRow> for ContactRecord {
         let number = |it: Option<String>| {
             it.map(|it| PhoneNumber::stored(&it)).transpose().map_err(|_| RowError::Field("number"))
         };
+        let result = |word: String| {
+            let known = CompletionResult::ALL.into_iter().find(|it| it.as_str() == word);
+            known.ok_or(RowError::Field("completion result"))
+        };
         let about: Option<About> =
             row.about.map(convert::read_about).transpose().map_err(|_| RowError::Field("about"))?;
         let (channel, history) = if row.history.is_empty() {
@@ -178,6 +185,7 @@ impl TryFrom<ContactRow> for ContactRecord {
                 [] => MessageHistory::default(),
                 bytes => restored(bytes).ok_or(RowError::Field("messages"))?,
             },
+            completion_result: row.completion_result.map(result).transpose()?,
             offers: row.offers.iter().map(|it| it.parse()).collect::<Result<_, _>>()?,
             voicemail: row.voicemail.map(LeftVoicemail::try_from).transpose()?,
             end: row.end.map(ContactEnd::try_from).transpose()?,

@@ -145,7 +145,7 @@ mod tests {
         let mut figures = Figures::default();
         figures.add_contact(&stays_with(record, &folder.work, Timestamp(0)), Scope::COMPANY);
         assert_eq!((figures.visits.entered, figures.answered_wait_ms), (1, Millis(5_510)));
-        assert_eq!((record.talked_ms(), figures.work.wrap_up_ms), (Millis(4_528), Millis(4_000)));
+        assert_eq!((folder.work.talked_ms(), figures.work.wrap_up_ms), (Millis(4_528), Millis(4_000)));
         let again = unseal::<FolderRow>(&seal(&FolderRow::from(&folder))).and_then(StoredContact::try_from);
         assert_eq!(again.unwrap(), folder);
     }

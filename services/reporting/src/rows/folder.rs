@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 
 use prost::Message;
-use trunkline_model::vocabulary::{AgentId, Cell, LogName, Millis, OfferId, Position, Timestamp};
-use trunkline_reporting_rules::{ContactHandlings, ContactRecord, Handling, SavedAnswers, WrapUp};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_reporting_rules::{ContactRecord, ContactWork};
 
+use super::work::WorkRow;
+use super::work_v9::{self, HandlingRow};
 use super::{ContactRow, RowError};
 
 /// The partition and position of a record with facts about a contact.
@@ -18,7 +20,7 @@ pub type Story = BTreeMap<RecordRef, Option<Position>>;
 pub struct StoredContact {
     /// Absent while only other logs have facts about the contact.
     pub record: Option<ContactRecord>,
-    pub work: ContactHandlings,
+    pub work: ContactWork,
     /// The log positions of its facts.
     pub story: Story,
 }
@@ -28,13 +30,16 @@ pub struct StoredContact {
 pub struct FolderRow {
     #[prost(message, optional, tag = "1")]
     pub contact: Option<ContactRow>,
+    /// Up to store version 9.
     #[prost(message, repeated, tag = "2")]
-    work: Vec<WorkRow>,
+    handlings: Vec<HandlingRow>,
     #[prost(message, repeated, tag = "3")]
     story: Vec<ChapterRow>,
     /// The day, the chunk and the line of a closed contact.
     #[prost(message, optional, tag = "4")]
     pub place: Option<PlaceRow>,
+    #[prost(message, optional, tag = "5")]
+    work: Option<WorkRow>,
 }
 
 /// Where the line of a closed contact is.
@@ -52,56 +57,6 @@ pub struct PlaceRow {
     /// The line of that chunk.
     #[prost(uint32, tag = "4")]
     pub line: u32,
-}
-
-#[derive(Clone, PartialEq, Message)]
-struct WorkRow {
-    #[prost(string, tag = "1")]
-    agent_id: String,
-    #[prost(string, tag = "2")]
-    offer_id: String,
-    #[prost(int64, tag = "3")]
-    hold_ms: i64,
-    #[prost(int64, optional, tag = "4")]
-    held_since: Option<i64>,
-    #[prost(int64, optional, tag = "5")]
-    wrap_up_started_at: Option<i64>,
-    #[prost(int64, optional, tag = "6")]
-    wrap_up_ended_at: Option<i64>,
-    #[prost(int64, optional, tag = "7")]
-    over_at: Option<i64>,
-    #[prost(int64, optional, tag = "8")]
-    accepted_at: Option<i64>,
-    #[prost(int64, tag = "9")]
-    consult_ms: i64,
-    #[prost(bool, tag = "10")]
-    consulting: bool,
-    #[prost(string, tag = "11")]
-    wrap_up_code: String,
-    #[prost(message, repeated, tag = "12")]
-    notes: Vec<NoteRow>,
-    #[prost(message, repeated, tag = "280")]
-    answers: Vec<AnswersRow>,
-}
-
-#[derive(Clone, PartialEq, Message)]
-struct AnswersRow {
-    #[prost(string, tag = "1")]
-    script_id: String,
-    #[prost(int64, tag = "2")]
-    saved_at: i64,
-    #[prost(string, tag = "3")]
-    page: String,
-    #[prost(string, tag = "4")]
-    answers: String,
-}
-
-#[derive(Clone, PartialEq, Message)]
-struct NoteRow {
-    #[prost(int64, tag = "1")]
-    noted_at: i64,
-    #[prost(string, tag = "2")]
-    text: String,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
@@ -129,30 +84,6 @@ impl FolderRow {
 
 impl From<&StoredContact> for FolderRow {
     fn from(it: &StoredContact) -> Self {
-        let work = |((agent_id, offer_id), it): (&(AgentId, OfferId), &Handling)| WorkRow {
-            agent_id: agent_id.to_string(),
-            offer_id: offer_id.to_string(),
-            hold_ms: it.hold_ms.0,
-            held_since: it.held_since.map(|at| at.0),
-            wrap_up_started_at: it.wrap_up.map(|it| it.started_at.0),
-            wrap_up_ended_at: it.wrap_up.and_then(|it| it.ended_at).map(|at| at.0),
-            over_at: it.over_at.map(|at| at.0),
-            accepted_at: it.accepted_at.map(|at| at.0),
-            consult_ms: it.consult_ms.0,
-            consulting: it.consulting,
-            wrap_up_code: it.wrap_up_code.clone(),
-            notes: it.notes.iter().map(|(at, text)| NoteRow { noted_at: at.0, text: text.clone() }).collect(),
-            answers: it
-                .answers
-                .iter()
-                .map(|(script_id, it)| AnswersRow {
-                    script_id: script_id.to_string(),
-                    saved_at: it.saved_at.0,
-                    page: it.page.clone(),
-                    answers: it.answers.clone(),
-                })
-                .collect(),
-        };
         let chapter = |((log, cell, position), after): (&RecordRef, &Option<Position>)| ChapterRow {
             log: LogName::ALL.iter().position(|it| it == log).unwrap_or_default() as u32,
             cell: cell.0,
@@ -161,7 +92,8 @@ impl From<&StoredContact> for FolderRow {
         };
         Self {
             contact: it.record.as_ref().map(ContactRow::from),
-            work: it.work.iter().map(work).collect(),
+            handlings: Vec::new(),
+            work: Some(WorkRow::from(&it.work)),
             story: it.story.iter().map(chapter).collect(),
             place: None,
         }
@@ -173,32 +105,10 @@ impl TryFrom<FolderRow> for StoredContact {
 
     fn try_from(row: FolderRow) -> Result<Self, RowError> {
         let record = row.contact.map(ContactRecord::try_from).transpose()?;
-        let mut work = BTreeMap::new();
-        for it in row.work {
-            let wrap_up = it.wrap_up_started_at.map(|started_at| WrapUp {
-                started_at: Timestamp(started_at),
-                ended_at: it.wrap_up_ended_at.map(Timestamp),
-            });
-            let mut answers = BTreeMap::new();
-            for row in it.answers {
-                let saved =
-                    SavedAnswers { saved_at: Timestamp(row.saved_at), page: row.page, answers: row.answers };
-                answers.insert(row.script_id.parse()?, saved);
-            }
-            let handling = Handling {
-                answers,
-                hold_ms: Millis(it.hold_ms),
-                held_since: it.held_since.map(Timestamp),
-                wrap_up,
-                over_at: it.over_at.map(Timestamp),
-                accepted_at: it.accepted_at.map(Timestamp),
-                consult_ms: Millis(it.consult_ms),
-                consulting: it.consulting,
-                wrap_up_code: it.wrap_up_code,
-                notes: it.notes.into_iter().map(|note| (Timestamp(note.noted_at), note.text)).collect(),
-            };
-            work.insert((it.agent_id.parse()?, it.offer_id.parse()?), handling);
-        }
+        let work = match row.work {
+            Some(work) => ContactWork::try_from(work)?,
+            None => work_v9::contact_work(record.as_ref(), row.handlings)?,
+        };
         let mut story = Story::new();
         for it in row.story {
             let log = LogName::ALL.get(it.log as usize).ok_or(RowError::Field("log"))?;

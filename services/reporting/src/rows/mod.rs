@@ -6,9 +6,11 @@ mod agent;
 mod contact;
 mod contact_v6;
 mod folder;
+mod work;
+mod work_v9;
 
 use prost::Message;
-use trunkline_model::vocabulary::{Epoch, Timestamp};
+use trunkline_model::vocabulary::{Epoch, Position, Timestamp};
 pub use trunkline_runtime_host::store::RowError;
 use trunkline_runtime_host::store::Schema;
 use trunkline_runtime_log::{FenceState, LaneState};
@@ -17,6 +19,8 @@ pub use self::agent::{QuarterRow, SheetRow};
 pub use self::contact::{ContactRow, party_word};
 pub use self::contact_v6::entry_v6;
 pub use self::folder::{FolderRow, PlaceRow, RecordRef, StoredContact, Story};
+pub use self::work_v9::talk_only;
+use crate::book::Watermark;
 
 /// The schema of the report store. Its versions and tables are in `store/tables.rs`.
 #[derive(Debug)]
@@ -45,6 +49,12 @@ pub struct WatermarkRow {
     pub fact_count: u64,
     #[prost(message, repeated, tag = "4")]
     lanes: Vec<LaneRow>,
+    /// The clock of this log in the fold of work; absent up to store version 9.
+    #[prost(int64, optional, tag = "5")]
+    pub clock: Option<i64>,
+    /// Whether another process reports the contacts of this partition.
+    #[prost(bool, tag = "6")]
+    pub foreign: bool,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -58,13 +68,28 @@ struct LaneRow {
 }
 
 impl WatermarkRow {
-    pub fn new(position: u64, newest_at: Option<Timestamp>, fact_count: u64, fence: &FenceState) -> Self {
-        let lanes = fence.lanes().map(|(lane, it)| LaneRow {
+    pub fn new(mark: &Watermark, clock: Option<Timestamp>) -> Self {
+        let lanes = mark.fence.lanes().map(|(lane, it)| LaneRow {
             lane: lane.to_owned(),
             epoch: it.epoch.0,
             sequence: it.sequence,
         });
-        Self { position, newest_at: newest_at.map(|at| at.0), fact_count, lanes: lanes.collect() }
+        Self {
+            position: mark.position.0,
+            newest_at: mark.newest_at.map(|at| at.0),
+            fact_count: mark.fact_count,
+            lanes: lanes.collect(),
+            clock: clock.map(|at| at.0),
+            foreign: mark.foreign,
+        }
+    }
+
+    /// The row of a reader that counts nothing.
+    pub fn of_position(position: Position, fence: &FenceState) -> Self {
+        Self::new(
+            &Watermark { position, fence: fence.clone(), newest_at: None, fact_count: 0, foreign: false },
+            None,
+        )
     }
 
     pub fn fence(&self) -> FenceState {

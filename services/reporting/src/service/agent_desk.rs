@@ -10,9 +10,10 @@ use trunkline_model::contact::QueueEntry;
 use trunkline_model::facts::{Agent, Queue};
 use trunkline_model::vocabulary::{AgentId, Channel, ContactId, Millis, QueueId, TermPeriod, Timestamp};
 use trunkline_reporting_api::v1::{self as api, ColleaguePresence};
-use trunkline_reporting_rules::{Activity, Period, Quarter};
+use trunkline_reporting_rules::{Period, Quarter};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::Pager;
+use trunkline_work::WorkActivity;
 
 use super::answers::record_answer;
 use super::desk::{not_at_desk, place};
@@ -116,7 +117,7 @@ impl ReportingApi {
         let mut callbacks: Vec<api::Callback> = page
             .into_iter()
             .map(|(record, it)| api::Callback {
-                contact: Some(record_answer(record, book.work_of(&record.contact_id))),
+                contact: Some(record_answer(record, &book.work_of(record))),
                 due_at_ms: it.due_at.0,
                 agent_id: agent_id.to_string(),
                 attempt_count: it.attempt_count,
@@ -168,11 +169,11 @@ impl ReportingApi {
                 sum.merge(quarter);
             }
         }
-        if let Some(sheet) = book.reporting.agents.sheets().get(agent_id) {
-            for (_, quarter) in sheet.unbooked(now).range(from..) {
-                sum.merge(quarter);
-            }
-        }
+        book.reporting
+            .agents
+            .open_quarters(from..now, |it| it == agent_id)
+            .values()
+            .for_each(|it| sum.merge(it));
         drop(book);
         if let Some(past) = past {
             sum.merge(&past.agent_quarters(agent_id, from, now).map_err(|error| unreadable(&error))?);
@@ -219,30 +220,26 @@ fn backlog(backlogs: &Backlogs, queue_id: &QueueId) -> api::QueueBacklog {
 
 /// Only a call needs a phone.
 fn presence(book: &ReportState, agent_id: &AgentId, channel: Channel) -> ColleaguePresence {
-    let sheet = book.reporting.agents.sheets().get(agent_id);
-    let Some((sheet, session)) = sheet.and_then(|it| Some((it, it.session.as_ref()?))) else {
-        return ColleaguePresence::SignedOut;
-    };
-    let account = session.account();
+    let agents = &book.reporting.agents;
+    let Some(account) = agents.current(agent_id) else { return ColleaguePresence::SignedOut };
     match account.activity {
-        Activity::Idle if channel == Channel::Voice && sheet.devices.is_empty() => {
+        WorkActivity::Idle if channel == Channel::Voice && !agents.has_device(agent_id) => {
             ColleaguePresence::Unreachable
         }
-        Activity::Idle => ColleaguePresence::Available,
-        Activity::Paused => ColleaguePresence::Break,
-        Activity::WrapUp => ColleaguePresence::WrapUp,
+        WorkActivity::Idle => ColleaguePresence::Available,
+        WorkActivity::Paused => ColleaguePresence::Break,
+        WorkActivity::WrapUp => ColleaguePresence::WrapUp,
         _ if account.channel == Some(Channel::Voice) => ColleaguePresence::OnCall,
         _ => ColleaguePresence::Busy,
     }
 }
 
 fn colleague(book: &ReportState, agent: &Agent, presence: ColleaguePresence) -> api::Colleague {
-    let session = book.reporting.agents.sheets().get(&agent.agent_id).and_then(|it| it.session.as_ref());
     api::Colleague {
         colleague_id: agent.agent_id.to_string(),
         presence: presence.into(),
         since_ms: book.desks.state_since(&agent.agent_id).map_or(0, |at| at.0),
-        reason: session.map(|it| it.account().reason).unwrap_or_default(),
+        reason: book.reporting.agents.current(&agent.agent_id).map(|it| it.reason).unwrap_or_default(),
         skills: agent.skills.iter().map(|it| it.skill_id.to_string()).collect(),
         site_id: agent.site_id.as_ref().map(ToString::to_string).unwrap_or_default(),
         team_id: agent.team_id.as_ref().map(ToString::to_string).unwrap_or_default(),

@@ -1,12 +1,12 @@
 //! Puts records, figures and cells into answers.
 
 use trunkline_model::contact::{AgentSegment, QueueSegment};
-use trunkline_model::vocabulary::{Channel, PhoneNumber, ResponseKind};
+use trunkline_model::vocabulary::{Channel, PhoneNumber, ResponseKind, ServiceLevel};
 use trunkline_proto::convert;
 use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_rules::{
-    ContactHandlings, ContactRecord, Figures, IntervalCell as Cell, LeftVoicemail, ResponseTotals,
-    VisitCounts, WAIT_BOUNDS_SECS, Work, response_times, stays_with,
+    ContactRecord, ContactWork, Figures, IntervalCell as Cell, LeftVoicemail, ResponseTotals, VisitCounts,
+    WAIT_BOUNDS_SECS, WorkTotals, response_times, stays_with,
 };
 
 use crate::rows::party_word;
@@ -41,6 +41,7 @@ pub(super) fn figures_answer(it: &Figures) -> api::Figures {
         wrap_up_ms: it.work.wrap_up_ms.0,
         consult_ms: it.work.consult_ms.0,
         dialling_ms: it.work.dialling_ms.0,
+        outage_ms: it.work.outage_ms.0,
         outbound_count: it.outbound.entered,
         outbound_answered_count: it.outbound.answered,
         handled_count: it.work.handled_count,
@@ -49,6 +50,15 @@ pub(super) fn figures_answer(it: &Figures) -> api::Figures {
         requeued_count: it.requeued.entered,
         requeued_abandoned_count: it.requeued.abandoned,
         abandoned_short_count: it.tally.abandoned_short,
+        no_answer_needed_count: it.no_answer_needed_count(),
+        spam_count: it.spam_count(),
+        service_level: Some(api::Metric {
+            metric: "service_level".to_owned(),
+            variant: it.definition.unwrap_or_else(|| ServiceLevel::DEFAULT.name()).to_owned(),
+            unit: "share".to_owned(),
+            numerator: it.service_level.0,
+            denominator: it.service_level.1,
+        }),
         percentiles: percentiles.collect(),
         waits: waits.collect(),
         responses: responses(&it.responses),
@@ -68,22 +78,22 @@ pub(super) fn figures_answer(it: &Figures) -> api::Figures {
 }
 
 fn responses(totals: &[ResponseTotals]) -> Vec<api::ResponseFigures> {
-    let measured = ResponseKind::ALL
-        .into_iter()
-        .zip(totals)
-        .filter(|(_, it)| it.answered_count() + it.unanswered_count > 0);
     let answer = |(kind, it): (ResponseKind, &ResponseTotals)| {
         let (median, longest) = it.median_and_longest();
         api::ResponseFigures {
             kind: kind.as_str().to_owned(),
             answered_count: it.answered_count(),
             unanswered_count: it.unanswered_count,
+            closed_unanswered_count: it.closed_unanswered_count,
+            // The other kinds have those of exempt contacts, which are counted as contacts.
+            no_answer_needed_count: if kind == ResponseKind::Next { it.no_answer_needed_count } else { 0 },
             total_ms: it.total_ms().0,
             median_ms: median.0,
             longest_ms: longest.0,
         }
     };
-    measured.map(answer).collect()
+    let all = ResponseKind::ALL.into_iter().zip(totals).map(answer);
+    all.filter(|it| it.answered_count + it.unanswered_count + it.no_answer_needed_count > 0).collect()
 }
 
 fn channels(counts: &[VisitCounts]) -> Vec<api::ChannelCount> {
@@ -114,6 +124,8 @@ pub(super) fn cell_answer(cell: &Cell) -> api::IntervalCell {
         talk_ms: cell.work.talk_ms.0,
         hold_ms: cell.work.hold_ms.0,
         wrap_up_ms: cell.work.wrap_up_ms.0,
+        dialling_ms: cell.work.dialling_ms.0,
+        outage_ms: cell.work.outage_ms.0,
         callback_count: cell.callbacks.entered,
         callback_answered_count: cell.callbacks.answered,
         callback_talk_ms: cell.callback_work.talk_ms.0,
@@ -124,6 +136,8 @@ pub(super) fn cell_answer(cell: &Cell) -> api::IntervalCell {
         handled_count: cell.work.handled_count,
         transferred_count: cell.work.transferred_count,
         responses: responses(&cell.responses),
+        no_answer_needed_count: cell.responses[ResponseKind::Resolution as usize].no_answer_needed_count,
+        spam_count: cell.responses[ResponseKind::Resolution as usize].spam_count,
         channels: channels(&cell.channels),
     }
 }
@@ -144,12 +158,12 @@ pub(super) fn voicemail_answer(record: &ContactRecord, it: &LeftVoicemail) -> ap
 }
 
 /// A contact as lists, its page and exports show it.
-pub fn record_answer(record: &ContactRecord, handlings: &ContactHandlings) -> api::ContactRecord {
+pub fn record_answer(record: &ContactRecord, work: &ContactWork) -> api::ContactRecord {
     let number = |it: &Option<PhoneNumber>| it.as_ref().map(|it| it.reveal().to_owned()).unwrap_or_default();
     let history = &record.history;
-    let mut work = Work::default();
-    let stays = stays_with(record, handlings, record.arrived_at);
-    stays.iter().flat_map(|stay| &stay.work).for_each(|(_, it)| work.merge(it));
+    let mut totals = WorkTotals::default();
+    let stays = stays_with(record, work, record.arrived_at);
+    stays.iter().flat_map(|stay| &stay.work).for_each(|(_, it)| totals.merge(it));
     api::ContactRecord {
         contact_id: record.contact_id.to_string(),
         company_id: record.company_id.as_ref().map(ToString::to_string).unwrap_or_default(),
@@ -162,28 +176,32 @@ pub fn record_answer(record: &ContactRecord, handlings: &ContactHandlings) -> ap
         queue_id: record.last_queue().map(ToString::to_string).unwrap_or_default(),
         agent_id: history.handlers().next_back().map(|it| it.agent_id.to_string()).unwrap_or_default(),
         waited_ms: record.waited_ms().0,
-        talked_ms: record.talked_ms().0,
+        talked_ms: work.talked_ms().0,
         offer_count: u32::try_from(record.offers.len()).unwrap_or(u32::MAX),
         sip_call_id: record.sip_call_id.clone(),
         connected_at_ms: history.handlers().next().map_or(0, |it| it.began_at.0),
         sip_status: record.end.and_then(|end| end.sip_status).map_or(0, u32::from),
-        flow_out_reason: history.queues.last().map(flow_out_reason).unwrap_or_default(),
+        flow_out_reason: history.last_visit().map(flow_out_reason).unwrap_or_default(),
         about: record.about.as_ref().and_then(convert::about),
         channel: record.channel.as_str().to_owned(),
         origin: history.origin.as_str().to_owned(),
-        wrap_up_code: record.result(handlings).to_owned(),
-        notes: notes(handlings),
-        script_answers: super::scripts::sealed_answers(handlings),
+        wrap_up_code: record.result(work).to_owned(),
+        notes: notes(work),
+        script_answers: super::scripts::sealed_answers(work),
         queue_segments: history.queues.iter().map(queue_segment).collect(),
-        agent_segments: history.agents.iter().map(|it| agent_segment(record, it, handlings)).collect(),
-        talk_ms: work.talk_ms.0,
-        hold_ms: work.hold_ms.0,
-        wrap_up_ms: work.wrap_up_ms.0,
-        transfer_count: u32::try_from(work.transferred_count).unwrap_or(u32::MAX),
+        agent_segments: history.agents.iter().map(|it| agent_segment(record, it, work)).collect(),
+        talk_ms: totals.talk_ms.0,
+        hold_ms: totals.hold_ms.0,
+        wrap_up_ms: totals.wrap_up_ms.0,
+        dialling_ms: totals.dialling_ms.0,
+        outage_ms: totals.outage_ms.0,
+        transfer_count: u32::try_from(totals.transferred_count).unwrap_or(u32::MAX),
         responses: answered_responses(record),
         customer_message_count: record.messages.customer_count,
         agent_message_count: record.messages.agent_count,
         bot_message_count: record.messages.bot_count,
+        completion_result: record.completion_result.map_or("", |it| it.as_str()).to_owned(),
+        voicemail_ms: record.voicemail.as_ref().map(|it| it.recorded_ms.0),
     }
 }
 
@@ -214,32 +232,29 @@ fn queue_segment(it: &QueueSegment) -> api::QueueSegment {
     }
 }
 
-fn agent_segment(
-    record: &ContactRecord,
-    it: &AgentSegment,
-    handlings: &ContactHandlings,
-) -> api::AgentSegment {
-    let work = Work::of_segment(&record.history, it, handlings);
-    let visit = record.history.queues.iter().find(|visit| visit.visit == it.visit);
-    let handling = handlings.get(&(it.agent_id.clone(), it.offer_id.clone()));
+fn agent_segment(record: &ContactRecord, it: &AgentSegment, work: &ContactWork) -> api::AgentSegment {
+    let totals = WorkTotals::of_segment(it, work);
+    let visit = record.history.visit(it.visit);
     api::AgentSegment {
         agent_id: it.agent_id.to_string(),
         queue_id: visit.map(|visit| visit.queue_id.to_string()).unwrap_or_default(),
         role: it.role.as_str().to_owned(),
         began_at_ms: it.began_at.0,
         ended_at_ms: it.ended_at.map_or(0, |at| at.0),
-        talk_ms: work.talk_ms.0,
-        hold_ms: work.hold_ms.0,
-        wrap_up_ms: work.wrap_up_ms.0,
+        talk_ms: totals.talk_ms.0,
+        hold_ms: totals.hold_ms.0,
+        wrap_up_ms: totals.wrap_up_ms.0,
+        dialling_ms: totals.dialling_ms.0,
+        outage_ms: totals.outage_ms.0,
         transferred: it.transferred,
-        wrap_up_code: handling.map(|it| it.wrap_up_code.clone()).unwrap_or_default(),
+        wrap_up_code: work.of_segment(it).map(|it| it.wrap_up_code.clone()).unwrap_or_default(),
     }
 }
 
-fn notes(handlings: &ContactHandlings) -> Vec<api::Note> {
+fn notes(work: &ContactWork) -> Vec<api::Note> {
     let mut notes = Vec::new();
-    for ((agent_id, _), handling) in handlings {
-        for (at, text) in &handling.notes {
+    for ((agent_id, _), annotations) in &work.annotations {
+        for (at, text) in &annotations.notes {
             notes.push(api::Note { noted_at_ms: at.0, agent_id: agent_id.to_string(), text: text.clone() });
         }
     }

@@ -47,7 +47,7 @@ impl ReportingApi {
             let (past, records) = book.whole().map_err(|error| unreadable(&error))?;
             let now = self.clock.now();
             let ours = records.filter(|it| it.company_id.as_ref() == Some(&company_id));
-            let ours = ours.filter(|it| wanted.matches(it, book.work_of(&it.contact_id), now));
+            let ours = ours.filter(|it| wanted.matches(it, &book.work_of(it), now));
             let row = |it: &ContactRecord| {
                 ((it.arrived_at, it.contact_id.clone()), Some(book.folder(&it.contact_id)))
             };

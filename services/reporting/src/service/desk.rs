@@ -20,7 +20,7 @@ use crate::story::{self, ContactStory};
 /// Earlier contacts of the same customer that are shown, at most.
 const PAST_MAX: u32 = 10;
 
-/// The company and queue of a contact at a desk. Contacts answered before a restart are found through their handlings.
+/// The company and queue of a contact at a desk. Contacts answered before a restart are found through the fold of work.
 pub(super) fn place(
     book: &ReportState,
     agent_id: &AgentId,
@@ -29,9 +29,9 @@ pub(super) fn place(
     if let Some(place) = book.desks.place(agent_id, contact_id) {
         return Some(place.clone());
     }
-    let mut open = book.reporting.agents.handlings.open_of(agent_id);
-    let record = open.find(|it| *it == contact_id).and_then(|it| book.reporting.contacts.get(it))?;
-    Some((record.company_id.clone()?, record.history.queues.last()?.queue_id.clone()))
+    let offers = book.reporting.agents.fold.agents().get(agent_id)?.offers();
+    let (subject, _) = offers.into_iter().find(|(it, _)| it.contact_id.as_ref() == Some(contact_id))?;
+    Some((subject.company_id.clone(), subject.queue_id.clone()))
 }
 
 pub(super) fn not_at_desk() -> Status {
@@ -104,7 +104,7 @@ impl ReportingApi {
             let queue = directory.last_queue(&queue_id, now);
             let scripts = scripts_of(&book, &company_id, &queue_id, contact_id, now);
             let answer = GetDeskContactResponse {
-                contact: Some(record_answer(&record, book.work_of(contact_id))),
+                contact: Some(record_answer(&record, &book.work_of(&record))),
                 company_name: company.map(|it| it.name.clone()).unwrap_or_default(),
                 queue_name: queue.map(|it| it.name.clone()).unwrap_or_default(),
                 wrap_up_codes: company

@@ -11,11 +11,13 @@ use futures::stream::unfold;
 use parking_lot::Mutex;
 use tonic::Status;
 use trunkline_directory_rules::Directory;
-use trunkline_model::contact::QueueEntry;
 use trunkline_model::facts::{Agent, Queue};
-use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp, level_of};
+use trunkline_model::vocabulary::{
+    AgentId, Channel, CompanyId, Millis, QueueId, ServiceLevel, TermPeriod, Timestamp, level_of,
+};
 use trunkline_reporting_api::v1::{GetLiveBoardResponse, LiveQueue, LiveWait, WatchLiveResponse};
-use trunkline_reporting_rules::{Activity, Figures, Period, Scope};
+use trunkline_reporting_rules::{Figures, Period, Scope, ServiceCounts};
+use trunkline_work::WorkActivity;
 
 use super::ReportingApi;
 use super::answers::figures_answer;
@@ -42,7 +44,7 @@ pub(super) struct CachedBoard {
 pub(super) fn serves(agent: &Agent, queue: &Queue, directory: &Directory, at: Timestamp) -> bool {
     let channel = queue.plan.channel;
     let on_channel = match agent.channels.as_slice() {
-        [] => channel == trunkline_model::vocabulary::Channel::Voice,
+        [] => channel == Channel::Voice,
         rules => rules.iter().any(|rule| rule.channel == channel),
     };
     on_channel
@@ -107,22 +109,24 @@ impl ReportingApi {
         let zone = self.time_zone();
         let today = Period::holding(TermPeriod::Day, now, &zone).map(|it| (it.from, it.to));
         let today = today.unwrap_or((now - Millis::from_secs(86_400), now));
-        let (fact_count, mut counts, snapshot, signed_in) = {
+        let (fact_count, mut counts, snapshot, serving) = {
             let book = self.book.lock();
             let teams = teams(&book.directory, company_id, now);
             let mut queues: BTreeMap<QueueId, LiveQueue> = BTreeMap::new();
-            let sheets = book.reporting.agents.sheets();
-            let mut signed_in: BTreeMap<QueueId, u64> = BTreeMap::new();
+            let agents = &book.reporting.agents;
+            let mut serving: BTreeMap<QueueId, u32> = BTreeMap::new();
             for (queue_id, (name, team)) in &teams {
-                let sessions =
-                    team.iter().filter_map(|it| Some((sheets.get(it)?, sheets.get(it)?.session.as_ref()?)));
                 let (mut count, mut ready) = (0, 0);
-                for (sheet, session) in sessions {
-                    count += 1;
-                    ready +=
-                        u32::from(session.account().activity == Activity::Idle && !sheet.devices.is_empty());
+                let by_phone =
+                    book.directory.queue(queue_id, now).is_some_and(|it| it.plan.channel == Channel::Voice);
+                for agent_id in team.iter().filter(|it| !by_phone || agents.has_device(it)) {
+                    let activity = agents.current(agent_id).map(|it| it.activity);
+                    count += u32::from(
+                        activity.is_some_and(|it| !matches!(it, WorkActivity::Paused | WorkActivity::Outage)),
+                    );
+                    ready += u32::from(agents.available(agent_id));
                 }
-                signed_in.insert(queue_id.clone(), count);
+                serving.insert(queue_id.clone(), count);
                 let queue = LiveQueue {
                     queue_id: queue_id.to_string(),
                     queue_name: name.clone(),
@@ -134,15 +138,14 @@ impl ReportingApi {
             let mut waits: Vec<LiveWait> = Vec::new();
             let live = book.reporting.contacts.live().filter(|it| it.company_id.as_ref() == Some(company_id));
             for record in live {
-                let Some(visit) = record.history.waiting().or(record.history.queues.last()) else { continue };
+                let Some(visit) = record.history.waiting().or(record.history.last_visit()) else { continue };
                 let queue = queues.entry(visit.queue_id.clone()).or_insert_with(|| LiveQueue {
                     queue_id: visit.queue_id.to_string(),
                     queue_name: visit.queue_id.to_string(),
                     ..LiveQueue::default()
                 });
                 queue.talking_count += u32::from(record.talking());
-                if visit.exit.is_none() && !matches!(visit.entry, QueueEntry::Callback | QueueEntry::Outbound)
-                {
+                if visit.exit.is_none() && !visit.entry.dials() {
                     let since = visit.entered_at.0;
                     queue.waiting_count += 1;
                     let longest = queue.longest_waiting_since_ms;
@@ -165,40 +168,48 @@ impl ReportingApi {
                 waits,
                 today: None,
             };
-            (book.fact_count(), counts, Snapshot::of(&book, company_id.clone(), today, now)?, signed_in)
+            (book.fact_count(), counts, Snapshot::of(&book, company_id.clone(), today, now)?, serving)
         };
         let mut figures = Figures::default();
-        let mut by_queue: BTreeMap<QueueId, Figures> = BTreeMap::new();
+        let mut by_queue: BTreeMap<QueueId, ServiceCounts> = BTreeMap::new();
         snapshot.each(|stays| {
-            Scope::COMPANY.count(stays).filter(|it| snapshot.covers(it)).for_each(|it| figures.add(&it));
+            Scope::COMPANY
+                .count(stays)
+                .filter(|it| snapshot.covers(it))
+                .for_each(|it| figures.add_under(&snapshot.terms, &it));
             Scope::COMPANY.count_by_queue(stays, |it| {
                 if snapshot.covers(&it) {
-                    by_queue.entry(it.wait.queue_id.clone()).or_default().add(&it);
+                    by_queue.entry(it.wait.queue_id.clone()).or_default().add(&it, &ServiceLevel::DEFAULT);
                 }
             });
         })?;
         for queue in &mut counts.queues {
             let Ok(queue_id) = queue.queue_id.parse::<QueueId>() else { continue };
-            let agents = signed_in.get(&queue_id).copied().unwrap_or_default();
-            queue.expected_wait_ms = expected_wait(queue, by_queue.get(&queue_id), agents).0;
+            let today = by_queue.get(&queue_id).copied().unwrap_or_default();
+            let expected =
+                expected_wait(queue, today, serving.get(&queue_id).copied().unwrap_or_default(), now);
+            (queue.expected_wait_ms, queue.expected_wait_unknown) =
+                (expected.unwrap_or_default().0, expected.is_none());
         }
         counts.today = Some(figures_answer(&figures));
         Ok(CachedBoard { at: Instant::now(), fact_count, counts: Arc::new(counts) })
     }
 }
 
-/// The expected wait of a new caller: the signed-in agents serve all waiting callers and the new one in turn, each for today's
-/// mean handling time.
-fn expected_wait(queue: &LiveQueue, today: Option<&Figures>, agent_count: u64) -> Millis {
-    if queue.waiting_count == 0 && queue.ready_agent_count > 0 {
-        return Millis::ZERO;
+/// The expected wait of a new caller; `None` without an estimate.
+fn expected_wait(
+    queue: &LiveQueue,
+    today: ServiceCounts,
+    serving_count: u32,
+    now: Timestamp,
+) -> Option<Millis> {
+    match queue.waiting_count {
+        0 if queue.ready_agent_count > 0 => Some(Millis::ZERO),
+        0 => today.expected_wait(0, Millis::ZERO, serving_count),
+        count => {
+            today.expected_wait(count, now.since(Timestamp(queue.longest_waiting_since_ms)), serving_count)
+        }
     }
-    let Some(today) = today.filter(|it| it.finished.handled_count > 0 && agent_count > 0) else {
-        return Millis::ZERO;
-    };
-    let handling =
-        today.finished.total_ms().0 / i64::try_from(today.finished.handled_count).unwrap_or(i64::MAX);
-    Millis(handling * (i64::from(queue.waiting_count) + 1) / i64::try_from(agent_count).unwrap_or(i64::MAX))
 }
 
 /// Streams a company's counts whenever they change, and periodically.

@@ -11,6 +11,7 @@ mod live;
 mod personal;
 mod quality;
 mod report;
+mod reported_work;
 mod screen_pop;
 mod scripts;
 mod snapshot;
@@ -385,7 +386,7 @@ impl ReportingApi {
         let callbacks = book.reporting.contacts.callbacks(&company_id).into_iter();
         let callbacks = callbacks.filter(|(_, it)| agent_id.is_empty() || promised_by(it) == *agent_id);
         let callback = |(record, it): (&ContactRecord, &PromisedCallback)| api::Callback {
-            contact: Some(record_answer(record, book.work_of(&record.contact_id))),
+            contact: Some(record_answer(record, &book.work_of(record))),
             due_at_ms: it.due_at.0,
             agent_id: promised_by(it),
             attempt_count: it.attempt_count,
@@ -428,7 +429,7 @@ impl ReportingApi {
 }
 
 fn watermarks(book: &ReportState) -> impl Iterator<Item = api::Watermark> {
-    book.watermarks.iter().map(|((log, cell), it)| api::Watermark {
+    book.watermarks.iter().filter(|(_, it)| !it.foreign).map(|((log, cell), it)| api::Watermark {
         log: log.as_str().to_owned(),
         cell: cell.0,
         position: it.position.0,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use tonic::Status;
 use trunkline_model::vocabulary::{AgentId, CompanyId, QueueId, Timestamp};
 use trunkline_reporting_api::v1::{
-    GetReportRequest, GetReportResponse, ListIntervalsRequest, ListIntervalsResponse, ReportRow,
+    self as api, GetReportRequest, GetReportResponse, ListIntervalsRequest, ListIntervalsResponse, ReportRow,
 };
 use trunkline_reporting_rules::{
     Counted, Figures, INTERVAL, IntervalCell, Period, PeriodError, Scope, Step, StepSpan,
@@ -65,6 +65,27 @@ impl ReportingApi {
         Ok(ListIntervalsResponse { cells, watermarks: snapshot.watermarks })
     }
 
+    /// The quarter-hours of a range as the report counts them for the whole company: cells without a queue. Blocks.
+    pub(crate) fn company_intervals(
+        &self,
+        company_id: &CompanyId,
+        range: (Timestamp, Timestamp),
+    ) -> Result<Vec<api::IntervalCell>, Status> {
+        let snapshot = self.snapshot(company_id.as_str(), range)?;
+        let mut cells: BTreeMap<Timestamp, (QueueId, Figures)> = BTreeMap::new();
+        snapshot.each(|stays| {
+            for it in Scope::COMPANY.count(stays).filter(|it| snapshot.covers(it)) {
+                let cell = cells.entry(it.wait.entered_at.floor_to(INTERVAL));
+                cell.or_insert_with(|| (it.wait.queue_id.clone(), Figures::default())).1.add(&it);
+            }
+        })?;
+        let cell = |(from, (any_queue, figures))| api::IntervalCell {
+            queue_id: String::new(),
+            ..cell_answer(&IntervalCell::of(company_id.clone(), from, any_queue, &figures))
+        };
+        Ok(cells.into_iter().map(cell).collect())
+    }
+
     pub(super) fn report(&self, request: &GetReportRequest) -> Result<GetReportResponse, Status> {
         let queue_id = optional::<QueueId>(&request.queue_id)?;
         let agent_id = optional::<AgentId>(&request.agent_id)?;
@@ -99,8 +120,8 @@ impl ReportingApi {
             let step = steps.partition_point(|it| it.to <= counted.wait.entered_at);
             let Some(of_step) = rows.get_mut(step).filter(|_| snapshot.covers(counted)) else { return };
             match of_step.get_mut(group) {
-                Some(figures) => figures.add(counted),
-                None => of_step.entry(group.to_owned()).or_default().add(counted),
+                Some(figures) => figures.add_under(&snapshot.terms, counted),
+                None => of_step.entry(group.to_owned()).or_default().add_under(&snapshot.terms, counted),
             }
         };
         // The total is no sum of rows: a contact may be in the rows of several queues and agents.
@@ -108,7 +129,7 @@ impl ReportingApi {
         let scope = Scope { queues: queue_id.as_slice(), agent_id: agent_id.as_ref() };
         snapshot.each(|stays| {
             for counted in scope.count(stays).filter(|it| snapshot.covers(it)) {
-                total.add(&counted);
+                total.add_under(&snapshot.terms, &counted);
                 if matches!(by, By::Nothing) {
                     add_to_row("", &counted);
                 }

@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, QueueId, Timest
 use trunkline_proto::convert::script_page;
 use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_api::v1::script_service_server::ScriptService;
-use trunkline_reporting_rules::{ContactHandlings, SavedAnswers};
+use trunkline_reporting_rules::{ContactWork, SavedAnswers};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::platform::Platform;
@@ -121,7 +121,7 @@ pub(super) fn scripts_of(
 ) -> Vec<Script> {
     let connected_at =
         book.reporting.contacts.get(contact_id).and_then(|it| Some(it.history.handlers().next()?.began_at));
-    let work = book.work_of(contact_id);
+    let work = &book.reporting.agents.work.of_contact(contact_id).annotations;
     let answered = |script: &Script| work.values().any(|it| it.answers.contains_key(&script.script_id));
     let scripts =
         book.directory.scripts(connected_at.unwrap_or(now)).filter(|it| it.company_id == *company_id);
@@ -147,8 +147,8 @@ pub(super) fn desk_script(script: &Script, saved: &[api::ScriptAnswers]) -> api:
 }
 
 /// What was saved last of each script, by any agent. Its one answer is the sealed whole, until [`split_opened`].
-pub(super) fn sealed_answers(handlings: &ContactHandlings) -> Vec<api::ScriptAnswers> {
-    let mut all: Vec<_> = handlings.values().flat_map(|it| &it.answers).collect();
+pub(super) fn sealed_answers(work: &ContactWork) -> Vec<api::ScriptAnswers> {
+    let mut all: Vec<_> = work.annotations.values().flat_map(|it| &it.answers).collect();
     all.sort_by_key(|(_, it)| it.saved_at);
     let last: BTreeMap<_, &SavedAnswers> = all.into_iter().collect();
     let answers = last.into_iter().map(|(script_id, it)| api::ScriptAnswers {

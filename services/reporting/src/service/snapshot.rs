@@ -1,9 +1,9 @@
 //! A company's visits at one moment, from memory and store together.
 
 use tonic::Status;
-use trunkline_model::vocabulary::{CompanyId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 use trunkline_reporting_api::v1 as api;
-use trunkline_reporting_rules::{Counted, CountedVisit, Definitions, Scope, stays};
+use trunkline_reporting_rules::{Counted, CountedVisit, Definitions, Scope, TermVersion, stays};
 
 use super::{ReportingApi, unreadable, watermarks};
 use crate::book::ReportState;
@@ -14,6 +14,8 @@ pub(super) struct Snapshot {
     pub company_id: CompanyId,
     pub company_name: String,
     pub definitions: Definitions,
+    /// The company's terms at the end of the range, or now, with their earlier versions.
+    pub terms: Vec<Vec<TermVersion>>,
     /// How far the contacts log was read.
     pub watermarks: Vec<api::Watermark>,
     range: (Timestamp, Timestamp),
@@ -46,7 +48,7 @@ impl Snapshot {
         let (past, records) = book.whole().map_err(|error| unreadable(&error))?;
         let records =
             records.filter(|record| record.history.queues.iter().any(|it| it.company_id == company_id));
-        let here = records.map(|record| stays(record, &book.reporting.agents.handlings, now));
+        let here = records.map(|record| stays(record, &book.reporting.agents, now));
         let wanted = |it: &CountedVisit| it.company_id == company_id && within(range, it.measured.entered_at);
         let here = here.filter(|stays| stays.iter().any(wanted));
         let here = here.collect();
@@ -54,6 +56,7 @@ impl Snapshot {
         Ok(Self {
             company_name: company.map_or_else(|| company_id.to_string(), |it| it.name.clone()),
             definitions: book.reporting.definitions.clone(),
+            terms: book.reporting.definitions.agreements.terms(&company_id, now.min(range.1 - Millis(1))),
             watermarks: watermarks(book).filter(|it| it.log == "contacts").collect(),
             company_id,
             range,

@@ -1,12 +1,12 @@
 //! Timesheets as spans, for adherence.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use tonic::{Request, Response, Status};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 use trunkline_reporting_api::v1::activity_span_service_server::ActivitySpanService;
 use trunkline_reporting_api::v1::{self as api, ListActivitySpansRequest, ListActivitySpansResponse};
-use trunkline_reporting_rules::{Activity, ActivitySpan, INTERVAL};
+use trunkline_reporting_rules::{ActivitySpan, INTERVAL, SpanActivity};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::{ReportingApi, unreadable};
@@ -39,54 +39,58 @@ impl ReportingApi {
             ));
         }
         self.complete()?;
-        let mut agents: BTreeMap<AgentId, Vec<ActivitySpan>> = BTreeMap::new();
-        for text in &request.agent_ids {
-            agents.insert(
-                AgentId::parse(text).map_err(|error| invalid("MALFORMED_ID", error.to_string()))?,
-                Vec::new(),
-            );
-        }
+        let agents = request.agent_ids.iter().map(|it| AgentId::parse(it)).collect::<Result<_, _>>();
+        let agents = agents.map_err(|error| invalid("MALFORMED_ID", error.to_string()))?;
+        let answer = |(agent_id, spans): (AgentId, Vec<ActivitySpan>)| api::AgentSpans {
+            agent_id: agent_id.to_string(),
+            spans: spans.into_iter().map(span_answer).collect(),
+        };
+        Ok(ListActivitySpansResponse {
+            agents: self.spans_of(&agents, from, to)?.into_iter().map(answer).collect(),
+        })
+    }
+
+    /// The spans within `from..to`, up to now, of those agents that have any. Takes the book's lock.
+    pub(super) fn spans_of(
+        &self,
+        agents: &BTreeSet<AgentId>,
+        from: Timestamp,
+        to: Timestamp,
+    ) -> Result<BTreeMap<AgentId, Vec<ActivitySpan>>, Status> {
+        let to = to.min(self.clock.now());
+        let mut parts: BTreeMap<AgentId, Vec<ActivitySpan>> = BTreeMap::new();
         let past = {
             let book = self.book.lock();
             let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
-            for ((at, agent_id), quarter) in book.unstored(past.as_ref()) {
-                if let Some(spans) = agents.get_mut(agent_id).filter(|_| from < *at + INTERVAL && *at < to) {
-                    spans.extend_from_slice(&quarter.spans);
+            let open = book.reporting.agents.open_quarters(from..to, |it| agents.contains(it));
+            for ((at, agent_id), quarter) in book.unstored(past.as_ref()).chain(&open) {
+                if agents.contains(agent_id) && from < *at + INTERVAL && *at < to {
+                    parts.entry(agent_id.clone()).or_default().extend_from_slice(&quarter.spans);
                 }
-            }
-            for (agent_id, spans) in &mut agents {
-                let ongoing = book.reporting.agents.sheets().get(agent_id).map(|sheet| sheet.unbooked(to));
-                spans.extend(ongoing.unwrap_or_default().into_values().flat_map(|it| it.spans));
             }
             past
         };
-        let mut answer = ListActivitySpansResponse::default();
-        for (agent_id, mut parts) in agents {
-            if let Some(past) = &past {
-                parts.extend(
-                    past.agent_quarters(&agent_id, from, to).map_err(|error| unreadable(&error))?.spans,
-                );
-            }
-            parts.sort_by_key(|it| it.from);
-            let mut spans = Vec::new();
-            parts
-                .into_iter()
-                .filter(|it| from < it.to && it.from < to)
-                .for_each(|it| it.append_to(&mut spans));
-            let span = |it: ActivitySpan| api::ActivitySpan {
-                from_ms: it.from.max(from).0,
-                to_ms: it.to.min(to).0,
-                engaged: it.activity == Activity::Talk,
-                paused: it.activity == Activity::Paused,
-                reason: it.reason,
-            };
+        let mut all = BTreeMap::new();
+        for agent_id in agents {
+            let stored = past.as_ref().map(|it| it.agent_quarters(agent_id, from, to)).transpose();
+            let mut spans = stored.map_err(|error| unreadable(&error))?.unwrap_or_default().spans;
+            parts.remove(agent_id).into_iter().flatten().for_each(|it| it.add_to(&mut spans));
+            spans.iter_mut().for_each(|it| (it.from, it.to) = (it.from.max(from), it.to.min(to)));
+            spans.retain(|it| it.from < it.to);
             if !spans.is_empty() {
-                answer.agents.push(api::AgentSpans {
-                    agent_id: agent_id.to_string(),
-                    spans: spans.into_iter().map(span).collect(),
-                });
+                all.insert(agent_id.clone(), spans);
             }
         }
-        Ok(answer)
+        Ok(all)
+    }
+}
+
+fn span_answer(it: ActivitySpan) -> api::ActivitySpan {
+    let span = api::ActivitySpan { from_ms: it.from.0, to_ms: it.to.0, ..api::ActivitySpan::default() };
+    match it.activity {
+        SpanActivity::Engaged => api::ActivitySpan { engaged: true, ..span },
+        SpanActivity::Outage => api::ActivitySpan { outage: true, ..span },
+        SpanActivity::Paused(reason) => api::ActivitySpan { paused: true, reason, ..span },
+        SpanActivity::Idle => span,
     }
 }

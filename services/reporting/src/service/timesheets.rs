@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use tonic::Status;
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 use trunkline_reporting_api::v1::{ListTimesheetsRequest, ListTimesheetsResponse, TimesheetLine};
-use trunkline_reporting_rules::{Account, INTERVAL, Quarter, Timesheet};
+use trunkline_reporting_rules::{Account, INTERVAL, Quarter, Quarters, Timesheet};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 
 use super::report::optional;
 use super::{ReportingApi, unreadable};
+use crate::store::StoreSnapshot;
 
 /// The longest day has 25 hours.
 const DAY_MAX: Millis = Millis(25 * 3_600_000);
@@ -52,18 +53,22 @@ impl ReportingApi {
             let message = "by_quarter needs from_ms and until_ms, a day apart at most";
             return Err(status_of(RejectionKind::InvalidArgument, "MALFORMED_PERIOD", message));
         }
-        let (mut all, mut quarter) = (Vec::new(), from);
-        while quarter < to {
-            let end = quarter + INTERVAL;
-            for (agent_id, sum) in self.within(quarter, end.0)? {
-                if wanted.is_none_or(|it| *it == agent_id) {
-                    let lines = lines(&agent_id, sum).into_iter();
-                    all.extend(lines.map(|it| TimesheetLine { from_ms: quarter.0, ..it }));
+        if to <= from {
+            return Ok(Vec::new());
+        }
+        let (past, mut quarters) = self.in_memory(from, to)?;
+        if let Some(past) = past {
+            for at in (from.0..to.0).step_by(INTERVAL.0 as usize).map(Timestamp) {
+                for (agent_id, quarter) in past.quarters(at, at + INTERVAL).map_err(|it| unreadable(&it))? {
+                    quarters.entry((at, agent_id)).or_default().merge(&quarter);
                 }
             }
-            quarter = end;
         }
-        Ok(all)
+        let ours = quarters.into_iter().filter(|((_, agent_id), _)| wanted.is_none_or(|it| it == agent_id));
+        let dated = |((at, agent_id), sum): ((Timestamp, AgentId), Quarter)| {
+            lines(&agent_id, sum).into_iter().map(move |it| TimesheetLine { from_ms: at.0, ..it })
+        };
+        Ok(ours.flat_map(dated).collect())
     }
 
     fn since_ever(&self, until_ms: i64) -> BTreeMap<AgentId, Quarter> {
@@ -72,51 +77,52 @@ impl ReportingApi {
             0 => book.reporting.agents.newest_at().unwrap_or_default(),
             until_ms => Timestamp(until_ms),
         };
-        let sum = |(agent_id, sheet): (&AgentId, &Timesheet)| {
-            let Timesheet { booked, contact_time, .. } = sheet.until(until);
-            (agent_id.clone(), Quarter { booked, contact_time, spans: Vec::new() })
+        let sum = |(agent_id, Timesheet { booked, contact_time, .. })| {
+            (agent_id, Quarter { booked, contact_time, spans: Vec::new() })
         };
-        book.reporting.agents.sheets().iter().map(sum).collect()
+        book.reporting.agents.sheets_until(until).into_iter().map(sum).collect()
     }
 
-    /// Booked time is kept by quarter-hours, so a period consists of whole ones.
     fn within(&self, from: Timestamp, until_ms: i64) -> Result<BTreeMap<AgentId, Quarter>, Status> {
-        let now = self.clock.now();
-        let to = if until_ms == 0 { now.floor_to(INTERVAL) + INTERVAL } else { Timestamp(until_ms) };
-        if from.floor_to(INTERVAL) != from || to.floor_to(INTERVAL) != to || to <= from {
-            let message = "from_ms and until_ms must be whole quarter-hours, and until_ms the later one";
-            return Err(status_of(RejectionKind::InvalidArgument, "MALFORMED_PERIOD", message));
+        let to =
+            if until_ms == 0 { self.clock.now().floor_to(INTERVAL) + INTERVAL } else { Timestamp(until_ms) };
+        if to.floor_to(INTERVAL) != to || to <= from {
+            return Err(not_whole_quarters());
         }
-        let (past, mut sums) = {
-            let book = self.book.lock();
-            let mut sums: BTreeMap<AgentId, Quarter> = BTreeMap::new();
-            let agents = &book.reporting.agents;
-            let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
-            for ((at, agent_id), quarter) in book.unstored(past.as_ref()) {
-                if from <= *at && *at < to {
-                    sums.entry(agent_id.clone()).or_default().merge(quarter);
-                }
-            }
-            // Ongoing activities are not booked yet.
-            for (agent_id, sheet) in agents.sheets() {
-                for (_, quarter) in sheet.unbooked(now.min(to)).range(from..to) {
-                    sums.entry(agent_id.clone()).or_default().merge(quarter);
-                }
-            }
-            (past, sums)
-        };
-        if let Some(past) = past {
-            for (agent_id, quarter) in past.quarters(from, to).map_err(|error| unreadable(&error))? {
-                sums.entry(agent_id).or_default().merge(&quarter);
-            }
+        let (past, quarters) = self.in_memory(from, to)?;
+        let stored = past.map(|it| it.quarters(from, to)).transpose().map_err(|error| unreadable(&error))?;
+        let mut sums = stored.unwrap_or_default();
+        for ((_, agent_id), quarter) in quarters {
+            sums.entry(agent_id).or_default().merge(&quarter);
         }
         Ok(sums)
     }
+
+    /// The time of the quarter-hours that begin in `from..to`, finished or not, and the snapshot that has the rest.
+    fn in_memory(&self, from: Timestamp, to: Timestamp) -> Result<(Option<StoreSnapshot>, Quarters), Status> {
+        if from.floor_to(INTERVAL) != from {
+            return Err(not_whole_quarters());
+        }
+        let end = (to - Millis(1)).floor_to(INTERVAL) + INTERVAL;
+        let book = self.book.lock();
+        let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
+        let mut quarters = book.reporting.agents.open_quarters(from..end.min(self.clock.now()), |_| true);
+        for (key, quarter) in book.unstored(past.as_ref()).filter(|((at, _), _)| (from..to).contains(at)) {
+            quarters.entry(key.clone()).or_default().merge(quarter);
+        }
+        Ok((past, quarters))
+    }
+}
+
+/// Booked time is kept by quarter-hours, so a period consists of whole ones.
+fn not_whole_quarters() -> Status {
+    let message = "from_ms and until_ms must be whole quarter-hours, and until_ms the later one";
+    status_of(RejectionKind::InvalidArgument, "MALFORMED_PERIOD", message)
 }
 
 pub(super) fn lines(agent_id: &AgentId, sum: Quarter) -> Vec<TimesheetLine> {
     let Quarter { mut booked, contact_time, .. } = sum;
-    // A contact that never had precedence over concurrent ones has only contact time.
+    // An account whose slices had no share of the agent has only contact time.
     for account in contact_time.keys() {
         booked.entry(account.clone()).or_default();
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use prost::Message;
 use redb::{ReadableTable, Table, WriteTransaction};
 use trunkline_model::vocabulary::{ContactEndCause, Timestamp};
-use trunkline_reporting_rules::{ContactHandlings, ContactRecord, stays_with};
+use trunkline_reporting_rules::{ContactRecord, ContactWork, stays_with};
 
 use super::columns::{
     ABANDONED, ANSWERED, CHUNK_LEN, GONE, IndexRow, LEFT, Row as _, StayLine, ids, number_entry, put_id,
@@ -243,7 +243,7 @@ pub(super) fn outcome_of(record: &ContactRecord) -> u8 {
     }
 }
 
-fn line_of(names: &Names, record: &ContactRecord, work: &ContactHandlings, begin: i64) -> IndexRow {
+fn line_of(names: &Names, record: &ContactRecord, work: &ContactWork, begin: i64) -> IndexRow {
     IndexRow {
         arrived: short(record.arrived_at.0 - begin),
         waited: short(record.waited_ms().0),

@@ -74,6 +74,7 @@ pub struct WorkLine {
     /// Waiting for the customer to answer.
     pub dialling: u32,
     pub wrap_up: u32,
+    pub outage: u32,
     /// Whether the agent handled, transferred, assisted and held, each 0 or 1.
     pub counts: [u8; 4],
 }
@@ -94,6 +95,8 @@ pub struct ResponseLine {
     pub from: u32,
     pub duration: u32,
     pub answered: bool,
+    /// The position of its result in `CompletionResult::ALL`, from 1; zero for none.
+    pub closed: u32,
 }
 
 /// A numeric key for a wrap-up code; zero for none. Codes may be free text, so the name table would grow without bound.
@@ -172,9 +175,9 @@ impl Row for WorkLine {
     const WIDTH: usize = StayLine::WIDTH;
 
     fn put(&self, rows: &mut Vec<u8>) {
-        let Self { line, agent, talk, hold, consult, dialling, wrap_up, counts } = *self;
+        let Self { line, agent, talk, hold, consult, dialling, wrap_up, outage, counts } = *self;
         let counts = u32::from_le_bytes(counts);
-        put(rows, &[line, agent, talk, hold, consult, dialling, wrap_up, counts, 0, 0], WORK);
+        put(rows, &[line, agent, talk, hold, consult, dialling, wrap_up, counts, outage, 0], WORK);
     }
 
     fn get(row: &[u8]) -> Self {
@@ -186,6 +189,7 @@ impl Row for WorkLine {
             consult: number(row, 4),
             dialling: number(row, 5),
             wrap_up: number(row, 6),
+            outage: number(row, 8),
             counts: number(row, 7).to_le_bytes(),
         }
     }
@@ -195,8 +199,8 @@ impl Row for ResponseLine {
     const WIDTH: usize = StayLine::WIDTH;
 
     fn put(&self, rows: &mut Vec<u8>) {
-        let Self { line, agent, kind, channel, from, duration, answered } = *self;
-        put(rows, &[line, agent, kind, channel, from, duration, u32::from(answered), 0, 0, 0], RESPONSE);
+        let Self { line, agent, kind, channel, from, duration, answered, closed } = *self;
+        put(rows, &[line, agent, kind, channel, from, duration, u32::from(answered), closed, 0, 0], RESPONSE);
     }
 
     fn get(row: &[u8]) -> Self {
@@ -208,6 +212,7 @@ impl Row for ResponseLine {
             from: number(row, 4),
             duration: number(row, 5),
             answered: number(row, 6) != 0,
+            closed: number(row, 7),
         }
     }
 }

@@ -12,6 +12,7 @@ mod names;
 mod numbers;
 mod pages;
 mod read;
+mod reported;
 mod retention;
 mod stays;
 mod summary;

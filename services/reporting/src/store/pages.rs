@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use redb::ReadableTable;
 use trunkline_model::contact::Origin;
 use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, QueueId, Timestamp};
-use trunkline_reporting_rules::{ContactHandlings, ContactRecord, DrillDown, stays_with};
+use trunkline_reporting_rules::{ContactRecord, ContactWork, DrillDown, stays_with};
 use trunkline_runtime_host::key_store::KeyStore;
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact, outcome_of, read_head, short};
@@ -65,7 +65,7 @@ fn outcome_code(word: &str) -> Option<u8> {
 }
 
 impl ContactFilter {
-    pub fn matches(&self, record: &ContactRecord, work: &ContactHandlings, now: Timestamp) -> bool {
+    pub fn matches(&self, record: &ContactRecord, work: &ContactWork, now: Timestamp) -> bool {
         let outcome = || match (self.outcome.as_str(), record.end) {
             ("", _) => true,
             ("live", end) => end.is_none(),

@@ -4,20 +4,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use redb::{ReadTransaction, ReadableTable};
+use trunkline_model::kernel::restored;
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, LogName, Position, Timestamp};
-use trunkline_reporting_rules::{ContactRecord, CountedVisit, INTERVAL, Quarter, Timesheet};
-use trunkline_runtime_host::store::RebuildSignal;
+use trunkline_reporting_rules::{ContactRecord, CountedVisit, INTERVAL, Quarter};
+use trunkline_runtime_host::store::{RebuildSignal, Schema as _};
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact};
+use super::columns::{IndexRow, Row as _};
 use super::names::Names;
 use super::numbers::NumberCache;
 use super::stays::{self, StayDecoder};
 use super::tables::{
-    CLOSED, ChunkKey, HEADS, MARKS, META, OPEN, QUARTERS, REBUILT_KEY, SHEETS, STAYS, TAKEN_OUT_KEY,
-    VOICEMAILS,
+    CLOSED, ChunkKey, HEADS, LINES, MARKS, META, OPEN, OPEN_WORK, QUARTERS, REBUILT_KEY, SHEETS, STAYS,
+    TAKEN_OUT_KEY, VOICEMAILS,
 };
 use super::write::{Recalled, TakenOutRow, set_hash, stored_number};
-use super::{Store, StoreError, bad_row, failed};
+use super::{ReportSchema, Store, StoreError, bad_row, failed};
 use crate::book::{ReportState, Watermark};
 use crate::rows::{FolderRow, QuarterRow, RowError, SheetRow, StoredContact, WatermarkRow, unseal};
 
@@ -68,9 +70,20 @@ impl Store {
         let sheets = past.read.open_table(SHEETS).map_err(failed("read"))?;
         for entry in sheets.iter().map_err(failed("read"))? {
             let (key, row) = entry.map_err(failed("read"))?;
-            let sheet = unseal::<SheetRow>(row.value()).and_then(Timesheet::try_from);
             let agent_id = AgentId::parse(key.value()).map_err(RowError::Id).map_err(bad_row(key.value()))?;
-            book.reporting.agents.restore_sheet(agent_id, sheet.map_err(bad_row(key.value()))?);
+            let row = unseal::<SheetRow>(row.value()).and_then(|it| it.decode(&agent_id));
+            let (sheet, state) = row.map_err(bad_row(key.value()))?;
+            book.reporting.agents.fold.restore_agent(agent_id.clone(), state);
+            book.reporting.agents.restore_sheet(agent_id, sheet);
+        }
+        let open_work = past.read.open_table(OPEN_WORK).map_err(failed("read"))?;
+        for entry in open_work.iter().map_err(failed("read"))? {
+            let (key, row) = entry.map_err(failed("read"))?;
+            let contact_id =
+                ContactId::parse(key.value()).map_err(RowError::Id).map_err(bad_row(key.value()))?;
+            let state =
+                ReportSchema::unseal(row.value()).and_then(|it| restored(it).ok_or(RowError::Field("state")));
+            book.reporting.agents.fold.restore_contact(contact_id, state.map_err(bad_row(key.value()))?);
         }
         let marks = past.read.open_table(MARKS).map_err(failed("read"))?;
         for entry in marks.iter().map_err(failed("read"))? {
@@ -83,7 +96,9 @@ impl Store {
             let partition = partition.ok_or(RowError::Field("log")).map_err(bad_row(key.value()))?;
             let newest_at = row.newest_at.map(Timestamp);
             let (position, fact_count) = (Position(row.position), row.fact_count);
-            book.restore_mark(partition, Watermark { position, fence: row.fence(), newest_at, fact_count });
+            let mark =
+                Watermark { position, fence: row.fence(), newest_at, fact_count, foreign: row.foreign };
+            book.restore_mark(partition, mark, row.clock.map(Timestamp).or(newest_at));
         }
         let meta = past.read.open_table(META).map_err(failed("read"))?;
         let rebuilt_at = meta.get(REBUILT_KEY).map_err(failed("read"))?;
@@ -92,7 +107,7 @@ impl Store {
         if let Some(row) = meta.get(TAKEN_OUT_KEY).map_err(failed("read"))? {
             let row: TakenOutRow = unseal(row.value()).map_err(bad_row(TAKEN_OUT_KEY))?;
             *book.reporting.contacts.taken_out() = set_hash(&row.contacts);
-            *book.reporting.agents.handlings.taken_out() = set_hash(&row.work);
+            *book.reporting.agents.work.taken_out() = set_hash(&row.work);
         }
         Ok(book)
     }
@@ -180,6 +195,35 @@ impl StoreSnapshot {
         Ok(())
     }
 
+    /// When the company's first stored contact arrived; the beginning of that day if retention has left only its visits.
+    pub fn first_arrival(&self, company_id: &CompanyId) -> Result<Option<Timestamp>, StoreError> {
+        self.noted(self.read_first_arrival(company_id))
+    }
+
+    fn read_first_arrival(&self, company_id: &CompanyId) -> Result<Option<Timestamp>, StoreError> {
+        let Some(company) = self.names.find(company_id.as_str()) else { return Ok(None) };
+        let heads = self.read.open_table(HEADS).map_err(failed("read"))?;
+        let lines = self.read.open_table(LINES).map_err(failed("read"))?;
+        let mut first: Option<Timestamp> = None;
+        for entry in
+            heads.range((company, i32::MIN, 0)..=(company, i32::MAX, u32::MAX)).map_err(failed("read"))?
+        {
+            let (key, head) = entry.map_err(failed("read"))?;
+            let begin = i64::from(key.value().1) * DAY_MS;
+            if first.is_some_and(|at| at.0 <= begin) {
+                break;
+            }
+            let head: HeadRow = unseal(head.value()).map_err(bad_row("a chunk"))?;
+            let arrived = match lines.get(key.value()).map_err(failed("read"))? {
+                Some(rows) => IndexRow::all(intact(rows.value(), head.lines_sum)?).map(|it| it.arrived).min(),
+                None => None,
+            };
+            let at = Timestamp(begin + i64::from(arrived.unwrap_or(0)));
+            first = Some(first.map_or(at, |it| it.min(at)));
+        }
+        Ok(first)
+    }
+
     /// The closed contacts of a company whose callers left a message before `before` (when, then id), newest first.
     pub fn voicemails(
         &self,
@@ -224,7 +268,7 @@ impl StoreSnapshot {
             while at <= to {
                 if let Some(row) = table.get((at.0, agent_id.as_str())).map_err(failed("read"))? {
                     let quarter = unseal::<QuarterRow>(row.value()).and_then(Quarter::try_from);
-                    sum.append(&quarter.map_err(bad_row("a timesheet"))?);
+                    sum.merge_with_spans(&quarter.map_err(bad_row("a timesheet"))?);
                 }
                 at = at + INTERVAL;
             }

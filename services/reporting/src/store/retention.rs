@@ -131,8 +131,10 @@ impl StoreSnapshot {
 
 fn has_clear_value(folder: &StoredContact) -> bool {
     let mut values: Vec<&str> =
-        folder.work.values().flat_map(|it| &it.notes).map(|(_, text)| text.as_str()).collect();
-    values.extend(folder.work.values().flat_map(|it| it.answers.values()).map(|it| it.answers.as_str()));
+        folder.work.annotations.values().flat_map(|it| &it.notes).map(|(_, text)| text.as_str()).collect();
+    values.extend(
+        folder.work.annotations.values().flat_map(|it| it.answers.values()).map(|it| it.answers.as_str()),
+    );
     if let Some(record) = &folder.record {
         values.extend(record.caller.iter().chain(&record.callback_number).map(PhoneNumber::reveal));
         values.extend(
@@ -147,8 +149,7 @@ fn remove_personal(folder: &mut StoredContact) {
         (record.caller, record.callback_number, record.about) = (None, None, None);
         record.sip_call_id.clear();
     }
-    folder.work.values_mut().for_each(|it| it.notes.clear());
-    folder.work.values_mut().for_each(|it| it.answers.clear());
+    folder.work.annotations.clear();
     // Its facts have the caller's number.
     folder.story.clear();
 }

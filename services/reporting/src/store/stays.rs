@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::str::FromStr;
 
 use trunkline_model::contact::QueueEntry;
-use trunkline_model::facts::FlowOutReason;
+use trunkline_model::facts::{CompletionResult, FlowOutReason};
 use trunkline_model::vocabulary::{
     AgentId, Channel, CompanyId, IdError, Millis, QueueId, ResponseKind, Timestamp,
 };
-use trunkline_reporting_rules::{CountedVisit, Measured, ResponseTime, VisitExit, Work};
+use trunkline_reporting_rules::{CountedVisit, Measured, ResponseTime, VisitExit, WorkTotals};
 
 use super::chunks::short;
 use super::columns::{GONE, RESPONSE, ResponseLine, Row as _, StayLine, WORK, WorkLine};
@@ -62,6 +62,7 @@ pub(super) fn put(rows: &mut Vec<u8>, names: &Names, stay: &CountedVisit, line: 
             consult: short(work.consult_ms.0),
             dialling: short(work.dialling_ms.0),
             wrap_up: short(work.wrap_up_ms.0),
+            outage: short(work.outage_ms.0),
             counts: counts.map(|count| u8::from(count > 0)),
         };
         row.put(rows);
@@ -75,14 +76,15 @@ pub(super) fn put(rows: &mut Vec<u8>, names: &Names, stay: &CountedVisit, line: 
             from: short(time.from.0 - begin),
             duration: short(time.duration_ms().0),
             answered: time.answered,
+            closed: time.closed.map_or(0, |it| it as u32 + 1),
         };
         row.put(rows);
     }
 }
 
 /// The work that a visit without work lines stands for.
-fn sole_work(it: &Measured) -> Option<(AgentId, Work)> {
-    Some((it.agent_id.clone()?, Work::of_sole_handler(it.talk_ms, it.hold_ms, it.wrap_up_ms)))
+fn sole_work(it: &Measured) -> Option<(AgentId, WorkTotals)> {
+    Some((it.agent_id.clone()?, WorkTotals::of_sole_handler(it.talk_ms, it.hold_ms, it.wrap_up_ms)))
 }
 
 #[derive(Clone, Copy)]
@@ -173,11 +175,14 @@ impl<'a> StayDecoder<'a> {
         let bad = |field| bad_row("a response time")(RowError::Field(field));
         let channel = *Channel::ALL.get(row.channel as usize).ok_or_else(|| bad("channel"))?;
         let from = Timestamp(begin + i64::from(row.from));
+        let result =
+            |index: u32| CompletionResult::ALL.get(index as usize).copied().ok_or_else(|| bad("result"));
         let time = ResponseTime {
             kind: *ResponseKind::ALL.get(row.kind as usize).ok_or_else(|| bad("kind"))?,
             from,
             to: from + millis(row.duration),
             answered: row.answered,
+            closed: row.closed.checked_sub(1).map(result).transpose()?,
             agent_id: (row.agent != 0)
                 .then(|| parsed(self.names, &mut self.agents, row.agent))
                 .transpose()?,
@@ -227,14 +232,15 @@ fn millis(stored: u32) -> Millis {
     Millis(i64::from(stored))
 }
 
-fn work(row: &WorkLine) -> Work {
+fn work(row: &WorkLine) -> WorkTotals {
     let [handled_count, transferred_count, consulted_count, held_count] = row.counts.map(u64::from);
-    Work {
+    WorkTotals {
         talk_ms: millis(row.talk),
         hold_ms: millis(row.hold),
         consult_ms: millis(row.consult),
         dialling_ms: millis(row.dialling),
         wrap_up_ms: millis(row.wrap_up),
+        outage_ms: millis(row.outage),
         handled_count,
         transferred_count,
         consulted_count,

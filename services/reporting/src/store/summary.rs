@@ -15,8 +15,8 @@ use super::tables::{HEADS, LINES, META, QUARTERS, STAYS};
 use super::{StoreError, StoreSnapshot, bad_row, failed};
 use crate::rows::{QuarterRow, unseal};
 
-/// The figures of stores before this version are approximate.
-const EXACT_SINCE: u8 = 7;
+/// The figures of stores before this version are approximate, or follow other rules than a recount.
+const EXACT_SINCE: u8 = 10;
 
 impl StoreSnapshot {
     /// Adds every closed contact and all booked time to `summary`.

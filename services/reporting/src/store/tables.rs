@@ -18,6 +18,8 @@ pub const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
 pub const OPEN: TableDefinition<&str, &[u8]> = TableDefinition::new("open");
 /// The stored data of finished contacts, by contact.
 pub const CLOSED: TableDefinition<&str, &[u8]> = TableDefinition::new("closed");
+/// What the fold of work holds of each contact, also of other cells: a saved `ContactState`.
+pub const OPEN_WORK: TableDefinition<&str, &[u8]> = TableDefinition::new("open_work");
 /// Timesheets, by agent.
 pub const SHEETS: TableDefinition<&str, &[u8]> = TableDefinition::new("sheets");
 /// Booked time, by quarter-hour and agent.
@@ -40,14 +42,17 @@ pub const STAYS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("stays"
 
 impl Schema for ReportSchema {
     const NAME: &'static str = "report store";
-    const VERSION: u8 = 9;
+    const VERSION: u8 = 10;
     /// Version 5 has no checksums of columns, and version 6 no segments, results or notes: their figures are approximate.
     /// Version 7 has no response times, and counts closed digital contacts as calls in the channel mix.
     /// Version 8 has the same rows as 9, but a stop during a checkpoint may have stored contacts twice.
+    /// Version 9 has no work slices (`rows/work_v9.rs`), and no visits for consultations.
+    ///
+    /// The saved states of `trunkline_work` have no versions of their own, so a change to them needs a new version here.
     const VERSION_READ_MIN: u8 = 5;
 
     fn create_tables(write: &WriteTransaction) -> Result<(), TableError> {
-        for table in [MARKS, OPEN, CLOSED, SHEETS] {
+        for table in [MARKS, OPEN, OPEN_WORK, CLOSED, SHEETS] {
             write.open_table(table)?;
         }
         for table in [HEADS, LINES, NUMBERS, IDS, STAYS] {
@@ -56,5 +61,9 @@ impl Schema for ReportSchema {
         write.open_table(QUARTERS)?;
         write.open_table(NAMES)?;
         write.open_table(VOICEMAILS).map(drop)
+    }
+
+    fn adapt_outdated(write: &WriteTransaction) -> Result<(), TableError> {
+        write.open_table(OPEN_WORK).map(drop)
     }
 }

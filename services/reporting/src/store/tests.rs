@@ -1,5 +1,6 @@
 //! The store against the fold that keeps everything in memory.
 
+mod open_work;
 mod repeated;
 
 use std::cell::RefCell;
@@ -8,7 +9,7 @@ use std::collections::BTreeMap;
 use trunkline_invariants::{History, recount};
 use trunkline_model::contact::Origin;
 use trunkline_model::facts::{
-    AgentFact, ContactFact, Delivered, DirectoryFact, FlowOutReason, ReleaseOutcome,
+    AgentFact, ContactFact, Delivered, DirectoryFact, FlowOutReason, Outcome, ReleaseOutcome,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::kernel::Rng;
@@ -50,23 +51,37 @@ struct StoreAndModel {
     pen: FactRecorder,
     positions: BTreeMap<&'static str, u64>,
     history: History,
+    /// The time at which facts are recorded. Imported ones have occurred before it.
+    now: Timestamp,
 }
 
 impl StoreAndModel {
     fn new(path: &Path) -> Self {
         let (store, book) = Store::open_or_quarantine(path).unwrap();
         let (whole, pen, positions) = (Reporting::default(), FactRecorder::default(), BTreeMap::new());
-        Self { store, book, whole, pen, positions, history: History::default() }
+        Self { store, book, whole, pen, positions, history: History::default(), now: Timestamp(0) }
+    }
+
+    /// Opens the store again, without what no checkpoint has written.
+    fn restarted(self) -> Self {
+        let Self { store, book, whole, pen, positions, history, now } = self;
+        let path = store.file.path().to_owned();
+        drop((store, book));
+        let (store, mut book) = Store::open(&path).unwrap();
+        book.reporting.definitions = whole.definitions.clone();
+        Self { store, book, whole, pen, positions, history, now }
     }
 
     fn say<F: Folded>(
         &mut self,
         at: i64,
         facts: impl IntoIterator<Item = F>,
-        fold: fn(&mut Reporting, &trunkline_model::facts::Recorded<F>),
+        fold: fn(&mut Reporting, &Outcome<F>),
     ) -> (Cell, Delivered<F>) {
-        let outcome = self.pen.outcome(at, facts);
-        outcome.facts.iter().for_each(|event| fold(&mut self.whole, event));
+        let mut outcome = self.pen.outcome(at, facts);
+        self.now = self.now.max(Timestamp(at));
+        outcome.facts.iter_mut().for_each(|it| it.meta.recorded_at = self.now);
+        fold(&mut self.whole, &outcome);
         let position = self.positions.entry(F::LOG.as_str()).or_default();
         *position += 1;
         let delivered = Delivered { position: Position(*position), lane: String::new(), outcome };
@@ -75,17 +90,18 @@ impl StoreAndModel {
     }
 
     fn contact(&mut self, at: i64, facts: impl IntoIterator<Item = ContactFact>) {
-        let record = self.say(at, facts, |whole, event| whole.contacts.fold(event));
+        let record =
+            self.say(at, facts, |whole, it| it.facts.iter().for_each(|it| _ = whole.fold_contact(it)));
         self.history.contacts.push(record);
     }
 
     fn agent(&mut self, at: i64, facts: impl IntoIterator<Item = AgentFact>) {
-        let record = self.say(at, facts, |whole, event| whole.agents.fold(event));
+        let record = self.say(at, facts, |whole, it| _ = whole.fold_agents(it));
         self.history.agents.push(record);
     }
 
     fn directory(&mut self, at: i64, facts: impl IntoIterator<Item = DirectoryFact>) {
-        self.say(at, facts, |whole, event| whole.definitions.fold(event));
+        self.say(at, facts, |whole, it| it.facts.iter().for_each(|it| whole.definitions.fold(it)));
     }
 
     fn checkpoint(&mut self) {
@@ -118,10 +134,9 @@ impl StoreAndModel {
                 cells.entry((start, it.wait.queue_id.clone())).or_default().add(&it);
             });
         };
-        let handlings = &self.book.reporting.agents.handlings;
         let records: Vec<_> = records.collect();
         for record in &records {
-            add(&mut stays(record, handlings, Timestamp(now)));
+            add(&mut stays(record, &self.book.reporting.agents, Timestamp(now)));
         }
         let ever = (Timestamp(0), Timestamp(i64::MAX));
         past.stays(company_id, ever, &mut add).unwrap();
@@ -178,8 +193,7 @@ impl StoreAndModel {
         }
         for wanted in &wanted {
             let matches = |it: &&trunkline_reporting_rules::ContactRecord| {
-                let work =
-                    self.whole.agents.handlings.of_contact(&it.contact_id).cloned().unwrap_or_default();
+                let work = self.whole.agents.work_of(it);
                 it.company_id.as_ref() == Some(company_id) && wanted.matches(it, &work, day)
             };
             let mut expected: Vec<(Timestamp, ContactId)> = self
@@ -324,11 +338,7 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
         twins.agree(&company_id, last);
         twins.checkpoint();
         twins.agree(&company_id, last);
-        let StoreAndModel { store, book, whole, pen, positions, history } = twins;
-        drop((store, book));
-        let (store, mut book) = Store::open(&path).unwrap();
-        book.reporting.definitions = whole.definitions.clone();
-        StoreAndModel { store, book, whole, pen, positions, history }.agree(&company_id, last);
+        twins.restarted().agree(&company_id, last);
     }
 }
 
@@ -339,11 +349,18 @@ fn old_work_waits_for_its_contact_while_the_contacts_log_is_behind() {
     twins.book.follow([LogName::Agents, LogName::Contacts].map(|log| (log, Cell(0))));
     let (call, today) = (samples::call("imported"), 9 * 86_400_000);
     twins.agent(today, [signed_in(&id("agt_present"))]);
-    twins.agent(1_000, [call.accepted(), call.held(true)]);
+    // An offer that only rang is finished without the contacts log.
+    let missed = samples::call("missed");
+    twins.agent(100, [missed.reserved()]);
+    twins.agent(900, [missed.released(ReleaseOutcome::CallerGone)]);
+    twins.agent(1_000, [call.reserved(), call.accepted(), call.held(true)]);
     twins.agent(5_000, [call.released(ReleaseOutcome::Completed)]);
     twins.checkpoint();
     twins.contact(1_000, [call.arrived(), call.requested(), call.connected()]);
     twins.contact(5_000, [call.disconnected(), call.ended(ContactEndCause::Completed)]);
+    twins.contact(100, [missed.arrived(), missed.requested()]);
+    twins.contact(900, [missed.abandoned(), missed.ended(ContactEndCause::Abandoned)]);
+    assert_eq!(twins.book.reporting.agents.work, twins.whole.agents.work);
     twins.agree(&call.company_id, today);
 }
 
@@ -359,7 +376,7 @@ fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
         twins.contact(at, [call.arrived(), call.requested()]);
         let Call { agent_id, offer_id, contact_id, .. } = call.clone();
         let noted = AgentFact::ContactNoted { agent_id, offer_id, contact_id, note: "Mrs Lind".to_owned() };
-        twins.agent(at, [call.accepted(), noted, call.released(ReleaseOutcome::CallerGone)]);
+        twins.agent(at, [call.reserved(), call.accepted(), noted, call.released(ReleaseOutcome::CallerGone)]);
         twins.contact(at + 10_000, [call.abandoned(), call.ended(ContactEndCause::Abandoned)]);
     }
     twins.contact(6 * day, [samples::call("c3").arrived()]);
@@ -370,7 +387,7 @@ fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
         let mut visits = 0;
         past.stays(&company_id, (Timestamp(0), Timestamp(i64::MAX)), |_| visits += 1).unwrap();
         let ids = ["ctc_c1", "ctc_c2"].map(|it| ContactId::parse(it).unwrap());
-        let noted = |it: &StoredContact| it.work.values().any(|it| !it.notes.is_empty());
+        let noted = |it: &StoredContact| it.work.annotations.values().any(|it| !it.notes.is_empty());
         let notes = ids.each_ref().map(|it| past.folder(it).unwrap().as_ref().is_some_and(noted));
         let records = ids.map(|it| past.folder(&it).unwrap().and_then(|it| it.record));
         let callers = records.clone().map(|it| it.is_some_and(|it| it.caller.is_some()));
@@ -413,7 +430,7 @@ async fn closed_contacts_are_found_by_number_until_they_are_erased() {
         twins.contact(day + 10_000, [call.ended(ContactEndCause::Abandoned)]);
     }
     twins.contact(3 * day, [samples::call("later").arrived()]);
-    twins.agent(3 * day, [samples::call("later").accepted()]);
+    twins.agent(3 * day, [samples::call("later").reserved()]);
     twins.checkpoint();
     let found = |digits: &str, or_callback_number| {
         let wanted = ContactFilter {

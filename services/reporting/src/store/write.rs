@@ -4,17 +4,19 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 use redb::{Durability, ReadableTable, WriteTransaction};
-use trunkline_model::kernel::SetHash;
+use trunkline_model::kernel::{SetHash, saved};
 use trunkline_model::vocabulary::{AgentId, ContactId, Timestamp};
-use trunkline_reporting_rules::{HandlingIndex, Quarter};
+use trunkline_reporting_rules::{Quarter, Quarters};
+use trunkline_runtime_host::store::Schema as _;
+use trunkline_work::ContactState;
 
 use super::audio_quality::{self, AudioQuarters};
 use super::chunks::{Chunks, forget_lines};
 use super::tables::{
-    CLOSED, ChunkKey, MARKS, META, NAMES, NUMBER_KEY, OPEN, QUARTERS, REBUILT_KEY, SHEETS, TAKEN_OUT_KEY,
-    VOICEMAILS,
+    CLOSED, ChunkKey, MARKS, META, NAMES, NUMBER_KEY, OPEN, OPEN_WORK, QUARTERS, REBUILT_KEY, SHEETS,
+    TAKEN_OUT_KEY, VOICEMAILS,
 };
-use super::{Store, StoreError, bad_row, failed};
+use super::{ReportSchema, Store, StoreError, bad_row, failed};
 use crate::book::Partition;
 use crate::rows::{
     FolderRow, PlaceRow, QuarterRow, SheetRow, StoredContact, Story, WatermarkRow, seal, unseal,
@@ -35,7 +37,9 @@ pub struct Checkpoint {
     /// Records from other logs about contacts that were already evicted.
     pub late: Vec<(ContactId, Story)>,
     pub sheets: Vec<(AgentId, SheetRow)>,
-    pub quarters: BTreeMap<(Timestamp, AgentId), Quarter>,
+    /// What the fold of work holds of contacts; `None` for those that it has dropped.
+    pub open_work: Vec<(ContactId, Option<ContactState>)>,
+    pub quarters: Quarters,
     pub audio: AudioQuarters,
     /// How far each log was read.
     pub marks: Vec<(Partition, WatermarkRow)>,
@@ -58,7 +62,7 @@ impl Digest {
     fn of(contact_id: &ContactId, folder: &StoredContact) -> Self {
         let mut record = SetHash::default();
         folder.record.iter().for_each(|it| record.add(&it.state_hash()));
-        Self { record, work: HandlingIndex::hash_of(contact_id, &folder.work) }
+        Self { record, work: folder.work.digest(contact_id) }
     }
 }
 
@@ -187,6 +191,14 @@ impl Store {
         for (agent_id, sheet) in &it.sheets {
             sheets.insert(agent_id.as_str(), seal(sheet).as_slice()).map_err(failed("write"))?;
         }
+        let mut open_work = write.open_table(OPEN_WORK).map_err(failed("write"))?;
+        for (contact_id, state) in &it.open_work {
+            match state.as_ref().map(|it| ReportSchema::seal(&saved(it))) {
+                Some(row) => open_work.insert(contact_id.as_str(), row.as_slice()),
+                None => open_work.remove(contact_id.as_str()),
+            }
+            .map_err(failed("write"))?;
+        }
         let mut quarters = write.open_table(QUARTERS).map_err(failed("write"))?;
         for ((at, agent_id), added) in &it.quarters {
             let key = (at.0, agent_id.as_str());
@@ -197,7 +209,7 @@ impl Store {
                 }
                 None => Quarter::default(),
             };
-            quarter.append(added);
+            quarter.merge_with_spans(added);
             quarters.insert(key, seal(&QuarterRow::from(&quarter)).as_slice()).map_err(failed("write"))?;
         }
         let mut marks = write.open_table(MARKS).map_err(failed("write"))?;

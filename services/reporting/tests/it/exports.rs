@@ -9,9 +9,9 @@ use std::time::Duration;
 use support::*;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
-use trunkline_model::facts::{DirectoryFact, Operator};
-use trunkline_model::samples::{self, revision};
-use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_model::facts::{DirectoryFact, FlowOutReason, Operator};
+use trunkline_model::samples::{self, Call, id, revision};
+use trunkline_model::vocabulary::{ContactEndCause, Millis, Timestamp};
 use trunkline_reporting::{ExportsConfig, ReportingConfig};
 use trunkline_reporting_api::v1::export_service_client::ExportServiceClient;
 use trunkline_reporting_api::v1::{
@@ -23,12 +23,12 @@ use trunkline_runtime::grpc;
 
 type Client = ExportServiceClient<Channel>;
 
-fn client(running: &Running) -> Client {
+pub fn client(running: &Running) -> Client {
     ExportServiceClient::new(grpc::channel(&running.address))
 }
 
 /// The contacts of the day on which the samples happen.
-fn order() -> CreateExportRequest {
+pub fn order() -> CreateExportRequest {
     CreateExportRequest {
         company_id: company().to_string(),
         what: "contacts".to_owned(),
@@ -48,7 +48,7 @@ async fn schedules(client: &mut Client) -> Vec<Schedule> {
 }
 
 /// The newest export, once it is in this state.
-async fn newest(client: &mut Client, state: &str) -> Export {
+pub async fn newest(client: &mut Client, state: &str) -> Export {
     loop {
         let newest = exports(client).await.into_iter().next().unwrap();
         if newest.state == state {
@@ -59,7 +59,7 @@ async fn newest(client: &mut Client, state: &str) -> Export {
     }
 }
 
-async fn file(
+pub async fn file(
     client: &mut Client,
     company_id: &str,
     export_id: &str,
@@ -77,6 +77,45 @@ async fn file(
 
 /// Makes a good request a bad one.
 type RequestMutation<T> = fn(&mut T);
+
+#[tokio::test(flavor = "multi_thread")]
+async fn company_rows_count_a_contact_once_and_queue_rows_count_it_in_each_queue() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut scribes = LogWriters::open(&log).await;
+    let first = call(1);
+    let anna = Call { visit: 2, queue_id: id("que_support"), ..first.clone() };
+    let ben = Call {
+        visit: 3,
+        queue_id: id("que_x"),
+        offer_id: id("ofr_ben"),
+        agent_id: id("agt_ben"),
+        ..first.clone()
+    };
+    let contacts = &mut scribes.contacts;
+    contacts.write(0, [first.arrived(), first.requested()]).await;
+    contacts.write(3_000, [first.flowed_out(FlowOutReason::Overflowed), anna.requested()]).await;
+    contacts.write(7_000, [anna.connected()]).await;
+    contacts.write(10_000, [anna.consults_queue(&ben)]).await;
+    contacts.write(12_000, [ben.consultation_began()]).await;
+    contacts.write(13_000, [ben.joined(), anna.disconnected(), anna.transferred(Some(&ben))]).await;
+    contacts.write(19_000, [ben.disconnected(), ben.ended(ContactEndCause::Completed)]).await;
+    let running = Running::start(&log, dir.path(), 500).await;
+    let mut exporter = client(&running);
+    // The queue, the entered and the answered contacts, and the wait of those.
+    for (what, expected) in [
+        ("intervals", &["que_orders 1 0 0", "que_support 1 1 4000", "que_x 1 1 2000"][..]),
+        ("company_intervals", &[" 1 1 7000"]),
+    ] {
+        exporter.create_export(CreateExportRequest { what: what.to_owned(), ..order() }).await.unwrap();
+        let ready = newest(&mut exporter, "ready").await;
+        let content = file(&mut exporter, "cmp_aurora", &ready.export_id).await.unwrap().1;
+        let text = String::from_utf8(content).unwrap();
+        let cells = |line: &str| [1, 2, 3, 9].map(|nth| line.split(',').nth(nth).unwrap()).join(" ");
+        assert_eq!(text.lines().skip(1).map(cells).collect::<Vec<_>>(), expected, "{text}");
+    }
+    running.stop().await;
+}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_export_has_the_rows_of_its_period_and_outlives_the_process() {

@@ -5,6 +5,7 @@
 mod peer;
 mod support;
 
+mod amounts;
 mod audio_quality;
 mod deliveries;
 mod desk;
@@ -12,7 +13,9 @@ mod exports;
 mod intraday;
 mod periods;
 mod rebuild;
+mod reported_work;
 mod reports;
 mod responses;
 mod segments;
+mod version_9;
 mod voicemails;

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use redb::{Database, DatabaseError, ReadableTable, TableDefinition};
+use redb::{Database, DatabaseError, ReadableTable, ReadableTableMetadata, TableDefinition};
 use tonic::Code;
 use trunkline_invariants::{History, recount};
 use trunkline_model::facts::Delivered;
@@ -22,7 +22,7 @@ use trunkline_runtime_log::{ReadFrom, SharedLog, WholeLog};
 
 use crate::support::*;
 
-const META: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");
+pub const META: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");
 /// Visits in chunks, by company, day and number.
 const STAYS: TableDefinition<(u32, i32, u32), &[u8]> = TableDefinition::new("stays");
 
@@ -39,18 +39,25 @@ fn open(store: &Path) -> Database {
     }
 }
 
-fn change(store: &Path, change: impl FnOnce(&redb::WriteTransaction)) {
+pub fn change(store: &Path, change: impl FnOnce(&redb::WriteTransaction)) {
     let db = open(store);
     let write = db.begin_write().unwrap();
     change(&write);
     write.commit().unwrap();
 }
 
-fn version(store: &Path) -> u8 {
+pub fn version(store: &Path) -> u8 {
     let db = open(store);
     let write = db.begin_write().unwrap();
     let meta = write.open_table(META).unwrap();
     meta.get("version").unwrap().unwrap().value()[0]
+}
+
+/// The rows of a table whose keys are ids.
+pub fn stored_count(store: &Path, table: &str) -> u64 {
+    let db = open(store);
+    let write = db.begin_write().unwrap();
+    write.open_table(TableDefinition::<&str, &[u8]>::new(table)).unwrap().len().unwrap()
 }
 
 async fn entered(running: &mut Running) -> Result<u64, tonic::Status> {
@@ -60,12 +67,12 @@ async fn entered(running: &mut Running) -> Result<u64, tonic::Status> {
     Ok(report.total.unwrap().entered_count)
 }
 
-fn number_of(file: &Path) -> u64 {
+pub fn number_of(file: &Path) -> u64 {
     std::fs::metadata(file).unwrap().ino()
 }
 
 /// Waits until the store's file has been replaced.
-async fn replaced(store: &Path, number: u64) {
+pub async fn replaced(store: &Path, number: u64) {
     let gone = async {
         while number_of(store) == number {
             tokio::time::sleep(Duration::from_millis(5)).await;

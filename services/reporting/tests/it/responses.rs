@@ -2,13 +2,17 @@
 
 use std::time::Duration;
 
-use trunkline_model::facts::{About, Company, ContactFact, DirectoryFact, MessageAuthor};
+use trunkline_model::facts::{
+    About, Company, CompletionResult, ContactFact, DirectoryFact, MessageAuthor, ReleaseOutcome,
+};
 use trunkline_model::samples::{self, Call, id, revision};
 use trunkline_model::vocabulary::{
-    Channel, ContactEndCause, Millis, ServiceLevel, Term, TermMetric, TermPeriod,
+    Channel, ContactEndCause, Millis, ServiceLevel, Term, TermMetric, TermPeriod, Timestamp,
 };
+use trunkline_reporting::STORE_FILE;
 use trunkline_reporting_api::v1::{GetReportRequest, ListContactsRequest, ListTermsRequest};
 
+use crate::rebuild::stored_count;
 use crate::support::*;
 
 fn described(chat: &Call) -> ContactFact {
@@ -98,12 +102,16 @@ async fn a_transferred_chat_keeps_its_figures_across_restarts_and_erasure() {
     let asked = message(&anna, 1, MessageAuthor::Customer);
     writers.contacts.write(2_000, [anna.arrived(), described(&anna), asked, anna.requested()]).await;
     writers.contacts.write(10_000, [anna.connected(), message(&anna, 2, MessageAuthor::Agent)]).await;
+    writers.agents.write(10_000, [anna.reserved(), anna.accepted()]).await;
     writers.contacts.write(20_000, [message(&anna, 3, MessageAuthor::Customer)]).await;
     // The customer waits while reporting restarts.
     Running::start(&log, dir.path(), 10).await.stop().await;
     writers.contacts.write(30_000, [anna.disconnected(), anna.transferred(None), ben.requested()]).await;
+    writers.agents.write(30_000, [anna.released(ReleaseOutcome::Completed)]).await;
+    writers.agents.write(65_000, [samples::signed_in(&ben.agent_id), ben.reserved(), ben.accepted()]).await;
     writers.contacts.write(65_000, [ben.connected(), message(&ben, 4, MessageAuthor::Agent)]).await;
     writers.contacts.write(72_000, [ben.disconnected(), ben.ended(ContactEndCause::Completed)]).await;
+    writers.agents.write(72_000, [ben.released(ReleaseOutcome::Completed)]).await;
     writers.call(2, 100_000).await;
     let mut running = Running::start(&log, dir.path(), 10).await;
     check_figures(&mut running).await;
@@ -127,5 +135,65 @@ async fn a_transferred_chat_keeps_its_figures_across_restarts_and_erasure() {
     };
     tokio::time::timeout(Duration::from_secs(60), erased).await.expect("retention erases the chat");
     check_figures(&mut running).await;
+    running.stop().await;
+}
+
+/// Each agent's offered contacts, spam and contacts closed unanswered on 1 January, and the results of what the figure `spam` lists.
+async fn check_results(running: &mut Running) {
+    let (company_id, period) = (company().to_string(), "2026-01-01".to_owned());
+    let request = GetReportRequest { company_id, period, by: "agent".to_owned(), ..Default::default() };
+    let report = running.client.get_report(request).await.unwrap().into_inner();
+    let rows = report.rows.iter().map(|row| {
+        let figures = row.figures.as_ref().unwrap();
+        let resolution = figures.responses.iter().find(|it| it.kind == "resolution");
+        let closed_count = resolution.map_or(0, |it| it.closed_unanswered_count);
+        (row.agent_id.as_str(), figures.entered_count, figures.spam_count, closed_count)
+    });
+    assert_eq!(rows.collect::<Vec<_>>(), [("agt_anna", 0, 1, 0), ("agt_ben", 1, 0, 1)]);
+    let request = ListContactsRequest { figure: "spam".to_owned(), ..chats() };
+    let listed = running.client.list_contacts(request).await.unwrap().into_inner().contacts;
+    assert_eq!(listed.iter().map(|it| it.completion_result.as_str()).collect::<Vec<_>>(), ["spam"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backlog_counts_on_the_day_of_its_receipt_with_its_results_also_from_the_store() {
+    let (dir, day) = (tempfile::tempdir().unwrap(), 86_400_000);
+    let log = open_log(dir.path());
+    let mut writers = LogWriters::open(&log).await;
+    writers.directory.write(-500, [revision(2, START - 500), aurora(0)]).await;
+    // The log is two days further when the messages are read.
+    writers.contacts.write(2 * day, [call(3).arrived()]).await;
+    let ben = Call { agent_id: id("agt_ben"), ..call(2) };
+    for (chat, result) in [(call(1), CompletionResult::Spam), (ben, CompletionResult::Unanswered)] {
+        let asked = message(&chat, 1, MessageAuthor::Customer);
+        writers.contacts.write(2_000, [chat.arrived(), described(&chat), chat.requested(), asked]).await;
+        writers.contacts.write(2 * day, [chat.connected()]).await;
+        let Call { contact_id, company_id, queue_id, agent_id, .. } = chat.clone();
+        let (replied, arrived_at) = (false, Timestamp(START + 2_000));
+        let closed = ContactFact::ContactClosedUnanswered {
+            contact_id,
+            company_id,
+            queue_id,
+            agent_id,
+            result,
+            replied,
+            arrived_at,
+        };
+        writers
+            .contacts
+            .write(2 * day, [closed, chat.disconnected(), chat.ended(ContactEndCause::Completed)])
+            .await;
+    }
+    let mut running = Running::start(&log, dir.path(), 60_000).await;
+    check_results(&mut running).await;
+    // Both logs go past the chats, so the checkpoint at the end of this run moves them into the store.
+    let fact_count = running.state().await.fact_count;
+    writers.contacts.write(4 * day, [call(4).arrived()]).await;
+    writers.agents.write(4 * day, [samples::signed_in(&id("agt_cleo"))]).await;
+    running.hash_at(fact_count + 2).await;
+    running.stop().await;
+    assert_eq!(stored_count(&dir.path().join(STORE_FILE), "closed"), 2);
+    let mut running = Running::start(&log, dir.path(), 10).await;
+    check_results(&mut running).await;
     running.stop().await;
 }

@@ -3,11 +3,13 @@
 use trunkline_model::facts::{AgentFact, Company, DirectoryFact, FlowOutReason, ReleaseOutcome};
 use trunkline_model::samples::{self, Call, id, revision};
 use trunkline_model::vocabulary::{ContactEndCause, Millis, ServiceLevel, Term, TermMetric, TermPeriod};
+use trunkline_reporting::STORE_FILE;
 use trunkline_reporting_api::v1::{
     GetContactRequest, GetReportRequest, ListContactsRequest, ListIntervalsRequest, ListTermsRequest,
 };
 use trunkline_runtime_log::SharedLog;
 
+use crate::rebuild::stored_count;
 use crate::support::*;
 
 const DAY: i64 = 86_400_000;
@@ -61,6 +63,8 @@ async fn write_day(log: &SharedLog) -> LogWriters {
     let placed = call(4);
     contacts.write(90_000, [placed.arrived(), placed.placed(), placed.requested(), placed.connected()]).await;
     contacts.write(97_000, [placed.disconnected(), placed.ended(ContactEndCause::Completed)]).await;
+    agents.write(90_000, [placed.reserved(), placed.accepted()]).await;
+    agents.write(97_000, [placed.released(ReleaseOutcome::Completed)]).await;
     // As after an import, routing reads the first contact long after its end.
     scribes.routing.write(DAY, [first.queued()]).await;
     scribes
@@ -103,6 +107,40 @@ async fn check_reports(running: &mut Running) {
     let term = running.client.list_terms(request).await.unwrap().into_inner().terms.remove(0);
     assert_eq!((term.verdict.as_str(), term.missed_period_count, term.period_count), ("missed", 1, 31));
     assert_eq!((term.short_abandon_ms, term.short_abandon_count), (3_000, 1));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_report_has_the_agreed_service_level_and_a_consulted_queue_lists_the_contact() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut scribes = LogWriters::open(&log).await;
+    let service_level = ServiceLevel { threshold_ms: Millis::from_secs(30), ..ServiceLevel::DEFAULT };
+    let term = Term { service_level, ..Term::new("level", TermMetric::ServiceLevel, TermPeriod::Month) };
+    let aurora = DirectoryFact::CompanyDefined(Company { terms: vec![term], ..samples::company("aurora") });
+    scribes.directory.write(-500, [revision(2, START - 500), aurora]).await;
+    let anna = call(1);
+    let ben =
+        Call { visit: 2, queue_id: id("que_x"), offer_id: id("ofr_ben"), agent_id: id("agt_ben"), ..call(1) };
+    let contacts = &mut scribes.contacts;
+    contacts.write(0, [anna.arrived(), anna.requested()]).await;
+    contacts.write(25_000, [anna.connected(), anna.consults_queue(&ben)]).await;
+    contacts.write(90_000, [ben.consultation_ended(), anna.disconnected()]).await;
+    contacts.write(90_000, [anna.ended(ContactEndCause::Completed)]).await;
+    let mut running = Running::start(&log, dir.path(), 500).await;
+
+    let (company_id, period) = (company().to_string(), "2026-01-01".to_owned());
+    let request = GetReportRequest { company_id, period, by: "queue".to_owned(), ..Default::default() };
+    let report = running.client.get_report(request).await.unwrap().into_inner();
+    assert_eq!(report.rows.iter().map(|it| it.queue_id.as_str()).collect::<Vec<_>>(), ["que_orders"]);
+    for figures in [report.total, report.rows[0].figures.clone()] {
+        let level = figures.unwrap().service_level.unwrap();
+        assert_eq!((level.numerator, level.denominator), (1, 1), "late by the company's 20 s");
+    }
+    let request = ListContactsRequest { queue_id: "que_x".to_owned(), ..first_day() };
+    let listed = running.client.list_contacts(request).await.unwrap().into_inner().contacts.remove(0);
+    assert_eq!((listed.queue_id.as_str(), listed.waited_ms), ("que_orders", 25_000));
+    assert_eq!([&listed.flow_out_reason, &listed.queue_segments[1].entry], ["", "consultation"]);
+    running.stop().await;
 }
 
 async fn check_lists(running: &mut Running) {
@@ -189,4 +227,5 @@ async fn reports_lists_and_the_page_agree_on_a_contact_with_two_queues_and_two_a
         running.stop().await;
         scribes.contacts.write(2 * DAY, [call(later).arrived()]).await;
     }
+    assert_eq!(stored_count(&dir.path().join(STORE_FILE), "closed"), 4);
 }

@@ -10,6 +10,7 @@ use trunkline_model::facts::ExchangeRate;
 use trunkline_model::vocabulary::{Currency, Money, Timestamp};
 use trunkline_proto::common::v1 as common;
 use trunkline_replay::costs::{Cost, read};
+use trunkline_tables::amount::money;
 use trunkline_tables::text::{Text, encoding};
 
 use crate::billing::invoice::{Billing, Server};
@@ -48,7 +49,7 @@ struct Add {
     /// The price with the measure `passed_costs` that passes it on.
     #[arg(long)]
     price: String,
-    /// What was paid, with its currency: `16094.70 USD`. Negative for a refund.
+    /// What was paid, with its currency: `16094.70 USD`. A refund has a minus or brackets.
     #[arg(long, allow_hyphen_values = true)]
     amount: String,
     /// The day, as 2026-11-30. It decides the month.
@@ -122,18 +123,12 @@ fn rate_text(billionths: i64) -> String {
 
 impl Add {
     async fn run(self) -> Result<(), Failure> {
-        let usage = |error: String| Failure::usage(format!("`{}`: {error}", self.amount));
-        let (amount, currency) = self
-            .amount
-            .trim()
-            .split_once(' ')
-            .ok_or_else(|| usage("expected an amount and its currency, as 12.50 EUR".to_owned()))?;
-        let currency = Currency::parse(currency.trim()).map_err(|error| usage(error.to_string()))?;
-        let amount = Money::parse(currency, amount).map_err(|error| usage(error.to_string()))?;
+        let amount =
+            money(&self.amount, None).map_err(|error| Failure::usage(format!("--amount: {error}")))?;
         let cost = Cost {
             date: self.date,
             micros: amount.micros,
-            currency: currency.to_string(),
+            currency: amount.currency.to_string(),
             price: self.price,
             reference: self.reference,
             description: self.what,
@@ -148,14 +143,15 @@ impl Add {
 impl Record {
     async fn run(self) -> Result<(), Failure> {
         let file = Text::open(&self.file, self.notation.encoding.and_then(encoding));
+        let usual = Some(&self.currency).filter(|it| !it.is_empty()).map(|it| Currency::parse(it));
+        let usual = usual.transpose().map_err(|error| Failure::usage(format!("--currency: {error}")))?;
         let costs = file
-            .and_then(|file| read(&file, self.notation.notation()))
+            .and_then(|file| read(&file, self.notation.notation(), usual))
             .map_err(|fault| Failure::usage(fault.to_string()))?;
         let rate = self.rate.as_deref().map(billionths).transpose()?;
         let or = |own: String, given: &str| if own.is_empty() { given.to_owned() } else { own };
         let full = costs.into_iter().map(|it| Cost {
             price: or(it.price, &self.price),
-            currency: or(it.currency, &self.currency),
             rate_billionths: it.rate_billionths.or(rate),
             ..it
         });

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use trunkline_billing_rules::{Bill, Billable, Month, Usage, UsageKind, bill_contacts};
+use trunkline_billing_rules::{Balance, CallSegment, Estimate, InvoiceError, InvoiceLine, Month};
 use trunkline_directory_document::{Document, PlacedProblem, read_contract};
 use trunkline_directory_rules::problems;
-use trunkline_model::facts::{Calendar, Contract, PricedPer, Tariff};
+use trunkline_model::facts::{Calendar, Contract, InvoiceLineKind};
 use trunkline_model::vocabulary::{CalendarId, ContractId, Millis, Timestamp};
 use trunkline_replay::cdr::Call;
 use trunkline_replay::import::Definitions;
@@ -34,6 +34,9 @@ pub(crate) struct RateArgs {
     /// Which contract of a document, when it has several.
     #[arg(long, value_name = "CONTRACT")]
     id: Option<ContractId>,
+    /// Apply this version of `--contract` to all calls, whatever its dates.
+    #[arg(long, value_name = "NUMBER")]
+    contract_version: Option<u32>,
     /// The zone of times without an offset, and of months where the contract names none; UTC when absent.
     #[arg(long, value_name = "NAME")]
     time_zone: Option<String>,
@@ -47,9 +50,10 @@ pub(crate) struct RateArgs {
 /// A contract with what it needs to be applied.
 struct Offer {
     name: String,
-    contract: Contract,
-    tariff: Tariff,
+    /// In order; at least one. The first has the date zero if it has none.
+    versions: Vec<Contract>,
     calendars: BTreeMap<CalendarId, Calendar>,
+    operator_zone: String,
     /// The zone of its months and surcharges.
     time_zone: String,
     definitions: Definitions,
@@ -58,7 +62,11 @@ struct Offer {
 /// What an offer charges, by month.
 struct Rated<'a> {
     offer: &'a Offer,
-    months: Vec<(Month, Bill)>,
+    /// The versions as they were applied.
+    versions: Vec<Contract>,
+    lines: Vec<(Month, InvoiceLine)>,
+    /// The time of each time price, by name.
+    balances: BTreeMap<String, Balance>,
     /// How many conversations no price covers, and their length, by the queue's name in the records.
     unpriced: BTreeMap<String, (usize, Millis)>,
 }
@@ -66,12 +74,14 @@ struct Rated<'a> {
 pub(crate) fn run(args: &RateArgs) -> Result<(), Failure> {
     let zone_name = args.time_zone.as_deref().unwrap_or("UTC");
     let zone = time_zone(zone_name)?;
-    let offers = [Some(&args.contract), args.against.as_ref()].into_iter().flatten();
-    let offers = offers.map(|path| Offer::read(path, args, zone_name)).collect::<Result<Vec<_>, _>>()?;
+    let mut offers = vec![Offer::read(&args.contract, args, zone_name, args.contract_version)?];
+    offers.extend(args.against.as_ref().map(|path| Offer::read(path, args, zone_name, None)).transpose()?);
     let files = args.cdr.open(&args.usage)?;
     let records = args.cdr.read(&files, &zone)?;
-    eprint!("{}{}", records.report, report::unanswered(&records.calls));
-    let rated = offers.iter().map(|it| it.rate(&records.calls)).collect::<Result<Vec<_>, _>>()?;
+    let rated = offers.iter().map(|it| it.rate(&records.calls)).collect::<Result<Vec<_>, _>>();
+    let assumed: String = rated.iter().flatten().map(Rated::assumptions).collect();
+    eprint!("{assumed}{}{}", records.report, report::unanswered(&records.calls));
+    let rated = rated?;
     if records.has_local_times && args.time_zone.is_none() {
         rated.iter().try_for_each(|it| check_zone(it, args, &files))?;
     }
@@ -88,7 +98,7 @@ fn check_zone(in_utc: &Rated<'_>, args: &RateArgs, files: &[Text]) -> Result<(),
     }
     // A time that the zone skips or repeats fails here. That alone is no reason to doubt UTC.
     let Ok(local) = args.cdr.read(files, &time_zone(zone)?) else { return Ok(()) };
-    if offer.rate(&local.calls)?.lines().eq(in_utc.lines()) {
+    if offer.rate(&local.calls)?.amounts().eq(in_utc.amounts()) {
         return Ok(());
     }
     Err(Failure::usage(format!(
@@ -99,7 +109,7 @@ fn check_zone(in_utc: &Rated<'_>, args: &RateArgs, files: &[Text]) -> Result<(),
 }
 
 impl Offer {
-    fn read(path: &Path, args: &RateArgs, default_zone: &str) -> Result<Self, Failure> {
+    fn read(path: &Path, args: &RateArgs, default_zone: &str, version: Option<u32>) -> Result<Self, Failure> {
         let name = path.display().to_string();
         let refuse = |found: Vec<PlacedProblem>| {
             let lines: Vec<String> = found.iter().map(|it| place(&name, it)).collect();
@@ -108,7 +118,7 @@ impl Offer {
         let text = read(path)?;
         let whole = text.lines().any(|line| line.trim_start_matches('\u{feff}').starts_with("operator:"));
         let mut definitions = Definitions::default();
-        let (contract, calendars, zone) = if whole {
+        let (mut versions, calendars, operator_zone) = if whole {
             let document = Document::read(&text).map_err(refuse)?;
             let found = document.place(&problems(&document.wanted, Timestamp(0)));
             if !found.is_empty() {
@@ -126,106 +136,93 @@ impl Offer {
             definitions.add_queues(&last.company_id, wanted.queues.iter().map(|it| &it.wanted));
             let calendars =
                 wanted.calendars.iter().map(|it| (it.wanted.calendar_id.clone(), it.wanted.clone()));
-            (Contract::clone(last), calendars.collect(), wanted.operator.wanted.time_zone.clone())
+            (
+                contracts.into_iter().cloned().collect(),
+                calendars.collect(),
+                wanted.operator.wanted.time_zone.clone(),
+            )
         } else {
-            (read_contract(&text, default_zone).map_err(refuse)?, BTreeMap::new(), default_zone.to_owned())
+            (
+                vec![read_contract(&text, default_zone).map_err(refuse)?],
+                BTreeMap::new(),
+                default_zone.to_owned(),
+            )
         };
-        let tariff = contract.as_tariff();
-        definitions.add_tariff(&tariff);
-        let time_zone = if tariff.time_zone.is_empty() { zone } else { tariff.time_zone.clone() };
-        Ok(Self { name, contract, tariff, calendars, time_zone, definitions })
+        versions.sort_by_key(|it: &Contract| it.version);
+        if let Some(version) = version {
+            versions.retain(|it| it.version == version);
+            let chosen = versions
+                .first_mut()
+                .ok_or_else(|| Failure::usage(format!("{name} has no version {version}")))?;
+            chosen.effective_at = Timestamp(0);
+        }
+        let mut time_zone = operator_zone.clone();
+        for tariff in versions.iter().map(Contract::as_tariff) {
+            definitions.add_tariff(&tariff);
+            if !tariff.time_zone.is_empty() {
+                time_zone = tariff.time_zone;
+            }
+        }
+        Ok(Self { name, versions, calendars, operator_zone, time_zone, definitions })
     }
 
-    /// The conversations of a call as this tariff sees them, each with the name of its queue.
-    fn usage<'a>(&self, position: usize, call: &'a Call) -> Vec<(&'a str, Usage)> {
-        let (mut usage, mut final_result) = (Vec::new(), String::new());
-        for (nth, segment) in call.segments.iter().enumerate() {
-            let Some(handling) = segment.handling().filter(|_| segment.ended_at() > segment.dequeued_at())
-            else {
-                continue;
-            };
-            let served = call.consulted_until(nth) != Some(segment.ended_at());
-            let wrap_up_code = self.definitions.result(&handling.result);
-            if served && !wrap_up_code.is_empty() {
-                final_result.clone_from(&wrap_up_code);
-            }
-            let conversation = Usage {
-                name: format!("{position:09}-{nth:03}"),
-                kind: UsageKind::Contact { served },
-                at: segment.dequeued_at(),
+    /// The conversations of a call, each with the name of its queue.
+    fn segments<'a>(&self, call: &'a Call) -> (Vec<&'a str>, Vec<CallSegment>) {
+        let segments = call.segments.iter().enumerate().filter_map(|(nth, segment)| {
+            let handling = segment.handling().filter(|_| segment.ended_at() > segment.dequeued_at())?;
+            let conversation = CallSegment {
                 queue_id: self.definitions.queue(&segment.queue),
-                wrap_up_code,
+                wrap_up_code: self.definitions.result(&handling.result),
+                answered_at: segment.dequeued_at(),
                 spans: call.work(nth),
             };
-            usage.push((segment.queue.as_str(), conversation));
-        }
-        if self.contract.priced_per == PricedPer::Contact {
-            usage.iter_mut().for_each(|(_, it)| it.wrap_up_code.clone_from(&final_result));
-        }
-        usage
+            Some((segment.queue.as_str(), conversation))
+        });
+        segments.unzip()
     }
 
-    /// Whether a price applies to a conversation. A consultation is no contact, so it needs none.
-    fn covers(&self, usage: &Usage) -> bool {
-        usage.kind == UsageKind::Contact { served: false }
-            || self.tariff.prices.iter().any(|price| usage.fits(price))
-    }
-
-    /// Charges the calls, month by month. The contract begins with the month of the first one.
+    /// Invoices the calls, month by month. A contract without a date, or with one after all calls, begins with the month of the
+    /// first call.
     fn rate(&self, calls: &[Call]) -> Result<Rated<'_>, Failure> {
-        let zone = &self.time_zone;
-        let (mut all, mut unpriced) = (Vec::new(), BTreeMap::<String, (usize, Millis)>::new());
-        for (position, call) in calls.iter().enumerate() {
-            let usage = self.usage(position, call);
-            for (queue, it) in usage.iter().filter(|(_, it)| !self.covers(it)) {
-                let (count, length) = unpriced.entry((*queue).to_owned()).or_default();
-                *count += 1;
-                *length = *length + it.spans.iter().map(|it| it.to.since(it.from)).sum::<Millis>();
-            }
-            all.push(usage.into_iter().map(|(_, it)| it).collect::<Vec<Usage>>());
-        }
-        let per_contact = self.contract.priced_per == PricedPer::Contact;
-        let mut contacts: Vec<&[Usage]> =
-            all.iter().flat_map(|it| it.chunks(if per_contact { usize::MAX } else { 1 })).collect();
-        contacts.sort_by_key(|it| it[0].at);
         let fail = |reason: String| Failure::world(format!("{}: {reason}", self.name));
-        let month = |at: Option<Timestamp>| at.and_then(|at| Month::of(at, zone));
-        let begins = all.iter().flatten().map(|it| it.at).min();
-        let ends = all.iter().flatten().flat_map(|it| &it.spans).map(|it| Timestamp(it.to.0 - 1)).max();
+        let all: Vec<_> = calls.iter().map(|it| self.segments(it)).collect();
+        let segments = || all.iter().flat_map(|(_, segments)| segments);
         // Calls that were all abandoned still have a month, with its fees and minimum.
         let started = |call: &Call| call.started_at;
-        let (begins, ends) = (begins.or(calls.first().map(started)), ends.or(calls.last().map(started)));
+        let begins = segments().map(|it| it.answered_at).min().or(calls.first().map(started));
+        let ends = segments()
+            .flat_map(|it| &it.spans)
+            .map(|it| it.to - Millis(1))
+            .max()
+            .or(calls.last().map(started));
+        let month = |at: Option<Timestamp>| Month::of(at?, &self.time_zone);
         let (Some(first), Some(last)) = (month(begins), month(ends)) else {
             return Err(fail("the files have no complete call".to_owned()));
         };
-        let always = Timestamp(i64::MAX);
-        let begin = first.bounds(zone).map_or(Timestamp(0), |(from, _)| from);
-        let (mut months, mut next, mut spent_micros) = (Vec::new(), Some(first), 0_i64);
-        while let Some(month) = next.filter(|it| *it <= last) {
-            if month == month.quarter().0 {
-                spent_micros = 0;
-            }
-            let billable = Billable {
-                tariff: &self.tariff,
-                currency: self.contract.currency,
-                time_zone: zone,
-                calendars: &self.calendars,
-                month,
-                counts: (begin, always),
-                contract: (begin, always),
-                closing: true,
-                usage: &[],
-                kept: &[],
-                spent_micros: self.tariff.minimum.as_ref().map_or(0, |it| match it.period {
-                    trunkline_model::facts::MinimumPeriod::Month => 0,
-                    trunkline_model::facts::MinimumPeriod::Quarter => spent_micros,
-                }),
-            };
-            let bill = bill_contacts(&billable, &contacts).map_err(|error| fail(error.to_string()))?;
-            spent_micros = spent_micros.saturating_add(bill.total_micros);
-            months.push((month, bill));
-            next = month.next();
+        let mut versions = self.versions.clone();
+        if versions[0].effective_at == Timestamp(0) || Some(versions[0].effective_at) > ends {
+            versions[0].effective_at = first.bounds(&self.time_zone).unwrap_or_default().0;
         }
-        Ok(Rated { offer: self, months, unpriced })
+        let company_id = &versions[0].company_id;
+        let mut estimate = Estimate::new(company_id, &versions, &self.operator_zone, self.calendars.clone());
+        let mut unpriced = BTreeMap::<String, (usize, Millis)>::new();
+        for (queues, segments) in &all {
+            let covered = estimate.add(segments);
+            for ((queue, segment), _) in
+                queues.iter().zip(segments).zip(covered).filter(|(_, covered)| !covered)
+            {
+                let (count, length) = unpriced.entry((*queue).to_owned()).or_default();
+                *count += 1;
+                *length = *length + segment.spans.iter().map(|it| it.to.since(it.from)).sum::<Millis>();
+            }
+        }
+        let (mut lines, mut balances) = (Vec::new(), BTreeMap::new());
+        let unbillable = |error: InvoiceError| fail(error.to_string());
+        for month in std::iter::successors(Some(first), |it| it.next()).take_while(|it| *it <= last) {
+            let charges = estimate.invoice(month).map_err(unbillable)?.lines.into_iter();
+            lines.extend(charges.filter(|it| it.kind != InvoiceLineKind::Credit).map(|it| (month, it)));
+            estimate.add_balances(month, &mut balances).map_err(unbillable)?;
+        }
+        Ok(Rated { offer: self, versions, lines, balances, unpriced })
     }
 }

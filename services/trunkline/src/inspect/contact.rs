@@ -10,7 +10,7 @@ use trunkline_model::facts::{AnyFact, LogFact, Meta, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{ContactId, Currency, LogName, Money, Position, Timestamp};
 use trunkline_proto::prose::prose;
-use trunkline_reporting_rules::{ContactHandlings, ContactRecord, INTERVAL, Reporting, Work};
+use trunkline_reporting_rules::{ContactRecord, ContactWork, INTERVAL, Reporting, WorkTotals};
 
 use super::leg_quality::{self, MeasuredLeg};
 use crate::{Failure, history, table};
@@ -65,14 +65,14 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     }
     for (_, record) in &logs.contacts {
         for fact in &record.outcome.facts {
-            reporting.contacts.fold(fact);
+            reporting.fold_contact(fact);
             legs.extend(MeasuredLeg::of(&fact.fact, &wanted));
             lines.extend(line(&wanted, record.position, fact, AnyFact::Contacts));
         }
     }
     for (_, record) in &logs.agents {
+        reporting.fold_agents(&record.outcome);
         for fact in &record.outcome.facts {
-            reporting.agents.fold(fact);
             lines.extend(line(&wanted, record.position, fact, AnyFact::Agents));
         }
     }
@@ -115,29 +115,32 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
         .iter()
         .map(|visit| (visit.entered_at.floor_to(INTERVAL), visit.queue_id.to_string()))
         .collect();
-    let handlings = reporting.agents.handlings.of_contact(&wanted).cloned().unwrap_or_default();
+    let work = reporting.agents.work_of(record);
     if args.json {
-        print_json(record, &handlings, &lines, &cells, &items, &tariff_items, &legs);
+        print_json(record, &work, &lines, &cells, &items, &tariff_items, &legs);
     } else {
         for line in &lines {
             println!("{}  {:<9} {:<24} {}", line.meta.occurred_at, line.log.as_str(), line.name, line.text);
         }
-        print_segments(record, &handlings);
+        print_segments(record, &work);
         leg_quality::print(&legs);
         print_text(&cells, &items, &tariff_items);
     }
     Ok(())
 }
 
-fn print_segments(record: &ContactRecord, handlings: &ContactHandlings) {
+fn print_segments(record: &ContactRecord, work: &ContactWork) {
     let history = &record.history;
-    let result = Some(record.result(handlings)).filter(|it| !it.is_empty()).unwrap_or("none");
+    let result = Some(record.result(work)).filter(|it| !it.is_empty()).unwrap_or("none");
     println!("{}, {}, result: {}", record.channel, history.origin.as_str(), result.escape_debug());
     for segment in &history.agents {
-        let Work { talk_ms, hold_ms, wrap_up_ms, .. } = Work::of_segment(history, segment, handlings);
+        let WorkTotals { talk_ms, hold_ms, wrap_up_ms, dialling_ms, outage_ms, .. } =
+            WorkTotals::of_segment(segment, work);
+        let rare = [("dialling", dialling_ms), ("outage", outage_ms)].into_iter().filter(|(_, ms)| ms.0 > 0);
+        let rare: String = rare.map(|(name, ms)| format!(", {name} {} ms", ms.0)).collect();
         let (agent_id, role) = (&segment.agent_id, segment.role.as_str());
         println!(
-            "{agent_id}, {role}: talk {} ms, hold {} ms, wrap-up {} ms",
+            "{agent_id}, {role}: talk {} ms, hold {} ms, wrap-up {} ms{rare}",
             talk_ms.0, hold_ms.0, wrap_up_ms.0
         );
     }
@@ -220,7 +223,7 @@ fn print_text(cells: &[(Timestamp, String)], items: &[&Item], tariff_items: &[(M
 
 fn print_json(
     record: &ContactRecord,
-    handlings: &ContactHandlings,
+    work: &ContactWork,
     lines: &[StoryLine],
     cells: &[(Timestamp, String)],
     items: &[&Item],
@@ -262,15 +265,16 @@ fn print_json(
         serde_json::json!({"queue_id": it.queue_id.as_str(), "entry": it.entry.as_str(), "outcome": it.outcome_name()})
     });
     let agents = history.agents.iter().map(|it| {
-        let work = Work::of_segment(history, it, handlings);
+        let work = WorkTotals::of_segment(it, work);
         serde_json::json!({
             "agent_id": it.agent_id.as_str(), "role": it.role.as_str(), "transferred": it.transferred,
             "talk_ms": work.talk_ms.0, "hold_ms": work.hold_ms.0, "wrap_up_ms": work.wrap_up_ms.0,
+            "dialling_ms": work.dialling_ms.0, "outage_ms": work.outage_ms.0,
         })
     });
     let story = serde_json::json!({
         "contact_id": record.contact_id.as_str(), "facts": facts, "intervals": intervals, "items": rated,
-        "channel": record.channel.as_str(), "origin": history.origin.as_str(), "wrap_up_code": record.result(handlings),
+        "channel": record.channel.as_str(), "origin": history.origin.as_str(), "wrap_up_code": record.result(work),
         "queue_segments": queues.collect::<Vec<_>>(), "agent_segments": agents.collect::<Vec<_>>(),
         "legs": legs.iter().map(MeasuredLeg::json).collect::<Vec<_>>(),
     });

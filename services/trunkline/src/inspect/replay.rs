@@ -34,15 +34,13 @@ pub(crate) async fn run(args: ReplayArgs) -> Result<(), Failure> {
     }
     for (_, record) in &logs.contacts {
         for fact in &record.outcome.facts {
-            reporting.contacts.fold(fact);
+            reporting.fold_contact(fact);
             reporting_count += 1;
         }
     }
     for (_, record) in &logs.agents {
-        for fact in &record.outcome.facts {
-            reporting.agents.fold(fact);
-            reporting_count += 1;
-        }
+        reporting.fold_agents(&record.outcome);
+        reporting_count += record.outcome.facts.len() as u64;
     }
     for (_, record) in &logs.billing {
         for fact in &record.outcome.facts {

@@ -28,8 +28,7 @@ use crate::{Failure, logs};
 const RECORD_LEN: usize = 100;
 /// Facts of agents in one record, and those of the same instant.
 const WORK_LEN: usize = 500;
-/// How the names of all facts begin that an import writes.
-const IMPORTED: &str = "evt_import-";
+const IMPORTED: &str = Meta::IMPORTED;
 
 #[derive(Args)]
 pub(crate) struct ImportArgs {
@@ -101,8 +100,7 @@ pub(crate) async fn run(args: ImportArgs) -> Result<(), Failure> {
         return Err(Failure::usage(format!("{agent_id}: {why}; rename it in the log")));
     }
     importer.store_keys(&before.missing).await.map_err(|error| Failure::world(error.to_string()))?;
-    importer.write_calls(&log, &before.missing).await.map_err(stopped)?;
-    let agent_count = importer.write_work(&log, &before).await.map_err(stopped)?;
+    let agent_count = importer.write(&log, &before).await.map_err(stopped)?;
     if before.missing.len() + agent_count == 0 {
         return Err(Failure::usage(format!("these files were imported before for {}", args.company)));
     }
@@ -253,12 +251,18 @@ impl Importer {
         self.keys.flush().await
     }
 
-    async fn write_calls(&self, log: &SharedLog, missing: &[usize]) -> Result<(), LogError> {
-        if missing.is_empty() {
-            return Ok(());
-        }
-        let mut writer = self.writer::<ContactFact>(log, "media").await?;
-        for some in missing.chunks(RECORD_LEN) {
+    /// Writes these calls; the first ones open the writer.
+    async fn write_calls(
+        &self,
+        log: &SharedLog,
+        writer: &mut Option<FactWriter<ContactFact>>,
+        calls: &[usize],
+    ) -> Result<(), LogError> {
+        for some in calls.chunks(RECORD_LEN) {
+            let writer = match writer {
+                Some(writer) => writer,
+                None => writer.insert(self.writer(log, "media").await?),
+            };
             let facts = some.iter().flat_map(|nth| self.call(*nth)).collect();
             writer.append(&Outcome { epoch: writer.epoch(), consumed: Vec::new(), facts })?.await?;
         }
@@ -303,12 +307,16 @@ impl Importer {
         }
     }
 
-    /// Writes what agents did, as far as it is not there. Gives of how many agents.
-    async fn write_work(&self, log: &SharedLog, before: &EarlierImports) -> Result<usize, LogError> {
+    /// Writes the calls and the agents' work that the logs lack. Returns the number of those agents.
+    ///
+    /// The two logs are written in step, because a reader holds each call until it has the agent's work too.
+    async fn write(&self, log: &SharedLog, before: &EarlierImports) -> Result<usize, LogError> {
+        let (mut calls, mut call_writer) = (before.missing.as_slice(), None);
         let counts = |nth| !before.duplicates.contains(&nth);
         let all = self.import.agent_events(counts, &before.sessions);
         let missing = all.get(before.work_count..).unwrap_or_default();
         if missing.is_empty() {
+            self.write_calls(log, &mut call_writer, calls).await?;
             return Ok(0);
         }
         let (mut sequences, mut agents) = (before.sequences.clone(), BTreeSet::new());
@@ -325,10 +333,15 @@ impl Importer {
             // What happens at one instant is one decision, as a release and the after-call work behind it.
             let goes_on = missing.get(nth + 1).is_some_and(|next| next.at == it.at);
             if nth + 1 == missing.len() || facts.len() >= WORK_LEN && !goes_on {
+                let begun;
+                (begun, calls) =
+                    calls.split_at(calls.partition_point(|nth| self.import.calls[*nth].started_at <= it.at));
+                self.write_calls(log, &mut call_writer, begun).await?;
                 let facts = std::mem::take(&mut facts);
                 writer.append(&Outcome { epoch: writer.epoch(), consumed: Vec::new(), facts })?.await?;
             }
         }
+        self.write_calls(log, &mut call_writer, calls).await?;
         Ok(agents.len())
     }
 }
@@ -352,8 +365,7 @@ mod tests {
 
     async fn import(importer: &Importer, log: &SharedLog) -> (usize, usize) {
         let before = importer.before(log).await.unwrap();
-        importer.write_calls(log, &before.missing).await.unwrap();
-        (before.missing.len(), importer.write_work(log, &before).await.unwrap())
+        (before.missing.len(), importer.write(log, &before).await.unwrap())
     }
 
     #[tokio::test]
@@ -364,7 +376,7 @@ mod tests {
         let count = 2 * RECORD_LEN as i64 + 1;
         // Cut off behind the first record.
         let whole = importer("cmp_bank", count);
-        whole.write_calls(&log, &(0..RECORD_LEN).collect::<Vec<_>>()).await.unwrap();
+        whole.write_calls(&log, &mut None, &(0..RECORD_LEN).collect::<Vec<_>>()).await.unwrap();
         assert_eq!(import(&whole, &log).await, (RECORD_LEN + 1, 1));
         assert_eq!(import(&whole, &log).await, (0, 0));
         assert_eq!(import(&importer("cmp_bank", count + 7), &log).await, (7, 1));

@@ -113,6 +113,14 @@ fn metric<'a>(figures: &'a Figures, name: &str, variant: &str) -> Option<&'a Met
     figures.metrics.iter().find(|it| it.metric == name && it.variant == variant && it.denominator > 0)
 }
 
+/// The service level by the company's definition. Reporting of an earlier release knows only the usual one.
+fn service_level(figures: &Figures) -> Option<&Metric> {
+    match &figures.service_level {
+        Some(agreed) => Some(agreed).filter(|it| it.denominator > 0),
+        None => metric(figures, "service_level", "genesys"),
+    }
+}
+
 /// Hundredths of a percent as `81.2 %`.
 fn percent(basis_points: u64) -> String {
     let tenths = (basis_points + 5) / 10;
@@ -161,7 +169,7 @@ fn cells(it: &Figures) -> Vec<String> {
         left.to_string(),
         it.waiting_count.to_string(),
         it.callback_count.to_string(),
-        share(metric(it, "service_level", "genesys")),
+        share(service_level(it)),
         mean(metric(it, "average_speed_of_answer", "answered")),
         within.map_or_else(|| "–".to_owned(), |it| span(it.wait_ms)),
         span(it.wait_ms_max),
@@ -300,9 +308,16 @@ fn figures_as_json(it: &Figures) -> Value {
         "requeued_count": it.requeued_count,
         "requeued_abandoned_count": it.requeued_abandoned_count,
         "abandoned_short_count": it.abandoned_short_count,
+        "no_answer_needed_count": it.no_answer_needed_count,
+        "spam_count": it.spam_count,
+        "closed_unanswered_count": closed_unanswered_count(it),
         "percentiles": it.percentiles.iter().map(|it| json!({"percent": it.percent, "wait_ms": it.wait_ms})).collect::<Vec<_>>(),
         "metrics": metrics,
     })
+}
+
+fn closed_unanswered_count(figures: &Figures) -> u64 {
+    figures.responses.iter().find(|it| it.kind == "resolution").map_or(0, |it| it.closed_unanswered_count)
 }
 
 fn as_json(report: &GetReportResponse, terms: &[TermState]) -> Value {
@@ -350,7 +365,8 @@ fn as_csv(report: &GetReportResponse) -> String {
     let mut text =
         "from,queue_id,agent_id,entered,answered,abandoned,left,waiting,callbacks,callbacks_answered,\
                     answered_wait_ms,abandoned_wait_ms,wait_ms_max,talk_ms,hold_ms,wrap_up_ms,\
-                    outbound_count,outbound_answered_count,handled_count,transferred_count,consulted_count\r\n"
+                    outbound_count,outbound_answered_count,handled_count,transferred_count,consulted_count,\
+                    no_answer_needed_count,spam_count,closed_unanswered_count\r\n"
             .to_owned();
     for row in &report.rows {
         let Some(it) = &row.figures else { continue };
@@ -378,6 +394,9 @@ fn as_csv(report: &GetReportResponse) -> String {
             it.handled_count,
             it.transferred_count,
             it.consulted_count,
+            it.no_answer_needed_count,
+            it.spam_count,
+            closed_unanswered_count(it),
         ];
         let numbers = counts.iter().map(ToString::to_string).chain(times.iter().map(ToString::to_string));
         let numbers = numbers.chain(later_counts.iter().map(ToString::to_string));

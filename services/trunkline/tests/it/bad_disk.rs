@@ -10,7 +10,7 @@ use std::process::Command;
 use prost::Message;
 use serde_json::Value;
 use support::cluster::{Cluster, Starting, ask, facts, free_port, int, list, text, told, trunkline, verify};
-use support::operator::{ALPHA, Answer, NOBODY, at_work};
+use support::operator::{ALPHA, Answer, NOBODY, at_work, sign_out};
 use support::sip::Peer;
 use support::sipp::call;
 use support::{hold, until};
@@ -37,6 +37,7 @@ fn one_call(dir: &Path) -> (PathBuf, [String; 2]) {
             (&records, &items, &agents),
         )
     });
+    sign_out(&cluster, &data, "agt_1");
     let hashes = cluster.equals_replay();
     cluster.stop();
     (data, hashes)

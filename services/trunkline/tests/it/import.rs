@@ -155,9 +155,9 @@ fn a_month_of_another_product_is_reported_as_its_own_log_tells_it() {
     }
     assert_eq!(months.keys().collect::<Vec<_>>(), ["1999-01"]);
 
-    // A played-back call costs what it would have cost here, once. Its four seconds of ringing are measured, and free.
+    // A played-back call costs what it would have cost here, once. The price does not count its four seconds of ringing.
     let charged = until_charged(&cluster);
-    assert_eq!(charged, [("calls".to_owned(), 1, 64_000, 600_000)]);
+    assert_eq!(charged, [("calls".to_owned(), 1, 60_000, 600_000)]);
     // On a busy machine, an owner that reads days at once may lose its lease, and say so.
     cluster.stop();
 }

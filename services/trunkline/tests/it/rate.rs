@@ -123,3 +123,31 @@ fn local_times_need_a_zone_only_when_it_changes_the_bill() {
     assert_eq!(total(&contract, calls, &["--time-zone", "Europe/Berlin"]), "0.60 EUR");
     assert_eq!(total(&contract, calls, &["--time-zone", "UTC"]), "0.90 EUR");
 }
+
+#[test]
+fn a_contract_counts_by_its_dates_and_what_is_assumed_is_said() {
+    let document = "operator: { id: opr_x, name: X, time_zone: UTC }
+companies:
+  - id: cmp_a
+    name: A
+    service_level_threshold: 20s
+    contracts:
+      - { id: ctr_a, version: 1, effective_from: 2026-10-01, unit: talk_time, price: 1.00 EUR per minute, increment: 1m }
+      - { id: ctr_a, version: 2, effective_from: 2026-10-16, unit: talk_time, price: 2.00 EUR per minute, increment: 1m }
+";
+    let calls = "start,talk\n2026-10-05 10:00,590\n2026-10-20 10:00,600\n";
+    assert_eq!(total(document, calls, &[]), "30.00 EUR");
+    assert_eq!(total(document, calls, &["--contract-version", "2"]), "40.00 EUR");
+    let (_, stdout, stderr) = rate(document, calls, &[]);
+    assert!(stdout.contains("talk_time, version 2"), "{stdout}");
+    assert!(
+        stderr.contains("version 1 from 2026-10-01, version 2 from 2026-10-16; whole months in UTC"),
+        "{stderr}"
+    );
+
+    let offer = format!("effective_from: 2027-01-01\n{ONE}");
+    assert_eq!(total(&offer, calls, &[]), "12.00 EUR");
+    assert!(
+        rate(&offer, calls, &[]).2.contains("it begins on 2027-01-01, after all calls: assumed to begin")
+    );
+}

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 use support::cluster::{Cluster, Starting, int, list, text, told as output, trunkline, verify};
-use support::operator::{ALPHA, Answer, BETA, COMPANIES, at_work};
+use support::operator::{ALPHA, Answer, BETA, COMPANIES, at_work, sign_out};
 use support::sipp::{Sipp, call};
 use support::{hold, until};
 use tempfile::TempDir;
@@ -84,6 +84,8 @@ fn without_its_databases_and_the_beginning_of_its_logs_the_cluster_comes_back_wi
         let whole: Vec<_> = logs.into_iter().filter(|log| !cut(&data, log)).collect();
         hold(whole.is_empty(), whole)
     });
+    sign_out(&cluster, &data, "agt_1");
+    sign_out(&cluster, &data, "agt_2");
     let before = (cluster.equals_replay(), told(&cluster, ended_at_ms).unwrap());
     drop(phones);
     cluster.quiet();

@@ -160,6 +160,8 @@ impl RosterApi {
         let answer = Box::pin(self.context.reporting.ask(Some(cell), REQUEST_TIME_MAX, ask)).await?;
         let span = |it: ActivitySpan| {
             let actual = match (it.engaged, it.paused) {
+                // Else an agent whose desktop is gone would count as on queue.
+                _ if it.outage => Actual::Paused("outage".to_owned()),
                 (true, _) => Actual::Engaged,
                 (_, true) => Actual::Paused(it.reason),
                 _ => Actual::Idle,

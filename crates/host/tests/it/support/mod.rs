@@ -143,7 +143,7 @@ macro_rules! fake {
                     }
                 })?;
                 let expires_at_ms = self.state().expires_at_ms;
-                Ok(Response::new(AcquireLeaseResponse { epoch, expires_at_ms, previous_renewed_at_ms: 77 }))
+                Ok(Response::new(AcquireLeaseResponse { epoch, expires_at_ms, previous_renewed_at_ms: 77, feature_level: 0 }))
             }
 
             async fn renew_lease(
@@ -155,7 +155,7 @@ macro_rules! fake {
                     Some((holder, epoch)) if *holder == it.holder && *epoch == it.epoch => Ok(0),
                     _ => Err(grpc::status_of(RejectionKind::FailedPrecondition, "LEASE_LOST", "not held")),
                 })?;
-                Ok(Response::new(RenewLeaseResponse { expires_at_ms: 0 }))
+                Ok(Response::new(RenewLeaseResponse::default()))
             }
 
             async fn release_lease(

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_billing_rules::{Engagements, Talks, Terms, Work, rate};
+use trunkline_billing_rules::{Meter, Terms, Work, rate};
 use trunkline_invariants::History;
 use trunkline_model::facts::{
     AgentFact, CallFailure, ContactFact, Contract, Delivered, DequeueReason, DirectoryFact, FlowOutReason,
@@ -143,13 +143,13 @@ impl HistoryBuilder {
         for (_, record) in &self.history.directory {
             record.outcome.facts.iter().for_each(|it| terms.fold(it));
         }
-        let (mut talks, mut engagements) = (Talks::default(), Engagements::default());
+        let mut meter = Meter::default();
         let mut work: Vec<Work> = Vec::new();
         for (_, record) in &self.history.contacts {
-            work.extend(record.outcome.facts.iter().flat_map(|it| talks.fold(it)));
+            work.extend(record.outcome.facts.iter().flat_map(|it| meter.fold_contact(it)));
         }
         for (_, record) in &self.history.agents {
-            work.extend(engagements.fold(&record.outcome));
+            work.extend(meter.fold_agents(&record.outcome));
         }
         let consumed = [LogName::Contacts, LogName::Agents].map(|log| InputPosition {
             log,

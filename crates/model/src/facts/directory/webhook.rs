@@ -73,6 +73,8 @@ pub enum EventType {
     CaseChanged,
     /// An agent reached the end of a script with forms.
     ScriptCompleted,
+    /// An agent completed a digital contact without a reply.
+    ContactClosedUnanswered,
 }
 
 impl EventType {
@@ -88,6 +90,7 @@ impl EventType {
         Self::MessageSent,
         Self::CaseChanged,
         Self::ScriptCompleted,
+        Self::ContactClosedUnanswered,
     ];
 
     /// The name in payloads and documents.
@@ -104,6 +107,7 @@ impl EventType {
             Self::MessageSent => "message.sent",
             Self::CaseChanged => "case.changed",
             Self::ScriptCompleted => "script.completed",
+            Self::ContactClosedUnanswered => "contact.closed_unanswered",
         }
     }
 

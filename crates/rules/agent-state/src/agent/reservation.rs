@@ -1,9 +1,9 @@
 //! The reservation of an agent for an offer: reserve, accept, hold, release.
 
 use super::{Agent, DecisionContext, NextPresence, Slot, StandBy, WrapUpDraft};
-use crate::FEATURE_LEVEL_NOT_REACHED;
 use crate::command::Wish;
 use crate::reply::Rejection;
+use crate::{FEATURE_LEVEL_NOT_REACHED, FEATURE_LEVEL_OUTAGES};
 use trunkline_model::facts::UNCONFIRMED_GRACE;
 use trunkline_model::facts::{AgentFact, ReleaseOutcome};
 use trunkline_model::vocabulary::{Cell, Epoch, NodeId, OfferId, Timestamp};
@@ -162,8 +162,15 @@ impl Agent {
         self.become_next(moment);
     }
 
-    /// Marks the agent's reservations on a media node as unconfirmed, after the node lost or renewed its lease.
-    pub(crate) fn unconfirm(&mut self, node_id: &NodeId, moment: &mut DecisionContext<'_>) {
+    /// Marks the agent's reservations on a media node as unconfirmed, after the node lost or renewed its lease. It was last
+    /// alive at `since`.
+    pub(crate) fn unconfirm(&mut self, node_id: &NodeId, since: Timestamp, moment: &mut DecisionContext<'_>) {
+        if moment.feature_level >= FEATURE_LEVEL_OUTAGES {
+            for held in self.held().filter(|it| it.proven_by(node_id) && it.unconfirmed_until.is_none()) {
+                let (agent_id, offer_id) = (self.agent_id.clone(), held.wish.offer_id.clone());
+                moment.tell(AgentFact::ReservationInterrupted { agent_id, offer_id, since });
+            }
+        }
         let resolves_at = moment.at + UNCONFIRMED_GRACE;
         // No other node continues a stand-by, so there is nothing to wait for.
         let stand_by = self.held().find(|it| it.stand_by.is_some() && it.node_id() == node_id);

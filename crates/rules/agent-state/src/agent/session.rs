@@ -3,8 +3,10 @@
 use super::{Agent, DecisionContext, NextPresence, Presence, Slot, choice};
 use crate::command::CommandSequence;
 use crate::reply::Rejection;
-use crate::{FEATURE_LEVEL_GIVE_BACK, LOST_SESSION_LEN_MAX, REASON_LOST, REASON_SIGNED_IN};
-use trunkline_model::facts::{AgentFact, ReleaseOutcome};
+use crate::{
+    FEATURE_LEVEL_GIVE_BACK, FEATURE_LEVEL_OUTAGES, LOST_SESSION_LEN_MAX, REASON_LOST, REASON_SIGNED_IN,
+};
+use trunkline_model::facts::{AgentFact, OutageCause, ReleaseOutcome};
 use trunkline_model::vocabulary::{Channel, Millis, SessionId, SiteId, Timestamp};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -69,6 +71,7 @@ impl Agent {
         moment: &mut DecisionContext<'_>,
     ) -> Result<(SessionId, u64), Rejection> {
         let lease = (ttl > Millis::ZERO).then(|| SessionLease::from(moment.at, ttl));
+        self.end_desktop_outage(&session_id, moment);
         match &mut self.session {
             Some(live) if live.session_id == session_id => {
                 live.lease = lease.or(live.lease.map(|it| SessionLease::from(moment.at, it.ttl)));
@@ -98,12 +101,24 @@ impl Agent {
         moment: &mut DecisionContext<'_>,
     ) -> Result<Option<Timestamp>, Rejection> {
         moment.unseen = !self.lost();
+        self.end_desktop_outage(session_id, moment);
         let session = self.session.as_mut().ok_or(Rejection::NotSignedIn)?;
         if session.session_id != *session_id {
             return Err(Rejection::WrongSession { session_id: session.session_id.clone() });
         }
         session.lease = session.lease.map(|it| SessionLease::from(moment.at, it.ttl));
         Ok(session.deadline())
+    }
+
+    /// Records the return of a lost session's desktop.
+    fn end_desktop_outage(&self, session_id: &SessionId, moment: &mut DecisionContext<'_>) {
+        let returns = self.session.as_ref().is_some_and(|it| it.session_id == *session_id && it.lost());
+        if returns && moment.feature_level >= FEATURE_LEVEL_OUTAGES {
+            moment.tell(AgentFact::OutageEnded {
+                agent_id: self.agent_id.clone(),
+                cause: OutageCause::Desktop,
+            });
+        }
     }
 
     /// Handles a heartbeat timeout: the session is first lost, and later ended. It does not end while the agent is reserved for a
@@ -114,6 +129,10 @@ impl Agent {
         lease.expires_at = moment.at + LOST_SESSION_LEN_MAX;
         if !lease.lost {
             lease.lost = true;
+            if moment.feature_level >= FEATURE_LEVEL_OUTAGES {
+                let (agent_id, since) = (self.agent_id.clone(), moment.at - lease.ttl);
+                moment.tell(AgentFact::OutageBegan { agent_id, cause: OutageCause::Desktop, since });
+            }
             return self.lose_session(moment);
         }
         if moment.feature_level >= FEATURE_LEVEL_GIVE_BACK {

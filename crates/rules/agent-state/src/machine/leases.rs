@@ -52,7 +52,7 @@ impl Machine {
         self.timers.set(DueTimer::Lease(resource.clone()), expires_at);
         let fact = AgentFact::LeaseGranted { resource: resource.clone(), holder, epoch, expires_at, address };
         self.post_lease(turn, &resource, now, fact);
-        self.unconfirm_node(turn, &resource, now);
+        self.unconfirm_node(turn, &resource, previous_renewed_at.unwrap_or(now), now);
         Ok(CommandResult::LeaseAcquired { epoch, expires_at, previous_renewed_at })
     }
 
@@ -112,10 +112,13 @@ impl Machine {
         at: Timestamp,
         fact: AgentFact,
     ) {
-        self.state.leases.entry(resource.to_owned()).or_default().holding = None;
+        let lease = self.state.leases.entry(resource.to_owned()).or_default();
+        lease.holding = None;
+        let alive_at =
+            lease.renewed_at.filter(|_| matches!(fact, AgentFact::LeaseLapsed { .. })).unwrap_or(at);
         self.timers.cancel(&DueTimer::Lease(resource.to_owned()));
         self.post_lease(turn, resource, at, fact);
-        self.unconfirm_node(turn, resource, at);
+        self.unconfirm_node(turn, resource, alive_at, at);
     }
 
     /// Extends the deadline of every lease and session by a period in which none could have been renewed.
@@ -143,13 +146,19 @@ impl Machine {
 
     /// Marks a media node's reservations as unconfirmed when its lease begins or ends: the node may have lost its state for
     /// them.
-    fn unconfirm_node(&mut self, turn: &mut ApplyContext, resource: &str, at: Timestamp) {
+    fn unconfirm_node(
+        &mut self,
+        turn: &mut ApplyContext,
+        resource: &str,
+        alive_at: Timestamp,
+        at: Timestamp,
+    ) {
         let Some(node_id) = node_of_resource(resource, self.state.feature_level) else { return };
         let holds = |agent: &&Agent| agent.held().any(|it| it.proven_by(&node_id));
         let agents: Vec<AgentId> =
             self.state.agents.values().filter(holds).map(|it| it.agent_id.clone()).collect();
         for agent_id in agents {
-            self.change(turn, &agent_id, at, |agent, moment| agent.unconfirm(&node_id, moment));
+            self.change(turn, &agent_id, at, |agent, moment| agent.unconfirm(&node_id, alive_at, moment));
         }
     }
 

@@ -18,6 +18,7 @@ use trunkline_model::vocabulary::{AgentId, Cell, CommandId, ContactId, DeviceId,
 
 mod history;
 mod leases;
+mod outage;
 mod reservations;
 
 /// The replicated machine: the state, and indexes derived from it.
@@ -112,8 +113,11 @@ impl Machine {
             }
             self.state.last_term = term;
         }
-        self.state.now = self.state.now.max(proposed_at);
         let mut turn = ApplyContext { index, term, traceparent: String::new() };
+        if matches!(action, Action::Resume) && self.was_down_until(proposed_at) {
+            self.pass_outage(&mut turn, proposed_at);
+        }
+        self.state.now = self.state.now.max(proposed_at);
         self.settle(&mut turn);
         turn.traceparent = traceparent;
         let (kind, remembered) = (action.kind(), action.remembered());
@@ -274,7 +278,7 @@ impl Machine {
             Action::ReleaseLease { resource, holder, epoch } => {
                 self.release_lease(turn, resource, &holder, epoch)
             }
-            Action::Expire => Ok(CommandResult::Expired),
+            Action::Expire | Action::Resume => Ok(CommandResult::Expired),
             Action::AdvancePublished { through, term } => {
                 if term == turn.term {
                     self.advance_published(through);

@@ -361,6 +361,8 @@ fn well_formed(machine: &Machine) {
             AgentFact::WrapUpExtended { offer_id, .. } => assert!(it.slots[offer_id].wrap_up),
             AgentFact::WrapUpEnded { offer_id, .. } => assert!(it.slots.remove(offer_id).unwrap().wrap_up),
             AgentFact::SessionLost { .. } => assert!(it.signed_in),
+            AgentFact::OutageBegan { .. } | AgentFact::OutageEnded { .. } => assert!(it.signed_in),
+            AgentFact::ReservationInterrupted { offer_id, .. } => assert!(!it.slots[offer_id].wrap_up),
             AgentFact::PauseLimitExceeded { .. } => assert!(it.signed_in && !it.ready),
             AgentFact::AgentPresenceUnsteady { change_count, .. } => assert!(*change_count > 6),
             AgentFact::DeviceRegistered { device_id, .. } => drop(it.devices.insert(device_id.clone())),

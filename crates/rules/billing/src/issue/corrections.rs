@@ -8,9 +8,10 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::credited::{ALREADY_CREDITED, CARRIED_SUFFIX, Credited};
+use super::credited::{ALREADY_CREDITED, CARRIED_SUFFIX, Credited, withheld_line};
 use super::documents::{Document, Documents};
 use super::draft::{InvoiceInputs, Problem, due_lines};
+use super::limits::excess_credit;
 use crate::details::price_correction;
 use crate::invoice::InvoiceError;
 use crate::ledger::Ledger;
@@ -20,6 +21,9 @@ use trunkline_model::vocabulary::{CalendarId, CompanyId, Currency, Millis, Month
 
 /// Separates the text of a correction from its cause.
 const CAUSE_LEAD: &str = ". Cause: ";
+
+/// What `rules/3` corrects.
+const WORK_RULES: &str = "ringing is no talk; an outage is free and splits no contact; a call takes all of its agent's time; work that was missed is added";
 
 /// The total that uncancelled invoices charge for one line of a month.
 struct Charged<'a> {
@@ -95,13 +99,16 @@ pub(super) fn corrections(
         let credited = Credited::of(documents, company_id, of);
         let more = if of == own {
             let cause = |_: &InvoiceLine| "an earlier invoice already has this correction".to_owned();
-            differences(of, &credited.lines(own_lines), &charged, invoicing, cause)
+            let excess = excess_credit(books.terms, books.ledger, documents, company_id, month)
+                .map_err(|error| Problem::Unbillable { month, error })?;
+            differences(of, &credited.lines(own_lines, excess), &charged, invoicing, cause)
         } else {
             // A month that was cancelled and not reissued is corrected by its next invoice.
             let Some(invoice) = documents.invoice_of(company_id, of) else { continue };
             let mut due = lines_by_now(books, invoice)
                 .map_err(|error| Problem::Unbillable { month: of_month, error })?;
-            due.extend(credited.lines(&due));
+            let excess = due.pop_if(|it| it.line_id == ALREADY_CREDITED).map_or(0, |it| it.amount_micros);
+            due.extend(credited.lines(&due, excess));
             let cause = |line: &InvoiceLine| cause(documents, invoice, line.kind);
             differences(of, &due, &charged, Some(&invoice.says.invoicing), cause)
         };
@@ -145,20 +152,24 @@ pub fn pinned_terms<'a>(terms: &'a Terms, invoice: &Document) -> Cow<'a, Terms> 
     terms.as_pinned(&invoice.says.time_zone, &calendars.collect::<Vec<_>>())
 }
 
-/// The current cost of an invoice's month, under its [`pinned_terms`].
+/// The current cost of an invoice's month, under its [`pinned_terms`]. If contacts were credited beyond what they cost now, a
+/// last line, [`ALREADY_CREDITED`], has the excess.
 pub fn month_again(
     terms: &Terms,
     ledger: &Ledger,
+    documents: &Documents,
     invoice: &Document,
 ) -> Result<Vec<InvoiceLine>, InvoiceError> {
     let month = Month::parse(&invoice.says.month).ok_or(InvoiceError::OutOfRange)?;
-    due_lines(terms, ledger, &invoice.company_id, month)
+    let mut lines = due_lines(terms, ledger, &invoice.company_id, month)?;
+    lines.extend(withheld_line(excess_credit(terms, ledger, documents, &invoice.company_id, month)?));
+    Ok(lines)
 }
 
 fn lines_by_now(books: &InvoiceInputs<'_>, invoice: &Document) -> Result<Vec<InvoiceLine>, InvoiceError> {
     match books.settled.get(&invoice.says.month) {
         Some(lines) => lines.clone(),
-        None => month_again(&pinned_terms(books.terms, invoice), books.ledger, invoice),
+        None => month_again(&pinned_terms(books.terms, invoice), books.ledger, books.documents, invoice),
     }
 }
 
@@ -166,26 +177,31 @@ fn lines_by_now(books: &InvoiceInputs<'_>, invoice: &Document) -> Result<Vec<Inv
 fn cause(documents: &Documents, invoice: &Document, kind: InvoiceLineKind) -> String {
     let issued = format!("{} of {}", invoice.says.printed_number, invoice.says.issued_on);
     // The first invoice under the present rules corrects every earlier month to them.
-    let mut since =
-        documents.standing(&invoice.company_id).skip_while(|it| it.invoice_id != invoice.invoice_id);
-    let present_rules = since.any(|it| it.says.pinned.iter().any(|it| it == RULES));
+    let since = documents.standing(&invoice.company_id).skip_while(|it| it.invoice_id != invoice.invoice_id);
+    let pinned: Vec<&String> = since.flat_map(|it| &it.says.pinned).collect();
+    let present_rules = pinned.iter().any(|it| *it == RULES);
+    let first_rules = !pinned.iter().any(|it| it.starts_with("rules/"));
     let rule = match kind {
-        InvoiceLineKind::Credit | InvoiceLineKind::Bonus if present_rules => {
-            return format!("the service figures or the charges at risk changed after {issued}");
-        }
-        InvoiceLineKind::Fee if present_rules => return format!("the contract changed after {issued}"),
         InvoiceLineKind::Passed => return format!("costs were recorded after {issued}"),
-        _ if present_rules => return format!("work or costs were recorded after {issued}"),
-        InvoiceLineKind::Time | InvoiceLineKind::Pieces | InvoiceLineKind::Flat => {
-            "a contact counts once and at least its first increment; allowances and bands count once a month"
-        }
-        InvoiceLineKind::Fee => "fees are prorated by contract version",
-        InvoiceLineKind::Minimum => {
-            "the minimum is prorated by contract version and follows the corrected charges"
+        InvoiceLineKind::Fee if first_rules => "fees are prorated by contract version".to_owned(),
+        InvoiceLineKind::Fee => return format!("the contract changed after {issued}"),
+        InvoiceLineKind::Credit | InvoiceLineKind::Bonus if first_rules => {
+            "credits follow from the latest figures, unrounded, and from the whole month's charges".to_owned()
         }
         InvoiceLineKind::Credit | InvoiceLineKind::Bonus => {
-            "credits follow from the latest figures, unrounded, and from the whole month's charges"
+            return format!("the service figures or the charges at risk changed after {issued}");
         }
+        _ if present_rules => return format!("work or costs were recorded after {issued}"),
+        InvoiceLineKind::Minimum if first_rules => {
+            "the minimum is prorated by contract version and follows the corrected charges".to_owned()
+        }
+        InvoiceLineKind::Time | InvoiceLineKind::Pieces | InvoiceLineKind::Flat if first_rules => format!(
+            "a contact counts once and at least its first increment; allowances and bands count once a month; {WORK_RULES}"
+        ),
+        InvoiceLineKind::Time
+        | InvoiceLineKind::Pieces
+        | InvoiceLineKind::Flat
+        | InvoiceLineKind::Minimum => WORK_RULES.to_owned(),
     };
     format!("{issued} is recomputed, with all work known by now, under a corrected rule: {rule}")
 }

@@ -4,8 +4,8 @@
 //! need a line of their own:
 //!
 //! - The credited invoice is cancelled. Its month is charged anew, so the credit is carried over.
-//! - A credited price falls below what was given back of it, as when a disputed cost is also reversed. The correction would
-//!   refund that part a second time, so it is withheld.
+//! - A credited price or contact falls below what was given back of it, as when a disputed cost is also reversed. The correction
+//!   would refund that part a second time, so it is withheld.
 
 use std::collections::BTreeMap;
 
@@ -76,8 +76,9 @@ impl<'a> Credited<'a> {
         }
     }
 
-    /// The lines that are due in addition to `charges`, the month's current cost.
-    pub fn lines(&self, charges: &[InvoiceLine]) -> Vec<InvoiceLine> {
+    /// The lines that are due in addition to `charges`, the month's current cost. `of_contacts` is what single contacts were
+    /// credited beyond their current cost, in micro-units.
+    pub fn lines(&self, charges: &[InvoiceLine], of_contacts: i64) -> Vec<InvoiceLine> {
         let cost = |of: Option<(&str, &str)>| {
             let lines = charges.iter().filter(|it| of.is_none_or(|price| price_of(&it.line_id) == price));
             lines.map(|it| it.amount_micros).fold(0, i64::saturating_add).max(0)
@@ -85,21 +86,25 @@ impl<'a> Credited<'a> {
         let excess =
             self.by_price.iter().map(|(price, credited)| credited.saturating_sub(cost(Some(*price))).max(0));
         // An amount that only moved to another line, as from the top-up to late work, is not refunded, so nothing is withheld.
-        let withheld = excess.fold(0, i64::saturating_add).min(self.peak_micros.saturating_sub(cost(None)));
-        let withheld = (withheld > 0).then(|| {
-            let description = "already given back by credit note".to_owned();
-            InvoiceLine::new(ALREADY_CREDITED.to_owned(), InvoiceLineKind::Fee, description, withheld)
-        });
-        self.carried.values().cloned().chain(withheld).collect()
+        let excess = excess.fold(0, i64::saturating_add).max(of_contacts);
+        let withheld = excess.min(self.peak_micros.saturating_sub(cost(None)));
+        self.carried.values().cloned().chain(withheld_line(withheld)).collect()
     }
 }
 
-fn offsets_credit(line_id: &str) -> bool {
+pub(super) fn withheld_line(micros: i64) -> Option<InvoiceLine> {
+    (micros > 0).then(|| {
+        let description = "already given back by credit note".to_owned();
+        InvoiceLine::new(ALREADY_CREDITED.to_owned(), InvoiceLineKind::Fee, description, micros)
+    })
+}
+
+pub(super) fn offsets_credit(line_id: &str) -> bool {
     line_id == ALREADY_CREDITED || line_id.ends_with(CARRIED_SUFFIX)
 }
 
 /// The contract and the name in `<contract>/<version>/<name>/…`. Amounts move between the versions and bands of one price.
-fn price_of(line_id: &str) -> (&str, &str) {
+pub(crate) fn price_of(line_id: &str) -> (&str, &str) {
     let mut parts = line_id.split('/');
     (parts.next().unwrap_or_default(), parts.nth(1).unwrap_or_default())
 }

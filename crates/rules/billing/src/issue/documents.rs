@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use super::payment::Payment;
 use trunkline_model::facts::{BillingFact, InvoiceLine, IssuedDocument, Recorded};
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{CompanyId, Currency, InvoiceId, SellerId, Timestamp};
+use trunkline_model::vocabulary::{
+    CompanyId, ContactId, Currency, DisputeId, EventId, InvoiceId, SellerId, Timestamp,
+};
 
 /// An issued invoice or credit note. Its content never changes; an invoice's credited amounts do.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,8 +32,18 @@ pub struct Document {
     pub cancelled: bool,
     /// The total of its credit notes, with VAT, in micro-units.
     pub credited_micros: i64,
-    /// Its payment, once the operator has marked it as paid.
+    /// The dispute that this credit note answers.
+    pub dispute_id: Option<DisputeId>,
+    /// The one contact that this credit note credits.
+    pub contact_id: Option<ContactId>,
+    /// The cancelled invoice of the same month that this one replaces.
+    pub replaces: Option<InvoiceId>,
+    /// The invoice that replaces this cancelled one.
+    pub replacement: Option<InvoiceId>,
+    /// Its payment, once the operator has marked it as paid, or the invoice that it replaces.
     pub payment: Option<Payment>,
+    /// The amount of that payment, with VAT, in micro-units.
+    pub paid_micros: i64,
     /// How often it was marked as paid or unpaid.
     pub payment_mark_count: u64,
     /// The credited amount of each line, before VAT.
@@ -65,12 +77,19 @@ pub struct Documents {
     documents: BTreeMap<InvoiceId, Document>,
     by_company: BTreeMap<CompanyId, Vec<InvoiceId>>,
     last_numbers: BTreeMap<SellerId, u64>,
+    /// Disputes with their contacts, by the fact that opened them, which a credit note names as its cause.
+    causes: BTreeMap<EventId, (DisputeId, Option<ContactId>)>,
 }
 
 impl Projection for Documents {
     type Event = Recorded<BillingFact>;
 
     fn fold(&mut self, event: &Self::Event) {
+        if let BillingFact::DisputeOpened { dispute_id, contact_id, .. }
+        | BillingFact::ChargeDisputed { dispute_id, contact_id, .. } = &event.fact
+        {
+            self.causes.insert(event.meta.event_id.clone(), (dispute_id.clone(), contact_id.clone()));
+        }
         self.apply(&event.fact, event.meta.occurred_at);
     }
 }
@@ -103,19 +122,20 @@ impl Documents {
                 total,
                 cause,
                 document: Some(says),
-            } => Document {
-                cancellation: says.request_key.is_empty() && cause.is_none(),
-                net_micros: total.micros.saturating_neg(),
-                ..issued(invoice_id, company_id, Some(corrects), *number, issued_at, says, total.currency)
-            },
-            BillingFact::InvoicePaymentMarked { invoice_id, number, paid_on, reference, .. } => {
-                let invoice = self.documents.get_mut(invoice_id);
-                if let Some(invoice) = invoice.filter(|it| it.payment_mark_count < *number) {
-                    let payment = Payment { paid_on: paid_on.clone(), reference: reference.clone() };
-                    invoice.payment = (!paid_on.is_empty()).then_some(payment);
-                    invoice.payment_mark_count = *number;
+            } => {
+                let (dispute_id, contact_id) =
+                    cause.as_ref().and_then(|it| self.causes.get(it)).cloned().unzip();
+                Document {
+                    cancellation: says.request_key.is_empty() && cause.is_none(),
+                    net_micros: total.micros.saturating_neg(),
+                    dispute_id,
+                    contact_id: contact_id.flatten(),
+                    ..issued(invoice_id, company_id, Some(corrects), *number, issued_at, says, total.currency)
                 }
-                return;
+            }
+            BillingFact::InvoicePaymentMarked { invoice_id, number, paid_on, reference, .. } => {
+                let payment = Payment { paid_on: paid_on.clone(), reference: reference.clone() };
+                return self.mark(invoice_id, *number, (!paid_on.is_empty()).then_some(payment));
             }
             _ => return,
         };
@@ -146,16 +166,64 @@ fn issued(
         credit_notes: Vec::new(),
         cancelled: false,
         credited_micros: 0,
+        dispute_id: None,
+        contact_id: None,
+        replaces: None,
+        replacement: None,
         payment: None,
+        paid_micros: 0,
         payment_mark_count: 0,
         credited: BTreeMap::new(),
     }
 }
 
 impl Documents {
-    fn take(&mut self, document: Document) {
+    /// The amount of a payment: the invoice's total less the credit notes that were issued up to its day.
+    pub(super) fn paid_micros(&self, invoice: &Document, payment: Option<&Payment>) -> i64 {
+        let Some(payment) = payment else { return 0 };
+        let notes = invoice.credit_notes.iter().filter_map(|it| self.documents.get(it));
+        let credits = notes.filter(|it| it.says.issued_on <= payment.paid_on).map(Document::total_micros);
+        credits.fold(invoice.total_micros(), i64::saturating_sub).max(0)
+    }
+
+    fn mark(&mut self, invoice_id: &InvoiceId, number: u64, payment: Option<Payment>) {
+        let Some(invoice) = self.documents.get(invoice_id).filter(|it| it.payment_mark_count < number) else {
+            return;
+        };
+        let paid_micros = self.paid_micros(invoice, payment.as_ref());
+        let mut next = Some(invoice_id.clone());
+        // Replacements without a mark of their own follow.
+        while let Some(invoice) = next.and_then(|it| self.documents.get_mut(&it)) {
+            if invoice.invoice_id == *invoice_id {
+                invoice.payment_mark_count = number;
+            } else if invoice.payment_mark_count > 0 {
+                break;
+            }
+            (invoice.payment, invoice.paid_micros) = (payment.clone(), paid_micros);
+            next = invoice.replacement.clone();
+        }
+    }
+
+    /// Links a new invoice with the last one of its month, and takes over the payment.
+    fn replace(&mut self, invoice: &mut Document) {
+        let same = |it: &&Document| it.corrects.is_none() && it.says.month == invoice.says.month;
+        let last =
+            self.of_company(&invoice.company_id).rfind(same).filter(|it| it.currency == invoice.currency);
+        let Some(last) = last.map(|it| it.invoice_id.clone()).and_then(|it| self.documents.get_mut(&it))
+        else {
+            return;
+        };
+        last.replacement = Some(invoice.invoice_id.clone());
+        invoice.replaces = Some(last.invoice_id.clone());
+        (invoice.payment, invoice.paid_micros) = (last.payment.clone(), last.paid_micros);
+    }
+
+    fn take(&mut self, mut document: Document) {
         if self.documents.contains_key(&document.invoice_id) {
             return;
+        }
+        if document.corrects.is_none() {
+            self.replace(&mut document);
         }
         let last = self.last_numbers.entry(document.says.seller.seller_id.clone()).or_default();
         *last = document.number.max(*last);

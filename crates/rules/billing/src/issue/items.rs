@@ -25,6 +25,11 @@ pub fn issued_terms<'a>(terms: &'a Terms, invoice: &Document) -> Cow<'a, Terms> 
     terms
 }
 
+/// The ledger that gives the items of an invoice: work that was measured again after it has its earlier times.
+pub fn issued_ledger<'a>(ledger: &'a Ledger, invoice: &Document) -> Cow<'a, Ledger> {
+    ledger.measured_as_of(&invoice.company_id, invoice.says.items_sequence)
+}
+
 /// Why the items of an invoice cannot be compared with its lines.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ItemComparisonError {
@@ -51,7 +56,7 @@ pub fn unreproducible_lines(
     }
     let month = Month::parse(&invoice.says.month)
         .ok_or_else(|| ItemComparisonError::Month(invoice.says.month.clone()))?;
-    let again = month_lines(terms, ledger, &invoice.company_id, month)?;
+    let again = month_lines(terms, &issued_ledger(ledger, invoice), &invoice.company_id, month)?;
     let found = again.items_hash.to_string();
     if found != invoice.says.items_hash {
         return Err(ItemComparisonError::OtherItems { invoiced: invoice.says.items_hash.clone(), found });

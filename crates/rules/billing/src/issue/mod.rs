@@ -9,24 +9,31 @@ mod credited;
 mod documents;
 mod draft;
 mod items;
+mod limits;
 mod payment;
 #[cfg(test)]
 mod tests;
 mod vat;
 
 pub use corrections::{correction_cause, month_again, pinned_terms};
+pub(crate) use credited::price_of;
 pub use credited::{ALREADY_CREDITED, CARRIED_SUFFIX};
 pub use documents::{Document, Documents};
 pub use draft::{Draft, InvoiceInputs, Problem, Settled, draft};
-pub use items::{ItemComparisonError, issued_terms, tariff_items_of_contact, unreproducible_lines};
+pub use items::{
+    ItemComparisonError, issued_ledger, issued_terms, tariff_items_of_contact, unreproducible_lines,
+};
+pub(crate) use limits::{ContactCharges, CreditLimits};
 pub use payment::{Payment, mark_paid};
+
+use std::collections::BTreeMap;
 
 use crate::costs::CostError;
 use crate::invoice::InvoiceError;
 use draft::local_day;
 use trunkline_model::facts::{BillingFact, InvoiceLine, IssuedDocument};
 use trunkline_model::kernel::StateHasher;
-use trunkline_model::vocabulary::{CompanyId, EventId, InvoiceId, Money, Month, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, EventId, InvoiceId, Money, Month, Timestamp};
 
 /// The longest reason, claim or answer, in characters.
 pub const TEXT_LEN_MAX: usize = 2_000;
@@ -85,6 +92,11 @@ pub enum Refused {
         /// What can be given back.
         most: Money,
     },
+    #[error("nothing is left to credit of {0}: it is credited in full, or costs nothing")]
+    UsedUp(String),
+    /// The disputed correction was on a cancelled invoice, and is on no other yet.
+    #[error("the invoice of {0} is cancelled: issue it again, then grant the dispute")]
+    NotReissued(Month),
     /// Each credit fits its line, but together they exceed what the month was charged.
     #[error("{asked} is more than {most}, which is left of the invoice")]
     MoreThanInvoice {
@@ -216,13 +228,17 @@ pub fn credit(
         };
     }
     check_text("reason", reason, TEXT_LEN_MAX)?;
-    let lines = credited(invoice, credits)?;
+    let lines = credited(documents, invoice, credits)?;
     let note = Note { lines, reason, request_key, cause: None };
     Ok(Decision::Decided(credit_note_id.clone(), vec![note.pin(documents, invoice, credit_note_id, now)?]))
 }
 
 /// The lines of a credit note, once each credit fits its line and their sum fits the invoice.
-pub(super) fn credited(invoice: &Document, credits: &[LineCredit]) -> Result<Vec<InvoiceLine>, Refused> {
+pub(super) fn credited(
+    documents: &Documents,
+    invoice: &Document,
+    credits: &[LineCredit],
+) -> Result<Vec<InvoiceLine>, Refused> {
     if invoice.cancelled {
         return Err(Refused::Cancelled(invoice.says.printed_number.clone()));
     }
@@ -231,32 +247,50 @@ pub(super) fn credited(invoice: &Document, credits: &[LineCredit]) -> Result<Vec
     }
     let money = |micros| Money { currency: invoice.currency, micros };
     let mut lines: Vec<InvoiceLine> = Vec::new();
+    // By month: its limits, what was left of it, and what is asked of it.
+    let mut months: BTreeMap<&str, (CreditLimits, i64, i64)> = BTreeMap::new();
     for LineCredit { line_id, amount_micros } in credits {
         let line = invoice.line(line_id).ok_or_else(|| Refused::UnknownLine(cut(line_id)))?;
         if lines.iter().any(|it| it.line_id == *line_id) {
             return Err(Refused::LineTwice(line_id.clone()));
         }
-        let smallest = invoice.currency.smallest_micros();
-        if *amount_micros <= 0 || amount_micros % smallest != 0 {
-            let (line_id, smallest) = (line_id.clone(), money(smallest));
-            return Err(Refused::Amount { line_id, amount: money(*amount_micros), smallest });
-        }
-        let left = invoice.left_of(line).max(0);
-        if *amount_micros > left {
-            let (line_id, asked) = (line_id.clone(), money(*amount_micros));
-            return Err(Refused::TooMuch { line_id, asked, most: money(left) });
-        }
+        let (month, _) = corrections::month_and_id(invoice, line);
+        let (limits, _, asked) = months.entry(month).or_insert_with(|| {
+            let limits = CreditLimits::of_invoice(documents, invoice, month);
+            let left = limits.left_of_month();
+            (limits, left, 0)
+        });
+        check_amount(line_id, None, money(*amount_micros), limits.left_of_line(line))?;
+        limits.take(line, *amount_micros);
+        *asked = asked.checked_add(*amount_micros).ok_or(Refused::OutOfRange)?;
         lines.push(given_back(line, *amount_micros));
     }
     // A service credit is a negative line, so the month costs less than its other lines.
-    let of_month = |line: &&InvoiceLine| line.corrected_month.is_empty();
-    let asked = sum(lines.iter().filter(of_month).map(|it| it.amount_micros)).ok_or(Refused::OutOfRange)?;
-    let left = invoice.says.lines.iter().filter(of_month).map(|it| invoice.left_of(it));
-    let left = sum(left).ok_or(Refused::OutOfRange)?.max(0);
-    if asked > left {
-        return Err(Refused::MoreThanInvoice { asked: money(asked), most: money(left) });
+    match months.into_values().find(|(_, left, asked)| asked > left) {
+        Some((_, left, asked)) => Err(Refused::MoreThanInvoice { asked: money(asked), most: money(left) }),
+        None => Ok(lines),
     }
-    Ok(lines)
+}
+
+/// Checks that a credit on a line, or for a contact on it, can be paid and is at most `left_micros`.
+pub(super) fn check_amount(
+    line_id: &str,
+    contact_id: Option<&ContactId>,
+    asked: Money,
+    left_micros: i64,
+) -> Result<(), Refused> {
+    let (line_id, smallest) = (line_id.to_owned(), asked.currency.smallest_micros());
+    let money = |micros| Money { micros, ..asked };
+    if left_micros <= 0 {
+        let contact = contact_id.map(|it| format!("{it} on ")).unwrap_or_default();
+        Err(Refused::UsedUp(format!("{contact}line `{line_id}`")))
+    } else if asked.micros <= 0 || asked.micros % smallest != 0 {
+        Err(Refused::Amount { line_id, amount: asked, smallest: money(smallest) })
+    } else if asked.micros > left_micros {
+        Err(Refused::TooMuch { line_id, asked, most: money(left_micros) })
+    } else {
+        Ok(())
+    }
 }
 
 /// A line of a credit note: a copy of the invoice's line if fully credited, else only an amount.

@@ -17,9 +17,21 @@ pub struct Payment {
 }
 
 impl Document {
-    /// What remains to pay after credit notes, with VAT, in micro-units.
+    /// What remains to pay after credit notes and the payment, with VAT, in micro-units.
     pub fn outstanding_micros(&self) -> i64 {
-        if self.corrects.is_some() || self.payment.is_some() {
+        self.due_micros().saturating_sub(self.paid_micros).max(0)
+    }
+
+    /// What was paid beyond what is due, with VAT, in micro-units. A replaced invoice has passed its payment on.
+    pub fn overpaid_micros(&self) -> i64 {
+        if self.replacement.is_some() {
+            return 0;
+        }
+        self.paid_micros.saturating_sub(self.due_micros()).max(0)
+    }
+
+    fn due_micros(&self) -> i64 {
+        if self.corrects.is_some() {
             return 0;
         }
         self.total_micros().saturating_sub(self.credited_micros).max(0)
@@ -46,7 +58,8 @@ pub fn mark_paid(
 ) -> Result<Decision<InvoiceId>, Refused> {
     let invoice = correctable(documents, company_id, invoice_id)?;
     let payment = payment.map(|it| checked(invoice, it, now)).transpose()?;
-    if payment == invoice.payment {
+    // The same day and reference can settle what a replacement costs more. A retry after a credit note must keep the overpayment.
+    if payment == invoice.payment && documents.paid_micros(invoice, payment.as_ref()) <= invoice.paid_micros {
         return Ok(Decision::Stands(invoice_id.clone()));
     }
     let (paid_on, reference) = payment.map(|it| (it.paid_on, it.reference)).unwrap_or_default();

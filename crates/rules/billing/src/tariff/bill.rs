@@ -147,15 +147,15 @@ pub fn bill(it: &Billable<'_>) -> Result<Bill, RatingError> {
     usage.sort_by_key(|&it| (it.at, &it.name));
     usage.dedup_by_key(|it| &it.name);
     let contacts: Vec<&[Usage]> = usage.into_iter().map(std::slice::from_ref).collect();
-    bill_contacts(it, &contacts)
-}
-
-/// As [`bill`], with `contacts` in place of [`Billable::usage`]. Each has its segments in the order in which they began,
-/// and is priced once.
-pub fn bill_contacts(it: &Billable<'_>, contacts: &[&[Usage]]) -> Result<Bill, RatingError> {
     let (tariff, minimum) = (it.tariff, it.tariff.minimum);
-    let version =
-        Version { tariff, currency: it.currency, span: 0, counts: it.counts, contacts, kept: it.kept };
+    let version = Version {
+        tariff,
+        currency: it.currency,
+        span: 0,
+        counts: it.counts,
+        contacts: &contacts,
+        kept: it.kept,
+    };
     let quarterly = minimum.is_some_and(|it| it.period == MinimumPeriod::Quarter);
     let month = ContractMonth {
         month: it.month,
@@ -256,8 +256,9 @@ impl<'a> Meter<'a> {
         for (contact, (at, segments)) in contacts {
             let short =
                 price.short_ms.0 > 0 && counted(price, contact) < price.short_ms && self.short_count < most;
-            let charged = charge(price, at, &segments, period, surcharges, short);
-            self.short_count += u32::from(short && !charged.is_empty());
+            let free = contact.iter().find_map(Usage::exemption).or(short.then_some(Free::Short));
+            let charged = charge(price, at, &segments, period, surcharges, free);
+            self.short_count += u32::from(free == Some(Free::Short) && !charged.is_empty());
             charges.extend(charged);
         }
         self.charges.push_back((price, charges));
@@ -278,9 +279,11 @@ impl<'a> Meter<'a> {
     }
 }
 
-/// The work that begins in `period` and whose contact no price of the version covers.
+/// The work that begins in `period` and whose contact is neither exempt nor covered by a price of the version.
 fn unpriced_of(version: &Version<'_>, period: (Timestamp, Timestamp)) -> Vec<String> {
-    let priced = |usage: &Usage| version.tariff.prices.iter().any(|price| usage.fits(price));
+    let priced = |usage: &Usage| {
+        usage.exemption().is_some() || version.tariff.prices.iter().any(|price| usage.fits(price))
+    };
     let contacts = version.contacts.iter().copied().filter(|contact| !contact.iter().any(priced));
     contacts.flatten().filter(|it| (period.0..period.1).contains(&it.at)).map(|it| it.name.clone()).collect()
 }

@@ -1,6 +1,7 @@
 //! How a price turns the counted time of one piece of work into billed time.
 
 use crate::tariff::quantity::{Charge, Free};
+use crate::tariff::usage::counts;
 use trunkline_model::facts::{Activity, Boundary, Price, WorkSpan};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
@@ -26,12 +27,12 @@ impl Breakdown {
         charge: &Charge,
         line_ids: impl Iterator<Item = String>,
     ) -> Self {
-        let counted = spans.iter().filter(|it| price.activities.contains(&it.activity));
+        let counted = spans.iter().filter(|it| counts(&price.activities, it.activity));
         let counted = counted.map(|it| match price.boundary {
             Boundary::Split => (it.activity, it.from.max(period.0), it.to.min(period.1)),
             Boundary::Start => (it.activity, it.from, it.to),
         });
-        let free = charge.free.iter().filter(|(reason, _)| **reason != Free::NotCounted);
+        let free = charge.free.iter().filter(|(reason, _)| reason.counted());
         Self {
             counted: counted.filter(|(_, from, to)| from < to).collect(),
             rounding_ms: Millis(charge.added),

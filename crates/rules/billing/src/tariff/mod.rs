@@ -4,6 +4,8 @@ pub(crate) mod adjustments;
 pub(crate) mod bands;
 pub(crate) mod bill;
 pub(crate) mod breakdown;
+pub(crate) mod estimate;
+pub(crate) mod exempt;
 pub(crate) mod increments;
 pub(crate) mod proration;
 pub(crate) mod quantity;

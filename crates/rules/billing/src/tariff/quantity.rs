@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use crate::tariff::bands::steps;
 use crate::tariff::surcharge::{Surcharges, WHOLE};
-use crate::tariff::usage::{Usage, UsageKind, share};
-use trunkline_model::facts::{Boundary, Measure, Price, Simultaneous, WorkSpan};
+use crate::tariff::usage::{Usage, UsageKind, counts};
+use trunkline_model::facts::{Activity, Boundary, Measure, Price, Simultaneous, WorkSpan};
 use trunkline_model::vocabulary::{Exact, Millis, Timestamp};
+use trunkline_work::Share;
 
 /// A price's charge for the part of one piece of work that falls into a period.
 ///
@@ -27,6 +28,10 @@ pub struct Charge {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Free {
+    NoAnswerNeeded,
+    Spam,
+    /// No price counts an outage.
+    Outage,
     /// The price does not count this activity.
     NotCounted,
     /// Other contacts of the agent pay for it.
@@ -43,6 +48,9 @@ impl Free {
     /// The word used in reports.
     pub const fn as_str(self) -> &'static str {
         match self {
+            Self::NoAnswerNeeded => "no_answer_needed",
+            Self::Spam => "spam",
+            Self::Outage => "outage",
             Self::NotCounted => "not_counted",
             Self::Shared => "shared",
             Self::Before => "before",
@@ -54,6 +62,9 @@ impl Free {
 
     pub const fn reason(self) -> &'static str {
         match self {
+            Self::NoAnswerNeeded => "the contact needed no answer",
+            Self::Spam => "the contact was spam",
+            Self::Outage => "an outage is not charged",
             Self::NotCounted => "the price does not count this activity",
             Self::Shared => "other contacts of the agent pay for it",
             Self::Before => "the price begins later in a contact",
@@ -61,6 +72,11 @@ impl Free {
             Self::Short => "short contacts are free",
             Self::Allowance => "within what is free each month",
         }
+    }
+
+    /// Whether it is a reason for time that the price counts.
+    pub const fn counted(self) -> bool {
+        !matches!(self, Self::Outage | Self::NotCounted)
     }
 }
 
@@ -99,6 +115,11 @@ impl Charge {
         self.portions.iter().map(|it| it.quantity).sum()
     }
 
+    /// The measured time of the activities that the price counts.
+    pub fn counted(&self) -> i64 {
+        self.measured - self.free.iter().filter(|(why, _)| !why.counted()).map(|(_, ms)| ms).sum::<i64>()
+    }
+
     pub(crate) fn add_free(&mut self, why: Free, quantity: i64) {
         if quantity != 0 {
             *self.free.entry(why).or_default() += quantity;
@@ -119,26 +140,28 @@ impl Charge {
 pub(crate) fn counted(price: &Price, contact: &[Usage]) -> Millis {
     let usual = Measure::ContactTime.activities();
     let activities = if price.activities.is_empty() { &usual } else { &price.activities };
-    let spans = contact.iter().flat_map(|it| &it.spans).filter(|it| activities.contains(&it.activity));
-    spans.map(|it| Millis(own(price, it, it.to.since(it.from).0.max(0)))).sum()
+    let spans = contact.iter().flat_map(|it| &it.spans).filter(|it| counts(activities, it.activity));
+    spans.map(|it| own(price, it, it.from, it.to)).sum()
 }
 
-fn own(price: &Price, span: &WorkSpan, ms: i64) -> i64 {
-    if price.simultaneous == Simultaneous::Shared { share(span, ms) } else { ms }
+/// The contact's own time between two instants of a span.
+fn own(price: &Price, span: &WorkSpan, from: Timestamp, to: Timestamp) -> Millis {
+    let share = if price.simultaneous == Simultaneous::Shared { Share::of_span(span) } else { Share::WHOLE };
+    share.of(from, to)
 }
 
 /// What `price` charges for the segments of one contact within `period` (from, and to exclusive): a charge for each segment
 /// that has a part in there. `at` dates the contact.
 ///
-/// Time is rounded and capped once for all segments, and what rounding adds belongs to the part that ends last. `short` says
-/// that the contact is free because it was short.
+/// Time is rounded and capped once for all segments, and what rounding adds belongs to the part that ends last. `free` says
+/// why the whole contact is free, if it is.
 pub(crate) fn charge(
     price: &Price,
     at: Timestamp,
     segments: &[&Usage],
     period: (Timestamp, Timestamp),
     surcharges: &Surcharges,
-    short: bool,
+    free: Option<Free>,
 ) -> Vec<Charge> {
     let within = |at: Timestamp| period.0 <= at && at < period.1;
     let blank = |usage: &&Usage| Charge {
@@ -153,9 +176,9 @@ pub(crate) fn charge(
         let pieces = segments.iter().filter(|_| within(at)).map(|usage| {
             let count = if let UsageKind::Messages { count, .. } = usage.kind { i64::from(count) } else { 1 };
             let mut charge = Charge { measured: count, ..blank(usage) };
-            match short {
-                true => charge.add_free(Free::Short, count),
-                false => charge.add_portion(count, surcharges.factor_at(at)),
+            match free {
+                Some(why) => charge.add_free(why, count),
+                None => charge.add_portion(count, surcharges.factor_at(at)),
             }
             charge
         });
@@ -167,7 +190,7 @@ pub(crate) fn charge(
     let spans =
         segments.iter().enumerate().flat_map(|(nth, usage)| usage.spans.iter().map(move |it| (nth, it)));
     for (segment, span) in spans.filter(|(_, it)| it.from < it.to) {
-        let counts = price.activities.contains(&span.activity);
+        let counts = counts(&price.activities, span.activity);
         let mut cuts = match at_start {
             Some(_) => Vec::new(),
             None if counts => surcharges.changes(span.from, span.to),
@@ -185,29 +208,37 @@ pub(crate) fn charge(
             let (within, factor) = at_start
                 .unwrap_or_else(|| (within(from), if counts { surcharges.factor_at(from) } else { WHOLE }));
             if counts {
-                pieces.push(Piece { segment, to, within, factor, measured, own: own(price, span, measured) });
+                pieces.push(Piece {
+                    segment,
+                    to,
+                    within,
+                    factor,
+                    measured,
+                    own: own(price, span, from, to).0,
+                });
             } else if within {
                 charges[segment].measured += measured;
-                charges[segment].add_free(Free::NotCounted, measured);
+                let why = if span.activity == Activity::Lost { Free::Outage } else { Free::NotCounted };
+                charges[segment].add_free(why, measured);
             }
             from = to;
         }
     }
     pieces.sort_by_key(|it| it.to);
-    spread(price, &pieces, short, &mut charges);
+    spread(price, &pieces, free, &mut charges);
     charges.retain(|it| it.measured != 0 || it.added != 0);
     charges
 }
 
 /// Spreads what a contact is charged over its parts; `charges` are by segment.
-fn spread(price: &Price, pieces: &[Piece], short: bool, charges: &mut [Charge]) {
+fn spread(price: &Price, pieces: &[Piece], free: Option<Free>, charges: &mut [Charge]) {
     let total: i64 = pieces.iter().map(|it| it.own).sum();
     let mut before = price.after_ms.0.clamp(0, total);
     let most = if price.length_ms_max.0 > 0 { price.length_ms_max.0 } else { i64::MAX };
-    let mut open = if short { 0 } else { (total - before).min(most) };
+    let mut open = if free.is_some() { 0 } else { (total - before).min(most) };
     let mut billed = crate::tariff::steps::rounded(&price.steps, Millis(open)).0.min(most);
     for piece in pieces {
-        let skipped = if short { 0 } else { piece.own.min(before) };
+        let skipped = if free.is_some() { 0 } else { piece.own.min(before) };
         before -= skipped;
         let counts = (piece.own - skipped).min(open);
         open -= counts;
@@ -223,7 +254,7 @@ fn spread(price: &Price, pieces: &[Piece], short: bool, charges: &mut [Charge]) 
         charge.add_free(Free::Shared, piece.measured - piece.own);
         charge.add_free(Free::Before, skipped);
         let rest = piece.own - skipped - counts;
-        charge.add_free(if short { Free::Short } else { Free::Beyond }, rest);
+        charge.add_free(free.unwrap_or(Free::Beyond), rest);
         charge.add_portion(charged, piece.factor);
     }
 }

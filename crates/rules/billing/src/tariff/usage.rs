@@ -1,7 +1,8 @@
 //! The usage that tariffs price, with its durations: a contact, a shift, messages or a cost.
 
+use crate::tariff::quantity::Free;
 use crate::work::Piece;
-use trunkline_model::facts::{Measure, Price, Tariff, WorkSpan};
+use trunkline_model::facts::{Activity, Measure, Price, Tariff, WorkSpan};
 use trunkline_model::vocabulary::{Currency, Exact, QueueId, Timestamp};
 
 /// A piece of work as a tariff sees it.
@@ -25,7 +26,7 @@ pub enum UsageKind {
     Contact { served: bool },
     /// A chat, e-mail or task that an agent served.
     Written,
-    /// One message of a thread, or one attempt of a campaign.
+    /// One message of a thread, one attempt of a campaign, or the exemption of a contact.
     Piece(Piece),
     /// An agent's wait on an open line for a campaign's next call.
     StandBy,
@@ -66,14 +67,17 @@ pub(crate) fn priced_segments<'a>(
     Some((served_at(contact).unwrap_or(segment.at), vec![segment]))
 }
 
-/// What part of `ms` of a span belongs to its contact. Over all contacts of the span the parts add up to `ms`.
-pub(crate) fn share(span: &WorkSpan, ms: i64) -> i64 {
-    let (ms, at_once, place) = (i128::from(ms), i128::from(span.at_once.max(1)), i128::from(span.place));
-    let up_to = |count: i128| ms * count / at_once;
-    i64::try_from(up_to(place + 1) - up_to(place)).unwrap_or_default()
+/// Whether a price that names `activities` counts an activity. None counts an outage, even if it names it.
+pub(crate) fn counts(activities: &[Activity], activity: Activity) -> bool {
+    activity != Activity::Lost && activities.contains(&activity)
 }
 
 impl Usage {
+    /// Why the usage that is priced with this one is free, if this is an exemption.
+    pub(crate) fn exemption(&self) -> Option<Free> {
+        if let UsageKind::Piece(piece) = self.kind { piece.exemption() } else { None }
+    }
+
     /// Whether a price applies to work of this kind, queue and result.
     pub fn fits(&self, price: &Price) -> bool {
         let kind = match (&self.kind, price.measure) {
@@ -81,7 +85,7 @@ impl Usage {
             (
                 UsageKind::Contact { .. } | UsageKind::StandBy,
                 Measure::ContactTime | Measure::AutomatedTime | Measure::OverflowCalls,
-            ) => self.spans.iter().any(|it| price.activities.contains(&it.activity)),
+            ) => self.spans.iter().any(|it| counts(&price.activities, it.activity)),
             (UsageKind::Contact { served }, Measure::Contacts | Measure::Results) => *served,
             (UsageKind::Written, Measure::Contacts | Measure::Results | Measure::Messages) => true,
             (UsageKind::Piece(piece), measure) => piece.counts_for(measure),

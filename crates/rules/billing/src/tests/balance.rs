@@ -2,37 +2,28 @@
 
 use proptest::prelude::*;
 
-use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::tests::{DAY, Logs, call, charge, company, contract, defined};
 use crate::*;
-use trunkline_model::facts::{Contract, Measure, Price, ReleaseOutcome, Steps, Tariff, UsageUnit};
-use trunkline_model::samples::{self, Call, FactRecorder, euros};
-use trunkline_model::vocabulary::{ContactEndCause, Millis};
+use trunkline_model::facts::{Contract, Measure, Price, Steps, Tariff, UsageUnit};
+use trunkline_model::samples::{self, Call, euros};
+use trunkline_model::vocabulary::Millis;
 
 /// One call a quarter of an hour: its ring, talk, hold and wrap-up in milliseconds.
 type Story = (i64, i64, i64, i64);
 
 /// The work of consecutive calls that one agent answered, spanning the end of January.
 fn work(stories: &[Story]) -> Vec<Work> {
-    let (mut pen, mut talks, mut engagements) =
-        (FactRecorder::default(), Talks::default(), Engagements::default());
-    let mut work = Vec::new();
+    let mut logs = Logs::default();
     for (n, (ring, talk, hold, wrap_up)) in (1..).zip(stories) {
         let begin = 31 * DAY - 3_600_000 - 900_000 * (stories.len() as i64 / 2 - i64::from(n));
         let call: Call = call(n);
         let answered = begin + ring;
-        engagements.fold(&pen.outcome(begin, [call.reserved()]));
-        engagements.fold(&pen.outcome(answered, [call.accepted()]));
-        talks.fold(&pen.write(answered, call.connected()));
-        engagements.fold(&pen.outcome(answered + talk, [call.held(true)]));
-        engagements.fold(&pen.outcome(answered + talk + hold, [call.held(false)]));
         let end = answered + talk + hold;
-        work.extend(talks.fold(&pen.write(end, call.disconnected())));
-        talks.fold(&pen.write(end, call.ended(ContactEndCause::Completed)));
-        let released = call.released(ReleaseOutcome::Completed);
-        work.extend(engagements.fold(&pen.outcome(end, [released, call.wrapping_up(end + wrap_up)])));
-        work.extend(engagements.fold(&pen.outcome(end + wrap_up, [call.wrapped_up()])));
+        logs.agents(begin, [call.reserved()]).answer(answered, &call);
+        logs.agents(answered + talk, [call.held(true)]).agents(end, [call.held(false)]);
+        logs.wrap_up((end, end + wrap_up), &call, "");
     }
-    work
+    logs.work
 }
 
 fn balances(terms: &Terms, work: &[Work]) -> [WorkBalance; 2] {

@@ -1,6 +1,6 @@
 //! Prices per attempt, lead, reached person, result and hour.
 
-use crate::tests::{DAY, call, charge, company, defined};
+use crate::tests::{DAY, Logs, call, charge, company, defined};
 use crate::*;
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact};
 use trunkline_model::facts::{
@@ -74,6 +74,16 @@ fn a_lead_and_its_sale_are_charged_once_and_our_failures_never() {
 #[test]
 fn stand_by_is_charged_only_where_a_price_counts_it_and_is_split_at_the_end_of_a_month() {
     let call = call(1);
+    let began = AgentFact::AgentStoodBy {
+        agent_id: call.agent_id.clone(),
+        offer_id: call.offer_id.clone(),
+        campaign_id: id("cpg_renewals"),
+        company_id: call.company_id.clone(),
+        queue_id: call.queue_id.clone(),
+        token: call.token,
+        node_id: call.node_id,
+        expires_at: call.expires_at,
+    };
     let ended = AgentFact::StandByEnded {
         agent_id: call.agent_id,
         offer_id: call.offer_id,
@@ -85,7 +95,7 @@ fn stand_by_is_charged_only_where_a_price_counts_it_and_is_split_at_the_end_of_a
     };
     // Midnight in Berlin.
     let february = 31 * DAY - 3_600_000;
-    let work = Engagements::default().fold(&FactRecorder::default().outcome(february + 30_000, [ended]));
+    let work = Logs::default().agents(february - 60_000, [began]).agents(february + 30_000, [ended]).take();
     let time =
         Price { per_ms: Millis::from_secs(3_600), ..Price::new("hours", Measure::ContactTime, euros("36")) };
     assert_eq!(bill(vec![time.clone()], work.clone()), ["", ""]);

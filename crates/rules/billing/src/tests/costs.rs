@@ -1,8 +1,10 @@
 //! Costs that are passed on, and digital contacts: what they are charged, and that nothing is charged twice.
 
-use crate::tests::{DAY, call, charge, company, defined};
+use crate::tests::{DAY, Logs, call, charge, company, defined};
 use crate::*;
-use trunkline_model::facts::{AgentFact, BillingFact, Contract, Measure, Price, ReleaseOutcome, Tariff};
+use trunkline_model::facts::{
+    AgentFact, BillingFact, Contract, Measure, Price, ReleaseOutcome, Tariff, UsageUnit,
+};
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, FactRecorder, euros};
 use trunkline_model::vocabulary::{Channel, Currency, Exact, Money, Timestamp};
@@ -104,8 +106,7 @@ fn a_cost_that_cannot_be_charged_is_refused_with_its_place() {
 /// An agent serves a call and a digital contact.
 #[test]
 fn a_written_contact_is_a_message_and_a_call_is_none() {
-    let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());
-    let mut work = Vec::new();
+    let mut logs = Logs::default();
     for (n, channel) in [(1, Channel::Voice), (2, Channel::Email)] {
         let contact = call(n);
         let mut reserved = contact.reserved();
@@ -113,10 +114,9 @@ fn a_written_contact_is_a_message_and_a_call_is_none() {
             *it = channel;
         }
         let at = DAY + i64::from(n) * 60_000;
-        for facts in [reserved, contact.accepted(), contact.released(ReleaseOutcome::Completed)] {
-            work.extend(engagements.fold(&pen.outcome(at, [facts])));
-        }
+        logs.agents(at, [reserved]).talk(at, at, &contact);
     }
+    let work = logs.work;
     let messages = Price::new("letters", Measure::Messages, euros("1.50"));
     let elsewhere = Price { queues: vec![samples::id("que_other")], ..messages.clone() };
     let elsewhere = Price { name: "elsewhere".to_owned(), ..elsewhere };
@@ -137,65 +137,45 @@ fn a_written_contact_is_a_message_and_a_call_is_none() {
 
 #[test]
 fn a_call_that_the_customer_did_not_answer_is_no_served_contact() {
-    let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());
-    let mut work = Vec::new();
-    for (n, outcome) in [(1, ReleaseOutcome::Completed), (2, ReleaseOutcome::CallerGone)] {
-        let (contact, at) = (call(n), DAY + i64::from(n) * 60_000);
-        for (after, fact) in
-            [(0, contact.reserved()), (2_000, contact.accepted()), (30_000, contact.released(outcome))]
-        {
-            work.extend(engagements.fold(&pen.outcome(at + after, [fact])));
-        }
-    }
+    let mut logs = Logs::default();
+    let (answered, unanswered, noted) = (call(1), call(2), call(3));
+    logs.agents(DAY, [answered.reserved()]).talk(DAY + 2_000, DAY + 30_000, &answered);
+    let at = DAY + 120_000;
+    logs.agents(at, [unanswered.reserved()]).agents(at + 2_000, [unanswered.accepted()]);
+    logs.agents(at + 30_000, [unanswered.released(ReleaseOutcome::CallerGone)]);
     // The agent notes in wrap-up that the customer was not reached.
-    let (noted, at) = (call(3), DAY + 180_000);
-    engagements.fold(&pen.outcome(at, [noted.reserved(), noted.accepted()]));
-    engagements
-        .fold(&pen.outcome(at + 30_000, [noted.released(ReleaseOutcome::CallerGone), noted.wrapping_up(0)]));
-    work.extend(engagements.fold(&pen.outcome(at + 40_000, [noted.wrapped_up()])));
+    let at = DAY + 180_000;
+    logs.agents(at, [noted.reserved(), noted.accepted()]);
+    logs.agents(at + 30_000, [noted.released(ReleaseOutcome::CallerGone), noted.wrapping_up(0)]);
+    let work = logs.agents(at + 40_000, [noted.wrapped_up()]).of_unit(UsageUnit::WorkTime);
     let spent: Vec<Vec<&str>> =
         work.iter().map(|it| it.activities.iter().map(|it| it.activity.as_str()).collect()).collect();
-    assert_eq!(spent[1..], [vec!["ring"], vec!["ring", "wrap_up"]]);
+    assert_eq!(spent[1..], [vec!["ring", "ring"], vec!["ring", "wrap_up"]]);
     let terms = paying(vec![Price::new("all", Measure::Contacts, euros("1"))]);
     assert_eq!(january(&terms, &charge(&terms, work)), [("ctr_aurora/1/all".to_owned(), 1, 100)]);
 }
 
 #[test]
 fn an_unanswered_call_is_no_contact_after_wrap_up_or_the_loss_of_its_node() {
-    use trunkline_model::facts::{AgentFact, ContactFact, FlowOutReason};
-
-    let (mut pen, mut engagements, mut work) = (FactRecorder::default(), Engagements::default(), Vec::new());
-    // The second agent still waits for the customer when the node is lost; the third has talked.
-    for (n, outcome) in
-        [(1, ReleaseOutcome::CallerGone), (2, ReleaseOutcome::MediaLost), (3, ReleaseOutcome::MediaLost)]
-    {
+    let mut logs = Logs::default();
+    // The second agent still waits for the customer when the node is lost, the third has talked, and the fourth has only just
+    // accepted.
+    for (n, outcome, lost_after) in [
+        (1, ReleaseOutcome::CallerGone, 20_000),
+        (2, ReleaseOutcome::MediaLost, 20_000),
+        (3, ReleaseOutcome::MediaLost, 20_000),
+        (4, ReleaseOutcome::MediaLost, 2_000),
+    ] {
         let (it, at) = (call(n), DAY + i64::from(n) * 60_000);
-        let unconfirmed = AgentFact::ReservationUnconfirmed {
-            agent_id: it.agent_id.clone(),
-            offer_id: it.offer_id.clone(),
-            contact_id: it.contact_id.clone(),
-            token: it.token,
-            resolves_at: trunkline_model::vocabulary::Timestamp(at + 30_000),
-        };
-        for (after, facts) in [
-            (0, vec![it.reserved()]),
-            (2_000, vec![it.accepted()]),
-            (20_000, vec![unconfirmed]),
-            (30_000, vec![it.released(outcome), it.wrapping_up(at + 40_000)]),
-            (40_000, vec![it.wrapped_up()]),
-        ] {
-            work.extend(engagements.fold(&pen.outcome(at + after, facts)));
-        }
+        logs.contacts(at, [it.arrived()]).agents(at, [it.reserved()]).agents(at + 2_000, [it.accepted()]);
+        logs.contacts(at + 2_000, (n == 3).then(|| it.connected()));
+        logs.agents(at + lost_after, [it.unconfirmed(at + 30_000)]);
+        logs.agents(at + 30_000, [it.released(outcome), it.wrapping_up(at + 40_000)]);
+        logs.contacts(at + lost_after, [it.ended(trunkline_model::vocabulary::ContactEndCause::MediaLost)]);
+        logs.agents(at + 40_000, [it.wrapped_up()]);
     }
-    let still_waiting = ContactFact::ContactFlowedOut {
-        contact_id: call(2).contact_id,
-        company_id: call(2).company_id,
-        queue_id: call(2).queue_id,
-        visit: 1,
-        waited_ms: trunkline_model::vocabulary::Millis(17_000),
-        reason: FlowOutReason::MediaLost,
-    };
-    work.extend(Talks::default().fold(&pen.write(DAY + 137_000, still_waiting)));
+    let work = logs.of_unit(UsageUnit::WorkTime);
+    assert_eq!(work.len(), 4);
     let terms = paying(vec![Price::new("all", Measure::Contacts, euros("1"))]);
     assert_eq!(january(&terms, &charge(&terms, work)), [("ctr_aurora/1/all".to_owned(), 1, 100)]);
 }

@@ -31,6 +31,7 @@ fn ledger() -> Ledger {
             session_id: set.then(|| id("ses_1")),
             measured_ms,
             billed_ms: Millis(120_000),
+            outage_ms: Millis::ZERO,
             price: euros("0.125"),
             price_per_ms: Millis(60_000),
             occurred_at,
@@ -228,6 +229,6 @@ fn the_digest_of_the_definitions_of_a_settled_month_is_pinned() {
     );
     assert_eq!(
         terms.digest_for(&company(), Timestamp(DAY)).to_string(),
-        "22fd4025fe9e7f6b001d5c6744a02fdde885fc1afa68cbee04c175b846f7e6c0"
+        "9a6d4da3d6732130cca18815c054f50a3a34b46a9456340feda8208604101ab7"
     );
 }

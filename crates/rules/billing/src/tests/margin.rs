@@ -1,12 +1,12 @@
 //! Hourly revenue and cost of companies.
 
-use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::tests::{DAY, Logs, call, charge, company, contract, defined};
 use crate::*;
 use trunkline_model::facts::{
     Combined, DirectoryFact, Operator, PaidTime, PayRule, Surcharge, SurchargeHours, UsageUnit,
 };
 use trunkline_model::kernel::Projection;
-use trunkline_model::samples::{self, FactRecorder, euros, id, revision};
+use trunkline_model::samples::{self, euros, id, revision};
 use trunkline_model::vocabulary::{AgentId, CompanyId, Currency, Millis, Money, Timestamp};
 
 const HOUR: i64 = 3_600_000;
@@ -53,9 +53,7 @@ fn time(agent: &str, at: i64, company_id: Option<&str>, paused: bool, minutes: i
 
 /// A conversation of half an hour that begins a quarter before the hour.
 fn talk(at: i64) -> Ledger {
-    let (mut pen, mut talks) = (FactRecorder::default(), Talks::default());
-    talks.fold(&pen.write(at, call(1).connected()));
-    charge(&terms(vec![pay()]), talks.fold(&pen.write(at + HOUR / 2, call(1).disconnected())))
+    charge(&terms(vec![pay()]), Logs::default().talk(at, at + HOUR / 2, &call(1)).take())
 }
 
 #[test]

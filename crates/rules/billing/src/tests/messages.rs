@@ -34,8 +34,8 @@ fn thread() -> Vec<Work> {
         (32, message(&second, 5, Customer)),
         (32, message(&second, 6, Agent)),
     ];
-    let (mut recorder, mut talks) = (FactRecorder::default(), Talks::default());
-    facts.into_iter().flat_map(|(day, fact)| talks.fold(&recorder.write(day * DAY, fact))).collect()
+    let (mut recorder, mut meter) = (FactRecorder::default(), Meter::default());
+    facts.into_iter().flat_map(|(day, fact)| meter.fold_contact(&recorder.write(day * DAY, fact))).collect()
 }
 
 /// Each line's name, pieces and cents.

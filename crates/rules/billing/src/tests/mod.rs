@@ -2,11 +2,15 @@ mod balance;
 mod campaigns;
 mod costs;
 mod digests;
+mod exemptions;
+mod logs;
 mod margin;
 mod messages;
 mod month;
 mod parts;
+mod remeasure;
 mod segments;
+mod slices;
 mod tariff;
 mod versions;
 mod work;
@@ -15,9 +19,11 @@ use std::collections::VecDeque;
 
 use proptest::prelude::*;
 
+pub(crate) use self::logs::Logs;
 use crate::*;
 use trunkline_model::facts::{
-    Agent, BillingFact, ContactFact, Contract, DefinitionKind, DirectoryFact, Recorded, UsageUnit,
+    Agent, BillingFact, ContactFact, Contract, DefinitionKind, DirectoryFact, Recorded, ReleaseOutcome,
+    UsageUnit,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, Call, FactRecorder, euros, id, revision, signed_in, signed_out};
@@ -95,15 +101,11 @@ fn invoice(terms: &Terms, ledger: &Ledger, month: &str) -> Invoice {
 
 /// Conversations of these lengths in milliseconds, all in January 1970.
 fn calls(terms: &Terms, lengths: impl IntoIterator<Item = i64>) -> Ledger {
-    let mut pen = FactRecorder::default();
-    let mut talks = Talks::default();
-    let mut work = Vec::new();
+    let mut logs = Logs::default();
     for (n, ms) in (1..).zip(lengths) {
-        talks.fold(&pen.write(DAY, call(n).connected()));
-        work.extend(talks.fold(&pen.write(DAY + ms, call(n).disconnected())));
-        talks.fold(&pen.write(DAY + ms, call(n).ended(ContactEndCause::MediaLost)));
+        logs.talk(DAY, DAY + ms, &call(n));
     }
-    charge(terms, work)
+    charge(terms, logs.work)
 }
 
 fn repeat(mix: &[(usize, i64)]) -> Vec<i64> {
@@ -169,12 +171,9 @@ fn a_month_is_charged_up_to_its_minimum_and_no_further() {
 #[test]
 fn a_session_is_charged_to_the_company_of_the_team_once_it_ends() {
     let terms = directory([(0, contract(UsageUnit::SignedInTime, "21.50", 3600, (60_000, 60_000), "0"))]);
-    let mut pen = FactRecorder::default();
-    let mut engagements = Engagements::default();
-    let mut work = engagements.fold(&pen.outcome(DAY, [signed_in(&call(1).agent_id)]));
-    assert!(work.is_empty());
-    work.extend(engagements.fold(&pen.outcome(DAY + 8 * 3_600_000, [signed_out(&call(1).agent_id)])));
-    let ledger = charge(&terms, work);
+    let mut logs = Logs::default();
+    assert_eq!(logs.agents(DAY, [signed_in(&call(1).agent_id)]).take(), []);
+    let ledger = charge(&terms, logs.agents(DAY + 8 * 3_600_000, [signed_out(&call(1).agent_id)]).take());
     let item = ledger.items().next().unwrap();
     assert_eq!((item.item_id.as_str(), item.measured_ms), ("itm_s-one", Millis(8 * 3_600_000)));
     assert_eq!(invoice(&terms, &ledger, "1970-01").total_micros, 172_000_000);
@@ -184,12 +183,9 @@ fn a_session_is_charged_to_the_company_of_the_team_once_it_ends() {
 #[test]
 fn facts_that_contradict_each_other_are_said_and_not_charged() {
     let talk = directory([(0, contract(UsageUnit::TalkTime, "1", 60, (1, 1), "0"))]);
-    let mut pen = FactRecorder::default();
-    let mut talks = Talks::default();
-    let never_began = talks.fold(&pen.write(DAY, call(1).disconnected()));
-    talks.fold(&pen.write(DAY, call(2).connected()));
-    let backwards = talks.fold(&pen.write(DAY - 1, call(2).disconnected()));
-    let ledger = charge(&talk, never_began.into_iter().chain(backwards));
+    let mut logs = Logs::default();
+    logs.contacts(DAY, [call(1).disconnected()]).talk(DAY, DAY - 1, &call(2));
+    let ledger = charge(&talk, logs.take());
     let reasons: Vec<_> = ledger.unrated().iter().map(|(id, it)| (id.as_str(), it.reason.as_str())).collect();
     assert_eq!(
         reasons,
@@ -201,8 +197,7 @@ fn facts_that_contradict_each_other_are_said_and_not_charged() {
     assert_eq!((ledger.item_count(), invoice(&talk, &ledger, "1970-01").total_micros), (0, 0));
 
     let time = directory([(0, contract(UsageUnit::SignedInTime, "1", 60, (1, 1), "0"))]);
-    let mut engagements = Engagements::default();
-    let ledger = charge(&time, engagements.fold(&pen.outcome(DAY, [signed_out(&call(1).agent_id)])));
+    let ledger = charge(&time, logs.agents(DAY, [signed_out(&call(1).agent_id)]).take());
     assert_eq!(ledger.unrated().values().next().unwrap().reason, "the session ended without having begun");
 }
 
@@ -216,10 +211,7 @@ fn work_is_priced_by_the_version_that_was_in_force_and_known_or_not_at_all() {
     // Version 1 from day 2, known from day 0; version 2 from day 5, but signed on day 7.
     let terms = directory([(0, versioned(1, 2, "1")), (7 * DAY, versioned(2, 5, "2"))]);
     let priced_at = |at: i64| {
-        let mut pen = FactRecorder::default();
-        let mut talks = Talks::default();
-        talks.fold(&pen.write(at - 60_000, call(1).connected()));
-        let ledger = charge(&terms, talks.fold(&pen.write(at, call(1).disconnected())));
+        let ledger = charge(&terms, Logs::default().talk(at - 60_000, at, &call(1)).take());
         ledger.items().next().map(|it| (it.contract_version, it.price))
     };
     let cases = [
@@ -311,9 +303,13 @@ proptest! {
     ) {
         let terms = directory([(0, contract(UsageUnit::TalkTime, "0.37", 60, (30_000, 6_000), "3"))]);
         let mut pen = FactRecorder::default();
-        let mut streams = Vec::new();
+        let (mut streams, mut agents) = (Vec::new(), Vec::new());
         for (n, (kind, ms)) in (1..).zip(stories) {
             let (begin, end) = (DAY + i64::from(n), DAY + i64::from(n) + ms);
+            if kind < 2 {
+                agents.push(pen.outcome(begin, [call(n).reserved(), call(n).accepted()]));
+                agents.push(pen.outcome(end, [call(n).released(ReleaseOutcome::Completed)]));
+            }
             streams.push(match kind {
                 0 => vec![pen.write(begin, call(n).connected()), pen.write(end, call(n).disconnected()), pen.write(end, call(n).ended(ContactEndCause::MediaLost))],
                 1 => vec![pen.write(begin, call(n).connected()), pen.write(end, call(n).ended(ContactEndCause::MediaLost))],
@@ -322,8 +318,9 @@ proptest! {
             });
         }
         let bill = |facts: &[Recorded<ContactFact>]| {
-            let mut talks = Talks::default();
-            let work: Vec<Work> = facts.iter().flat_map(|it| talks.fold(it)).collect();
+            let mut meter = Meter::default();
+            let mut work: Vec<Work> = agents.iter().flat_map(|it| meter.fold_agents(it)).collect();
+            work.extend(facts.iter().flat_map(|it| meter.fold_contact(it)));
             let ledger = charge(&terms, work);
             (invoice(&terms, &ledger, "1970-01"), ledger.state_hash())
         };
@@ -336,9 +333,7 @@ proptest! {
 fn a_fact_of_billing_counts_once_however_often_it_comes() {
     let terms = directory([(0, contract(UsageUnit::TalkTime, "1", 60, (1, 1), "0"))]);
     let mut pen = FactRecorder::default();
-    let mut talks = Talks::default();
-    talks.fold(&pen.write(DAY, call(1).connected()));
-    let work = talks.fold(&pen.write(DAY + 60_000, call(1).disconnected()));
+    let work = Logs::default().talk(DAY, DAY + 60_000, &call(1)).of_unit(UsageUnit::TalkTime);
     let fact: BillingFact = rate(&terms, &work[0]).remove(0);
     let recorded = pen.write(DAY, fact);
     let mut once = Ledger::default();

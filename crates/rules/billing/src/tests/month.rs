@@ -1,6 +1,6 @@
 //! A month's charges besides agents' finished work: service credits, time without an agent, and open sessions.
 
-use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::tests::{DAY, Logs, call, charge, company, contract, defined};
 use crate::*;
 use trunkline_model::facts::{
     Activity, Company, ContactFact, Contract, Credit, DirectoryFact, Figure, FiguresPublished, Measure,
@@ -125,7 +125,7 @@ fn without_an_agent() -> Vec<Work> {
         byte_count: 1,
         sha256: String::new(),
     };
-    let (mut pen, mut talks) = (FactRecorder::default(), Talks::default());
+    let (mut pen, mut meter) = (FactRecorder::default(), Meter::default());
     let story = [
         (0, call.arrived()),
         (4_000, prompt(4_000)),
@@ -135,7 +135,7 @@ fn without_an_agent() -> Vec<Work> {
         (75_000, message),
         (75_000, call.ended(ContactEndCause::FlowedOut)),
     ];
-    story.into_iter().flat_map(|(at, fact)| talks.fold(&pen.write(DAY + at, fact))).collect()
+    story.into_iter().flat_map(|(at, fact)| meter.fold_contact(&pen.write(DAY + at, fact))).collect()
 }
 
 #[test]
@@ -172,11 +172,11 @@ fn time_without_an_agent_costs_what_a_tariff_says_and_nothing_else() {
 #[test]
 fn a_session_that_goes_on_counts_until_now_and_once() {
     let (terms, _) = defined([(0, contract(UsageUnit::SignedInTime, "36", 3600, (1, 1), "0"))]);
-    let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());
+    let mut logs = Logs::default();
     let midnight = 31 * DAY - HOUR;
-    engagements.fold(&pen.outcome(midnight - 9 * HOUR, [signed_in(&call(1).agent_id)]));
-    let totals = |engagements: &Engagements, ledger: &Ledger, now| {
-        let open = going_on(&terms, [engagements], &company(), Timestamp(now));
+    logs.agents(midnight - 9 * HOUR, [signed_in(&call(1).agent_id)]);
+    let totals = |logs: &Logs, ledger: &Ledger, now| {
+        let open = going_on(&terms, [&logs.meter], &company(), Timestamp(now));
         ["1970-01", "1970-02"].map(|month| {
             let month = Month::parse(month).unwrap();
             let invoice = invoice_of(&terms, &[ledger, &open], &company(), month).unwrap();
@@ -185,23 +185,19 @@ fn a_session_that_goes_on_counts_until_now_and_once() {
         })
     };
     let none = Ledger::default();
-    assert_eq!(totals(&engagements, &none, midnight - 9 * HOUR), [(0, None), (0, None)]);
-    assert_eq!(totals(&engagements, &none, midnight - 8 * HOUR), [(36, Some(true)), (0, None)]);
-    assert_eq!(totals(&engagements, &none, midnight + HOUR), [(324, Some(true)), (36, Some(true))]);
-    let ended = engagements.fold(&pen.outcome(midnight + HOUR, [signed_out(&call(1).agent_id)]));
+    assert_eq!(totals(&logs, &none, midnight - 9 * HOUR), [(0, None), (0, None)]);
+    assert_eq!(totals(&logs, &none, midnight - 8 * HOUR), [(36, Some(true)), (0, None)]);
+    assert_eq!(totals(&logs, &none, midnight + HOUR), [(324, Some(true)), (36, Some(true))]);
+    let ended = logs.agents(midnight + HOUR, [signed_out(&call(1).agent_id)]).take();
     let ledger = charge(&terms, ended);
-    assert_eq!(totals(&engagements, &ledger, midnight + 5 * HOUR), [(324, Some(false)), (36, Some(false))]);
+    assert_eq!(totals(&logs, &ledger, midnight + 5 * HOUR), [(324, Some(false)), (36, Some(false))]);
     assert!(ledger.items().all(|it| !it.goes_on()));
 }
 
 /// A contract of an earlier release that named no `effective_from` has the date of its revision: what was free before stays free.
 #[test]
 fn a_first_version_looks_back_only_if_it_says_so() {
-    let talk = |at: i64| {
-        let (mut pen, mut talks) = (FactRecorder::default(), Talks::default());
-        talks.fold(&pen.write(at, call(1).connected()));
-        talks.fold(&pen.write(at + 60_000, call(1).disconnected()))
-    };
+    let talk = |at: i64| Logs::default().talk(at, at + 60_000, &call(1)).take();
     let signed = 10 * DAY;
     for (effective_at, expected) in [(signed, [0, 0, 1]), (5 * DAY, [0, 1, 1])] {
         let first = Contract {

@@ -1,14 +1,13 @@
 //! Work that spans the end of a month, a price change or a team change, and work that is priced later.
 
-use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::tests::{DAY, Logs, call, charge, company, contract, defined};
 use crate::*;
 use trunkline_model::facts::{
-    Activity, Agent, AgentFact, Contract, DefinitionKind, DirectoryFact, Measure, Price, ReleaseOutcome,
-    Tariff, UsageUnit,
+    Activity, Agent, Contract, DefinitionKind, DirectoryFact, Measure, Price, Tariff, UsageUnit,
 };
 use trunkline_model::kernel::Projection;
-use trunkline_model::samples::{self, FactRecorder, euros, id, revision, signed_in, signed_out};
-use trunkline_model::vocabulary::{CompanyId, ContactEndCause, Millis, Timestamp};
+use trunkline_model::samples::{self, euros, id, revision, signed_in, signed_out};
+use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 
 const HOUR: i64 = 3_600_000;
 const MINUTE: (i64, i64) = (60_000, 60_000);
@@ -18,15 +17,12 @@ fn hours(price: &str) -> Contract {
 }
 
 fn shift(from: i64, to: i64) -> Vec<Work> {
-    let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());
-    engagements.fold(&pen.outcome(from, [signed_in(&call(1).agent_id)]));
-    engagements.fold(&pen.outcome(to, [signed_out(&call(1).agent_id)]))
+    let agent_id = call(1).agent_id;
+    Logs::default().agents(from, [signed_in(&agent_id)]).agents(to, [signed_out(&agent_id)]).take()
 }
 
 fn talk(from: i64, to: i64) -> Vec<Work> {
-    let (mut pen, mut talks) = (FactRecorder::default(), Talks::default());
-    talks.fold(&pen.write(from, call(1).connected()));
-    talks.fold(&pen.write(to, call(1).disconnected()))
+    Logs::default().talk(from, to, &call(1)).of_unit(UsageUnit::TalkTime)
 }
 
 /// Item, company, version, measured and billed seconds.
@@ -152,27 +148,14 @@ fn a_tariff_charges_what_the_agent_did() {
     let tariff = Tariff { prices: vec![minutes, sales], ..Tariff::default() };
     let contract = Contract { tariff: Some(Box::new(tariff)), ..samples::contract("aurora") };
     let (terms, _) = defined([(0, contract)]);
-    let (mut pen, mut engagements, mut talks) =
-        (FactRecorder::default(), Engagements::default(), Talks::default());
-    let mut work = Vec::new();
+    let mut logs = Logs::default();
     for (n, code) in [(1, "sale"), (2, "")] {
         let (call, at) = (call(n), DAY + i64::from(n) * HOUR);
-        engagements.fold(&pen.outcome(at, [call.reserved()]));
-        engagements.fold(&pen.outcome(at + 3_000, [call.accepted()]));
-        talks.fold(&pen.write(at + 3_000, call.connected()));
-        work.extend(talks.fold(&pen.write(at + 34_000, call.disconnected())));
-        talks.fold(&pen.write(at + 34_000, call.ended(ContactEndCause::Completed)));
-        engagements.fold(&pen.outcome(at + 10_000, [call.held(true)]));
-        engagements.fold(&pen.outcome(at + 15_000, [call.held(false)]));
-        let released = call.released(ReleaseOutcome::Completed);
-        engagements.fold(&pen.outcome(at + 34_000, [released, call.wrapping_up(at + 54_000)]));
-        let mut ended = call.wrapped_up();
-        if let AgentFact::WrapUpEnded { wrap_up_code, .. } = &mut ended {
-            code.clone_into(wrap_up_code);
-        }
-        work.extend(engagements.fold(&pen.outcome(at + 54_000, [ended])));
+        logs.agents(at, [call.reserved()]).answer(at + 3_000, &call);
+        logs.agents(at + 10_000, [call.held(true)]).agents(at + 15_000, [call.held(false)]);
+        logs.wrap_up((at + 34_000, at + 54_000), &call, code);
     }
-    let ledger = charge(&terms, work);
+    let ledger = charge(&terms, logs.work);
     let month = Month::parse("1970-01").unwrap();
     let bill = invoice(&terms, &ledger, &company(), month).unwrap();
     let lines: Vec<_> = bill
@@ -189,6 +172,11 @@ fn a_tariff_charges_what_the_agent_did() {
         ]
     );
     let items = measured_items(&terms, &ledger, &company(), month).unwrap();
+    let of_items = |line: &InvoiceLine| {
+        items.iter().filter(|it| it.line_id == line.line_id).map(|it| it.measured_ms().0).sum()
+    };
+    let measured: Vec<(i64, i64)> = bill.lines.iter().map(|it| (it.measured_ms.0, of_items(it))).collect();
+    assert_eq!(measured, [(92_000, 92_000), (54_000, 54_000)]);
     let items: Vec<_> =
         items.iter().map(|it| (it.line_id.as_str(), it.work.item_id.as_str(), it.billed_ms)).collect();
     assert_eq!(

@@ -1,11 +1,11 @@
-//! A contact with several agents is priced once. The facts of the agents log go through the fold, the rating and the ledger.
+//! A contact with several agents is priced once. The facts of both logs go through the fold, the rating and the ledger.
 
-use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::tests::{DAY, Logs, call, charge, company, contract, defined};
 use crate::*;
 use trunkline_model::facts::{
-    AgentFact, Boundary, Contract, Measure, Price, PricedPer, ReleaseOutcome, Steps, Tariff, UsageUnit,
+    Boundary, Contract, Measure, Price, PricedPer, ReleaseOutcome, Steps, Tariff, UsageUnit,
 };
-use trunkline_model::samples::{self, Call, FactRecorder, euros, id};
+use trunkline_model::samples::{self, Call, euros, id};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 /// Midnight before 1 February 1970 in Berlin.
@@ -28,34 +28,28 @@ fn talks(answers: i64, leaves: i64, code: &'static str) -> Part {
 }
 
 fn work(at: i64, parts: &[Part]) -> Vec<Work> {
-    let (mut pen, mut engagements, mut work) = (FactRecorder::default(), Engagements::default(), Vec::new());
+    let (mut logs, ms) = (Logs::default(), |secs: i64| at + secs * 1_000);
     for (nth, part) in parts.iter().enumerate() {
         let (offer_id, agent_id) = (id(&format!("ofr_{nth}")), id(&format!("agt_{nth}")));
         let call = Call { offer_id, agent_id, queue_id: id(part.queue), ..call(1) };
-        let mut records = vec![(part.answers, vec![call.reserved(), call.accepted()])];
-        if part.joins > part.answers {
-            records.push((part.answers, vec![call.consulting()]));
-        }
-        if part.joins == part.leaves {
-            records.push((part.leaves, vec![call.released(ReleaseOutcome::CallerGone)]));
+        let (answers, joins, leaves) = (ms(part.answers), ms(part.joins), ms(part.leaves));
+        if joins == answers {
+            logs.answer(answers, &call);
         } else {
-            let mut wrapped_up = call.wrapped_up();
-            if let AgentFact::WrapUpEnded { wrap_up_code, .. } = &mut wrapped_up {
-                part.code.clone_into(wrap_up_code);
-            }
-            records.extend([
-                (part.joins, vec![call.held(false)]),
-                (part.leaves, vec![call.released(ReleaseOutcome::Completed), call.wrapping_up(0)]),
-                (part.leaves + part.wrap_up, vec![wrapped_up]),
-            ]);
+            logs.agents(answers, [call.reserved(), call.accepted(), call.consulting()]);
+            logs.contacts(answers, [call.consultation_began()]);
         }
-        work.extend(
-            records
-                .into_iter()
-                .flat_map(|(secs, facts)| engagements.fold(&pen.outcome(at + secs * 1_000, facts))),
-        );
+        if joins == leaves {
+            logs.contacts(leaves, [call.consultation_ended()]);
+            logs.agents(leaves, [call.released(ReleaseOutcome::CallerGone)]);
+            continue;
+        }
+        if joins > answers {
+            logs.contacts(joins, [call.joined()]).agents(joins, [call.held(false)]);
+        }
+        logs.wrap_up((leaves, ms(part.leaves + part.wrap_up)), &call, part.code);
     }
-    work
+    logs.work
 }
 
 fn tariff(prices: impl IntoIterator<Item = Price>) -> Contract {

@@ -1,10 +1,10 @@
 //! A month in which the contract changes. January 1970 in Berlin has 31 days.
 
-use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::tests::{DAY, Logs, call, charge, company, contract, defined};
 use crate::*;
 use trunkline_model::facts::{
     Band, BandRule, Company, Contract, Credit, DefinitionKind, DirectoryFact, Due, Fee, Figure,
-    FiguresPublished, Measure, Minimum, MinimumPeriod, Price, ReleaseOutcome, ReportFact, Tariff, UsageUnit,
+    FiguresPublished, Measure, Minimum, MinimumPeriod, Price, ReportFact, Tariff, UsageUnit,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, FactRecorder, euros, revision};
@@ -82,16 +82,12 @@ impl Case {
         };
         let aurora = Company { terms: vec![agreed], ..samples::company("aurora") };
         terms.fold(&pen.write(0, DirectoryFact::CompanyDefined(aurora)));
-        let (mut engagements, mut work) = (Engagements::default(), Vec::new());
+        let mut logs = Logs::default();
         for ((nth, minutes), call) in calls.iter().zip((1..).map(call)) {
             let at = day(*nth) + 9 * HOUR;
-            engagements.fold(&pen.outcome(at, [call.reserved(), call.accepted()]));
-            work.extend(
-                engagements
-                    .fold(&pen.outcome(at + minutes * 60_000, [call.released(ReleaseOutcome::Completed)])),
-            );
+            logs.talk(at, at + minutes * 60_000, &call);
         }
-        Self { ledger: charge(&terms, work), terms, pen }
+        Self { ledger: charge(&terms, logs.work), terms, pen }
     }
 
     /// Version 2 counts from 11 January on: 10 days and 21.

@@ -1,6 +1,6 @@
 //! Which facts are work for a contact, and how long the work took.
 
-use crate::tests::{DAY, call, charge, contract, directory};
+use crate::tests::{DAY, Logs, call, charge, contract, directory};
 use crate::*;
 use trunkline_model::facts::{Activity, AgentFact, ReleaseOutcome, UsageUnit};
 use trunkline_model::samples::{FactRecorder, id, signed_out};
@@ -94,13 +94,20 @@ fn work_is_talk_hold_and_wrap_up_and_never_ringing() {
         ),
     ];
     for (name, story, expected) in cases {
-        let mut pen = FactRecorder::default();
-        let mut engagements = Engagements::default();
-        let mut work = Vec::new();
+        let mut logs = Logs::default();
         for (at, facts) in story {
-            work.extend(engagements.fold(&pen.outcome(at, facts)));
+            // Media connects the agent when it accepts. The call ends with the release, or where its node is lost.
+            let lost_at = facts
+                .contains(&call.released(MediaLost))
+                .then(|| at - if name == "node lost" { 20 } else { 10 });
+            if facts.contains(&call.accepted()) {
+                logs.contacts(at, [call.connected()]);
+            } else if lost_at.is_some() || facts.contains(&call.released(Completed)) {
+                logs.contacts(lost_at.unwrap_or(at), [call.disconnected()]);
+            }
+            logs.agents(at, facts);
         }
-        let work = work.into_iter().find(|it| it.unit == Some(UsageUnit::WorkTime));
+        let work = logs.of_unit(UsageUnit::WorkTime).pop();
         assert_eq!(work.map(|it| (it.measured.unwrap().0, it.causes.len())), expected, "{name}");
     }
 }
@@ -119,7 +126,12 @@ fn calls_of_one_record_are_over_when_they_were_released() {
     ] {
         session.facts.extend(pen.outcome(at, vec![fact]).facts);
     }
-    let work = Engagements::default().fold(&session);
+    let mut meter = Meter::default();
+    for (from, to, call) in [(5, 65, &first), (105, 165, &second)] {
+        meter.fold_contact(&pen.write(from, call.connected()));
+        meter.fold_contact(&pen.write(to, call.disconnected()));
+    }
+    let work = meter.fold_agents(&session);
     let work: Vec<_> = work.iter().filter(|it| it.unit == Some(UsageUnit::WorkTime)).collect();
     assert_eq!(work.iter().map(|it| it.ended_at.0).collect::<Vec<_>>(), [65, 165]);
     let talks = work.iter().flat_map(|it| &it.activities).filter(|it| it.activity == Activity::Talk);
@@ -130,17 +142,19 @@ fn calls_of_one_record_are_over_when_they_were_released() {
 #[test]
 fn a_call_that_ends_twice_is_charged_once() {
     let terms = directory([(0, contract(UsageUnit::TalkTime, "0.60", 60, (1_000, 1_000), "0"))]);
-    let (call, mut pen, mut talks) = (call(1), FactRecorder::default(), Talks::default());
+    let (call, mut pen, mut meter) = (call(1), FactRecorder::default(), Meter::default());
+    meter.fold_agents(&pen.outcome(DAY, [call.reserved(), call.accepted()]));
+    meter.fold_agents(&pen.outcome(DAY + 7_000, [call.released(ReleaseOutcome::MediaLost)]));
     let mut facts = [call.arrived(), call.connected()].map(|it| pen.write(DAY, it)).to_vec();
     let end =
         [call.disconnected(), call.ended(ContactEndCause::MediaLost)].map(|it| pen.write(DAY + 7_000, it));
     facts.extend(end.clone());
-    let mut work: Vec<Work> = facts.iter().flat_map(|it| talks.fold(it)).collect();
+    let mut work: Vec<Work> = facts.iter().flat_map(|it| meter.fold_contact(it)).collect();
     let once = charge(&terms, work.clone());
     assert!(once.contains(&work[0].item_id));
     for mut again in end {
         again.meta.occurred_at.0 += 3_600_000;
-        work.extend(talks.fold(&again));
+        work.extend(meter.fold_contact(&again));
     }
     assert_eq!(charge(&terms, work), once);
 }

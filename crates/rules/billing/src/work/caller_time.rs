@@ -1,8 +1,9 @@
 //! A caller's time without an agent: announcements, recording a voicemail, or talking to an external number.
 
-use crate::work::{Mark, Work, item_id};
+use crate::work::{Work, item_id};
 use trunkline_model::facts::{Activity, ContactFact, FlowOutReason, Meta, Recorded, WorkSpan};
 use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, EventId, QueueId, Timestamp};
+use trunkline_work::Mark;
 
 /// One contact's time without an agent so far.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -13,6 +14,8 @@ pub(crate) struct CallerTime {
     began: Option<Mark>,
     /// An empty last span marks a call to the client's centre that is under way.
     spans: Vec<WorkSpan>,
+    /// The outages of the present conversation with an external number, each with its end once it is over.
+    outages: Vec<(Timestamp, Option<Timestamp>)>,
     /// The first and the last fact that bound the spans.
     causes: Option<(EventId, EventId)>,
 }
@@ -30,6 +33,14 @@ impl CallerTime {
             ContactFact::PromptStarted { .. } | ContactFact::OutsideConnected { .. } => {
                 self.began = Some(Mark::of(&event.meta));
             }
+            ContactFact::ConversationInterrupted { offer_id: None, since, .. }
+                if self.outages.last().is_none_or(|(_, to)| to.is_some()) =>
+            {
+                self.outages.push((*since, None));
+            }
+            ContactFact::ConversationResumed { offer_id: None, .. } => {
+                self.outages.last_mut().into_iter().for_each(|(_, to)| _ = to.get_or_insert(at));
+            }
             ContactFact::PromptFinished { played_ms, .. } => {
                 self.add(Activity::Automated, at - *played_ms, &event.meta);
             }
@@ -45,6 +56,7 @@ impl CallerTime {
             ContactFact::OutsideDisconnected { talked_ms, .. } => {
                 let marked = self.spans.pop_if(|it| it.from == it.to);
                 self.add(marked.map_or(Activity::Outside, |it| it.activity), at - *talked_ms, &event.meta);
+                self.cut_out_outages(at);
             }
             _ => {}
         }
@@ -59,6 +71,22 @@ impl CallerTime {
             let first = self.causes.take().map_or(began, |(first, _)| first);
             self.causes = Some((first, end.event_id.clone()));
         }
+    }
+
+    /// Cuts the outages out of the conversation that has ended `at`.
+    fn cut_out_outages(&mut self, at: Timestamp) {
+        let outages = std::mem::take(&mut self.outages);
+        let Some(mut rest) = self.spans.pop_if(|it| it.to == at && it.activity != Activity::Automated) else {
+            return;
+        };
+        let mut parts = Vec::new();
+        for (from, to) in outages {
+            let from = from.clamp(rest.from, at);
+            let to = to.unwrap_or(at).clamp(from, at);
+            parts.extend([WorkSpan { to: from, ..rest }, WorkSpan::new(Activity::Lost, from, to)]);
+            rest.from = to;
+        }
+        self.spans.extend(parts.into_iter().chain([rest]).filter(|it| it.from < it.to));
     }
 
     /// The accumulated work once the contact has ended; `None` if there is none.
@@ -79,6 +107,8 @@ impl CallerTime {
             wrap_up_code: String::new(),
             channel: Channel::Voice,
             piece: None,
+            connected_at: None,
+            presumed: false,
             began_at,
             ended_at,
             causes: vec![first, last],
@@ -88,5 +118,5 @@ impl CallerTime {
 }
 
 trunkline_model::saved_records! {
-    CallerTime { company_id, queue_id, began, spans, causes }
+    CallerTime { company_id, queue_id, began, spans, outages, causes }
 }

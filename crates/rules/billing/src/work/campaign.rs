@@ -1,9 +1,8 @@
-//! What campaigns add to a bill: their attempts, and the agents' stand-by.
+//! The attempts of campaigns, as prices per attempt, lead and result count them.
 
 use crate::work::{Piece, Work, item_id};
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact};
-use trunkline_model::facts::{Activity, AgentFact, Measure, Meta, Recorded, WorkSpan};
-use trunkline_model::vocabulary::{Channel, CompanyId, ItemId, Millis, QueueId};
+use trunkline_model::facts::{Measure, Recorded};
 
 /// What a price needs to know of an attempt. The dialler decides the flags, because it has the lead's history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,50 +53,10 @@ pub fn attempt_work(event: &Recorded<CampaignFact>) -> Option<Work> {
         first_reached: *first_reached,
         first_result: *first_result,
     };
+    let item_id = item_id('a', attempt_id.as_str())?;
     Some(Work {
         contact_id: (*outcome != Sent).then(|| contact_id.clone()),
         wrap_up_code: wrap_up_code.clone(),
-        piece: Some(Piece::Attempt(attempt)),
-        ..instant(item_id('a', attempt_id.as_str())?, company_id, queue_id, &event.meta)
+        ..Work::of_piece(item_id, company_id, queue_id, Piece::Attempt(attempt), &event.meta)
     })
-}
-
-/// The stand-by that a fact ends. It has a queue and no contact.
-pub(super) fn stand_by_work(event: &Recorded<AgentFact>) -> Option<Work> {
-    let AgentFact::StandByEnded { agent_id, offer_id, company_id, queue_id, stood_ms, .. } = &event.fact
-    else {
-        return None;
-    };
-    let (began_at, ended_at) = (event.meta.occurred_at - *stood_ms, event.meta.occurred_at);
-    let work = Work {
-        agent_id: Some(agent_id.clone()),
-        measured: Ok(*stood_ms),
-        spans: vec![(began_at, ended_at)],
-        activities: vec![WorkSpan::new(Activity::StandBy, began_at, ended_at)],
-        began_at,
-        ..instant(item_id('b', offer_id.as_str())?, company_id, queue_id, &event.meta)
-    };
-    (began_at < ended_at).then_some(work)
-}
-
-fn instant(item_id: ItemId, company_id: &CompanyId, queue_id: &QueueId, meta: &Meta) -> Work {
-    Work {
-        item_id,
-        unit: None,
-        company_id: Some(company_id.clone()),
-        agent_id: None,
-        contact_id: None,
-        session_id: None,
-        measured: Ok(Millis::ZERO),
-        spans: Vec::new(),
-        activities: Vec::new(),
-        queue_id: Some(queue_id.clone()),
-        wrap_up_code: String::new(),
-        channel: Channel::Voice,
-        piece: None,
-        began_at: meta.occurred_at,
-        ended_at: meta.occurred_at,
-        causes: vec![meta.event_id.clone()],
-        traceparent: meta.traceparent.clone(),
-    }
 }

@@ -2,7 +2,6 @@
 
 use crate::work::{Piece, Work, item_id};
 use trunkline_model::facts::{ContactFact, Measure, MessageAuthor, Recorded};
-use trunkline_model::vocabulary::Millis;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CountedMessage {
@@ -38,23 +37,11 @@ pub(super) fn work_of(event: &Recorded<ContactFact>) -> Option<Work> {
     else {
         return None;
     };
+    let item_id = item_id('m', &format!("{contact_id}-{message_number}"))?;
+    let piece = Piece::Message(CountedMessage { author: *author, first_reply: *first_reply });
     Some(Work {
-        item_id: item_id('m', &format!("{contact_id}-{message_number}"))?,
-        unit: None,
-        company_id: Some(company_id.clone()),
-        agent_id: None,
         contact_id: Some(contact_id.clone()),
-        session_id: None,
-        measured: Ok(Millis::ZERO),
-        spans: Vec::new(),
-        activities: Vec::new(),
-        queue_id: Some(queue_id.clone()),
-        wrap_up_code: String::new(),
         channel: *channel,
-        piece: Some(Piece::Message(CountedMessage { author: *author, first_reply: *first_reply })),
-        began_at: event.meta.occurred_at,
-        ended_at: event.meta.occurred_at,
-        causes: vec![event.meta.event_id.clone()],
-        traceparent: event.meta.traceparent.clone(),
+        ..Work::of_piece(item_id, company_id, queue_id, piece, &event.meta)
     })
 }

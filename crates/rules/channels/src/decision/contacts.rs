@@ -1,7 +1,7 @@
 //! Digital contacts: they open, queue, move and end with the same facts as calls.
 
 use trunkline_model::facts::{
-    About, ContactFact, FlowOutReason, MessageAuthor, MessageKind, Queue, ReleaseOutcome,
+    About, CompletionResult, ContactFact, FlowOutReason, MessageAuthor, MessageKind, Queue, ReleaseOutcome,
 };
 use trunkline_model::vocabulary::{
     AgentId, CallerDigest, Channel, CompanyId, ContactEndCause, ContactId, Destination, Millis, NodeId,
@@ -51,7 +51,7 @@ impl<'a> Decision<'a> {
         let facts = self.arrival(&contact_id, company_id, About { channel, ..about });
         self.record_contact(company_id, facts);
         self.name_contact(&contact_id, reference);
-        self.enqueue_first(&contact_id, queue_id);
+        self.enqueue_first(&contact_id, queue_id, self.now);
         Ok((contact_id, false))
     }
 
@@ -93,10 +93,10 @@ impl<'a> Decision<'a> {
             inbox_id: thread.inbox_id.clone(),
             message_number: message.number,
         });
-        self.record_contact(&thread.company_id, facts);
+        self.record_contact_at(&thread.company_id, message.clock_start(), facts);
         let by_person = message.kind == MessageKind::Customer;
         if inbox.bot.is_none() || !by_person {
-            self.enqueue_first(&contact_id, &inbox.queue_id);
+            self.enqueue_first(&contact_id, &inbox.queue_id, message.clock_start());
         }
         if let Some(contact) = self.index().live(&contact_id).filter(|_| by_person) {
             self.count_message(&contact, message);
@@ -131,7 +131,8 @@ impl<'a> Decision<'a> {
             agent_id: message.agent_id.clone(),
             first_reply,
         };
-        self.record_contact(&contact.company_id, vec![added]);
+        let at = if author == MessageAuthor::Customer { message.clock_start() } else { self.now };
+        self.record_contact_at(&contact.company_id, at, vec![added]);
     }
 
     /// Moves a thread from its bot to a queue, by default the inbox's. The bot's summary becomes a note.
@@ -152,7 +153,7 @@ impl<'a> Decision<'a> {
         if let Some(summary) = summary {
             self.add(&thread, MessageKind::Note, None, self.now, summary);
         }
-        self.enqueue_first(&contact.contact_id, &queue_id);
+        self.enqueue_first(&contact.contact_id, &queue_id, self.now);
         Ok(())
     }
 
@@ -169,7 +170,8 @@ impl<'a> Decision<'a> {
         Ok(())
     }
 
-    /// An agent completes a contact. A `last_seen_number` of zero completes it whatever the customer has written.
+    /// An agent completes a contact. A `last_seen_number` of zero completes it whatever the customer has written. `chosen` is
+    /// the agent's reason for not replying.
     ///
     /// # Errors
     /// Unless the agent serves the contact and has seen the customer's last message.
@@ -178,10 +180,23 @@ impl<'a> Decision<'a> {
         agent_id: &AgentId,
         contact_id: &ContactId,
         last_seen_number: u64,
+        chosen: Option<CompletionResult>,
     ) -> Result<(), Rejection> {
         let contact = self.served(agent_id, contact_id)?;
         if let Some(thread_id) = contact.thread_id().filter(|_| last_seen_number > 0) {
             self.writable(thread_id)?.check_seen(last_seen_number)?;
+        }
+        if let Some((result, visit)) = contact.completion_result(chosen).zip(contact.visit.as_ref()) {
+            let closed = ContactFact::ContactClosedUnanswered {
+                contact_id: contact_id.clone(),
+                company_id: contact.company_id.clone(),
+                queue_id: visit.queue_id.clone(),
+                agent_id: agent_id.clone(),
+                result,
+                replied: contact.agent_replied,
+                arrived_at: contact.received_at,
+            };
+            self.record_contact(&contact.company_id, vec![closed]);
         }
         self.leave(&contact, Party::Agent);
         Ok(())
@@ -365,12 +380,12 @@ impl<'a> Decision<'a> {
         self.end_offer(offer_id, outcome);
     }
 
-    pub(super) fn enqueue_first(&mut self, contact_id: &ContactId, queue_id: &QueueId) {
+    pub(super) fn enqueue_first(&mut self, contact_id: &ContactId, queue_id: &QueueId, at: Timestamp) {
         if let Some(contact) = self.index().live(contact_id) {
             let visit = Visit {
                 queue_id: queue_id.clone(),
                 number: 1,
-                enqueued_at: self.now,
+                enqueued_at: at,
                 owner: None,
                 keeps_place: false,
             };
@@ -384,6 +399,7 @@ impl<'a> Decision<'a> {
         let thread = contact.thread_id().and_then(|thread_id| self.index().thread(thread_id));
         let digest =
             thread.and_then(|it| u64::from_str_radix(&hex_digest(it.customer_id.as_str())[..16], 16).ok());
+        let at = if visit.number == 1 { visit.enqueued_at } else { self.now };
         let requested = ContactFact::ContactQueueRequested {
             contact_id: contact.contact_id.clone(),
             company_id: contact.company_id.clone(),
@@ -397,7 +413,7 @@ impl<'a> Decision<'a> {
             owner: visit.owner,
             keeps_place: visit.keeps_place,
         };
-        self.record_contact(&contact.company_id, vec![requested]);
+        self.record_contact_at(&contact.company_id, at, vec![requested]);
     }
 
     fn arrival(&self, contact_id: &ContactId, company_id: &CompanyId, about: About) -> Vec<ContactFact> {

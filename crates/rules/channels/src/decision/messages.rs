@@ -36,7 +36,7 @@ pub struct Incoming {
     pub message: NewMessage,
     /// `Customer`, `Bulk` or `Automatic`.
     pub kind: MessageKind,
-    /// When it was sent, by the provider's clock.
+    /// When the provider received it, by the provider's clock. The customer's wait counts from then.
     pub sent_at: Option<Timestamp>,
     /// The inbox's receipt, if [`Index::wants_receipt`] said that one is due.
     pub receipt: Option<NewMessage>,

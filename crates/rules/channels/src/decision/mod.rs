@@ -130,7 +130,7 @@ impl Decision<'_> {
         let stream = fact.stream();
         // An inbox's name may be too long to be part of an event id.
         let name = format!("t-{}", &hex_digest(&stream)[..24]);
-        let meta = self.meta(&name, self.index().sequence(&stream) + 1, stream, self.now);
+        let meta = self.meta(&name, self.index().sequence(&stream) + 1, stream);
         let recorded = Recorded { meta, fact };
         fold_threads(self.rows, &recorded);
         if let Ok(thread_id) = ThreadId::parse(&recorded.meta.stream) {
@@ -149,10 +149,12 @@ impl Decision<'_> {
         let first = self.index().sequence(contact_id.as_str()) + 1;
         let mut record = Vec::with_capacity(facts.len());
         for (sequence, fact) in (first..).zip(facts) {
-            let meta = self.meta(&name, sequence, contact_id.to_string(), at);
+            let meta = self.meta(&name, sequence, contact_id.to_string());
             let mut recorded =
                 Recorded { meta: Meta { correlation_id: Some(contact_id.clone()), ..meta }, fact };
             (self.seal)(company_id, &mut recorded);
+            // Only now, because the time selects the key, and that of an earlier day may have been destroyed.
+            recorded.meta.occurred_at = at;
             record.push(recorded);
         }
         let before = self.index().live(&contact_id);
@@ -171,7 +173,7 @@ impl Decision<'_> {
     }
 
     /// Event ids are a function of stream and sequence, as media's are, so an adopted contact's chain of causes goes on.
-    fn meta(&self, name: &str, sequence: u64, stream: String, occurred_at: Timestamp) -> Meta {
+    fn meta(&self, name: &str, sequence: u64, stream: String) -> Meta {
         let event_id = |sequence: u64| {
             EventId::from_name(&format!("{name}-{sequence}"))
                 .expect("a generated name and a number fit an id")
@@ -181,7 +183,7 @@ impl Decision<'_> {
             cell: self.state.cell,
             stream,
             sequence,
-            occurred_at,
+            occurred_at: self.now,
             recorded_at: self.now,
             correlation_id: None,
             causation_id: (sequence > 1).then(|| event_id(sequence - 1)),

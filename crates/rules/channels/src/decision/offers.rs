@@ -158,6 +158,30 @@ impl Decision<'_> {
         Ok(())
     }
 
+    /// Records that an active contact could not go on since its earlier owner was lost. The fact is dated then, because the
+    /// conversation ends at that time if its reservation is gone.
+    pub fn interrupt_conversation(&mut self, contact_id: &ContactId, lost_at: Timestamp) {
+        let Ok(contact) = self.held(contact_id) else { return };
+        let since = lost_at.max(contact.last_at);
+        if matches!(contact.phase, Phase::Active { .. }) && since < self.now {
+            let fact = ContactFact::ConversationInterrupted {
+                contact_id: contact_id.clone(),
+                offer_id: None,
+                since,
+            };
+            self.record_contact_at(&contact.company_id, since, vec![fact]);
+        }
+    }
+
+    /// Agent-state has confirmed the reservation of an interrupted contact, so its agent goes on.
+    pub fn resume_conversation(&mut self, Reservation { contact_id, offer_id, .. }: &Reservation) {
+        let Ok(contact) = self.held(contact_id) else { return };
+        if matches!(&contact.phase, Phase::Active { offer_id: active, .. } if active == offer_id) {
+            let fact = ContactFact::ConversationResumed { contact_id: contact_id.clone(), offer_id: None };
+            self.record_contact(&contact.company_id, vec![fact]);
+        }
+    }
+
     /// Agent-state ended the reservation of an active contact at `at`, so the contact returns to its queue. It waits for the same
     /// agent if the cause was a takeover, and for any agent if the agent's session ended. An offer leaves the desk.
     pub fn reservation_lost(

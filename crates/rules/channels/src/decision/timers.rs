@@ -93,7 +93,7 @@ impl Decision<'_> {
             }
             Some((_, Timeout::BotSilent)) => {
                 if let Some(queue_id) = self.queue_id_of(&contact) {
-                    self.enqueue_first(&contact_id, &queue_id);
+                    self.enqueue_first(&contact_id, &queue_id, self.now);
                 }
             }
         }
@@ -137,7 +137,11 @@ impl Decision<'_> {
 
     fn wait_limit(&self, contact: &LiveContact) -> Option<Timestamp> {
         let (Phase::Waiting { since }, Some(visit)) = (&contact.phase, &contact.visit) else { return None };
-        after(*since, self.directory.last_queue(&visit.queue_id, self.now)?.wait_ms_max)
+        // The time in the mailbox does not count, or a backlog would leave the queue as soon as it is read.
+        after(
+            contact.arrived_at.max(*since),
+            self.directory.last_queue(&visit.queue_id, self.now)?.wait_ms_max,
+        )
     }
 
     fn idle_deadline(&self, contact: &LiveContact) -> Option<(Timestamp, Timeout)> {

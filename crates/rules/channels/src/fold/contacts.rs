@@ -37,6 +37,7 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, facts: &[Recorded<ContactFact>]) {
         }
         secondary_keys(&contact).iter().for_each(|key| rows.remove(key));
         contact.last_at = contact.last_at.max(meta.occurred_at);
+        contact.received_at = contact.received_at.min(meta.occurred_at);
         evolve(&mut contact, meta.occurred_at, fact);
         if let Some(thread_id) = contact.thread_id() {
             fold_work(rows, thread_id, fact);
@@ -66,11 +67,14 @@ fn arrived(facts: &[Recorded<ContactFact>]) -> Option<LiveContact> {
         about: about.clone(),
         held: node_id.channels_cell().is_some(),
         thread: None,
-        arrived_at: arrival.meta.occurred_at,
-        last_at: arrival.meta.occurred_at,
+        arrived_at: arrival.meta.recorded_at,
+        received_at: arrival.meta.occurred_at,
+        last_at: arrival.meta.recorded_at,
         visit: None,
         phase: Phase::Unqueued,
         offers: Vec::new(),
+        agent_replied: false,
+        reply_owed: false,
     })
 }
 
@@ -118,7 +122,9 @@ fn evolve(contact: &mut LiveContact, at: Timestamp, fact: &ContactFact) {
             contact.phase = Phase::Active { offer_id, agent_id, since: at, replied: false };
             contact.offers.clear();
         }
+        ContactFact::ContactMessageAdded { author: MessageAuthor::Customer, .. } => contact.reply_owed = true,
         ContactFact::ContactMessageAdded { author: MessageAuthor::Agent, .. } => {
+            (contact.agent_replied, contact.reply_owed) = (true, false);
             if let Phase::Active { replied, .. } = &mut contact.phase {
                 *replied = true;
             }

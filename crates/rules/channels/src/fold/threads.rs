@@ -144,6 +144,7 @@ fn message_added(rows: &mut dyn RowsMut, at: Timestamp, fact: &ThreadFact) {
         kind: *kind,
         agent_id: agent_id.clone(),
         added_at: at,
+        sent_at: *sent_at,
         status: kind.is_outgoing().then_some(DeliveryStatus::Queued),
         reason: String::new(),
     };

@@ -36,7 +36,7 @@ fn a_chat_is_queued_offered_answered_and_completed_and_the_next_message_opens_th
     assert_eq!(world.new_facts(), "OfferAlerting LegAnswered Connected");
     assert_eq!(world.reply(&contact_id, 1), Ok(2));
     assert!(matches!(world.last_fact(), ContactFact::ContactMessageAdded { first_reply: true, .. }));
-    world.decide(|it| it.complete(&anna(), &contact_id, 2)).unwrap();
+    world.decide(|it| it.complete(&anna(), &contact_id, 2, None)).unwrap();
     assert_eq!(world.new_facts(), "MessageAdded Disconnected Ended");
     assert_eq!(world.effects, [Effect::Release(reservation, ReleaseOutcome::Completed)]);
     assert_eq!((world.index().desk(&anna()).len(), world.state.live_count()), (0, 0));
@@ -54,7 +54,7 @@ fn a_reply_or_a_completion_that_missed_a_message_is_refused() {
     world.write("inb_site", "tom");
     assert_eq!(world.reply(&contact_id, 1), Err(Rejection::NewerMessage { number: 2 }));
     assert_eq!(
-        world.decide(|it| it.complete(&anna(), &contact_id, 1)),
+        world.decide(|it| it.complete(&anna(), &contact_id, 1, None)),
         Err(Rejection::NewerMessage { number: 2 })
     );
     assert_eq!(world.reply(&contact_id, 2), Ok(3));
@@ -259,6 +259,32 @@ fn after_a_takeover_agents_keep_their_contacts_and_waiting_ones_keep_their_visit
     );
     assert_eq!(world.index().live(&waiting).unwrap().visit.unwrap().number, 1);
     assert_eq!(world.reply(&held.contact_id, 1), Ok(2));
+}
+
+#[test]
+fn a_conversation_is_interrupted_from_the_loss_of_its_owner_until_its_reservation_is_confirmed() {
+    for confirmed in [true, false] {
+        let (mut world, _, held) = active();
+        world.wait(MINUTE);
+        world.new_facts();
+        let (lost_at, contact_id) = (world.now, held.contact_id.clone());
+        world.take_over(30_000);
+        world.decide(|it| it.interrupt_conversation(&contact_id, lost_at));
+        assert!(
+            matches!(world.last_fact(), ContactFact::ConversationInterrupted { since, .. } if *since == lost_at)
+        );
+        if !confirmed {
+            world.decide(|it| {
+                it.reservation_lost(&contact_id, &held.offer_id, ReleaseOutcome::MediaLost, lost_at)
+            });
+        }
+        world.decide(|it| it.resume_conversation(&held));
+        let last = |name: &str| {
+            world.contacts.iter().flatten().rfind(|it| it.fact.name() == name).map(|it| it.meta.occurred_at)
+        };
+        let expected = if confirmed { (Some(world.now), None) } else { (None, Some(lost_at)) };
+        assert_eq!((last("ConversationResumed"), last("ContactDisconnected")), expected);
+    }
 }
 
 #[test]

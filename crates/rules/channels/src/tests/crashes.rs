@@ -165,7 +165,7 @@ fn facts_that_are_read_again_change_nothing() {
     let thread_id = world.write("inb_site", "tom").thread_id;
     let contact_id = world.serve(&thread_id).contact_id;
     world.reply(&contact_id, 1).unwrap();
-    world.decide(|it| it.complete(&anna(), &contact_id, 2)).unwrap();
+    world.decide(|it| it.complete(&anna(), &contact_id, 2, None)).unwrap();
     world.write("inb_site", "tom");
     let mut rows = world.rows.clone();
     world.fold_into(&mut rows);

@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+mod clock;
+mod completion;
 mod contacts;
 mod crashes;
 mod recovery;
@@ -64,6 +66,7 @@ fn directory() -> Directory {
         Inbox { bot: Some(bot), ..inbox("inb_bot", "que_chat", InboxTransport::Api(ApiInbox::default())) },
         Inbox { receipt: "Thank you.".to_owned(), ..mail("inb_mail") },
         mail("inb_sales"),
+        inbox("inb_billing", "que_billing", InboxTransport::Api(ApiInbox::default())),
     ];
     let facts = [
         samples::revision(1, 0),
@@ -243,6 +246,13 @@ impl World {
     fn write(&mut self, inbox_id: &str, customer: &str) -> Added {
         let incoming = self.incoming("", MessageKind::Customer);
         self.deliver(inbox_id, &signs(customer), incoming)
+    }
+
+    /// A customer's message that the provider received `age_ms` ago.
+    fn write_late(&mut self, inbox_id: &str, customer: &str, age_ms: i64) -> ThreadId {
+        let sent_at = Some(self.now - Millis(age_ms));
+        let incoming = Incoming { sent_at, ..self.incoming("", MessageKind::Customer) };
+        self.deliver(inbox_id, &signs(customer), incoming).thread_id
     }
 
     fn contact_of(&self, thread_id: &ThreadId) -> ContactId {

@@ -37,7 +37,7 @@ fn mail_with_case(status: CaseStatus) -> (World, ThreadId) {
     let mut world = World::new();
     let thread_id = mail(&mut world, "inb_sales", signs("tom"), MessageKind::Customer, "a").thread_id;
     let contact_id = world.serve(&thread_id).contact_id;
-    world.decide(|it| it.complete(&anna(), &contact_id, 1)).unwrap();
+    world.decide(|it| it.complete(&anna(), &contact_id, 1, None)).unwrap();
     assert_eq!(save_case(&mut world, &contact_id, status).case_number, 1);
     world.new_facts();
     (world, thread_id)

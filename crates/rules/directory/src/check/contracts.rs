@@ -97,7 +97,10 @@ impl Check<'_> {
         if contract.monthly_minimum.micros < 0 {
             self.problem(format!("{path}.monthly_minimum"), "a monthly minimum cannot be negative");
         }
-        self.span(format!("{path}.first_increment"), contract.first_increment_ms, Millis(1), HOUR);
+        // A first increment that follows the increment has no fault of its own.
+        if contract.first_increment_ms != contract.increment_ms {
+            self.span(format!("{path}.first_increment"), contract.first_increment_ms, Millis(1), HOUR);
+        }
         self.span(format!("{path}.increment"), contract.increment_ms, Millis(1), HOUR);
     }
 

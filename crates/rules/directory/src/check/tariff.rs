@@ -109,7 +109,9 @@ impl Check<'_> {
             }
         }
         if price.measure.timed() {
-            self.span(format!("{path}.first_increment"), price.steps.first_ms, Millis(1), HOUR);
+            if price.steps.first_ms != price.steps.next_ms {
+                self.span(format!("{path}.first_increment"), price.steps.first_ms, Millis(1), HOUR);
+            }
             self.span(format!("{path}.increment"), price.steps.next_ms, Millis(1), HOUR);
             let team = |it: &Activity| matches!(it, Activity::Idle | Activity::Paused);
             if price.measure != Measure::TeamTime

@@ -170,7 +170,7 @@ impl Merge<'_> {
                         portal,
                         "stays",
                     );
-                    let version = WantedContract { contract: contract.clone(), dated: true };
+                    let version = WantedContract::dated(contract.clone());
                     wanted.push(Located { path: format!("contract {contract_id}"), wanted: version });
                 }
             }

@@ -25,6 +25,12 @@ impl Directory {
         self.companies.last(company_id.as_str(), at)
     }
 
+    /// A client company; before its first definition, as for imported contacts, that one.
+    pub fn company_or_first(&self, company_id: &CompanyId, at: Timestamp) -> Option<&Company> {
+        let (since, _) = self.companies.dated(company_id.as_str()).next()?;
+        self.company(company_id, at.max(since))
+    }
+
     /// Every client company that is or was defined, by id.
     pub fn last_companies(&self, at: Timestamp) -> impl Iterator<Item = &Company> {
         self.companies.last_of_all(at)

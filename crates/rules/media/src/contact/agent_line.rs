@@ -58,6 +58,7 @@ impl Contact {
             _ => return self.agent_bye(now, offer_id),
         };
         if !self.reconnects(offer_id) {
+            self.interrupt(now, LegRef::Agent(offer_id.clone()), now);
             self.timers.set(Timer::Reconnect, now + RECONNECT_WAIT_MAX);
             self.change_line(now, |line| (line.lost_at, line.phone_hold) = (Some(now), false));
         }
@@ -91,9 +92,11 @@ impl Contact {
             agent_id: Some(offer.agent_id.clone()),
             dialog: None,
         };
-        self.outputs.push_back(Output::Answer(LegRef::Agent(offer.offer_id.clone())));
+        let leg = LegRef::Agent(offer.offer_id.clone());
+        self.outputs.push_back(Output::Answer(leg.clone()));
         self.timers.cancel(&Timer::Reconnect);
         self.record(now, vec![answered]);
+        self.heard(now, &leg);
         self.change_line(now, |line| line.lost_at = None);
     }
 

@@ -1,14 +1,27 @@
-//! Caller and agent talk, one may hold the other, and the contact ends. Every contact with a line ends here.
+//! Caller and agent talk, one may hold the other or be cut off, and the contact ends. Every contact with a line ends here.
 
 use super::callback::QueuePlace;
+use super::consultation::ConsultationTarget;
 use super::external::Stage;
 use super::{AfterPrompt, Contact, End, Phase, Timers};
 use crate::offer_leg::release;
 use crate::output::{LegRef, Output};
 use trunkline_model::facts::{ContactFact, ReleaseOutcome};
-use trunkline_model::vocabulary::{ContactEndCause, Party, RecordingEnd, Timestamp};
+use trunkline_model::vocabulary::{ContactEndCause, OfferId, Party, RecordingEnd, Timestamp};
 
 impl Contact {
+    /// A party began or ended a hold, which also shows that it is there.
+    pub(super) fn renegotiated(&mut self, now: Timestamp, by: Party, held: bool) {
+        let Phase::Talking { offer, .. } = &self.phase else { return self.heard(now, &LegRef::Caller) };
+        if by == Party::Agent {
+            self.heard(now, &LegRef::Agent(offer.offer_id.clone()));
+            self.phone_hold(now, held);
+        } else {
+            self.heard(now, &LegRef::Caller);
+            self.direction(now, by, held);
+        }
+    }
+
     pub(super) fn direction(&mut self, now: Timestamp, by: Party, held: bool) {
         let (Phase::Talking { place, offer, held_by, consultation, .. }, Some(call)) =
             (&mut self.phase, &self.call)
@@ -172,5 +185,89 @@ impl Contact {
             };
             self.outputs.push_back(Output::Record { at, facts });
         }
+    }
+}
+
+/// Interruptions. An agent's silence cuts off that agent, and the silence of the caller or of an external number cuts off all.
+impl Contact {
+    /// The parties of the conversation. Empty without one.
+    pub fn conversation_legs(&self) -> Vec<LegRef> {
+        let others = match &self.phase {
+            Phase::Talking { offer, consultation, .. } => {
+                let colleague = consultation.as_ref().and_then(|it| match &it.target {
+                    ConsultationTarget::Colleague { offer, .. } => offer.as_ref(),
+                    ConsultationTarget::Number { .. } => None,
+                });
+                [offer].into_iter().chain(colleague).map(|it| LegRef::Agent(it.offer_id.clone())).collect()
+            }
+            Phase::External { external, stage: Stage::Talking(_), .. } => {
+                vec![LegRef::External(external.leg_id.clone())]
+            }
+            _ => return Vec::new(),
+        };
+        [vec![LegRef::Caller], others].concat()
+    }
+
+    /// Whether a party of the conversation is cut off.
+    pub fn is_interrupted(&self) -> bool {
+        !self.silent.is_empty()
+    }
+
+    pub(super) fn interrupt(&mut self, now: Timestamp, leg: LegRef, since: Timestamp) {
+        let (
+            Phase::Talking { since: began_at, .. } | Phase::External { stage: Stage::Talking(began_at), .. },
+            Some(call),
+        ) = (&self.phase, &self.call)
+        else {
+            return;
+        };
+        if self.silent.contains(&leg) || !self.conversation_legs().contains(&leg) {
+            return;
+        }
+        if !self.all_cut_off() {
+            let (contact_id, since) = (call.contact_id.clone(), since.max(*began_at).min(now));
+            self.record(
+                now,
+                vec![ContactFact::ConversationInterrupted { contact_id, offer_id: offer_of(&leg), since }],
+            );
+        }
+        self.silent.push(leg);
+    }
+
+    pub(super) fn heard(&mut self, now: Timestamp, leg: &LegRef) {
+        let (Some(place), Some(call)) = (self.silent.iter().position(|it| it == leg), &self.call) else {
+            return;
+        };
+        self.silent.remove(place);
+        let resumed =
+            |offer_id| ContactFact::ConversationResumed { contact_id: call.contact_id.clone(), offer_id };
+        let facts = if self.silent.is_empty() {
+            vec![resumed(None)]
+        } else if self.all_cut_off() {
+            Vec::new()
+        } else {
+            let back = self.conversation_legs().into_iter().filter(|it| !self.silent.contains(it));
+            back.filter_map(|it| offer_of(&it)).map(|offer_id| resumed(Some(offer_id))).collect()
+        };
+        self.record(now, facts);
+    }
+
+    /// Forgets the silence of parties that have left. An interruption ends with its conversation, without a fact.
+    pub(super) fn forget_departed(&mut self) {
+        if self.is_interrupted() {
+            let legs = self.conversation_legs();
+            self.silent.retain(|it| legs.contains(it));
+        }
+    }
+
+    fn all_cut_off(&self) -> bool {
+        self.silent.iter().any(|it| offer_of(it).is_none())
+    }
+}
+
+fn offer_of(leg: &LegRef) -> Option<OfferId> {
+    match leg {
+        LegRef::Agent(offer_id) => Some(offer_id.clone()),
+        LegRef::Caller | LegRef::External(_) | LegRef::Supervisor(_) => None,
     }
 }

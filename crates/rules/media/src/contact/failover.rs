@@ -18,12 +18,12 @@ impl Contact {
         if !matches!(self.phase, Phase::New) {
             return;
         }
-        let TakenOver { contact_id, node_id, service, call, token, lost_at, interrupted } = taken;
+        let TakenOver { contact_id, node_id, service, call, token, lost_at, mut interrupted } = taken;
         let LostCall { visit, enqueued_at, priority, language, caller, leg_id, .. } = call;
         let LostCall { recording_count, recorded, paused, other, .. } = call;
         let company_id = service.company_id.clone();
         let call = Call {
-            contact_id,
+            contact_id: contact_id.clone(),
             node_id,
             leg_id,
             ivr: IvrResult::again(caller.clone(), priority, &service.queue),
@@ -46,6 +46,13 @@ impl Contact {
             OtherSide::External { leg_id, .. } => {
                 self.outputs.push_back(Output::Resume(LegRef::External(leg_id.clone())));
             }
+        }
+        if other != OtherSide::Queue {
+            interrupted.push(ContactFact::ConversationInterrupted {
+                contact_id,
+                offer_id: None,
+                since: lost_at,
+            });
         }
         self.record(lost_at, interrupted);
         if !language.is_empty() {
@@ -87,6 +94,7 @@ impl Contact {
                     Phase::External { place, external: Box::new(external), stage: Stage::Talking(since) };
             }
         }
+        self.silent = self.conversation_legs();
     }
 
     /// A party that was invited again has answered, or has not.
@@ -114,5 +122,6 @@ impl Contact {
         let contact_id = call.contact_id.clone();
         let answered = ContactFact::LegAnswered { contact_id, leg_id, party, agent_id, dialog: None };
         self.record(now, vec![answered]);
+        self.heard(now, leg);
     }
 }

@@ -65,6 +65,8 @@ pub struct Contact {
     recordings: Recordings,
     supervisors: Vec<Supervisor>,
     attempt: Option<Box<Attempt>>,
+    /// The parties of the conversation that are cut off.
+    silent: Vec<LegRef>,
 }
 
 /// The state that a contact has in every phase.
@@ -251,8 +253,9 @@ impl Engine for Contact {
                 let cause = ContactEndCause::SignallingFailed;
                 self.end(now, End { cause, by: Party::System, flow_out: None });
             }
-            Input::Direction { by: Party::Agent, held } => self.phone_hold(now, held),
-            Input::Direction { by, held } => self.direction(now, by, held),
+            Input::Direction { by, held } => self.renegotiated(now, by, held),
+            Input::Silent { leg, since } => self.interrupt(now, leg, since),
+            Input::Heard(leg) => self.heard(now, &leg),
             Input::DeskHold { held } => self.desk_hold(now, held),
             Input::DeviceLost { offer_id, may_return } => self.device_lost(now, &offer_id, may_return),
             Input::DeviceRegistered { agent_id } => self.redial(&agent_id),
@@ -318,6 +321,7 @@ impl Engine for Contact {
         self.replay_type_ahead(now);
         self.end_unanswered_outbound(now);
         self.dismiss_supervisors(now);
+        self.forget_departed();
     }
 
     fn poll(&mut self) -> Option<Output> {

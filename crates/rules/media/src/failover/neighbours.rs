@@ -1,7 +1,6 @@
 //! The leases of the media nodes, by which each node learns that another one is gone.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 
 use trunkline_model::facts::AgentFact;
 use trunkline_model::vocabulary::{NodeId, Timestamp};
@@ -10,7 +9,14 @@ use super::absence::LeaseEnd;
 
 /// The media nodes that the agents log names, and whether their leases are held.
 #[derive(Debug, Clone, Default)]
-pub struct Neighbours(BTreeMap<NodeId, Neighbour>);
+pub struct Neighbours(BTreeMap<NodeId, Neighbour>, Takeovers);
+
+/// When other nodes last had each node's lease: from their first grant until its own next one. Snapshots keep this, because it
+/// cannot be learnt from agent-state.
+#[derive(Debug, Clone, Default)]
+pub struct Takeovers(BTreeMap<NodeId, (Timestamp, Timestamp)>);
+
+trunkline_model::saved_records!(Takeovers { 0 });
 
 #[derive(Debug, Clone, Default)]
 struct Neighbour {
@@ -24,17 +30,34 @@ struct Neighbour {
     stopped: bool,
     /// The node's last renewal, once a take-over has learnt it.
     alive_at: Option<Timestamp>,
-    /// The latest period in which only other nodes got its lease: from their first grant until its own next one.
-    taken: Option<Range<Timestamp>>,
 }
 
 /// The end of a period that goes on.
 const OPEN: Timestamp = Timestamp(i64::MAX);
 
+impl Takeovers {
+    pub fn fold(&mut self, at: Timestamp, fact: &AgentFact) {
+        let AgentFact::LeaseGranted { resource, holder, .. } = fact else { return };
+        let Some(node_id) = node_of(resource) else { return };
+        let own = *holder == node_id;
+        match self.0.get_mut(&node_id).filter(|(_, end)| *end == OPEN) {
+            Some((_, end)) if own => *end = at,
+            None if !own => _ = self.0.insert(node_id, (at, OPEN)),
+            _ => {}
+        }
+    }
+}
+
 impl Neighbours {
+    /// What a node knows at a snapshot of the agents log.
+    pub fn after(takeovers: Takeovers) -> Self {
+        Self(BTreeMap::new(), takeovers)
+    }
+
     /// Applies a fact of the agents log. Returns a node whose lease has just expired: another node may take its calls over. A
     /// node that stops gracefully releases its lease, and has no calls left.
     pub fn fold(&mut self, at: Timestamp, fact: &AgentFact) -> Option<NodeId> {
+        self.1.fold(at, fact);
         match fact {
             AgentFact::LeaseGranted { resource, holder, address, .. } => {
                 let node_id = node_of(resource)?;
@@ -44,11 +67,6 @@ impl Neighbours {
                 if own {
                     neighbour.address.clone_from(address);
                     (neighbour.stopped, neighbour.alive_at) = (false, None);
-                }
-                match neighbour.taken.as_mut().filter(|it| it.end == OPEN) {
-                    Some(taken) if own => taken.end = at,
-                    None if !own => neighbour.taken = Some(at..OPEN),
-                    _ => {}
                 }
                 None
             }
@@ -104,8 +122,8 @@ impl Neighbours {
 
     /// `renewed_at`, unless a node that was taking this one over made that renewal. Agent-state does not say whose it was.
     pub fn own_renewal(&self, node_id: &NodeId, renewed_at: Option<Timestamp>) -> Option<Timestamp> {
-        let taken = self.0.get(node_id).and_then(|it| it.taken.as_ref());
-        renewed_at.filter(|at| !taken.is_some_and(|it| it.contains(at)))
+        let taken = self.1.0.get(node_id);
+        renewed_at.filter(|at| !taken.is_some_and(|(from, to)| (from..to).contains(&at)))
     }
 
     /// When a lost node last renewed its lease, if that is known. `renewed_at` is what agent-state says at a take-over. Only the
@@ -131,6 +149,7 @@ fn node_of(resource: &str) -> Option<NodeId> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use trunkline_model::kernel::{restored, saved};
     use trunkline_model::samples::{id, leased};
     use trunkline_model::vocabulary::Epoch;
 
@@ -178,6 +197,8 @@ mod tests {
         }
         let own = [99, 100, 299, 300].map(|at| neighbours.own_renewal(&a, Some(Timestamp(at))).is_some());
         assert_eq!(own, [true, false, false, true]);
+        let started = Neighbours::after(restored(&saved(&neighbours.1)).unwrap());
+        assert_eq!(started.own_renewal(&a, Some(Timestamp(130))), None, "from a snapshot");
     }
 
     #[test]

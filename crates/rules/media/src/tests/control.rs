@@ -262,6 +262,7 @@ fn a_lost_device_is_dialled_at_its_next_connection_under_the_same_reservation() 
         (60_000, Input::Tick),
     ];
     expect![[r#"
+        @5000 ConversationInterrupted {offer_id: Some(ofr_1), since: @5000}
         @5000 LegHeld {leg_id: leg_agent-1, by: Agent}
           > Hold {offer_id: ofr_1, token: 101, on_hold: true}
           > Music {class: "default"}
@@ -271,6 +272,7 @@ fn a_lost_device_is_dialled_at_its_next_connection_under_the_same_reservation() 
           > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Reconnect(agt_anna)}
           > Answer(Agent(ofr_1))
         @8100 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
+        @8100 ConversationResumed {offer_id: None}
         @8100 LegRetrieved {leg_id: leg_agent-1, by: Agent}
           > Hold {offer_id: ofr_1, token: 101, on_hold: false}
           > Connect([Caller, Agent(ofr_1)])

@@ -150,9 +150,11 @@ fn a_conversation_goes_on_and_is_counted_once() {
         expect![[r#"
               > Resume(Caller)
               > Resume(Agent(ofr_1))
+            @2010 ConversationInterrupted {offer_id: None, since: @2010}
               > Connect([Caller, Agent(ofr_1)])
             @5010 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
             @5010 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
+            @5010 ConversationResumed {offer_id: None}
             @10010 ContactDisconnected {offer_id: ofr_1, talked_ms: 8000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
               > Connect([])
               > HangUp {leg: Agent(ofr_1)}
@@ -171,12 +173,13 @@ fn a_recording_that_was_paused_goes_on_paused() {
         expect![[r#"
               > Resume(Caller)
               > Resume(Agent(ofr_1))
-            @3010 RecordingEnded {recording: 1, recorded_ms: 1000ms, reason: MediaLost}
+            @3010 RecordingEnded {recording: 1, recorded_ms: 1000ms, reason: MediaLost} + ConversationInterrupted {offer_id: None, since: @3010}
             @6010 RecordingStarted {recording: 2, by: System} + RecordingPaused {recording: 2}
               > BeginRecording {recording: 2, paused: true}
               > Connect([Caller, Agent(ofr_1)])
             @6010 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
             @6010 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
+            @6010 ConversationResumed {offer_id: None}
               > EndRecording
             @11010 RecordingEnded {recording: 2, recorded_ms: 5000ms, reason: Over} + ContactDisconnected {offer_id: ofr_1, talked_ms: 9000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
               > Connect([])
@@ -196,9 +199,11 @@ fn an_agent_that_held_the_caller_holds_it_still() {
         expect![[r#"
               > Resume(Caller)
               > Resume(Agent(ofr_1))
+            @3010 ConversationInterrupted {offer_id: None, since: @3010}
               > Music {class: "default"}
             @6010 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
             @6010 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
+            @6010 ConversationResumed {offer_id: None}
             @11010 ContactDisconnected {offer_id: ofr_1, talked_ms: 9000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
               > Connect([])
               > HangUp {leg: Agent(ofr_1)}
@@ -239,6 +244,7 @@ fn a_party_that_does_not_answer_ends_the_call() {
     expect![[r#"
           > Resume(Caller)
           > Resume(Agent(ofr_1))
+        @2010 ConversationInterrupted {offer_id: None, since: @2010}
           > Connect([Caller, Agent(ofr_1)])
         @2010 ContactDisconnected {offer_id: ofr_1, talked_ms: 0ms, by: System} + ContactEnded {cause: MediaLost, by: System, sip_status: None}
           > HangUp {leg: Caller, cause: Ended(MediaLost)}

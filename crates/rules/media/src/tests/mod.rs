@@ -6,6 +6,7 @@ mod consultation;
 mod control;
 mod external;
 mod failover;
+mod interruptions;
 mod ivr;
 mod offers;
 mod outbound;

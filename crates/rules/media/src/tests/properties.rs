@@ -141,6 +141,8 @@ pub(crate) fn input() -> impl Strategy<Value = Input> {
         1 => Just(Input::CallerFailed),
         1 => Just(Input::Drain),
         1 => Just(Input::MediaTimeout),
+        1 => Just(Input::Silent { leg: LegRef::Caller, since: Timestamp(0) }),
+        1 => Just(Input::Heard(LegRef::Caller)),
         1 => (0u32..3).prop_map(|visit| leave(visit, NextDestination::end())),
         1 => (0u32..3).prop_map(|visit| leave(visit, NextDestination::End { prompt: "bye".to_owned() })),
         2 => (1u32..4).prop_map(|visit| leave(visit, NextDestination::Queue(Box::new(service().queue)))),
@@ -252,6 +254,9 @@ impl Story {
             }
             ContactFact::LegHeld { .. } | ContactFact::LegRetrieved { .. } => {
                 assert!(!self.talking.is_empty())
+            }
+            ContactFact::ConversationInterrupted { .. } | ContactFact::ConversationResumed { .. } => {
+                assert!(!self.talking.is_empty() || self.outside == Some(true), "{fact:?}")
             }
             ContactFact::ConsultationRequested { visit, .. } => {
                 assert!(!self.visit_open && self.talking.len() == 1 && self.consulting.is_none());

@@ -3,15 +3,15 @@
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::Recorded;
 use trunkline_model::facts::quality::{QualityFact, TermFigure};
-use trunkline_model::kernel::rows::{Rows, RowsMut, read, write};
-use trunkline_model::vocabulary::{CompanyId, Millis, Term};
+use trunkline_model::kernel::rows::{Order, Rows, RowsMut, below, read, write};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Term, Timestamp};
 
 use super::ContactSelection;
 use crate::{Decision, LocalMonth};
 
-/// The terms about quality that a company had when a month ended.
+/// The terms about quality that a company had when a month ended; before its first definition, those of that one.
 pub fn agreed(directory: &Directory, company_id: &CompanyId, month: &LocalMonth) -> Vec<Term> {
-    let company = directory.company(company_id, month.period.end - Millis(1));
+    let company = directory.company_or_first(company_id, month.period.end - Millis(1));
     company.iter().flat_map(|it| &it.terms).filter(|it| it.metric.of_quality()).cloned().collect()
 }
 
@@ -22,6 +22,14 @@ pub fn published(
     month: &LocalMonth,
 ) -> Option<(u32, Vec<TermFigure>)> {
     read(rows, &format!("terms/{company_id}/{}", month.month))
+}
+
+/// The months up to `last` that have no figures, back to the company's first served contact. An import adds such months.
+pub fn unpublished(rows: &dyn Rows, company_id: &CompanyId, last: &LocalMonth) -> Vec<LocalMonth> {
+    let first = below::<(Timestamp, ContactId)>(rows, &format!("served/{company_id}/"), Order::Ascending, 1);
+    let has_contacts = |month: &LocalMonth| first.first().is_some_and(|(at, _)| *at < month.period.end);
+    let months = std::iter::successors(Some(last.clone()), |it| it.previous().filter(has_contacts));
+    months.filter(|it| published(rows, company_id, it).is_none()).collect()
 }
 
 pub fn measure(rows: &dyn Rows, company_id: &CompanyId, month: &LocalMonth, term: &Term) -> TermFigure {

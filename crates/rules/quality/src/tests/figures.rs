@@ -210,6 +210,32 @@ fn an_appeal_restates_the_kpi_and_the_terms_and_the_next_bonus_carries_the_diffe
 }
 
 #[test]
+fn every_month_since_the_first_contact_is_due_under_the_first_terms_of_the_company() {
+    let mut scene = Scene::new(percent_form());
+    let (company_id, march) = (id("cmp_imported"), scene.month("2026-03"));
+    let term = Term::new("FCR", TermMetric::FirstContactResolution, TermPeriod::Month);
+    let company = Company { company_id: id("cmp_imported"), terms: vec![term.clone()], ..scene.company() };
+    scene.define(day(35), [DirectoryFact::CompanyDefined(company)]);
+    let due = |scene: &Scene| {
+        let months = terms::unpublished(&scene.rows, &company_id, &march);
+        months.iter().map(|it| it.month.to_string()).collect::<Vec<_>>()
+    };
+    assert_eq!(due(&scene), ["2026-03"]);
+    let imported = trunkline_model::samples::Call { company_id: company_id.clone(), ..call("old", "anna") };
+    scene.serve(&imported, day(-40), Vec::new());
+    assert_eq!(due(&scene), ["2026-03", "2026-02", "2026-01"]);
+    let january = scene.month("2026-01");
+    assert_eq!(terms::agreed(&scene.directory, &company_id, &january), std::slice::from_ref(&term));
+    let figure = terms::measure(&scene.rows, &company_id, &january, &term);
+    let publish = |it: &mut Decision<'_>| {
+        terms::publish(it, &company_id, &january, vec![figure]);
+        Ok(())
+    };
+    scene.decide(day(40), publish).unwrap();
+    assert_eq!(due(&scene), ["2026-03", "2026-02"]);
+}
+
+#[test]
 fn too_few_evaluations_make_three_months_count_or_leave_no_kpi() {
     let mut scene = Scene::new(percent_form());
     scene.use_scorecard(

@@ -2,8 +2,9 @@
 
 use super::staffing::{Demand, Goal, staffing};
 use crate::intervals::INTERVAL;
-use crate::timesheet::{Activity, Quarter};
+use crate::work::Quarter;
 use trunkline_model::vocabulary::{CompanyId, Millis};
+use trunkline_work::WorkActivity;
 
 const WHOLE: u32 = 10_000;
 
@@ -49,11 +50,11 @@ impl IntervalLoad {
     }
 }
 
-/// The time in which an agent worked for a company, or was ready for it. Breaks and work for other companies do not count.
+/// The time in which an agent worked for a company, or was ready for it. Breaks, outages and work for other companies do not count.
 pub fn time_on_duty(quarter: &Quarter, company_id: &CompanyId, qualified: bool) -> Millis {
     let on_duty = quarter.booked.iter().filter(|(account, _)| match &account.company_id {
-        Some(served) => served == company_id,
-        None => qualified && account.activity == Activity::Idle,
+        Some(served) => served == company_id && account.activity != WorkActivity::Outage,
+        None => qualified && account.activity == WorkActivity::Idle,
     });
     on_duty.map(|(_, span)| *span).sum()
 }

@@ -43,21 +43,19 @@ pub(super) fn contribution(
         | TermMetric::AverageNextResponseTime
         | TermMetric::AverageResolutionTime => {
             let times = visit.responses.iter().filter(|it| Some(it.kind) == term.metric.response());
-            return times
-                .filter_map(|it| of_response(term, it.answered, elapsed(it)))
-                .map(|it| (it, 1))
-                .reduce(plus);
+            return times.filter_map(|it| of_response(term, it, elapsed(it))).map(|it| (it, 1)).reduce(plus);
         }
     };
     Some((above?, 1))
 }
 
-/// A wait without an answer is missed once it is longer than the threshold. Until then it doesn't count, so a last "thank you"
-/// needs no reply.
-fn of_response(term: &Term, answered: bool, elapsed: Millis) -> Option<u64> {
+/// A wait that an agent has closed without a reason is missed. Any other wait without an answer is missed once it is longer than
+/// the threshold, and doesn't count until then.
+fn of_response(term: &Term, time: &ResponseTime, elapsed: Millis) -> Option<u64> {
     let in_time = elapsed <= term.service_level.threshold_ms;
-    match term.metric.share() {
-        true => (answered || !in_time).then_some(u64::from(in_time)),
-        false => answered.then(|| positive(elapsed)),
+    match (term.metric.share(), time.closed) {
+        (true, Some(result)) => (!result.excuses()).then_some(0),
+        (true, None) => (time.answered || !in_time).then_some(u64::from(in_time)),
+        (false, _) => time.answered.then(|| positive(elapsed)),
     }
 }

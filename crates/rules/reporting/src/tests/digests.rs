@@ -2,9 +2,10 @@
 
 use super::*;
 use trunkline_model::contact::{AgentRole, AgentSegment, ContactHistory, Origin, QueueEntry, QueueSegment};
-use trunkline_model::facts::{About, MessageAuthor};
+use trunkline_model::facts::{About, CompletionResult, MessageAuthor};
 use trunkline_model::samples::AWKWARD_TEXT;
 use trunkline_model::vocabulary::{Channel, Party, PhoneNumber};
+use trunkline_work::{Share, WorkActivity, WorkSlice};
 
 const AT: Timestamp = Timestamp(7);
 
@@ -53,6 +54,7 @@ fn record(nth: usize) -> ContactRecord {
         caller: set.then(|| samples::phone("+4930555012")),
         callback_number: set.then(PhoneNumber::erased),
         dialled: PhoneNumber::as_sent("0815").filter(|_| set),
+        completion_result: None,
         sip_call_id: text(),
         arrived_at: AT,
         channel,
@@ -95,52 +97,84 @@ fn record(nth: usize) -> ContactRecord {
     }
 }
 
+fn digest(hash_into: impl FnOnce(&mut StateHasher)) -> String {
+    let mut hasher = StateHasher::new();
+    hash_into(&mut hasher);
+    hasher.finish().to_string()
+}
+
+fn contacts() -> Contacts {
+    let mut contacts = Contacts::default();
+    (0..15).for_each(|nth| contacts.restore(record(nth)));
+    contacts.restore_newest_at(Some(AT));
+    contacts
+}
+
+/// Store version 9 has the same digests.
 #[test]
-fn the_hash_of_contacts_handlings_timesheets_and_definitions_is_pinned() {
-    let mut reporting = report(&[], &[], &[(0, revision(1, 0)), (0, company_defined(20_000))]);
-    (0..15).for_each(|nth| reporting.contacts.restore(record(nth)));
-    reporting.contacts.restore_newest_at(Some(AT));
+fn the_digests_of_contacts_and_definitions_are_pinned() {
+    let definitions = report(&[], &[], &[(0, revision(1, 0)), (0, company_defined(20_000))]).definitions;
+    assert_eq!(
+        [digest(|it| contacts().hash_into(it)), digest(|it| definitions.hash_into(it))],
+        [
+            "6b29ae4376d2ae5e6c1a0b892a2b412f5ab78bdfba24172b0056be1f1c712fd6",
+            "e05a4c6f4a6f24037278d241681ffef71bc2fee7b053cb1b1a45a5d0864ae78d"
+        ]
+    );
+}
 
-    let answers = SavedAnswers { saved_at: AT, page: "end".to_owned(), answers: text() };
-    let handling = Handling {
-        accepted_at: Some(AT),
-        hold_ms: Millis(1),
-        held_since: Some(Timestamp(2)),
-        consult_ms: Millis(3),
-        consulting: true,
-        wrap_up_code: "sale".to_owned(),
-        notes: vec![(AT, text())],
-        answers: [(id("scr_hello"), answers)].into(),
-        wrap_up: Some(WrapUp { started_at: AT, ended_at: Some(Timestamp(8)) }),
-        over_at: Some(Timestamp(9)),
-    };
-    let work = [((agent(0), id("ofr_1")), handling), ((agent(1), id("ofr_2")), Handling::default())];
-    reporting.agents.handlings.restore(&id("ctc_0"), work.into());
-
-    for (nth, activity) in (0..).zip(Activity::ALL) {
-        let engagement = Engagement { activity, channel: Channel::Chat, place: 1, company_id: company() };
-        let sheet = Timesheet {
-            sequence: 2,
-            booked: [(engagement.account(), Millis(3))].into(),
-            contact_time: [(
-                Account { activity, reason: text(), channel: None, company_id: None },
-                Millis(4),
-            )]
-            .into(),
-            ended_sessions_ms: Millis(5),
-            devices: [id("dev_1")].into(),
-            session: (nth > 0).then(|| Session {
-                session_id: id("ses_1"),
-                began_at: Timestamp(6),
-                booked_until: AT,
-                presence: if nth == 1 { Presence::Ready } else { Presence::NotReady(text()) },
-                engagements: [(id("ofr_1"), engagement)].into(),
-            }),
-        };
-        reporting.agents.restore_sheet(agent(nth), sheet);
+#[test]
+fn the_digest_of_contacts_that_were_completed_without_a_reply_is_pinned() {
+    let mut contacts = Contacts::default();
+    for (nth, result) in CompletionResult::ALL.into_iter().enumerate() {
+        let completed = ContactRecord { completion_result: Some(result), ..record(nth) };
+        assert_ne!(completed.state_hash(), record(nth).state_hash());
+        contacts.restore(completed);
     }
     assert_eq!(
-        reporting.state_hash().to_string(),
-        "5b29a5b50e495767d5cda812ec48ef6207a0fe4a8a759b553fe254b59eb78125"
+        digest(|it| contacts.hash_into(it)),
+        "b73ce9344faf86f17f99a9c876550c77d4cb09ae40c874213386eaf13ce38cf0"
+    );
+}
+
+#[test]
+fn the_digest_of_work_and_timesheets_is_pinned() {
+    // The agent is on a call, so the digest has open work too.
+    let mut agents =
+        report(&[], &[0, 2, 4, 5, 9].map(|op| (i64::from(op), agent_fact(op, 0, 1))), &[]).agents;
+    let slices = (0..).zip(WorkActivity::ALL).map(|(at, activity)| WorkSlice {
+        share: Share { at_once: 3, place: 1 },
+        ..WorkSlice::new(activity, Timestamp(at), Timestamp(at + 1))
+    });
+    let offer = |set: bool| OfferWork {
+        queue_id: id("que_orders"),
+        session_id: set.then(|| id("ses_1")),
+        slices: slices.clone().collect(),
+        accepted_at: set.then_some(Timestamp(1)),
+        joined_at: set.then_some(Timestamp(2)),
+        left_at: set.then_some(Timestamp(3)),
+        ended_at: set.then_some(Timestamp(4)),
+        wrap_up_code: "sale".to_owned(),
+    };
+    let answers = SavedAnswers { saved_at: AT, page: "end".to_owned(), answers: text() };
+    let annotations = Annotations { notes: vec![(AT, text())], answers: [(id("scr_hello"), answers)].into() };
+    let work = ContactWork {
+        offers: [((agent(0), id("ofr_1")), offer(true)), ((agent(1), id("ofr_2")), offer(false))].into(),
+        annotations: [((agent(0), id("ofr_1")), annotations)].into(),
+    };
+    agents.work.restore(&id("ctc_0"), work);
+    for (nth, activity) in (1..).zip(WorkActivity::ALL) {
+        let between = Account { activity, reason: text(), channel: None, company_id: None };
+        let worked = Account { channel: Some(Channel::Chat), company_id: Some(company()), ..between.clone() };
+        let sheet = Timesheet {
+            booked: [(between, Millis(3))].into(),
+            contact_time: [(worked, Millis(4))].into(),
+            devices: [id("dev_1")].into(),
+        };
+        agents.restore_sheet(agent(nth), sheet);
+    }
+    assert_eq!(
+        digest(|it| agents.hash_into(it)),
+        "91d336f0c136493c21376e294c79d43d35d7c5428ede06efc44158b0fb4383b3"
     );
 }

@@ -4,6 +4,7 @@ mod publish;
 mod responses;
 mod scope;
 mod terms;
+mod timesheets;
 
 use proptest::prelude::*;
 
@@ -74,10 +75,11 @@ fn report(
     let mut pen = FactRecorder::default();
     let mut reporting = Reporting::default();
     for (at, fact) in contacts {
-        reporting.contacts.fold(&pen.write(*at, fact.clone()));
+        reporting.fold_contact(&pen.write(*at, fact.clone()));
     }
-    for (at, fact) in agents {
-        reporting.agents.fold(&pen.write(*at, fact.clone()));
+    // The facts of one moment are one record, as a release and its wrap-up are.
+    for record in agents.chunk_by(|left, right| left.0 == right.0) {
+        reporting.fold_agents(&pen.outcome(record[0].0, record.iter().map(|(_, fact)| fact.clone())));
     }
     for (at, fact) in directory {
         reporting.definitions.fold(&pen.write(*at, fact.clone()));
@@ -104,7 +106,14 @@ fn a_visit_counts_in_the_interval_of_its_entry_with_its_talk_and_wrap_up() {
             (hung_up, call(1, 1, 1).disconnected()),
             (hung_up, call(1, 1, 0).ended(ContactEndCause::Completed)),
         ],
-        &[(0, agent_fact(0, 0, 1)), (hung_up, agent_fact(7, 0, 1)), (hung_up + 60_000, agent_fact(8, 0, 1))],
+        &[
+            (0, agent_fact(0, 0, 1)),
+            (ENTERED, agent_fact(4, 0, 1)),
+            (answered, agent_fact(5, 0, 1)),
+            (hung_up, agent_fact(6, 0, 1)),
+            (hung_up, agent_fact(7, 0, 1)),
+            (hung_up + 60_000, agent_fact(8, 0, 1)),
+        ],
         &[(0, revision(1, 0)), (0, company_defined(20_000))],
     );
     let cells = all_cells(&reporting);
@@ -115,7 +124,10 @@ fn a_visit_counts_in_the_interval_of_its_entry_with_its_talk_and_wrap_up() {
     assert_eq!((cell.answered_wait_ms, cell.wait_ms_max), (Millis(25_000), Millis(25_000)));
     assert_eq!((cell.work.talk_ms, cell.work.wrap_up_ms), (Millis(2_025_000), Millis(60_000)));
     let record = reporting.contacts.get(&call(1, 1, 0).contact_id).unwrap();
-    assert_eq!((record.waited_ms(), record.talked_ms()), (Millis(25_000), Millis(2_025_000)));
+    assert_eq!(
+        (record.waited_ms(), reporting.agents.work_of(record).talked_ms()),
+        (Millis(25_000), Millis(2_025_000))
+    );
 }
 
 #[test]
@@ -176,7 +188,8 @@ fn a_contact_that_ends_while_it_waits_or_talks_leaves_nothing_open() {
         (30, call(1, 1, 0).ended(ContactEndCause::MediaLost)),
     ];
     let reporting = report(&talking, &[], &[]);
-    assert_eq!(reporting.contacts.get(&call(1, 1, 0).contact_id).unwrap().talked_ms(), Millis(21));
+    let record = reporting.contacts.get(&call(1, 1, 0).contact_id).unwrap();
+    assert_eq!(reporting.agents.work_of(record).talked_ms(), Millis(21));
     assert_eq!(reporting.live_board(&company(), |_| true), LiveBoard::default());
 }
 
@@ -227,21 +240,33 @@ fn a_contact_that_is_taken_out_and_put_back_changes_no_digest() {
             (50, call(1, 1, 0).ended(ContactEndCause::Completed)),
             (60, call(2, 1, 0).arrived()),
         ],
-        &[(0, agent_fact(0, 0, 1)), (30, agent_fact(5, 0, 1)), (50, agent_fact(6, 0, 1))],
+        &[
+            (0, agent_fact(0, 0, 1)),
+            (25, agent_fact(4, 0, 1)),
+            (30, agent_fact(5, 0, 1)),
+            (50, agent_fact(6, 0, 1)),
+        ],
         &[],
     );
     let mut less = whole.clone();
     let contact_id = call(1, 1, 0).contact_id;
-    let work = less.agents.handlings.of_contact(&contact_id).cloned().unwrap();
-    assert!(less.agents.handlings.over(&contact_id));
-    less.agents.handlings.take_out(&contact_id, &HandlingIndex::hash_of(&contact_id, &work));
+    let work = less.agents.work.of_contact(&contact_id).clone();
+    assert!(!work.is_empty() && less.agents.finished()(&contact_id));
+    less.agents.work.take_out(&contact_id, &work.digest(&contact_id));
     let mut digest = SetHash::default();
     digest.add(&less.contacts.get(&contact_id).unwrap().state_hash());
     let record = less.contacts.take_out(&contact_id, &digest).unwrap();
     assert_eq!((less.contacts.len(), less.state_hash()), (1, whole.state_hash()));
     less.contacts.put_back(record);
-    less.agents.handlings.put_back(&contact_id, work);
+    less.agents.work.put_back(&contact_id, work);
     assert_eq!(less, whole);
+}
+
+#[test]
+fn a_fact_after_the_end_of_a_contact_opens_no_work() {
+    let call = call(1, 1, 0);
+    let facts = [(0, call.arrived()), (5, call.ended(ContactEndCause::Abandoned)), (9, call.requested())];
+    assert!(report(&facts, &[], &[]).agents.finished()(&call.contact_id));
 }
 
 #[test]
@@ -260,64 +285,6 @@ fn a_callback_counts_beside_the_visits_of_callers_who_held_the_line() {
     assert!(counts.law_holds() && callbacks.law_holds(), "{cells:?}");
     assert_eq!((counts.entered, callbacks.entered, callbacks.answered), (1, 1, 1));
     assert_eq!((work.talk_ms, callback_work.talk_ms), (Millis(50), Millis(50)));
-}
-
-#[test]
-fn time_is_booked_by_quarter_hour_and_adds_up_to_the_whole() {
-    let minute = 60_000;
-    let facts = [
-        (10 * minute, agent_fact(0, 0, 1)), // signed in
-        (20 * minute, agent_fact(2, 0, 1)), // ready
-        (50 * minute, agent_fact(1, 0, 1)), // signed out
-    ];
-    let mut reporting = report(&[], &facts, &[]);
-    let quarters = reporting.agents.take_quarters();
-    let minutes = |it: &Quarter| it.booked.values().copied().sum::<Millis>().0 / minute;
-    let found: Vec<(i64, i64)> = quarters.iter().map(|((at, _), it)| (at.0 / minute, minutes(it))).collect();
-    assert_eq!(found, [(0, 5), (15, 15), (30, 15), (45, 5)]);
-    let mut sum = Quarter::default();
-    quarters.values().for_each(|it| sum.merge(it));
-    assert_eq!(sum.booked, reporting.agents.sheets()[&agent(0)].booked);
-}
-
-#[test]
-fn a_session_is_booked_on_the_first_activity_that_applies() {
-    let facts = [
-        (0, agent_fact(0, 0, 1)),   // signed in: paused
-        (10, agent_fact(2, 0, 1)),  // ready: idle
-        (30, agent_fact(4, 0, 1)),  // reserved: ring
-        (35, agent_fact(5, 0, 1)),  // accepted: talk
-        (40, agent_fact(3, 0, 1)),  // lunch, after this contact: still talk
-        (50, agent_fact(9, 0, 1)),  // on hold
-        (58, agent_fact(10, 0, 1)), // retrieved: talk
-        (95, agent_fact(6, 0, 1)),  // released …
-        (95, agent_fact(7, 0, 1)),  // … into wrap-up
-        (115, agent_fact(8, 0, 1)), // over: paused for lunch
-        (215, agent_fact(1, 0, 1)), // signed out
-    ];
-    let reporting = report(&[], &facts, &[]);
-    let sheet = &reporting.agents.sheets()[&agent(0)];
-    let lines: Vec<String> = sheet
-        .booked
-        .iter()
-        .map(|(it, ms)| {
-            let company = it.company_id.as_ref().map_or("-", CompanyId::as_str);
-            format!("{} {} {} {}", it.activity.as_str(), it.reason, company, ms.0)
-        })
-        .collect();
-    assert_eq!(
-        lines,
-        [
-            "talk  cmp_aurora 52",
-            "hold  cmp_aurora 8",
-            "ring  cmp_aurora 5",
-            "wrap_up  cmp_aurora 20",
-            "paused lunch - 100",
-            "paused signed in - 10",
-            "idle  - 20"
-        ]
-    );
-    assert_eq!(sheet.ended_sessions_ms, Millis(215));
 }
 
 /// Puts the streams of several logs together in another order that keeps each stream's own, and repeats some facts.
@@ -347,38 +314,8 @@ fn interleave<F: LogFact>(facts: &[Recorded<F>], choices: &[(u8, bool)]) -> Vec<
 
 proptest! {
     #[test]
-    fn the_time_booked_is_the_wall_clock_of_the_sessions(
-        ops in proptest::collection::vec((0_u8..11, 0_u8..2, 0_u8..3, 0_i64..5_000), 1..60),
-        later in 0_i64..10_000,
-    ) {
-        let mut now = 0;
-        let mut wall_clock = [0_i64; 2];
-        let mut since: [Option<i64>; 2] = [None, None];
-        let mut facts = Vec::new();
-        for (op, a, o, step) in ops {
-            now += step;
-            facts.push((now, agent_fact(op, a, o)));
-            let slot = usize::from(a);
-            if op <= 1 {
-                wall_clock[slot] += since[slot].map_or(0, |it| now - it);
-                since[slot] = (op == 0).then_some(now);
-            }
-        }
-        let until = now + later;
-        let reporting = report(&[], &facts, &[]);
-        for (a, since) in since.iter().enumerate() {
-            let Some(sheet) = reporting.agents.sheets().get(&agent(a as u8)) else { continue };
-            let expected = wall_clock[a] + since.map_or(0, |it| until - it);
-            let booked: Millis = sheet.booked_until(Timestamp(until)).values().copied().sum();
-            prop_assert_eq!(booked, Millis(expected));
-            prop_assert_eq!(sheet.signed_in_ms(Timestamp(until)), Millis(expected));
-        }
-    }
-
-    #[test]
-    fn repeated_facts_and_another_interleaving_give_the_same_state(
+    fn repeated_facts_and_another_interleaving_of_contacts_give_the_same_state(
         contact_ops in proptest::collection::vec((0_u8..8, 0_u8..4, 1_u32..3, 0_u8..4, 0_i64..600_000), 1..50),
-        agent_ops in proptest::collection::vec((0_u8..9, 0_u8..3, 0_u8..3, 0_i64..5_000), 1..50),
         choices in proptest::collection::vec((any::<u8>(), any::<bool>()), 1..40),
     ) {
         let mut pen = FactRecorder::default();
@@ -388,18 +325,10 @@ proptest! {
             now += step;
             contacts.push(pen.write(now, contact_fact(op, n, visit, o)));
         }
-        now = 0;
-        let mut agents = Vec::new();
-        for (op, a, o, step) in agent_ops {
-            now += step;
-            agents.push(pen.write(now, agent_fact(op, a, o)));
-        }
         let mut left = Reporting::default();
-        contacts.iter().for_each(|it| left.contacts.fold(it));
-        agents.iter().for_each(|it| left.agents.fold(it));
+        contacts.iter().for_each(|it| _ = left.fold_contact(it));
         let mut right = Reporting::default();
-        interleave(&agents, &choices).iter().for_each(|it| right.agents.fold(it));
-        interleave(&contacts, &choices).iter().for_each(|it| right.contacts.fold(it));
+        interleave(&contacts, &choices).iter().for_each(|it| _ = right.fold_contact(it));
         prop_assert_eq!(left.state_hash(), right.state_hash());
 
         let mut restored = Contacts::default();

@@ -116,7 +116,7 @@ fn a_figure_that_is_new_or_gone_is_corrected_from_or_to_nothing() {
 fn the_days_and_months_that_are_over_are_awaited_once_whatever_the_clocks_do() {
     let (mut published, mut pen) = (Published::default(), FactRecorder::default());
     let awaited = |published: &Published, first_at, heard_to| {
-        let first_at = |_| Some(at(first_at));
+        let first_at = Some(at(first_at));
         let spans = published.awaited(&company(), "Europe/Berlin", first_at, at(heard_to)).unwrap();
         spans.into_iter().map(|it| (it.period, it.to.since(it.from).0 / HOUR)).collect::<Vec<_>>()
     };
@@ -130,7 +130,7 @@ fn the_days_and_months_that_are_over_are_awaited_once_whatever_the_clocks_do() {
     let all = [&first_days[..], &[("2026-03-30", 24), ("2026-03-31", 24), ("2026-03", 743)]].concat();
     assert_eq!(awaited(&published, began, april), hours(&all));
 
-    let first_at = |_| Some(at(began));
+    let first_at = Some(at(began));
     let now = at("2026-03-30T12:00:00Z");
     for span in published.awaited(&company(), "Europe/Berlin", first_at, now).unwrap() {
         let fact = span.decide(None, answered(1), at(april), None).unwrap();
@@ -140,16 +140,35 @@ fn the_days_and_months_that_are_over_are_awaited_once_whatever_the_clocks_do() {
     let holding: Vec<_> = published.holding(&company(), at("2026-03-29T21:59:59Z")).collect();
     assert_eq!(holding.iter().map(|it| it.period.as_str()).collect::<Vec<_>>(), ["2026-03-29"]);
     assert!(published.awaited(&company(), "Mars/Olympus", first_at, at(april)).is_err());
-    assert!(published.awaited(&id("cmp_quiet"), "UTC", |_| None, at(april)).unwrap().is_empty());
+    assert!(published.awaited(&id("cmp_quiet"), "UTC", None, at(april)).unwrap().is_empty());
 }
 
 #[test]
-fn a_company_with_years_of_calls_begins_with_the_last_two_months() {
-    let (first_at, heard_to) = (|since| Some(since), at("2026-12-20T12:00:00Z"));
+fn a_company_with_years_of_calls_gets_every_month_and_the_days_of_the_last_two() {
+    let (first_at, heard_to) = (Some(at("2023-02-28T10:00:00Z")), at("2026-12-20T12:00:00Z"));
     let awaited = Published::default().awaited(&company(), "UTC", first_at, heard_to).unwrap();
     assert_eq!(awaited.first().unwrap().period, "2026-10-19");
     assert_eq!(awaited.last().unwrap().period, "2026-11");
-    assert_eq!(awaited.len(), 62 + 2);
+    assert_eq!((awaited[62].period.as_str(), awaited.len()), ("2023-02", 62 + 11 + 12 + 12 + 11));
+}
+
+#[test]
+fn an_import_before_published_periods_and_a_day_that_was_held_up_are_awaited() {
+    let (mut published, mut pen) = (Published::default(), FactRecorder::default());
+    let (began, now) = (Some(at("2026-10-30T10:00:00Z")), at("2026-11-02T10:00:00Z"));
+    for span in published.awaited(&company(), "UTC", began, now).unwrap() {
+        if span.period != "2026-10-31" {
+            record(&mut published, &mut pen, now, span.decide(None, answered(1), now, None).unwrap());
+        }
+    }
+    let awaited = |first_at| {
+        let spans = published.awaited(&company(), "UTC", first_at, now).unwrap();
+        spans.into_iter().map(|it| it.period).collect::<Vec<_>>()
+    };
+    assert_eq!(awaited(began), ["2026-10-31"]);
+    let mut months = awaited(Some(at("2026-07-05T10:00:00Z")));
+    months.retain(|it| it.len() == "2026-07".len());
+    assert_eq!(months, ["2026-07", "2026-08", "2026-09"]);
 }
 
 #[test]

@@ -3,9 +3,9 @@
 use super::scope::{Story, anna, ben};
 use crate::*;
 use trunkline_model::facts::MessageAuthor::{self, Agent, Bot, Customer};
-use trunkline_model::facts::{About, ContactFact};
+use trunkline_model::facts::{About, CompletionResult, ContactFact};
 use trunkline_model::samples::Call;
-use trunkline_model::vocabulary::{Channel, ContactEndCause};
+use trunkline_model::vocabulary::{Channel, ContactEndCause, Millis, Timestamp};
 
 fn described(chat: &Call) -> ContactFact {
     let about = About { channel: Channel::Chat, ..About::default() };
@@ -74,4 +74,105 @@ fn an_abandoned_chat_is_neither_answered_nor_resolved() {
     story.contacts(0, [anna.arrived(), described(&anna), message(&anna, 1, Customer), anna.requested()]);
     story.contacts(90, [anna.abandoned(), anna.ended(ContactEndCause::Abandoned)]);
     assert_eq!(times(&story, Scope::COMPANY), [(0, 0, 1), (0, 0, 0), (0, 0, 1)]);
+}
+
+/// A chat that Anna accepts after 10 s. The messages follow a second apart, and it ends at 60 s.
+fn completed(authors: &[MessageAuthor], result: Option<CompletionResult>) -> Story {
+    let (mut story, anna) = (Story::new(), anna());
+    story.contacts(0, [anna.arrived(), described(&anna), anna.requested()]);
+    story.answers(10, &anna);
+    for (number, author) in (1_u32..).zip(authors) {
+        story.contacts(10 + i64::from(number), [message(&anna, number.into(), *author)]);
+    }
+    story.contacts(60, result.map(|result| closed(&anna, result, authors.contains(&Agent))));
+    story.leaves(60, &anna);
+    story.contacts(60, [anna.ended(ContactEndCause::Completed)]);
+    story
+}
+
+fn closed(chat: &Call, result: CompletionResult, replied: bool) -> ContactFact {
+    let Call { contact_id, company_id, queue_id, agent_id, .. } = chat.clone();
+    let arrived_at = Timestamp(0);
+    ContactFact::ContactClosedUnanswered {
+        contact_id,
+        company_id,
+        queue_id,
+        agent_id,
+        result,
+        replied,
+        arrived_at,
+    }
+}
+
+/// The figures that list the contact.
+fn figures_of(story: &Story, scope: Scope<'_>) -> String {
+    let figures = story.figures(scope);
+    let listing = FIGURE_COUNTS.iter().filter(|(_, count)| count(&figures) > 0);
+    listing.map(|(name, _)| *name).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn spam_is_offered_to_no_scope_and_in_no_average_and_keeps_its_agents_time() {
+    for (result, name) in
+        [(CompletionResult::Spam, "spam"), (CompletionResult::NoAnswerNeeded, "no_answer_needed")]
+    {
+        let (story, anna) = (completed(&[Customer], Some(result)), anna());
+        for scope in [Scope::COMPANY, Scope::queue(&anna.queue_id), Scope::agent(&anna.agent_id)] {
+            assert_eq!(figures_of(&story, scope), format!("handled {name}"));
+            assert_eq!(times(&story, scope), [(0, 0, 0); 3]);
+            assert_eq!(scope.offered(&story.stays()), None);
+            let figures = story.figures(scope);
+            assert_eq!((figures.work.talk_ms, figures.work.wrap_up_ms), (Millis(50_000), Millis(10_000)));
+            let measured = figures.metrics().into_iter().filter(|it| it.denominator > 0);
+            assert_eq!(measured.map(|it| it.name).collect::<Vec<_>>(), ["transfer_rate"]);
+        }
+    }
+}
+
+#[test]
+fn transferred_spam_leaves_both_queues_and_counts_for_the_agent_that_said_so() {
+    let (mut story, anna, ben) = (Story::new(), anna(), ben("que_support"));
+    story.contacts(0, [anna.arrived(), described(&anna), message(&anna, 1, Customer), anna.requested()]);
+    story.answers(10, &anna);
+    story.leaves(20, &anna);
+    story.contacts(20, [anna.transferred(None), ben.requested()]);
+    story.answers(40, &ben);
+    story.contacts(50, [closed(&ben, CompletionResult::Spam, false)]);
+    story.leaves(50, &ben);
+    story.contacts(50, [ben.ended(ContactEndCause::Completed)]);
+    for (scope, expected) in [
+        (Scope::COMPANY, "handled transferred spam"),
+        (Scope::queue(&anna.queue_id), "handled transferred"),
+        (Scope::agent(&anna.agent_id), "handled transferred"),
+        (Scope::queue(&ben.queue_id), "handled spam"),
+        (Scope::agent(&ben.agent_id), "handled spam"),
+    ] {
+        assert_eq!(figures_of(&story, scope), expected);
+    }
+}
+
+#[test]
+fn a_contact_is_resolved_unless_a_reply_is_missing() {
+    use CompletionResult::{NoAnswerNeeded, Unanswered};
+    let (none, open) = ((0, 0, 0), (0, 0, 1));
+    for (authors, result, expected, figure) in [
+        (&[Customer][..], Some(Unanswered), [open, none, open], " closed_unanswered"),
+        (&[Customer, Agent, Customer], Some(Unanswered), [(1, 1, 0), open, open], " closed_unanswered"),
+        (
+            &[Customer, Agent, Customer],
+            Some(NoAnswerNeeded),
+            [(1, 1, 0), none, (60, 1, 0)],
+            " last_message_no_answer_needed",
+        ),
+        // The visitor leaves, before any reply and after one.
+        (&[Customer], None, [open, none, open], ""),
+        (&[Customer, Agent, Customer], None, [(1, 1, 0), open, (60, 1, 0)], ""),
+        // A task.
+        (&[], None, [none, none, (60, 1, 0)], ""),
+    ] {
+        let story = completed(authors, result);
+        assert_eq!(times(&story, Scope::COMPANY), expected, "{authors:?} {result:?}");
+        let figures = format!("entered answered answered_in_time handled{figure}");
+        assert_eq!(figures_of(&story, Scope::agent(&anna().agent_id)), figures);
+    }
 }

@@ -5,6 +5,7 @@ use trunkline_model::facts::{AgentFact, ContactFact, DirectoryFact, FlowOutReaso
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, Call, FactRecorder, id, revision, signed_in};
 use trunkline_model::vocabulary::{ContactEndCause, Millis};
+use trunkline_work::WorkActivity::{Consult, Dial, Hold, StandBy, Talk, WrapUp};
 
 /// One contact of a company whose threshold is 20 s. Times are in seconds.
 pub(super) struct Story {
@@ -23,11 +24,11 @@ impl Story {
     }
 
     pub fn contacts(&mut self, secs: i64, facts: impl IntoIterator<Item = ContactFact>) {
-        facts.into_iter().for_each(|it| self.reporting.contacts.fold(&self.pen.write(secs * 1_000, it)));
+        facts.into_iter().for_each(|it| _ = self.reporting.fold_contact(&self.pen.write(secs * 1_000, it)));
     }
 
     fn agents(&mut self, secs: i64, facts: impl IntoIterator<Item = AgentFact>) {
-        facts.into_iter().for_each(|it| self.reporting.agents.fold(&self.pen.write(secs * 1_000, it)));
+        self.reporting.fold_agents(&self.pen.outcome(secs * 1_000, facts));
     }
 
     pub fn answers(&mut self, secs: i64, call: &Call) {
@@ -44,7 +45,7 @@ impl Story {
 
     pub fn stays(&self) -> Vec<CountedVisit> {
         let record = self.reporting.contacts.records().next().unwrap();
-        let mut stays = stays(record, &self.reporting.agents.handlings, Timestamp(0));
+        let mut stays = stays(record, &self.reporting.agents, Timestamp(0));
         stays.iter_mut().for_each(|it| self.reporting.definitions.set_threshold(it));
         stays
     }
@@ -81,11 +82,14 @@ impl Story {
     fn times(&self, call: &Call) -> [i64; 3] {
         let work = self.figures(Scope::agent(&call.agent_id)).work;
         let sheet = &self.reporting.agents.sheets()[&call.agent_id];
-        let booked = [Activity::Talk, Activity::Hold, Activity::WrapUp].map(|activity| {
+        let [talk, dial, hold, consult, wrap_up] = [Talk, Dial, Hold, Consult, WrapUp].map(|activity| {
             let spans = sheet.contact_time.iter().filter(|(account, _)| account.activity == activity);
             spans.map(|(_, span)| *span).sum::<Millis>()
         });
-        assert_eq!([work.talk_ms + work.dialling_ms, work.hold_ms, work.wrap_up_ms], booked);
+        assert_eq!(
+            [work.talk_ms, work.dialling_ms, work.hold_ms, work.consult_ms, work.wrap_up_ms],
+            [talk, dial, hold + consult, consult, wrap_up]
+        );
         [work.talk_ms, work.hold_ms, work.wrap_up_ms].map(|it| it.0 / 1_000)
     }
 }
@@ -212,6 +216,10 @@ fn a_supervisor_that_takes_over_has_time_and_the_agent_has_no_transfer() {
     assert_eq!(story.counted_in(Scope::COMPANY), "entered answered answered_in_time handled");
 }
 
+fn called_back(call: &Call, attempt: u32) -> ContactFact {
+    ContactFact::CallbackBegun { contact_id: call.contact_id.clone(), leg_id: id("leg_back"), attempt }
+}
+
 #[test]
 fn a_callback_counts_once_with_the_work_of_every_attempt() {
     let (mut story, first) = (Story::new(), anna());
@@ -220,15 +228,18 @@ fn a_callback_counts_once_with_the_work_of_every_attempt() {
     story
         .contacts(9, [first.flowed_out(FlowOutReason::CallbackPromised), first.promised(), vain.requested()]);
     story.agents(20, [vain.reserved(), vain.accepted()]);
+    story.contacts(20, [called_back(&vain, 1)]);
     story.contacts(50, [vain.flowed_out(FlowOutReason::CallbackFailed)]);
     story.agents(50, [vain.released(ReleaseOutcome::CallerGone), vain.wrapping_up(0)]);
     story.agents(55, [vain.wrapped_up()]);
     story.contacts(100, [reached.requested()]);
     story.agents(100, [reached.reserved(), reached.accepted()]);
+    story.contacts(100, [called_back(&reached, 2)]);
     story.contacts(108, [reached.connected()]);
     story.leaves(128, &reached);
     assert_eq!(story.counted_in(Scope::COMPANY), "entered flowed_out callback callback_answered handled");
     assert_eq!([story.times(&vain), story.times(&reached)], [[0, 0, 5], [20, 0, 10]]);
+    assert_eq!(story.figures(Scope::COMPANY).work.dialling_ms, Millis(38_000));
 }
 
 #[test]
@@ -329,6 +340,111 @@ fn a_campaign_call_leaves_the_service_level_alone_and_its_stand_by_is_the_compan
     assert_eq!(figures.tally, Figures::default().tally);
     assert_eq!(story.times(&call), [60, 0, 10]);
     let booked = &story.reporting.agents.sheets()[&call.agent_id].booked;
-    let (account, span) = booked.iter().find(|(it, _)| it.activity == Activity::StandBy).unwrap();
+    let (account, span) = booked.iter().find(|(it, _)| it.activity == StandBy).unwrap();
     assert_eq!((account.company_id.as_ref(), *span), (Some(&call.company_id), Millis::from_secs(30)));
+}
+
+/// Anna talks from 0 s and consults the experts' queue at 20 s.
+fn consultation_of_a_queue() -> (Story, Call, Call) {
+    let (mut story, anna, ben) = (Story::new(), anna(), ben("que_experts"));
+    story.contacts(0, [anna.arrived(), anna.requested()]);
+    story.answers(0, &anna);
+    story.contacts(20, [anna.consults_queue(&ben)]);
+    story.agents(20, [anna.consulting()]);
+    (story, anna, ben)
+}
+
+fn answers_consultation(story: &mut Story, secs: i64, colleague: &Call) {
+    story.agents(secs, [colleague.reserved(), colleague.accepted(), colleague.consulting()]);
+    story.contacts(secs, [colleague.consultation_began()]);
+}
+
+fn hands_over(story: &mut Story, secs: i64, agent: &Call, colleague: &Call) {
+    story.contacts(secs, [colleague.joined()]);
+    story.agents(secs, [agent.held(false), colleague.held(false)]);
+    story.leaves(secs, agent);
+    story.contacts(secs, [agent.transferred(Some(colleague))]);
+}
+
+#[test]
+fn a_warm_transfer_to_a_queue_is_offered_to_it_with_the_wait_for_the_colleague() {
+    let (mut story, anna, ben) = consultation_of_a_queue();
+    answers_consultation(&mut story, 45, &ben);
+    hands_over(&mut story, 50, &anna, &ben);
+    story.leaves(110, &ben);
+    let (front, experts) = (Scope::queue(&anna.queue_id), Scope::queue(&ben.queue_id));
+    assert_eq!(story.counted_in(front), "entered answered answered_in_time handled transferred held");
+    assert_eq!(story.counted_in(experts), "entered answered answered_late handled held");
+    let company = "entered answered answered_in_time handled transferred held requeued";
+    assert_eq!(story.counted_in(Scope::COMPANY), company);
+    let Figures { answered_wait_ms, work, .. } = story.figures(experts);
+    assert_eq!([answered_wait_ms, work.talk_ms, work.hold_ms].map(|it| it.0), [25_000, 60_000, 5_000]);
+    assert_eq!(story.figures(front).work.talk_ms, Millis(20_000));
+    assert_eq!(story.reporting.contacts.records().next().unwrap().last_queue(), Some(&ben.queue_id));
+}
+
+#[test]
+fn a_consulted_queue_has_the_colleagues_time_and_is_offered_nothing() {
+    let (mut story, anna, ben) = consultation_of_a_queue();
+    assert_eq!(story.reporting.live_board(&anna.company_id, |_| true).waiting_count, 0);
+    answers_consultation(&mut story, 45, &ben);
+    story.contacts(60, [ben.consultation_ended()]);
+    story.agents(60, [ben.released(ReleaseOutcome::CallerGone), anna.held(false)]);
+    story.leaves(70, &anna);
+    assert_eq!(story.counted_in(Scope::queue(&ben.queue_id)), "consulted held");
+    assert_eq!(story.figures(Scope::queue(&ben.queue_id)).work.total_ms(), Millis(15_000));
+    assert_eq!(story.counted_in(Scope::COMPANY), "entered answered answered_in_time handled consulted held");
+    let judged = Scope::COMPANY.offered(&story.stays()).unwrap();
+    assert_eq!(judged.talk_ms + judged.hold_ms + judged.wrap_up_ms, Millis(95_000));
+    let record = story.reporting.contacts.records().next().unwrap();
+    assert_eq!((record.last_queue(), record.waited_ms()), (Some(&anna.queue_id), Millis::ZERO));
+}
+
+#[test]
+fn an_unanswered_consultation_is_in_no_figure_and_leaves_a_later_transfer_its_offer() {
+    let (mut story, anna, asked) = consultation_of_a_queue();
+    story.contacts(60, [asked.consultation_ended()]);
+    assert_eq!(story.figures(Scope::queue(&asked.queue_id)), Figures::default());
+    let ben = Call { visit: 3, ..asked };
+    story.leaves(60, &anna);
+    story.contacts(60, [anna.transferred(None), ben.requested()]);
+    story.answers(65, &ben);
+    assert_eq!(story.counted_in(Scope::queue(&ben.queue_id)), "entered answered answered_in_time handled");
+}
+
+#[test]
+fn a_call_that_the_centre_placed_is_offered_to_no_queue_after_a_transfer() {
+    let (anna, full, ben) = (anna(), ben("que_full"), Call { visit: 3, ..ben("que_experts") });
+    let attempt = ContactFact::AttemptBegun {
+        contact_id: anna.contact_id.clone(),
+        company_id: anna.company_id.clone(),
+        queue_id: anna.queue_id.clone(),
+        campaign_id: id("cpg_renewals"),
+        lead_id: id("led_1"),
+        attempt_id: id("att_1"),
+        mode: trunkline_model::facts::AttemptMode::Predictive,
+    };
+    for placed in [attempt, anna.placed(), anna.promised()] {
+        for warm in [false, true] {
+            let mut story = Story::new();
+            story.contacts(0, [anna.arrived(), placed.clone(), anna.requested()]);
+            story.answers(0, &anna);
+            if warm {
+                story.contacts(10, [anna.consults_queue(&ben)]);
+                answers_consultation(&mut story, 40, &ben);
+                hands_over(&mut story, 40, &anna, &ben);
+            } else {
+                story.leaves(10, &anna);
+                story.contacts(10, [anna.transferred(None), full.requested()]);
+                story.contacts(15, [full.flowed_out(FlowOutReason::Overflowed), ben.requested()]);
+                story.answers(40, &ben);
+            }
+            for scope in [Scope::COMPANY, Scope::queue(&full.queue_id), Scope::queue(&ben.queue_id)] {
+                assert_eq!(scope.offered(&story.stays()), None, "{placed:?}");
+                assert_eq!(story.figures(scope).visits, VisitCounts::default(), "{placed:?}");
+            }
+            let experts = story.figures(Scope::queue(&ben.queue_id));
+            assert_eq!((experts.requeued.answered, experts.work.handled_count), (1, 1));
+        }
+    }
 }

@@ -7,7 +7,7 @@ use crate::measured::{Measured, VisitExit};
 use crate::periods::Period;
 use crate::responses::ResponseTime;
 use crate::terms::{TermMeter, TermPart, TermState, TermValue, Verdict};
-use trunkline_model::facts::{Calendar, Company, DirectoryFact, OpeningSpan};
+use trunkline_model::facts::{Calendar, Company, CompletionResult, DirectoryFact, OpeningSpan};
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, FactRecorder, id, revision};
 use trunkline_model::vocabulary::{
@@ -272,6 +272,7 @@ fn mail(from: Timestamp, times: &[(ResponseKind, i64, bool)]) -> Measured {
         from,
         to: from + Millis::from_secs(minutes * 60),
         answered,
+        closed: None,
         agent_id: None,
     };
     Measured {
@@ -318,6 +319,33 @@ fn an_unanswered_wait_is_missed_once_it_is_longer_than_the_threshold() {
     ] {
         let state = measure(&definitions(&[(Timestamp(0), within_an_hour(metric))]), &visits);
         assert_eq!((told(state.so_far).as_str(), state.verdict), (expected, Verdict::Missed), "{metric:?}");
+    }
+}
+
+#[test]
+fn a_wait_closed_unanswered_is_missed_however_short_and_an_excused_one_never_counts() {
+    use ResponseKind::{First, Next, Resolution};
+    let closed = |result, times: &[(ResponseKind, i64, bool)]| {
+        let mut visit = mail(now() - Millis(3 * HOUR), times);
+        visit.responses.iter_mut().filter(|it| !it.answered).for_each(|it| it.closed = Some(result));
+        visit
+    };
+    let visits = [
+        closed(CompletionResult::Unanswered, &[(First, 1, false), (Resolution, 1, false)]),
+        closed(CompletionResult::Unanswered, &[(First, 2, true), (Next, 1, false), (Resolution, 3, false)]),
+        closed(
+            CompletionResult::NoAnswerNeeded,
+            &[(First, 4, true), (Next, 90, false), (Resolution, 50, true)],
+        ),
+    ];
+    for (metric, expected) in [
+        (TermMetric::FirstResponseInTime, "2/3 = 6667"),
+        (TermMetric::NextResponseInTime, "0/1 = 0"),
+        (TermMetric::ResolutionInTime, "1/3 = 3333"),
+        (TermMetric::AverageFirstResponseTime, "360000/2 = 180000"),
+    ] {
+        let state = measure(&definitions(&[(Timestamp(0), within_an_hour(metric))]), &visits);
+        assert_eq!(told(state.so_far), expected, "{metric:?}");
     }
 }
 

@@ -45,7 +45,7 @@ impl Router {
         if self.pools.missing_in(queue_id).is_some() {
             return Millis(i64::MAX);
         }
-        let estimate = self.book.pace(queue_id).and_then(|it| it.expected(ahead + 1)).map(|it| it.p50_ms);
+        let estimate = self.expected_at(queue_id, ahead + 1).map(|it| it.p50_ms);
         estimate
             .or_else(|| lines.longest_since(queue_id).map(|since| self.now.since(since)))
             .unwrap_or_default()

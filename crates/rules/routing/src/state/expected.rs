@@ -16,6 +16,9 @@
 //!   `1 + k/n`, because m is known only from n gaps.
 //! - The gamma distribution with this mean and variance gives the quantiles (Wilson and Hilferty 1931).
 //!
+//! Those gaps are past ones, and miss a queue that has stalled since. The wait of the contact at the head of the queue
+//! therefore bounds the estimate from below.
+//!
 //! People and plans use these estimates. No money and no reported duration comes from them.
 
 use std::collections::VecDeque;
@@ -62,6 +65,11 @@ impl ExpectedWait {
     /// An agent is free who can serve the contact.
     pub const NONE: ExpectedWait =
         ExpectedWait { p50_ms: Millis::ZERO, p80_ms: Millis::ZERO, p95_ms: Millis::ZERO };
+
+    /// This estimate, with no quantile below `wait`.
+    pub(crate) fn at_least(self, wait: Millis) -> Self {
+        Self { p50_ms: self.p50_ms.max(wait), p80_ms: self.p80_ms.max(wait), p95_ms: self.p95_ms.max(wait) }
+    }
 }
 
 impl Pace {

@@ -9,7 +9,7 @@ use crate::engine::Router;
 use crate::state::expected::ExpectedWait;
 use crate::state::switches::Switch;
 use trunkline_model::facts::{QueueMode, RoutingFact};
-use trunkline_model::vocabulary::{CompanyId, QueueId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 
 /// A queue that is defined, or in which contacts wait.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -112,7 +112,21 @@ impl Router {
         }
         // How fast the queue has moved says nothing while no agent serves it.
         let served = offers && self.pools.missing_in(queue_id).is_none();
-        self.book.pace(queue_id).filter(|_| served)?.expected(waiting_count + 1)
+        let longest = self.book.lines().longest_since(queue_id).map(|since| self.now.since(since));
+        let expected = self.expected_at(queue_id, waiting_count + 1).filter(|_| served)?;
+        Some(expected.at_least(longest.unwrap_or_default()))
+    }
+
+    /// The expected wait at a place of a queue, from 1. A contact behind all others waits at least as long as the first has
+    /// been in the queue, and a contact further ahead its part of that time.
+    pub(crate) fn expected_at(&self, queue_id: &QueueId, place: u32) -> Option<ExpectedWait> {
+        let expected = self.book.pace(queue_id)?.expected(place)?;
+        let Some((_, first)) = self.book.in_queue(queue_id).next() else { return Some(expected) };
+        let waiting_count = self.book.waiting_in(queue_id).max(1);
+        let ahead = place.saturating_sub(1).min(waiting_count);
+        Some(expected.at_least(Millis(
+            self.now.since(first.queued_at).0 * i64::from(ahead) / i64::from(waiting_count),
+        )))
     }
 
     pub(crate) fn mark(&mut self, fact: &RoutingFact) {

@@ -121,7 +121,7 @@ impl Router {
         let staffing = self.staffing(waiting);
         let place = self.book.place(&waiting.queue_id, &waiting.rank(contact_id));
         let why = self.why(contact_id, waiting, &staffing, &missed);
-        let pace = self.book.pace(&waiting.queue_id).filter(|_| why.is_a_matter_of_time());
+        let expected = self.expected_at(&waiting.queue_id, place).filter(|_| why.is_a_matter_of_time());
         Some(Explanation {
             waiting,
             place,
@@ -132,7 +132,7 @@ impl Router {
             uncertified_count: self.pools.uncertified(waiting.into()).map(|_| 1).sum(),
             next_step: next_step(waiting),
             unserved_exit: self.unserved_exit(contact_id, waiting).map(|(at, way_out)| (at, way_out.to)),
-            expected: pace.and_then(|pace| pace.expected(place)),
+            expected,
             share: self.share(waiting),
         })
     }
@@ -151,8 +151,7 @@ impl Router {
     /// the router cannot say.
     pub fn expected_wait(&self, contact_id: &ContactId) -> Option<ExpectedWait> {
         let waiting = self.book.waiting(contact_id).filter(|it| it.offers.is_empty())?;
-        let pace = self.book.pace(&waiting.queue_id)?;
-        pace.expected(self.book.place(&waiting.queue_id, &waiting.rank(contact_id)))
+        self.expected_at(&waiting.queue_id, self.book.place(&waiting.queue_id, &waiting.rank(contact_id)))
     }
 
     fn staffing(&self, waiting: &Waiting) -> Staffing {

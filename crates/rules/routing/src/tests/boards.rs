@@ -124,6 +124,27 @@ fn the_expected_wait_depends_on_the_agents_who_are_there_now() {
 }
 
 #[test]
+fn a_queue_that_has_stalled_promises_no_wait_shorter_than_the_queue_ahead_implies() {
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    for nth in 0..8 {
+        bench.queues(&format!("c{nth}"), &[]);
+    }
+    for nth in 0..8 {
+        bench.wait(Millis::from_secs(1));
+        bench.tell_contacts(vec![connected(&format!("c{nth}"), "r0-9-9", "anna")]);
+    }
+    for nth in 0..9 {
+        bench.queues(&format!("w{nth}"), &[]);
+    }
+    bench.wait(Millis::from_secs(90));
+    bench.comes("anna");
+    let new = bench.router.queue_board(&que(QUEUE)).unwrap().expected.unwrap();
+    assert_eq!([new.p50_ms, new.p80_ms], [Millis::from_secs(90); 2]);
+    let seventh = bench.router.explain(&contact_id("w6")).unwrap();
+    assert_eq!((seventh.place, seventh.expected.unwrap().p80_ms), (7, Millis::from_secs(60)));
+}
+
+#[test]
 fn a_contact_counts_as_unoffered_only_beside_an_available_agent_in_an_open_queue() {
     let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     bench.queues("c1", &["latin"]);

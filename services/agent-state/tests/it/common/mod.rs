@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use tokio::net::TcpSocket;
 use tonic::Status;
 use trunkline_agent_state::raft::{Identity, identify};
 use trunkline_agent_state::{AgentStateError, Config, run_by};
@@ -109,6 +110,16 @@ pub struct Group {
     pub config: Config,
     pub replicas: Vec<Option<Replica>>,
     pub client: AgentStateClient,
+    /// They keep other processes from the ports of replicas that are stopped.
+    ports: Vec<TcpSocket>,
+}
+
+/// A socket that holds a free port. It does not listen, so a listener can share the port, and connections are refused without one.
+fn reserve_port() -> TcpSocket {
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.set_reuseaddr(true).unwrap();
+    socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+    socket
 }
 
 impl Group {
@@ -131,12 +142,13 @@ impl Group {
     pub async fn start_as(dir: &Path, at: i64, levels: &[u32], config: Config) -> Self {
         let count = levels.len();
         let log = open_log(&dir.join("log"));
-        let listeners: Vec<_> = (0..count).map(|_| TcpListener::bind("127.0.0.1:0").unwrap()).collect();
-        let peers: Vec<_> = listeners.iter().map(|it| it.local_addr().unwrap().to_string()).collect();
+        let ports: Vec<_> = (0..count).map(|_| reserve_port()).collect();
+        let peers: Vec<_> = ports.iter().map(|it| it.local_addr().unwrap().to_string()).collect();
+        let listeners: Vec<_> = peers.iter().map(|it| TcpListener::bind(it).unwrap()).collect();
         let replicas = (0..count).map(|_| None).collect();
         let client = Self::client(&peers);
         let (dir, levels) = (dir.to_owned(), levels.to_vec());
-        let mut group = Self { dir, log, peers, levels, config, replicas, client };
+        let mut group = Self { dir, log, peers, levels, config, replicas, client, ports };
         for (place, listener) in listeners.into_iter().enumerate() {
             group.begin(place, listener, at);
         }
@@ -151,12 +163,13 @@ impl Group {
 
     /// As `start_another`, limited to a feature level.
     pub fn start_another_at(&mut self, at: i64, level: u32) -> usize {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        self.peers.push(listener.local_addr().unwrap().to_string());
+        let port = reserve_port();
+        self.peers.push(port.local_addr().unwrap().to_string());
+        self.ports.push(port);
         self.replicas.push(None);
         self.levels.push(level);
         self.client = Self::client(&self.peers);
-        self.begin(self.peers.len() - 1, listener, at);
+        self.restart(self.peers.len() - 1, at);
         self.peers.len() - 1
     }
 

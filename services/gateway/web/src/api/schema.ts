@@ -3387,6 +3387,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/reconciliation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the reconciliation of a month: from the report's totals to each line of the invoice.
+         * @description Returns the reconciliation of a month: from the report's totals to each line of the invoice.
+         */
+        get: operations["GetReconciliation"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/reconciliation/contacts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the contacts behind a row of the reconciliation.
+         * @description Lists the contacts behind a row of the reconciliation.
+         */
+        get: operations["ListReconciliationContacts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/registries/{registry}": {
         parameters: {
             query?: never;
@@ -6554,6 +6594,33 @@ export interface components {
             charges: components["schemas"]["trunkline.billing.v1.QueueCharge"][];
             month: string;
         };
+        /** @description The reconciliation of a month. The lines of `sections` and `other_lines` are those of the invoice. */
+        "trunkline.billing.v1.GetReconciliationResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description ISO 4217; empty when there is neither a charge nor a contract. */
+            currency: string;
+            /** @description The issued invoice, `inv_…`; empty when the statement leads to the running invoice. */
+            invoiceId: string;
+            /** @description The month, `YYYY-MM`. */
+            month: string;
+            /**
+             * Format: int64
+             * @description The invoice's total before VAT, in micro-units.
+             */
+            netMicros: string;
+            /** @description The lines that charge no quantity of work: fees, the minimum, credits, passed-on costs and corrections of earlier months. */
+            otherLines: components["schemas"]["trunkline.billing.v1.InvoiceLine"][];
+            /** @description The totals of the month's report: `handled`, `talk`, `hold`, `wrap_up`, and `outage` if there was any. */
+            report: components["schemas"]["trunkline.billing.v1.ReconciliationRow"][];
+            /** @description One for each price of each contract version. */
+            sections: components["schemas"]["trunkline.billing.v1.ReconciliationSection"][];
+            /**
+             * Format: uint64
+             * @description The number of differences that no rule explains. The month reconciles when it is zero.
+             */
+            unexplainedCount: string;
+        };
         /** @description A running invoice. */
         "trunkline.billing.v1.GetRunningInvoiceResponse": {
             /** @description The company, `cmp_…`. */
@@ -6586,9 +6653,11 @@ export interface components {
             buyerName: string;
             companyId: string;
             correctsInvoiceId: string;
+            creditedItems: components["schemas"]["trunkline.billing.v1.RatedItem"][];
             /** Format: int64 */
             creditedMicros: string;
             currency: string;
+            disputeId: string;
             dueOn: string;
             invoiceId: string;
             issuedOn: string;
@@ -6603,10 +6672,16 @@ export interface components {
             /** Format: int64 */
             outstandingMicros: string;
             overdue: boolean;
+            /** Format: int64 */
+            overpaidMicros: string;
+            /** Format: int64 */
+            paidMicros: string;
             paidOn: string;
             paymentReference: string;
             pinned: string[];
             reason: string;
+            replacementInvoiceId: string;
+            replacesInvoiceId: string;
             sellerId: string;
             sellerName: string;
             /** @enum {string} */
@@ -6692,6 +6767,7 @@ export interface components {
             serviceCredit?: components["schemas"]["trunkline.billing.v1.ServiceCredit"];
             subject: string;
             surcharges: string[];
+            unshared: boolean;
             volumePriced: boolean;
         };
         "trunkline.billing.v1.ListCostsResponse": {
@@ -6715,6 +6791,18 @@ export interface components {
             /**
              * Format: uint64
              * @description The number of items on all pages.
+             */
+            totalCount: string;
+        };
+        /** @description The contacts of a row. */
+        "trunkline.billing.v1.ListReconciliationContactsResponse": {
+            /** @description By time. The entries of all pages add up to the row. */
+            entries: components["schemas"]["trunkline.billing.v1.ReconciliationEntry"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /**
+             * Format: uint64
+             * @description The number of entries on all pages.
              */
             totalCount: string;
         };
@@ -6793,6 +6881,7 @@ export interface components {
             measuredMs: string;
             /** Format: int64 */
             occurredAtMs: string;
+            remeasurement?: components["schemas"]["trunkline.billing.v1.Remeasurement"];
         };
         /** @description Asks for a rebuild. */
         "trunkline.billing.v1.RebuildLedgerRequest": Record<string, never>;
@@ -6804,6 +6893,89 @@ export interface components {
             outstandingMicros: string;
             /** Format: int64 */
             overdueMicros: string;
+        };
+        /** @description What one contact, agent or item adds to a row. An entry without any of these is about the month as a whole. */
+        "trunkline.billing.v1.ReconciliationEntry": {
+            /** @description The agent, `agt_…`, for signed-in time. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the contact or work began; zero if there is none.
+             */
+            beganAtMs: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /**
+             * Format: int64
+             * @description Its time in milliseconds.
+             */
+            durationMs: string;
+            /** @description The item, `itm_…`, for work without a contact, such as a stand-by. */
+            itemId: string;
+            /** @description The invoice line, for a line that differs from its items. */
+            lineId: string;
+            /**
+             * Format: int32
+             * @description Its pieces.
+             */
+            pieceCount: number;
+            /** @description The queue, `que_…`, in which report and ledger differ; in other rows the contact's first. */
+            queueId: string;
+            /** @description Its row. */
+            row: string;
+        };
+        /** @description A quantity, or the reason for a difference between two. */
+        "trunkline.billing.v1.ReconciliationRow": {
+            /** @description The activity of `added` and `not_counted`, or the reason of `free`; else empty. */
+            detail: string;
+            /**
+             * Format: int64
+             * @description Its time in milliseconds; negative when it takes time off.
+             */
+            durationMs: string;
+            /**
+             * Format: uint64
+             * @description The number of entries behind it.
+             */
+            entryCount: string;
+            /** @description What the row is, as `counted`, `other_queues` or `rounding`; docs/reference/reconciliation.md lists all kinds. */
+            kind: string;
+            /** @description The row in English words. */
+            label: string;
+            /**
+             * Format: int32
+             * @description Its pieces; negative when it takes pieces off.
+             */
+            pieceCount: number;
+            /** @description Names the row within the statement, for ListReconciliationContacts. */
+            row: string;
+        };
+        /** @description The way from a counted quantity to the lines of one price. */
+        "trunkline.billing.v1.ReconciliationSection": {
+            /** @description The contract, `ctr_…`; empty for a month without one. */
+            contractId: string;
+            /**
+             * Format: int64
+             * @description Unix time from which the price applies in this month.
+             */
+            fromMs: string;
+            /** @description The invoice's lines of the price, one for each band and surcharge. Their quantities add up to `billed`. */
+            lines: components["schemas"]["trunkline.billing.v1.InvoiceLine"][];
+            /** @description The price, as the contract names it. */
+            price: string;
+            /** @description The first is `counted` and the last is `billed`, which is the sum of all others. */
+            rows: components["schemas"]["trunkline.billing.v1.ReconciliationRow"][];
+            /** @description Where the first row comes from: `report`, `timesheets`, or `ledger` for a quantity that reports do not have. */
+            source: string;
+            /** @description Whether the rows are times; else they are pieces. */
+            timed: boolean;
+            /**
+             * Format: int64
+             * @description Unix time until which it applies, exclusive.
+             */
+            toMs: string;
+            /** @description The version of the contract. */
+            version: number;
         };
         "trunkline.billing.v1.RecordCostsRequest": {
             companyId?: string;
@@ -6828,6 +7000,15 @@ export interface components {
             /** Format: int64 */
             measuredMs: string;
             reason: string;
+        };
+        "trunkline.billing.v1.Remeasurement": {
+            /** Format: int64 */
+            earlierMs: string;
+            /** Format: int64 */
+            measuredMs: string;
+            /** Format: int64 */
+            remeasuredAtMs: string;
+            rules: ("MEASURE_RULE_UNSPECIFIED" | "MEASURE_RULE_RINGING" | "MEASURE_RULE_OUTAGE" | "MEASURE_RULE_SHARING" | "MEASURE_RULE_CONVERSATION")[];
         };
         "trunkline.billing.v1.ServiceCredit": {
             /** Format: int64 */
@@ -9923,6 +10104,13 @@ export interface components {
              *     if the customer has written since. Zero if the contact has no thread, or to complete it in any case.
              */
             lastSeenNumber?: string;
+            /**
+             * @description `NO_ANSWER_NEEDED` or `SPAM` exempts a contact without any agent's reply from every term and every price. After a reply
+             *     it only takes the customer's last messages out of the next response time. Without either, a message that still waits
+             *     counts as a missed response.
+             * @enum {string}
+             */
+            result?: "COMPLETION_RESULT_UNSPECIFIED" | "COMPLETION_RESULT_UNANSWERED" | "COMPLETION_RESULT_NO_ANSWER_NEEDED" | "COMPLETION_RESULT_SPAM";
         };
         /** @description The contact has ended. The agent's wrap-up may follow. */
         "trunkline.media.v1.CompleteContactResponse": Record<string, never>;
@@ -11465,6 +11653,11 @@ export interface components {
             beganAtMs: string;
             /**
              * Format: int64
+             * @description The time for which the agent waited for the customer to answer.
+             */
+            diallingMs: string;
+            /**
+             * Format: int64
              * @description Unix time at which the agent left; zero while on the line.
              */
             endedAtMs: string;
@@ -11473,6 +11666,11 @@ export interface components {
              * @description Hold time, consultations included.
              */
             holdMs: string;
+            /**
+             * Format: int64
+             * @description The time in which a fault kept the agent from serving the contact.
+             */
+            outageMs: string;
             /** @description The queue for which the agent worked, `que_…`. */
             queueId: string;
             /** @description `first_handler`, `blind_transfer`, `warm_transfer`, `consulted`, `conference`, `takeover` or `requeued`. */
@@ -11610,6 +11808,11 @@ export interface components {
             /** @description The company, `cmp_…`; empty when no company has the dialled number. */
             companyId: string;
             /**
+             * @description Why the agent completed it without a reply: `no_answer_needed`, `spam`, or `unanswered` for no reason; else empty. If
+             *     `agent_message_count` is not zero, it is about the last messages only.
+             */
+            completionResult: string;
+            /**
              * Format: int64
              * @description Unix time at which caller and agent first heard each other; zero when they never did.
              */
@@ -11620,6 +11823,11 @@ export interface components {
             customerMessageCount: number;
             /** @description The dialled number, E.164. */
             dialled: string;
+            /**
+             * Format: int64
+             * @description The time for which its agents waited for the customer to answer.
+             */
+            diallingMs: string;
             /**
              * Format: int64
              * @description Unix time of the end; zero while live.
@@ -11640,6 +11848,11 @@ export interface components {
             offerCount: number;
             /** @description How it began: `inbound`, `callback`, `manual_outbound` or `campaign`. */
             origin: string;
+            /**
+             * Format: int64
+             * @description The time in which a fault kept its agents from serving it.
+             */
+            outageMs: string;
             /** @description The last queue in which it waited, `que_…`. */
             queueId: string;
             /** @description Its queue visits, in order. */
@@ -11654,7 +11867,7 @@ export interface components {
             sipStatus: number;
             /**
              * Format: int64
-             * @description The time for which agents were connected to the caller, with hold.
+             * @description The time for which agents were connected to the caller, with hold and without outage.
              */
             talkedMs: string;
             /**
@@ -11664,6 +11877,11 @@ export interface components {
             talkMs: string;
             /** @description How often agents transferred it. */
             transferCount: number;
+            /**
+             * Format: int64
+             * @description The length of the voicemail that the caller left; absent without one.
+             */
+            voicemailMs: string;
             /**
              * Format: int64
              * @description The waiting time of all visits.
@@ -11694,7 +11912,7 @@ export interface components {
             period?: string;
             /** @description The time zone of the period and of times in the file, an IANA name; the operator's when empty. */
             timeZone?: string;
-            /** @description The table: `contacts`, `intervals`, `timesheets`, `terms` or `answers`. */
+            /** @description The table: `contacts`, `intervals`, `company_intervals`, `timesheets`, `terms` or `answers`. */
             what?: string;
         };
         /** @description The export. */
@@ -11725,7 +11943,7 @@ export interface components {
             target?: string;
             /** @description The time zone, an IANA name; the operator's when empty. */
             timeZone?: string;
-            /** @description The table: `contacts`, `intervals`, `timesheets`, `terms` or `answers`. */
+            /** @description The table: `contacts`, `intervals`, `company_intervals`, `timesheets`, `terms` or `answers`. */
             what?: string;
         };
         /** @description The regular export. */
@@ -11988,7 +12206,7 @@ export interface components {
             consultMs: string;
             /**
              * Format: int64
-             * @description The time for which agents waited for customers to answer callbacks and outbound calls. Timesheets count it as talk.
+             * @description The time for which agents waited for customers to answer callbacks and outbound calls. Timesheets have it as `dial`.
              */
             diallingMs: string;
             /**
@@ -12003,13 +12221,24 @@ export interface components {
             handledCount: string;
             /**
              * Format: int64
-             * @description The hold time of all agents. As in timesheets, a consultation is hold for both agents.
+             * @description The hold time of all agents. A consultation is hold for both agents.
              */
             holdMs: string;
             /** @description Of these, those that left the queue without an agent, by reason. */
             left: components["schemas"]["trunkline.reporting.v1.LeftCount"][];
             /** @description Every metric in each of its usual definitions. */
             metrics: components["schemas"]["trunkline.reporting.v1.Metric"][];
+            /**
+             * Format: uint64
+             * @description Digital contacts that an agent completed as needing no answer, without any reply. They are not offered contacts, and count
+             *     in no wait, response time or handle time. The agents' time and `handled_count` include them.
+             */
+            noAnswerNeededCount: string;
+            /**
+             * Format: int64
+             * @description The time in which a fault kept agents from serving these contacts. It is no part of any metric.
+             */
+            outageMs: string;
             /**
              * Format: uint64
              * @description Of these, those that the customer answered.
@@ -12034,6 +12263,17 @@ export interface components {
             requeuedCount: string;
             /** @description The response and resolution times of digital contacts; kinds with nothing to measure are left out. */
             responses: components["schemas"]["trunkline.reporting.v1.ResponseFigures"][];
+            /**
+             * @description The service level that the portal, the floor and `trunkline report` show: each contact is judged by the definition that
+             *     the company agreed for its queue. `variant` names that definition; it is `own` for one without a name, and `mixed` when
+             *     several applied.
+             */
+            serviceLevel?: components["schemas"]["trunkline.reporting.v1.Metric"];
+            /**
+             * Format: uint64
+             * @description The same for spam.
+             */
+            spamCount: string;
             /**
              * Format: int64
              * @description The talk time of all agents without hold, callbacks and outbound calls included.
@@ -12347,6 +12587,11 @@ export interface components {
             /** @description The company, `cmp_…`. */
             companyId: string;
             /**
+             * Format: int64
+             * @description The time for which agents waited for customers to answer.
+             */
+            diallingMs: string;
+            /**
              * Format: uint64
              * @description Visits that began in this interval.
              */
@@ -12373,6 +12618,17 @@ export interface components {
             holdMs: string;
             /**
              * Format: uint64
+             * @description Digital contacts that an agent completed as needing no answer, without any reply. They are not offered contacts, and count
+             *     in no wait, response time or handle time. The agents' time and `handled_count` include them.
+             */
+            noAnswerNeededCount: string;
+            /**
+             * Format: int64
+             * @description The time in which a fault kept agents from serving these contacts.
+             */
+            outageMs: string;
+            /**
+             * Format: uint64
              * @description Of these, those that the customer answered.
              */
             outboundAnsweredCount: string;
@@ -12385,6 +12641,11 @@ export interface components {
             queueId: string;
             /** @description The response and resolution times of digital contacts; kinds with nothing to measure are left out. */
             responses: components["schemas"]["trunkline.reporting.v1.ResponseFigures"][];
+            /**
+             * Format: uint64
+             * @description The same for spam.
+             */
+            spamCount: string;
             /**
              * Format: int64
              * @description The agents' talk time without hold, callbacks and outbound calls included.
@@ -12515,8 +12776,9 @@ export interface components {
             /**
              * @description Only the contacts that this figure of a report counts: `entered`, `answered`, `answered_in_time`, `answered_late`,
              *     `abandoned`, `abandoned_short` (in less than 5 s), `abandoned_long`, `flowed_out`, `waiting`, `callback`,
-             *     `callback_answered`, `outbound`, `outbound_answered`, `handled`, `transferred`, `consulted`, `held`, `requeued` or
-             *     `requeued_abandoned`. The times, the queue, the agent and the waits then mean what they mean in the report.
+             *     `callback_answered`, `outbound`, `outbound_answered`, `handled`, `transferred`, `consulted`, `held`, `requeued`,
+             *     `requeued_abandoned`, `no_answer_needed`, `spam`, `closed_unanswered` or `last_message_no_answer_needed`.
+             *     The times, the queue, the agent and the waits then mean what they mean in the report.
              *     With `term`: `numerator` (the default), `denominator`, `missed` (the contacts that count against the term) or
              *     `abandoned_short` (those that the term leaves out as short abandons).
              */
@@ -12635,9 +12897,12 @@ export interface components {
         "trunkline.reporting.v1.LiveQueue": {
             /**
              * Format: int64
-             * @description How long a contact that comes now will probably wait, from the handling times and agents of today; zero for no wait.
+             * @description How long a contact that comes now will probably wait, from the handling times and agents of today, and at least as long
+             *     as the longest present wait; zero for no wait, and with `expected_wait_unknown`.
              */
             expectedWaitMs: string;
+            /** @description There is no estimate: no agent serves the queue, or none has finished one of its contacts today. */
+            expectedWaitUnknown: boolean;
             /**
              * Format: int64
              * @description Unix time since which the longest waiting contact waits; zero when none waits.
@@ -12745,7 +13010,10 @@ export interface components {
              * @description Unix time at which it came.
              */
             enteredAtMs: string;
-            /** @description How the contact came to it: `first`, `overflow`, `transfer`, `requeue`, `callback` or `outbound`. */
+            /**
+             * @description How the contact came to it: `first`, `overflow`, `transfer`, `requeue`, `callback` or `outbound`; `consultation` when
+             *     an agent consulted the queue and kept the caller.
+             */
             entry: string;
             /** @description Why it flowed out, as `overflowed`; otherwise empty. */
             flowOutReason: string;
@@ -12765,7 +13033,7 @@ export interface components {
             counts?: components["schemas"]["trunkline.reporting.v1.ServiceCounts"];
             /** @description The queue, `que_…`. */
             queueId: string;
-            /** @description The service level of the last 30 minutes. A caller who still waits counts as late once the threshold has passed. */
+            /** @description The service level of the contacts that left the queue in the last 30 minutes. */
             recent?: components["schemas"]["trunkline.reporting.v1.ServiceLevelRatio"];
             /** @description The agreed service level; zero when no term covers the queue. */
             targetBasisPoints: number;
@@ -12804,6 +13072,11 @@ export interface components {
              * @description The waits that ended with an agent's reply; of `resolution`, with the completion of the contact.
              */
             answeredCount: string;
+            /**
+             * Format: uint64
+             * @description Of the unanswered waits, those that an agent ended by completing the contact. They are missed, however short.
+             */
+            closedUnansweredCount: string;
             /** @description `first_response`, `next_response` or `resolution`. */
             kind: string;
             /**
@@ -12816,6 +13089,11 @@ export interface components {
              * @description Their median, by nearest rank.
              */
             medianMs: string;
+            /**
+             * Format: uint64
+             * @description The waits after a reply whose messages needed no answer, as a last "thank you". They are in none of the other numbers.
+             */
+            noAnswerNeededCount: string;
             /**
              * Format: int64
              * @description The sum of the answered waits.
@@ -13114,23 +13392,27 @@ export interface components {
         };
         /** @description The time of one agent in one activity for one company. */
         "trunkline.reporting.v1.TimesheetLine": {
-            /** @description The activity: talk, hold, written (work on chats, e-mails and tasks), ring, wrap_up, stand_by, paused or idle. */
+            /**
+             * @description The activity: ring, dial, talk, hold, consult, written (work on chats, e-mails and tasks), wrap_up, stand_by, outage, paused
+             *     or idle.
+             */
             activity: string;
             /** @description The agent, `agt_…`. */
             agentId: string;
-            /** @description The channel of the contacts: voice, chat, email or task; empty for paused and idle. */
+            /** @description The channel of the contacts: voice, chat, email or task; empty without a company. */
             channel: string;
-            /** @description The company, `cmp_…`; empty for paused and idle. */
+            /** @description The company, `cmp_…`; empty for paused, idle, and outage between contacts. */
             companyId: string;
             /**
              * Format: int64
              * @description The sum of the times that each contact took by itself: three contacts at once take three times the wall clock.
-             *     Zero for paused and idle.
+             *     Zero without a company.
              */
             contactTimeMs: string;
             /**
              * Format: int64
-             * @description The total time. Over all lines of an agent, it adds up to the wall clock of the sessions.
+             * @description Agent time: contacts that the agent has at once share it. Over all lines of an agent, it adds up to the wall clock of the
+             *     sessions.
              */
             durationMs: string;
             /**
@@ -18536,8 +18818,9 @@ export interface operations {
                 /**
                  * @description Only the contacts that this figure of a report counts: `entered`, `answered`, `answered_in_time`, `answered_late`,
                  *     `abandoned`, `abandoned_short` (in less than 5 s), `abandoned_long`, `flowed_out`, `waiting`, `callback`,
-                 *     `callback_answered`, `outbound`, `outbound_answered`, `handled`, `transferred`, `consulted`, `held`, `requeued` or
-                 *     `requeued_abandoned`. The times, the queue, the agent and the waits then mean what they mean in the report.
+                 *     `callback_answered`, `outbound`, `outbound_answered`, `handled`, `transferred`, `consulted`, `held`, `requeued`,
+                 *     `requeued_abandoned`, `no_answer_needed`, `spam`, `closed_unanswered` or `last_message_no_answer_needed`.
+                 *     The times, the queue, the agent and the waits then mean what they mean in the report.
                  *     With `term`: `numerator` (the default), `denominator`, `missed` (the contacts that count against the term) or
                  *     `abandoned_short` (those that the term leaves out as short abandons).
                  */
@@ -20488,6 +20771,8 @@ export interface operations {
                 pageSize?: number;
                 /** @description `next_page_token` of the previous page; empty for the first page. */
                 pageToken?: string;
+                /** @description Only the work that was measured again, with its present times. Work that costs nothing now has one item without a line. */
+                remeasured?: boolean;
             };
             header?: never;
             path: {
@@ -21051,6 +21336,84 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.billing.v1.GetQueueChargesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetReconciliation: {
+        parameters: {
+            query?: {
+                /** @description The language of the lines' names and explanations: `en`, `de` or `ru`; English when empty. */
+                language?: string;
+                /** @description The month, `YYYY-MM` in the operator's zone; the current one when empty. */
+                month?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The reconciliation of a month. The lines of `sections` and `other_lines` are those of the invoice. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.GetReconciliationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListReconciliationContacts: {
+        parameters: {
+            query?: {
+                /** @description The month, `YYYY-MM` in the operator's zone; the current one when empty. */
+                month?: string;
+                /** @description How many entries, at most 10,000; 100 when zero. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+                /** @description `row` of a row of the reconciliation; all that is unexplained when empty. */
+                row?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The contacts of a row. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.ListReconciliationContactsResponse"];
                 };
             };
             /** @description What went wrong. */

@@ -396,6 +396,12 @@ const invoice = createRoute({
   validateSearch: values('line', 'item'),
   component: lazyRouteComponent(() => import('../pages/client/invoices/InvoicePage'), 'InvoicePage'),
 });
+const reconciliation = createRoute({
+  getParentRoute: () => company,
+  path: '/invoices/$month/reconciliation',
+  validateSearch: values('row'),
+  component: lazyRouteComponent(() => import('../pages/client/reconciliation/Reconciliation'), 'Reconciliation'),
+});
 const disputes = createRoute({
   getParentRoute: () => company,
   path: '/disputes',
@@ -454,6 +460,7 @@ const ofClient = [
   speech,
   invoices,
   invoice,
+  reconciliation,
   disputes,
   dispute,
 ];

@@ -1,10 +1,12 @@
+import { readFileSync } from 'node:fs';
+
 import { expect, test } from 'vitest';
 
 import { duration, preciseDuration } from './duration';
 import { decimal, exact, exactMoney, money, sum } from './money';
 import { maskedPhone, phone } from './names';
 import { dateOf, startOfStep, startsOfSteps } from './time';
-import { microsOf } from './typed';
+import { readAmount, readPayment } from './typed';
 
 const plain = (text) => text.replace(/[\u00a0\u202f]/g, ' ');
 
@@ -112,15 +114,18 @@ test('what is no day of the calendar is no date', () => {
   for (const text of ['2026-02-30', '2026-2-3', 'today', '', undefined]) expect(dateOf(text)).toBeNull();
 });
 
-test.each([
-  ['12', '12000000'],
-  [' 12.5 ', '12500000'],
-  ['1 012,05', '1012050000'],
-  ['9007199254740993', '9007199254740993000000'],
-  // A thousand, or one and a bit?
-  ['1.000', null],
-  ['1,000.00', null],
-  ['-1', null],
-  ['1e3', null],
-  ['', null],
-])('the typed sum %j is %s micro-units', (text, micros) => expect(microsOf(text)).toBe(micros));
+const AMOUNTS = readFileSync(new URL('../../../../../crates/tables/src/amounts.tsv', import.meta.url), 'utf8')
+  .split('\n')
+  .filter((row) => row && !row.startsWith('#'))
+  .map((row) => row.split('\t'));
+
+test.each(AMOUNTS)('the typed sum %j in %s is %s', (text, currency, expected) => {
+  const read = readPayment(text, currency);
+  expect(read.problem ?? String(read.micros)).toBe(expected);
+});
+
+test('a price may have three decimals after the mark of its language', () => {
+  expect(readAmount('1,125', 'EUR', ',').decimal).toBe('1.125');
+  expect(readAmount('1.125', 'EUR', ',').problem).toBe('ambiguous');
+  expect(readAmount('(1 200,50 €)', 'EUR', ',').decimal).toBe('-1200.50');
+});

@@ -7,6 +7,7 @@ import type en from './en.json';
 import type forecast from './forecast/en.json';
 import type more from './more/en.json';
 import type oversight from './oversight/en.json';
+import type reconciliation from './reconciliation/en.json';
 import type roster from './roster/en.json';
 import type quality from './quality/en.json';
 import type setup from './setup/en.json';
@@ -22,6 +23,7 @@ export type MessageId =
   | keyof typeof quality
   | keyof typeof staff
   | keyof typeof setup
+  | keyof typeof reconciliation
   | keyof typeof roster
   | keyof typeof dialler;
 /** Parsed when the portal is built (tools/messages.js), so that no browser has to. */
@@ -43,6 +45,7 @@ const loaders = {
     staff: () => import('./staff/en.json'),
     setup: () => import('./setup/en.json'),
     speech: () => import('./speech/en.json'),
+    reconciliation: () => import('./reconciliation/en.json'),
     roster: () => import('./roster/en.json'),
     dialler: () => import('./dialler/en.json'),
   },
@@ -55,6 +58,7 @@ const loaders = {
     staff: () => import('./staff/ru.json'),
     setup: () => import('./setup/ru.json'),
     speech: () => import('./speech/ru.json'),
+    reconciliation: () => import('./reconciliation/ru.json'),
     roster: () => import('./roster/ru.json'),
     dialler: () => import('./dialler/ru.json'),
   },

@@ -2,13 +2,14 @@
 
 import type { MessageId } from '../i18n/languages';
 
-export const KINDS = ['contacts', 'intervals', 'timesheets', 'terms', 'answers'] as const;
+export const KINDS = ['contacts', 'intervals', 'company_intervals', 'timesheets', 'terms', 'answers'] as const;
 export const FORMATS = ['xlsx', 'csv', 'csv_spreadsheet', 'parquet'] as const;
 export const EVERY = ['day', 'week', 'month'] as const;
 
 const WORDS: Record<string, MessageId> = {
   contacts: 'exports.contacts',
   intervals: 'exports.intervals',
+  company_intervals: 'exports.companyIntervals',
   timesheets: 'exports.timesheets',
   terms: 'exports.terms',
   answers: 'exports.answers',

@@ -25,6 +25,15 @@ test('figures of a report are a tally too, and every call has one outcome', () =
   expect(of.serviceLevel).toBeCloseTo(12 / 17);
 });
 
+test('the service level is the agreed one, and outcomes stay split at the threshold', () => {
+  const of = tallyOf({
+    left: [],
+    metrics: [{ metric: 'service_level', variant: 'genesys', numerator: '12', denominator: '17' }],
+    serviceLevel: { metric: 'service_level', variant: 'amazon_connect', numerator: '15', denominator: '20' },
+  });
+  expect(of).toMatchObject({ serviceLevel: 0.75, served: 15, counted: 20, inTime: 12 });
+});
+
 test('of nothing there is no ratio', () => {
   expect(tallyOf()).toMatchObject({ entered: 0, serviceLevel: null, transferRate: null, longestWaitMs: null });
 });

@@ -47,6 +47,12 @@ export async function addLargeFloor(cluster: Cluster): Promise<void> {
 /** The services may still be busy with the document. */
 const send = (command: () => Promise<object>) => command().catch(() => until('an agent is seated', command));
 
+/** A sign-in that got no answer in time may have taken effect. */
+function unlessSignedIn(error: unknown): object {
+  if (!String(error).includes('already signed in')) throw error;
+  return {};
+}
+
 /** Signs in the first `count` agents and makes them available. */
 export async function seatLargeFloor(cluster: Cluster, count: number): Promise<void> {
   let next = 0;
@@ -54,7 +60,7 @@ export async function seatLargeFloor(cluster: Cluster, count: number): Promise<v
     for (let index = next++; index < count; index = next++) {
       const agent_id = agentId(index);
       const siteId = SITES[index % SITES.length];
-      await send(() => cluster.post('/v1/agents/{agent_id}:signIn', { agent_id, siteId }));
+      await send(() => cluster.post('/v1/agents/{agent_id}:signIn', { agent_id, siteId }).catch(unlessSignedIn));
       await send(() => cluster.post('/v1/agents/{agent_id}:goReady', { agent_id }));
     }
   };

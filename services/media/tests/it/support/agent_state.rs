@@ -230,7 +230,7 @@ impl AgentStateService for Service {
         }
         let epoch = self.0.epoch.fetch_add(1, Ordering::AcqRel);
         let previous_renewed_at_ms = self.0.renewed_at_ms.load(Ordering::Acquire);
-        Ok(Response::new(AcquireLeaseResponse { epoch, expires_at_ms: 0, previous_renewed_at_ms }))
+        Ok(Response::new(AcquireLeaseResponse { epoch, previous_renewed_at_ms, ..Default::default() }))
     }
 
     async fn renew_lease(
@@ -238,7 +238,7 @@ impl AgentStateService for Service {
         _: Request<RenewLeaseRequest>,
     ) -> Result<Response<RenewLeaseResponse>, Status> {
         match self.0.renews.load(Ordering::Acquire) {
-            true => Ok(Response::new(RenewLeaseResponse { expires_at_ms: 0 })),
+            true => Ok(Response::new(RenewLeaseResponse::default())),
             false => Err(Status::failed_precondition("the lease lapsed")),
         }
     }

@@ -28,6 +28,8 @@ struct QueueSelection {
     /// Empty for all queues of the company.
     queues: Vec<QueueId>,
     target: ServiceTarget,
+    /// Whether the request names the term of the target. Otherwise each contact is judged as on the floor.
+    by_term: bool,
     threshold: Millis,
     /// The agents who can serve one of the queues.
     qualified: BTreeSet<AgentId>,
@@ -142,14 +144,13 @@ impl QueueSelection {
             .agents(at)
             .filter(|agent| defined.iter().any(|queue| serves(agent, queue, directory, at)));
         let qualified: BTreeSet<AgentId> = agents.map(|it| it.agent_id.clone()).collect();
-        let sheets = book.reporting.agents.sheets();
-        let signed_in =
-            qualified.iter().filter(|it| sheets.get(*it).is_some_and(|sheet| sheet.session.is_some()));
+        let signed_in = qualified.iter().filter(|it| book.reporting.agents.signed_in(it));
         let signed_in_count = u32::try_from(signed_in.count()).unwrap_or(u32::MAX);
         Ok(Self {
             company_id,
             queues,
             target,
+            by_term: term.and_then(ServiceTarget::of_term).is_some(),
             threshold: threshold.unwrap_or_default(),
             qualified,
             signed_in_count,
@@ -166,11 +167,16 @@ impl QueueSelection {
         let (mut counts, mut total) =
             (vec![ServiceCounts::default(); intervals.len()], ServiceCounts::default());
         let scope = Scope { queues: &self.queues, agent_id: None };
-        reports.snapshot(self.company_id.as_str(), (day.from, day.to))?.each(|stays| {
+        let snapshot = reports.snapshot(self.company_id.as_str(), (day.from, day.to))?;
+        snapshot.each(|stays| {
             for counted in scope.count(stays) {
                 if let Some(index) = index_of(&intervals, counted.wait.entered_at) {
-                    counts[index].add(&counted, &self.target.definition);
-                    total.add(&counted, &self.target.definition);
+                    let definition = match self.by_term {
+                        true => self.target.definition,
+                        false => ServiceTarget::definition_for(&snapshot.terms, &counted.wait),
+                    };
+                    counts[index].add(&counted, &definition);
+                    total.add(&counted, &definition);
                 }
             }
         })?;
@@ -218,10 +224,9 @@ impl QueueSelection {
             for ((at, agent_id), quarter) in book.unstored(past.as_ref()) {
                 add(*at, agent_id, quarter);
             }
-            for (agent_id, sheet) in book.reporting.agents.sheets() {
-                for (at, quarter) in sheet.unbooked(until) {
-                    add(at, agent_id, &quarter);
-                }
+            let from = intervals.first().map_or(until, |it| it.from);
+            for ((at, agent_id), quarter) in book.reporting.agents.open_quarters(from..until, |_| true) {
+                add(at, &agent_id, &quarter);
             }
             past
         };

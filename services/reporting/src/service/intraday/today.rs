@@ -53,11 +53,16 @@ fn add_company(
     let mut agents: BTreeMap<AgentId, ServiceCounts> = BTreeMap::new();
     snapshot.each(|stays| {
         for counted in Scope::COMPANY.count(stays).filter(|it| today.contains(&it.wait.entered_at)) {
-            total.add(&counted, &target(&counted.wait.queue_id).definition);
+            total.add(&counted, &ServiceTarget::definition_for(&snapshot.terms, &counted.wait));
         }
         Scope::COMPANY.count_by_queue(stays, |counted| {
             let queue = queues.entry(counted.wait.queue_id.clone());
-            queue.or_insert_with_key(|it| QueueToday::new(target(it))).add(&counted, today, now);
+            queue.or_insert_with_key(|it| QueueToday::new(target(it))).add(
+                &snapshot.terms,
+                &counted,
+                today,
+                now,
+            );
         });
         Scope::COMPANY.count_by_agent(stays, |agent_id, counted| {
             if let Some(agent_id) = agent_id.filter(|_| today.contains(&counted.wait.entered_at)) {

@@ -18,8 +18,8 @@ fn rows_of<K: Key, V: Value>(read: &ReadTransaction, table: TableDefinition<K, V
 /// Every row of the store, but for the number of its last checkpoint.
 fn rows(store: &Store) -> Vec<String> {
     let read = store.file.reading().unwrap();
-    assert_eq!(read.list_tables().unwrap().count(), 14, "every table is compared");
-    let by_id = [META, MARKS, OPEN, CLOSED, SHEETS].map(|it| rows_of(&read, it)).concat();
+    assert_eq!(read.list_tables().unwrap().count(), 15, "every table is compared");
+    let by_id = [META, MARKS, OPEN, OPEN_WORK, CLOSED, SHEETS].map(|it| rows_of(&read, it)).concat();
     let chunks = [HEADS, LINES, NUMBERS, IDS, STAYS].map(|it| rows_of(&read, it)).concat();
     let by_time = [QUARTERS, AUDIO_QUALITY].map(|it| rows_of(&read, it)).concat();
     let mut rows = [by_id, chunks, by_time, rows_of(&read, NAMES), rows_of(&read, VOICEMAILS)].concat();

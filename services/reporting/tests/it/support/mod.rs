@@ -109,6 +109,7 @@ impl LogWriters {
             session_id: None,
             measured_ms: Millis(30_000),
             billed_ms: Millis(30_000),
+            outage_ms: Millis::ZERO,
             price: euros("0.48"),
             price_per_ms: Millis(60_000),
             occurred_at: Timestamp(START + at + 35_000),
@@ -122,6 +123,10 @@ pub fn open_log(dir: &Path) -> SharedLog {
     let (log, report) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", 1)).unwrap();
     assert_eq!(report.quarantined().count(), 0);
     Arc::new(log)
+}
+
+pub fn platform(log: &SharedLog, data_dir: &Path, clock: Clock) -> Platform {
+    Platform::new(log.clone(), clock.clone(), IdGenerator::system(clock), data_dir, DESCRIPTOR)
 }
 
 pub struct Running {
@@ -140,10 +145,12 @@ impl Running {
 
     /// The same with other settings, by another clock.
     pub async fn with(log: &SharedLog, data_dir: &Path, config: ReportingConfig, clock: Clock) -> Self {
+        Self::on(platform(log, data_dir, clock), config).await
+    }
+
+    pub async fn on(platform: Platform, config: ReportingConfig) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap().to_string();
-        let mint = IdGenerator::system(clock.clone());
-        let platform = Platform::new(log.clone(), clock, mint, data_dir, DESCRIPTOR);
         let health = platform.health.clone();
         let shutdown = Shutdown::new();
         let task = tokio::spawn(run(config, listener, platform, shutdown.clone()));

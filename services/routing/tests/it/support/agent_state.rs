@@ -228,7 +228,7 @@ macro_rules! unknown {
                     return Err(stale());
                 }
                 state.expires_at = now + Millis(it.ttl_ms);
-                Ok(Response::new(api::RenewLeaseResponse { expires_at_ms: state.expires_at.0 }))
+                Ok(Response::new(api::RenewLeaseResponse { expires_at_ms: state.expires_at.0, feature_level: 0 }))
             }
 
             async fn release_lease(

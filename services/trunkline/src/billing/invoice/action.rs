@@ -5,7 +5,8 @@ use trunkline_billing_api::v1::{
     CancelInvoiceRequest, CreditInvoiceRequest, Invoice, IssueInvoiceRequest, LineCredit,
 };
 use trunkline_billing_rules::credit_request_key;
-use trunkline_model::vocabulary::{Currency, Money};
+use trunkline_model::vocabulary::Currency;
+use trunkline_tables::amount::money;
 
 use super::{Billing, Server, show};
 use crate::Failure;
@@ -119,8 +120,7 @@ fn credit(text: &str, currency: &str) -> Result<LineCredit, String> {
         || format!("`{text}` is no credit: expected a line and an amount, as ctr_aurora/1/talk_time=12.50");
     let (line_id, amount) = text.rsplit_once('=').ok_or_else(bad)?;
     let currency = Currency::parse(currency).map_err(|error| error.to_string())?;
-    let amount = amount.trim().trim_end_matches(currency.as_str()).trim_end();
-    let money = Money::parse(currency, amount).map_err(|error| format!("`{text}`: {error}"))?;
+    let money = money(amount, Some(currency)).map_err(|error| format!("line `{line_id}`: {error}"))?;
     Ok(LineCredit { line_id: line_id.to_owned(), amount_micros: money.micros })
 }
 
@@ -141,6 +141,9 @@ mod tests {
         let read = |text: &str| credit(text, "EUR").map(|it| (it.line_id, it.amount_micros));
         assert_eq!(read("ctr_a/1/talk_time=12.50"), Ok(("ctr_a/1/talk_time".to_owned(), 12_500_000)));
         assert_eq!(read("ctr_a/1/a=b=3 EUR"), Ok(("ctr_a/1/a=b".to_owned(), 3_000_000)));
+        assert_eq!(read("ctr_a/1/a=€1 012,50"), Ok(("ctr_a/1/a".to_owned(), 1_012_500_000)));
+        let doubt = "line `ctr_a/1/a`: `1.500` can be 1500 or 1 and a fraction: write 1500 or 1.5000";
+        assert_eq!(read("ctr_a/1/a=1.500"), Err(doubt.to_owned()));
         for bad in
             ["ctr_a/1/talk_time", "ctr_a/1/talk_time=", "ctr_a/1/talk_time=ten", "ctr_a/1/talk_time=1 USD"]
         {

@@ -2,7 +2,7 @@
 
 mod action;
 mod file;
-mod show;
+pub(crate) mod show;
 
 use std::path::PathBuf;
 
@@ -11,6 +11,7 @@ use tonic::metadata::MetadataValue;
 use tonic::service::Interceptor;
 use tonic::service::interceptor::InterceptedService;
 use trunkline_billing_api::v1::billing_service_client::BillingServiceClient;
+use trunkline_billing_api::v1::reconciliation_service_client::ReconciliationServiceClient;
 use trunkline_billing_api::v1::{
     GetInvoiceRequest, GetRunningInvoiceRequest, Invoice, InvoiceFormat, InvoiceKind, InvoiceState,
     ListInvoicesRequest,
@@ -155,6 +156,7 @@ pub(crate) async fn run(args: InvoiceArgs) -> Result<(), Failure> {
 pub(crate) struct Billing {
     address: String,
     pub client: BillingServiceClient<InterceptedService<OwnerChannel, LoginName>>,
+    pub reconciliation: ReconciliationServiceClient<InterceptedService<OwnerChannel, LoginName>>,
 }
 
 /// Adds to each request the name of the user, for the audit log, and the key if there is one.
@@ -174,8 +176,10 @@ impl Billing {
         // A whole month may take a busy service longer than other requests do.
         let billing =
             Target::of(Identity::Billing, server.server.as_ref(), (&server.data, None), REQUEST_TIME_MAX)?;
-        let client = BillingServiceClient::with_interceptor(billing.channel(), LoginName(server.key.read()?));
-        Ok(Self { address: billing.address, client })
+        let login = LoginName(server.key.read()?);
+        let client = BillingServiceClient::with_interceptor(billing.channel(), login.clone());
+        let reconciliation = ReconciliationServiceClient::with_interceptor(billing.channel(), login);
+        Ok(Self { address: billing.address, client, reconciliation })
     }
 
     pub fn refused(&self, status: &tonic::Status) -> Failure {

@@ -4,14 +4,14 @@ use serde_json::{Value, json};
 use trunkline_billing_api::v1::{
     GetRunningInvoiceResponse, Invoice, InvoiceKind, InvoiceLine, InvoiceState, LineUnit,
 };
-use trunkline_model::vocabulary::{Currency, Money, percent};
+use trunkline_model::vocabulary::{Currency, Money, Timestamp, percent};
 
 use crate::live::span;
 use crate::table;
 
 const HEAD: [&str; 6] = ["line", "items", "charged", "price", "amount", "name"];
 
-fn money(currency: &str, micros: i64) -> String {
+pub(crate) fn money(currency: &str, micros: i64) -> String {
     Currency::parse(currency).map_or_else(|_| "–".to_owned(), |it| Money { currency: it, micros }.to_string())
 }
 
@@ -29,7 +29,7 @@ fn clock(seconds: &str) -> String {
     format!("{sign}{}{fraction}", span(ms.abs() / 1_000 * 1_000))
 }
 
-fn line_row(it: &InvoiceLine, currency: &str) -> Vec<String> {
+pub(crate) fn line_row(it: &InvoiceLine, currency: &str) -> Vec<String> {
     let places = Currency::parse(currency).map_or(0, |it| it.decimals() as usize);
     let (whole, part) = it.unit_price.split_once('.').unwrap_or((&it.unit_price, ""));
     let price = format!("{} {currency}", format!("{whole}.{part:0<places$}").trim_end_matches('.'));
@@ -78,7 +78,11 @@ pub(super) fn issued(invoice: &Invoice) -> String {
         InvoiceState::PartlyCredited => {
             format!(", {} credited", money(&invoice.currency, invoice.credited_micros))
         }
-        InvoiceState::Issued | InvoiceState::Unspecified if invoice.due_on.is_empty() => String::new(),
+        _ if invoice.due_on.is_empty()
+            || (!invoice.paid_on.is_empty() && invoice.outstanding_micros == 0) =>
+        {
+            String::new()
+        }
         InvoiceState::Issued | InvoiceState::Unspecified => format!(", to pay by {}", invoice.due_on),
     };
     let heading = format!(
@@ -93,8 +97,20 @@ pub(super) fn issued(invoice: &Invoice) -> String {
         let name = if it.category == "O" { "not subject to VAT".to_owned() } else { format!("VAT {rate}") };
         sum_row(name, money(&invoice.currency, it.tax_micros))
     }));
-    rows.push(sum_row("total".to_owned(), money(&invoice.currency, invoice.total_micros)));
-    format!("{heading}{reason}\n{}", table_of(&rows, &invoice.lines))
+    let mut sums = vec![(if credit { "credited" } else { "total" }.to_owned(), invoice.total_micros)];
+    if !invoice.paid_on.is_empty() {
+        sums.push((format!("paid on {}", invoice.paid_on), invoice.paid_micros));
+        let rest = [("outstanding", invoice.outstanding_micros), ("overpaid", invoice.overpaid_micros)];
+        sums.extend(
+            rest.into_iter().filter(|(_, micros)| *micros > 0).map(|(name, it)| (name.to_owned(), it)),
+        );
+    }
+    rows.extend(sums.into_iter().map(|(name, micros)| sum_row(name, money(&invoice.currency, micros))));
+    let contact = invoice
+        .credited_items
+        .last()
+        .map(|it| format!("Credited: contact {}, ended {}.\n", it.contact_id, Timestamp(it.occurred_at_ms)));
+    format!("{heading}{reason}{}\n{}", contact.unwrap_or_default(), table_of(&rows, &invoice.lines))
 }
 
 pub(super) fn list(invoices: &[Invoice]) -> String {
@@ -122,7 +138,7 @@ pub(super) fn list(invoices: &[Invoice]) -> String {
     table::render(&["number", "month", "issued", "total", "state", "id"], &rows)
 }
 
-fn line_json(it: &InvoiceLine) -> Value {
+pub(crate) fn line_json(it: &InvoiceLine) -> Value {
     json!({
         "line_id": it.line_id, "description": it.description, "item_count": it.item_count,
         "measured_ms": it.measured_ms, "billed_ms": it.billed_ms, "piece_count": it.piece_count,
@@ -161,13 +177,16 @@ pub(super) fn issued_json(it: &Invoice) -> Value {
         "net_micros": it.net_micros, "tax_micros": it.tax_micros, "total_micros": it.total_micros,
         "credited_micros": it.credited_micros, "corrects_invoice_id": it.corrects_invoice_id,
         "reason": it.reason, "items_hash": it.items_hash, "pinned": it.pinned,
+        "paid_on": it.paid_on, "paid_micros": it.paid_micros, "outstanding_micros": it.outstanding_micros,
+        "overpaid_micros": it.overpaid_micros, "replaces_invoice_id": it.replaces_invoice_id,
+        "credited_contact_id": it.credited_items.first().map(|it| &it.contact_id),
     })
 }
 
 #[cfg(test)]
 mod tests {
     use expect_test::expect;
-    use trunkline_billing_api::v1::VatSum;
+    use trunkline_billing_api::v1::{RatedItem, VatSum};
 
     use super::*;
 
@@ -268,6 +287,18 @@ mod tests {
             Top-up. Minimum 25.00 EUR less 0.58 EUR charged.
         "#]]
         .assert_eq(&issued(&invoice));
+        let words = |it: &Invoice| issued(it).split_whitespace().collect::<Vec<_>>().join(" ");
+        let paid_on = "2026-12-05".to_owned();
+        let paid =
+            words(&Invoice { paid_on, paid_micros: 30_000_000, overpaid_micros: 250_000, ..invoice.clone() });
+        assert!(
+            paid.contains("paid on 2026-12-05 30.00 EUR overpaid 0.25 EUR") && !paid.contains("to pay"),
+            "{paid}"
+        );
+        let credited_items = vec![RatedItem { contact_id: "ctc_1".into(), ..Default::default() }];
+        let note =
+            words(&Invoice { kind: InvoiceKind::CreditNote.into(), credited_items, ..invoice.clone() });
+        assert!(note.contains("Credited: contact ctc_1, ") && note.contains("credited 29.75 EUR"), "{note}");
         invoice.state = InvoiceState::Cancelled.into();
         expect![[r#"
             number     month    issued      total      state      id

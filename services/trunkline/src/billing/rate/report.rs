@@ -1,11 +1,12 @@
 //! What calls would cost, as a table or as JSON.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use serde_json::json;
-use trunkline_billing_rules::{BillLine, LineKind, Month, WHOLE};
-use trunkline_model::vocabulary::{Money, percent};
+use trunkline_billing_rules::{InvoiceLine, Month, WHOLE};
+use trunkline_model::facts::{Contract, InvoiceLineKind, Measure, MinimumPeriod};
+use trunkline_model::vocabulary::{Currency, Money, Timestamp, percent};
 use trunkline_replay::cdr::Call;
 
 use super::Rated;
@@ -45,65 +46,104 @@ fn clock(ms: i64) -> String {
     format!("{}:{:02}:{:02}{part}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
 }
 
-/// The name that distinguishes a line within its month.
-fn name(line: &BillLine) -> String {
-    let band = match line.kind {
-        LineKind::Time(band) | LineKind::Pieces(band) if band > 0 => format!(", band {}", band + 1),
-        LineKind::Flat(band) => format!(", once for band {}", band + 1),
-        _ => String::new(),
-    };
-    let extra = match (line.kind, line.factor - WHOLE) {
-        (LineKind::Time(_) | LineKind::Pieces(_), extra) if extra != 0 => {
-            format!(", {}{}", if extra > 0 { "+" } else { "" }, percent(extra))
-        }
-        _ => String::new(),
-    };
-    format!("{}{band}{extra}", line.name)
-}
-
 impl Rated<'_> {
-    fn money(&self, micros: i64) -> Money {
-        Money { currency: self.offer.contract.currency, micros }
+    fn currency(&self) -> Currency {
+        self.versions[0].currency
     }
 
-    pub(super) fn lines(&self) -> impl Iterator<Item = (Month, &BillLine)> {
-        self.months.iter().flat_map(|(month, bill)| bill.lines.iter().map(|line| (*month, line)))
+    fn money(&self, micros: i64) -> Money {
+        Money { currency: self.currency(), micros }
+    }
+
+    /// The name that distinguishes a line within its month, from its id: `<contract>/<version>/<price>/<band>/…`.
+    fn name(&self, line: &InvoiceLine) -> String {
+        let subject = line.details.as_ref().map_or("", |it| it.subject.as_str());
+        let mut id = line.line_id.splitn(3, '/').skip(1);
+        let (version, rest) = (id.next().unwrap_or_default(), id.next().unwrap_or_default());
+        let band = rest.strip_prefix(subject).and_then(|it| it.split('/').nth(1)?.parse::<u32>().ok());
+        let band = match (line.kind, band) {
+            (InvoiceLineKind::Flat, Some(band)) => format!(", once for band {band}"),
+            (_, Some(band)) => format!(", band {band}"),
+            (_, None) => String::new(),
+        };
+        let extra = match (line.kind, i64::from(line.factor_basis_points) - WHOLE) {
+            (InvoiceLineKind::Time | InvoiceLineKind::Pieces, extra) if extra != 0 => {
+                format!(", {}{}", if extra > 0 { "+" } else { "" }, percent(extra))
+            }
+            _ => String::new(),
+        };
+        let own_version = |(_, it): &(Month, InvoiceLine)| it.line_id.split('/').nth(1) == Some(version);
+        let version =
+            if self.lines.iter().all(own_version) { String::new() } else { format!(", version {version}") };
+        format!("{subject}{band}{extra}{version}")
+    }
+
+    pub(super) fn amounts(&self) -> impl Iterator<Item = (Month, &str, i64)> {
+        self.lines.iter().map(|(month, it)| (*month, it.line_id.as_str(), it.amount_micros))
     }
 
     fn total(&self) -> i64 {
-        self.months.iter().map(|(_, bill)| bill.total_micros).sum()
+        self.lines.iter().map(|(_, it)| it.amount_micros).sum()
+    }
+
+    /// The dates that were applied, and what the records cannot tell, for standard error.
+    pub(super) fn assumptions(&self) -> String {
+        let zone = &self.offer.time_zone;
+        let day = |at: Timestamp| {
+            let local = jiff::Timestamp::from_millisecond(at.0).and_then(|it| it.in_tz(zone));
+            local.map_or_else(|_| at.to_string(), |it| it.date().to_string())
+        };
+        let dates =
+            self.versions.iter().map(|it| format!("version {} from {}", it.version, day(it.effective_at)));
+        let mut said = vec![format!("{}; whole months in {zone}", dates.collect::<Vec<_>>().join(", "))];
+        match self.offer.versions[0].effective_at {
+            given if given == self.versions[0].effective_at => {}
+            Timestamp(0) => said.push("assumed to begin with the month of the first call".to_owned()),
+            given => said.push(format!(
+                "it begins on {}, after all calls: assumed to begin with the month of the first call",
+                day(given)
+            )),
+        }
+        let tariffs: Vec<_> = self.versions.iter().map(Contract::as_tariff).collect();
+        if tariffs.iter().filter_map(|it| it.minimum).any(|it| it.period == MinimumPeriod::Quarter) {
+            said.push("months of a quarter without records are assumed to have no calls".to_owned());
+        }
+        let of_calls = [Measure::ContactTime, Measure::Contacts, Measure::Results];
+        let others = tariffs.iter().flat_map(|it| &it.prices).filter(|it| !of_calls.contains(&it.measure));
+        let others: BTreeSet<&str> = others.map(|it| it.name.as_str()).collect();
+        if !others.is_empty() {
+            said.push(format!(
+                "left out, because call records do not measure them: {}",
+                Vec::from_iter(others).join(", ")
+            ));
+        }
+        if tariffs.iter().any(|it| !it.credits.is_empty()) {
+            said.push(
+                "credits and bonuses for service are left out: a list of calls does not tell them".to_owned(),
+            );
+        }
+        said.iter().map(|it| format!("{}: {it}\n", self.offer.name)).collect()
     }
 
     /// The balance of each price's time.
     fn balances(&self) -> String {
         let mut text = String::new();
-        for price in self.offer.tariff.prices.iter().filter(|it| it.measure.timed()) {
-            let (mut measured, mut added, mut charged) = (0, 0, 0);
-            let mut free: BTreeMap<&str, i64> = BTreeMap::new();
-            for balance in self.months.iter().map(|(_, bill)| bill.balance(&price.name)) {
-                measured += balance.measured;
-                added += balance.added;
-                charged += balance.charged;
-                balance.free.iter().for_each(|(why, ms)| *free.entry(why.as_str()).or_default() += ms);
-            }
+        for (name, it) in &self.balances {
             let free: String =
-                free.iter().map(|(why, ms)| format!(", {} free ({why})", clock(*ms))).collect();
+                it.free.iter().map(|(why, ms)| format!(", {} free ({})", clock(*ms), why.as_str())).collect();
+            let [measured, added, charged] = [it.measured, it.added, it.charged].map(clock);
             _ = writeln!(
                 text,
-                "{}: {} measured, {} added by rounding, {} charged{free}",
-                price.name,
-                clock(measured),
-                clock(added),
-                clock(charged)
-            );
-        }
-        if !self.offer.tariff.credits.is_empty() {
-            text.push_str(
-                "credits and bonuses for service are left out: a list of calls does not tell them\n",
+                "{name}: {measured} measured, {added} added by rounding, {charged} charged{free}"
             );
         }
         text
     }
+}
+
+/// The pieces of a line that is not for time. The minimum of a contract with one price is one amount.
+fn piece_count(line: &InvoiceLine) -> u64 {
+    if line.kind == InvoiceLineKind::Minimum { 1 } else { line.piece_count }
 }
 
 pub(super) fn text(rated: &[Rated<'_>]) -> String {
@@ -115,16 +155,18 @@ pub(super) fn text(rated: &[Rated<'_>]) -> String {
 }
 
 fn alone(it: &Rated<'_>) -> String {
-    let row = |(month, line): (Month, &BillLine)| {
+    let row = |(month, line): &(Month, InvoiceLine)| {
+        let minimum = line.details.as_ref().filter(|_| line.kind == InvoiceLineKind::Minimum);
+        let price = it.money(minimum.map_or(line.price_micros, |it| it.minimum_micros));
         let (quantity, price) = match line.kind {
-            LineKind::Time(_) => {
-                (clock(line.quantity), format!("{} per {} s", it.money(line.price_micros), line.per / 1_000))
+            InvoiceLineKind::Time => {
+                (clock(line.billed_ms.0), format!("{price} per {} s", line.price_per_ms.0 / 1_000))
             }
-            _ => (line.quantity.to_string(), it.money(line.price_micros).to_string()),
+            _ => (piece_count(line).to_string(), price.to_string()),
         };
-        vec![month.to_string(), name(line), quantity, price, it.money(line.amount_micros).to_string()]
+        vec![month.to_string(), it.name(line), quantity, price, it.money(line.amount_micros).to_string()]
     };
-    let mut rows: Vec<Vec<String>> = it.lines().map(row).collect();
+    let mut rows: Vec<Vec<String>> = it.lines.iter().map(row).collect();
     rows.push(vec![
         "all".to_owned(),
         String::new(),
@@ -139,11 +181,11 @@ fn alone(it: &Rated<'_>) -> String {
 fn compared(one: &Rated<'_>, other: &Rated<'_>) -> String {
     let mut lines: BTreeMap<(Month, String), [i64; 2]> = BTreeMap::new();
     for (nth, rated) in [one, other].into_iter().enumerate() {
-        for (month, line) in rated.lines() {
-            lines.entry((month, name(line))).or_default()[nth] += line.amount_micros;
+        for (month, line) in &rated.lines {
+            lines.entry((*month, rated.name(line))).or_default()[nth] += line.amount_micros;
         }
     }
-    let same = one.offer.contract.currency == other.offer.contract.currency;
+    let same = one.currency() == other.currency();
     let row = |month: String, name: String, [first, second]: [i64; 2]| {
         let difference = if same { one.money(second - first).to_string() } else { "–".to_owned() };
         vec![month, name, one.money(first).to_string(), other.money(second).to_string(), difference]
@@ -155,17 +197,17 @@ fn compared(one: &Rated<'_>, other: &Rated<'_>) -> String {
 }
 
 pub(super) fn json(rated: &[Rated<'_>]) -> String {
-    let lines = rated.iter().flat_map(|it| it.lines().map(move |(month, line)| (it, month, line)));
+    let lines = rated.iter().flat_map(|it| it.lines.iter().map(move |(month, line)| (it, month, line)));
     let lines = lines.map(|(it, month, line)| {
-        let timed = matches!(line.kind, LineKind::Time(_));
+        let timed = line.kind == InvoiceLineKind::Time;
         let value = json!({
             "contract": it.offer.name,
             "month": month.to_string(),
-            "line": name(line),
+            "line": it.name(line),
             "item_count": line.item_count,
-            "billed_ms": timed.then_some(line.quantity),
-            "piece_count": (!timed).then_some(line.quantity),
-            "currency": it.offer.contract.currency.to_string(),
+            "billed_ms": timed.then_some(line.billed_ms.0),
+            "piece_count": (!timed).then(|| piece_count(line)),
+            "currency": it.currency().to_string(),
             "amount_micros": line.amount_micros,
         });
         format!("{value}\n")

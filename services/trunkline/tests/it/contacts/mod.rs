@@ -5,6 +5,7 @@ mod campaigns;
 mod digital;
 mod lists;
 mod load;
+mod outage;
 mod outbound;
 mod oversight;
 mod quality;

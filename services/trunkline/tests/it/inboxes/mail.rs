@@ -28,7 +28,7 @@ fn mail(from: &str, headers: &str, text: &str) -> String {
 }
 
 /// Waits until this many inboxes have noted the end of their folders: only later mail is theirs.
-fn connected(centre: &Centre, count: usize) {
+pub(super) fn connected(centre: &Centre, count: usize) {
     // After failures the reader may wait for a minute, twice.
     let advanced = within(Duration::from_secs(150), || {
         hold(centre.streams_with("threads", "InboxAdvanced")?.len() >= count, centre.cluster.readiness())

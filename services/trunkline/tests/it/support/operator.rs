@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::json;
 
-use super::cluster::Cluster;
+use super::cluster::{Cluster, facts, text};
 use super::sipp::Phone;
 use super::{hold, until};
 
@@ -61,6 +61,19 @@ pub fn phone(cluster: &Cluster, dir: &Path, agent_id: &str, plan: Plan) -> Phone
 pub fn sign_in(cluster: &Cluster, agent_id: &str) {
     let signed_in = cluster.post(&format!("/v1/agents/{agent_id}:signIn"), &json!({}));
     assert!(signed_in.is_ok(), "{signed_in:?}");
+}
+
+/// Ends a session and waits for its fact. A restart adds an outage to an open session, and so changes the reports' state.
+#[track_caller]
+pub fn sign_out(cluster: &Cluster, data: &Path, agent_id: &str) {
+    cluster.post(&format!("/v1/agents/{agent_id}:signOut"), &json!({})).unwrap();
+    until("the sign-out in the log", || {
+        let facts = facts(data, "agents")?;
+        let last = facts
+            .iter()
+            .rfind(|it| text(it, "stream") == agent_id && text(it, "name").starts_with("AgentSigned"));
+        hold(last.is_some_and(|it| text(it, "name") == "AgentSignedOut"), last)
+    });
 }
 
 #[track_caller]

@@ -173,10 +173,11 @@ fn a_media_node_that_acquires_again_leaves_its_reservations_unconfirmed() {
         &talking(),
         (3_000, acquire("media/nod_m", "nod_m")),
         expect![[r#"
-        LeaseAcquired { epoch: Epoch(8), expires_at: @303000, previous_renewed_at: Some(@0) }
-        @3000 LeaseGranted: resource: "media/nod_m", holder: nod_m, epoch: Epoch(8), expires_at: @303000, address: "127.0.0.1:1"
-        @3000 ReservationUnconfirmed: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, token: 6144, resolves_at: @13000
-    "#]],
+            LeaseAcquired { epoch: Epoch(8), expires_at: @303000, previous_renewed_at: Some(@0) }
+            @3000 LeaseGranted: resource: "media/nod_m", holder: nod_m, epoch: Epoch(8), expires_at: @303000, address: "127.0.0.1:1"
+            @3000 ReservationInterrupted: agent_id: agt_anna, offer_id: ofr_c-anna, since: @0
+            @3000 ReservationUnconfirmed: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, token: 6144, resolves_at: @13000
+        "#]],
     );
     let back = [talking(), vec![(3_000, acquire("media/nod_m", "nod_m"))]].concat();
     check(
@@ -249,6 +250,7 @@ fn a_media_node_that_falls_silent_loses_its_reservations_after_the_grace() {
         expect![[r#"
         Expired
         @300000 LeaseLapsed: resource: "media/nod_m", holder: nod_m, epoch: Epoch(3)
+        @300000 ReservationInterrupted: agent_id: agt_anna, offer_id: ofr_c-anna, since: @0
         @300000 ReservationUnconfirmed: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, token: 6144, resolves_at: @310000
         @300000 LeaseLapsed: resource: "routing/0", holder: nod_r, epoch: Epoch(2)
     "#]],
@@ -259,6 +261,7 @@ fn a_media_node_that_falls_silent_loses_its_reservations_after_the_grace() {
         expect![[r#"
             Expired
             @300000 LeaseLapsed: resource: "media/nod_m", holder: nod_m, epoch: Epoch(3)
+            @300000 ReservationInterrupted: agent_id: agt_anna, offer_id: ofr_c-anna, since: @0
             @300000 ReservationUnconfirmed: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, token: 6144, resolves_at: @310000
             @300000 LeaseLapsed: resource: "routing/0", holder: nod_r, epoch: Epoch(2)
             @310000 ReservationReleased: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, token: 6144, outcome: MediaLost
@@ -271,6 +274,7 @@ fn a_media_node_that_falls_silent_loses_its_reservations_after_the_grace() {
         expect![[r#"
         LeaseReleased
         @2500 LeaseReleased: resource: "media/nod_m", holder: nod_m, epoch: Epoch(3)
+        @2500 ReservationInterrupted: agent_id: agt_anna, offer_id: ofr_c-anna, since: @2500
         @2500 ReservationUnconfirmed: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, token: 6144, resolves_at: @12500
     "#]],
     );

@@ -133,14 +133,22 @@ fn new_voters_end_what_the_log_has_open_and_go_on_above_every_old_index() {
     let mut new = World { machine: Machine::default(), index: 0, term: 1, now: 90_000 };
     assert!(!logged.continued_by(new.machine.state()));
 
-    let state = logged.clone().into_state(FLOOR, Timestamp(50_000), Timestamp(90_000));
+    let state = logged.clone().into_state(FLOOR, Timestamp(50_000), Timestamp(90_000), FEATURE_LEVEL);
     for _ in 0..2 {
         new.apply(begin_history("his_b", FLOOR, Some(state.clone()))).unwrap();
     }
     let ends = publish(&mut new, &mut logged);
     let said: Vec<_> =
         ends.iter().map(|(_, it)| (it.fact.name(), it.fact.stream(), it.occurred_at.0)).collect();
+    assert!(
+        matches!(
+            ends[0].1.fact,
+            trunkline_model::facts::AgentFact::OutageBegan { since: Timestamp(2_000), .. }
+        ),
+        "the log's last fact"
+    );
     let expected = [
+        ("OutageBegan", "agt_anna"),
         ("ReservationReleased", "agt_anna"),
         ("AgentSignedOut", "agt_anna"),
         ("LeaseLapsed", "lease:routing/0"),
@@ -154,7 +162,7 @@ fn new_voters_end_what_the_log_has_open_and_go_on_above_every_old_index() {
     let Ok(CommandResult::LeaseAcquired { epoch, .. }) = new.apply(acquire("routing/0", "nod_other")) else {
         panic!("refused")
     };
-    assert!(epoch.0 > ends[2].0, "{epoch}");
+    assert!(epoch.0 > ends[3].0, "{epoch}");
 
     // Voters whose state continues the log keep their sessions.
     lost.apply(begin_history("his_b", FLOOR, None)).unwrap();

@@ -5,6 +5,7 @@ mod drafts;
 mod hold;
 mod leases;
 mod log;
+mod outages;
 mod presence;
 mod reasons;
 mod reservations;

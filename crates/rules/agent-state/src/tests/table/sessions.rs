@@ -26,10 +26,11 @@ fn an_agent_whose_desktop_is_gone_is_not_ready_and_not_reserved() {
         &leased(),
         (6_000, reserve(&[wish("anna", "c", "main", 20_000)])),
         expect![[r#"
-        Reserved { answers: [WishAnswer { offer_id: ofr_c-anna, granted: Err(NotReady) }] }
-        @5100 SessionLost: agent_id: agt_anna, session_id: ses_anna
-        @5100 AgentBecameNotReady: agent_id: agt_anna, reason: "desktop gone", until: None
-    "#]],
+            Reserved { answers: [WishAnswer { offer_id: ofr_c-anna, granted: Err(NotReady) }] }
+            @5100 OutageBegan: agent_id: agt_anna, cause: Desktop, since: @100
+            @5100 SessionLost: agent_id: agt_anna, session_id: ses_anna
+            @5100 AgentBecameNotReady: agent_id: agt_anna, reason: "desktop gone", until: None
+        "#]],
     );
 }
 
@@ -54,10 +55,11 @@ fn a_desktop_that_is_heard_of_keeps_its_session() {
         &kept,
         (10_000, Action::Expire),
         expect![[r#"
-        Expired
-        @10000 SessionLost: agent_id: agt_anna, session_id: ses_anna
-        @10000 AgentBecameNotReady: agent_id: agt_anna, reason: "desktop gone", until: None
-    "#]],
+            Expired
+            @10000 OutageBegan: agent_id: agt_anna, cause: Desktop, since: @5000
+            @10000 SessionLost: agent_id: agt_anna, session_id: ses_anna
+            @10000 AgentBecameNotReady: agent_id: agt_anna, reason: "desktop gone", until: None
+        "#]],
     );
     check(
         &ready(),
@@ -107,10 +109,11 @@ fn a_desktop_that_is_back_makes_nobody_ready_before_the_agent_says_so() {
         &leased(),
         (6_000, go_ready("anna")),
         expect![[r#"
-        rejected: session is lost: nothing is heard of the agent's desktop
-        @5100 SessionLost: agent_id: agt_anna, session_id: ses_anna
-        @5100 AgentBecameNotReady: agent_id: agt_anna, reason: "desktop gone", until: None
-    "#]],
+            rejected: session is lost: nothing is heard of the agent's desktop
+            @5100 OutageBegan: agent_id: agt_anna, cause: Desktop, since: @100
+            @5100 SessionLost: agent_id: agt_anna, session_id: ses_anna
+            @5100 AgentBecameNotReady: agent_id: agt_anna, reason: "desktop gone", until: None
+        "#]],
     );
     check(
         &leased_and(&[(6_000, Action::Expire)]),
@@ -147,9 +150,10 @@ fn a_contact_goes_on_without_the_desktop_and_none_comes_after_it() {
         &talking,
         (6_000, Action::Expire),
         expect![[r#"
-        Expired
-        @5100 SessionLost: agent_id: agt_anna, session_id: ses_anna
-    "#]],
+            Expired
+            @5100 OutageBegan: agent_id: agt_anna, cause: Desktop, since: @100
+            @5100 SessionLost: agent_id: agt_anna, session_id: ses_anna
+        "#]],
     );
     let back = [talking, vec![(6_000, keep_session("anna"))]].concat();
     check(
@@ -184,6 +188,7 @@ fn wrap_up_that_only_the_agent_could_end_is_over_when_its_desktop_is_gone() {
         (6_000, Action::Expire),
         expect![[r#"
         Expired
+        @5100 OutageBegan: agent_id: agt_anna, cause: Desktop, since: @100
         @5100 SessionLost: agent_id: agt_anna, session_id: ses_anna
         @5100 WrapUpEnded: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, finished_by_agent: false, wrap_up_code: ""
         @5100 AgentBecameNotReady: agent_id: agt_anna, reason: "desktop gone", until: None
@@ -230,6 +235,7 @@ fn a_pause_goes_on_without_the_desktop_and_no_longer_ends_by_itself() {
         (9_000, Action::Expire),
         expect![[r#"
         Expired
+        @5100 OutageBegan: agent_id: agt_anna, cause: Desktop, since: @100
         @5100 SessionLost: agent_id: agt_anna, session_id: ses_anna
         @5100 AgentBecameNotReady: agent_id: agt_anna, reason: "lunch", until: None
     "#]],
@@ -305,6 +311,7 @@ fn a_lost_session_ends_by_itself_unless_the_agent_is_held() {
         (1_805_100, Action::Expire),
         expect![[r#"
         Expired
+        @1705000 OutageBegan: agent_id: agt_anna, cause: Desktop, since: @1700000
         @1705000 SessionLost: agent_id: agt_anna, session_id: ses_anna
     "#]],
     );

@@ -55,7 +55,7 @@ fn a_stand_by_ends_by_a_call_or_by_its_node_and_a_pause_or_a_sign_out_only_recal
         ),
         (vec![sign_out("anna")], (2_000, connect("c")), true, connected, Talking),
         (vec![sign_out("anna")], (2_000, end(CallerGone)), true, "StandByEnded AgentSignedOut", SignedOut),
-        (vec![], (2_000, lease_ends), true, "LeaseReleased StandByEnded", Ready),
+        (vec![], (2_000, lease_ends), true, "LeaseReleased ReservationInterrupted StandByEnded", Ready),
         (vec![], (200_000, Action::Expire), true, "StandByEnded", Ready),
     ] {
         let mut world = World::after(&standing_by());

@@ -4,7 +4,7 @@ use super::*;
 use trunkline_model::facts::{BandRule, PricedPer};
 
 /// As [`banded`] without a minimum, but above ten minutes all minutes cost 0.50 EUR.
-fn by_volume() -> Contract {
+pub(super) fn by_volume() -> Contract {
     let mut tariff = banded().as_tariff();
     (tariff.prices[0].band_rule, tariff.minimum) = (BandRule::Volume, None);
     Contract { tariff: Some(Box::new(tariff)), ..banded() }

@@ -88,7 +88,7 @@ fn months_that_were_added_up_before_give_the_same_invoice_without_their_work() {
     let whole = of(&desk);
     assert!(whole.lines.iter().any(|it| it.corrected_month == "2026-03"), "{:?}", whole.lines);
 
-    let lines = month_again(&pinned_terms(&desk.terms, &march), &desk.ledger, &march);
+    let lines = month_again(&pinned_terms(&desk.terms, &march), &desk.ledger, &desk.documents, &march);
     desk.settled.insert("2026-03".to_owned(), lines);
     // Only April is left in the ledger.
     desk.ledger = Ledger::default();

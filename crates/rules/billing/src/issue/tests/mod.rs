@@ -1,4 +1,5 @@
 mod corrected;
+mod credits;
 mod details;
 mod figures;
 mod payments;
@@ -119,6 +120,11 @@ impl Desk {
         }
     }
 
+    fn disputing(&self) -> DisputeInputs<'_> {
+        let Self { terms, ledger, documents, disputes, .. } = self;
+        DisputeInputs { terms, ledger, documents, disputes }
+    }
+
     fn next_id(&mut self) -> InvoiceId {
         self.made += 1;
         id(&format!("inv_{}", self.made))
@@ -138,8 +144,13 @@ impl Desk {
         let invoice_id = self.next_id();
         let mut decision = issue(&self.books(), &company(), month(of), &invoice_id, Timestamp(at));
         if let Ok(Decision::Decided(_, facts)) = &mut decision {
-            let (documents, disputes) = (self.documents.clone(), self.disputes.clone());
-            credit_granted(&documents, &disputes, facts, || self.next_id(), Timestamp(at))?;
+            let mut made = self.made;
+            let next_id = || {
+                made += 1;
+                id(&format!("inv_{made}"))
+            };
+            credit_granted(&self.disputing(), facts, next_id, Timestamp(at))?;
+            self.made = made;
         }
         self.settle(at, decision).map(|it| self.document(&it))
     }
@@ -205,6 +216,7 @@ fn talk(name: &str, at: i64, minutes: i64) -> BillingFact {
         session_id: None,
         measured_ms: Millis(minutes * 60_000),
         billed_ms: Millis(minutes * 60_000),
+        outage_ms: Millis::ZERO,
         price: euros("1"),
         price_per_ms: Millis(60_000),
         occurred_at: Timestamp(at),
@@ -277,7 +289,7 @@ fn an_issued_invoice_says_everything_and_is_issued_once() {
     "#]],
     );
     let says = &invoice.says;
-    assert_eq!(says.pinned, ["ctr_aurora/1", "tzdb/2026x", "rules/2"]);
+    assert_eq!(says.pinned, ["ctr_aurora/1", "tzdb/2026x", "rules/3"]);
     assert_eq!((invoice.item_count, says.items_sequence, says.time_zone.as_str()), (2, 2, "Europe/Berlin"));
     let days: Vec<_> = says.days.iter().map(|it| (it.date.as_str(), it.amount_micros)).collect();
     assert_eq!(days, [("2026-03-02", 12_000_000), ("2026-03-04", 3_000_000)]);
@@ -466,10 +478,8 @@ fn a_dispute_keeps_its_evidence_and_is_answered_once() {
         claimed_micros: cents * 10_000,
     };
     let open = |desk: &mut Desk, whose: &CompanyId, name: &str, objection: &DisputeClaim| {
-        let contact_id = objection.contact_id.as_ref();
-        let items = evidence(&desk.terms, &desk.ledger, &invoice, &objection.line_id, contact_id).unwrap();
         let dispute_id = id::<DisputeId>(&format!("dsp_{name}"));
-        let decision = object(&desk.documents, &desk.disputes, whose, objection, items, &dispute_id);
+        let decision = object(&desk.disputing(), whose, objection, &dispute_id, Timestamp(MAY));
         desk.settle(MAY, decision)
     };
     let mine = company();
@@ -499,7 +509,7 @@ fn a_dispute_keeps_its_evidence_and_is_answered_once() {
     let reply = |desk: &mut Desk, whose: &CompanyId, cents: i64, words: &str| {
         let note = desk.next_id();
         let (id, now) = (id("dsp_1"), Timestamp(MAY));
-        let decision = answer(&desk.documents, &desk.disputes, whose, &id, cents * 10_000, words, &note, now);
+        let decision = answer(&desk.disputing(), whose, &id, cents * 10_000, words, &note, now);
         desk.settle(MAY, decision)
     };
     refused(reply(&mut desk, &id("cmp_other"), 100, "Yes"), "no such dispute");

@@ -40,3 +40,54 @@ fn only_a_standing_invoice_is_paid_and_not_in_the_future() {
     refused(mark(&mut desk, &note.invoice_id, Some("")), "NW-000002 is a credit note");
     refused(mark(&mut desk, &id("inv_none"), Some("")), "no such invoice");
 }
+
+/// What is paid, outstanding and overpaid, in cents.
+fn account(desk: &Desk, invoice: &Document) -> [i64; 3] {
+    let it = desk.document(&invoice.invoice_id);
+    [it.paid_micros, it.outstanding_micros(), it.overpaid_micros()].map(|it| it / 10_000)
+}
+
+#[test]
+fn a_payment_follows_a_reissue_and_leaves_the_difference() {
+    let mut desk = Desk::new(simple());
+    let first = desk.issue("2026-03", APRIL).unwrap();
+    mark(&mut desk, &first.invoice_id, Some("2026-04-10")).unwrap();
+    desk.cancel(&first, MAY).unwrap();
+    assert_eq!(account(&desk, &first), [1_190, 0, 1_190]);
+    let same = desk.issue("2026-03", MAY).unwrap();
+    assert_eq!([account(&desk, &first), account(&desk, &same)], [[1_190, 0, 0]; 2]);
+    assert_eq!((same.replaces.as_ref(), same.overdue(Timestamp(JUNE))), (Some(&first.invoice_id), false));
+
+    desk.cancel(&same, MAY).unwrap();
+    desk.invoiced(MAY, Some(invoicing("S", 7_000)));
+    let less = desk.issue("2026-03", MAY).unwrap();
+    assert_eq!(account(&desk, &less), [1_190, 0, 120]);
+
+    desk.cancel(&less, MAY).unwrap();
+    desk.record(MAY, talk("late", MARCH + DAY, 20));
+    let more = desk.issue("2026-03", MAY).unwrap();
+    assert_eq!((account(&desk, &more), more.overdue(Timestamp(JUNE))), ([1_190, 950, 0], true));
+    mark(&mut desk, &more.invoice_id, Some("2026-04-10")).unwrap();
+    assert_eq!(account(&desk, &more), [2_140, 0, 0]);
+}
+
+#[test]
+fn a_credit_after_the_payment_is_overpaid_until_a_later_mark_settles_it() {
+    let mut desk = Desk::new(simple());
+    let invoice = desk.issue("2026-03", APRIL).unwrap();
+    desk.credit(&invoice, 0, 100, "one").unwrap();
+    mark(&mut desk, &invoice.invoice_id, Some("2026-04-10")).unwrap();
+    assert_eq!(account(&desk, &invoice), [1_190, 0, 119]);
+    mark(&mut desk, &invoice.invoice_id, Some("2026-05-01")).unwrap();
+    assert_eq!(account(&desk, &invoice), [1_071, 0, 0]);
+}
+
+#[test]
+fn a_repeated_mark_keeps_the_overpayment_of_a_credit_on_the_same_day() {
+    let mut desk = Desk::new(simple());
+    let invoice = desk.issue("2026-03", APRIL).unwrap();
+    mark(&mut desk, &invoice.invoice_id, Some("")).unwrap();
+    desk.credit(&invoice, 0, 100, "one").unwrap();
+    mark(&mut desk, &invoice.invoice_id, Some("")).unwrap();
+    assert_eq!(account(&desk, &invoice), [1_190, 0, 119]);
+}

@@ -19,15 +19,13 @@ fn dispute(
         claim: "A test call.".to_owned(),
         claimed_micros: 0,
     };
-    let books = (&desk.terms, &desk.ledger);
-    let decision = object_running(books, &desk.disputes, &company(), &claim, &id(name), Timestamp(NOW));
+    let decision = object(&desk.disputing(), &company(), &claim, &id(name), Timestamp(NOW));
     desk.settle(NOW, decision)
 }
 
 fn grant(desk: &mut Desk, dispute_id: &DisputeId, micros: i64) -> Result<DisputeId, Refused> {
     let (note, now) = (desk.next_id(), Timestamp(NOW));
-    let decision =
-        answer(&desk.documents, &desk.disputes, &company(), dispute_id, micros, "Agreed", &note, now);
+    let decision = answer(&desk.disputing(), &company(), dispute_id, micros, "Agreed", &note, now);
     desk.settle(NOW, decision)
 }
 

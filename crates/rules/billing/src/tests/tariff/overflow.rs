@@ -1,7 +1,7 @@
 //! Prices of calls that the client's own centre answered.
 
 use crate::tests::{DAY, call, charge, company, defined};
-use crate::{Month, Talks, Work, invoice};
+use crate::{Meter, Month, Work, invoice};
 use trunkline_model::facts::{
     Activity, CallFailure, ContactFact, Contract, FlowOutReason, Measure, Price, Tariff,
 };
@@ -35,8 +35,8 @@ fn forwarded(nth: u32, reason: FlowOutReason, answered: bool) -> Vec<Work> {
         (130_000, end),
         (130_000, it.ended(ContactEndCause::FlowedOut)),
     ];
-    let (mut recorder, mut talks) = (FactRecorder::default(), Talks::default());
-    facts.into_iter().flat_map(|(at, fact)| talks.fold(&recorder.write(DAY + at, fact))).collect()
+    let (mut recorder, mut meter) = (FactRecorder::default(), Meter::default());
+    facts.into_iter().flat_map(|(at, fact)| meter.fold_contact(&recorder.write(DAY + at, fact))).collect()
 }
 
 #[test]

@@ -84,10 +84,11 @@ export const lineItemsQuery = (company: string, month: string, lineId: string) =
 export const FORMS = { PDF: 'pdf', UBL: 'xml', CSV: 'csv', ITEMS: 'csv' } as const;
 export type Form = keyof typeof FORMS;
 
+/** Without a language, the file is the one that was issued. */
 export function saveDocument(company: string, of: Issued, form: Form, language: string): Promise<void> {
   const [owner, id] = [company, of.invoiceId].map(encodeURIComponent);
   const query = new URLSearchParams({ format: `INVOICE_FORMAT_${form}`, language });
-  const name = `${of.number}${form === 'ITEMS' ? '-items' : ''}.${FORMS[form]}`;
+  const name = `${of.number}${form === 'ITEMS' ? '-items' : ''}${language && `-${language}`}.${FORMS[form]}`;
   return save(`/v1/companies/${owner}/invoices/${id}/file?${query}`, name);
 }
 

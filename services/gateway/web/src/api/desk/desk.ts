@@ -11,6 +11,7 @@ import { Watched, type Snapshot } from '../watched';
 import { WrapUpDrafts, type DraftOwner } from './wrapUpDrafts';
 
 type Schemas = components['schemas'];
+export type CompletionResult = 'COMPLETION_RESULT_NO_ANSWER_NEEDED' | 'COMPLETION_RESULT_SPAM';
 export type Slot = Schemas['trunkline.agent_state.v1.AgentSlot'];
 type Message = Schemas['trunkline.agent_state.v1.WatchAgentsResponse'];
 type Promised = Schemas['trunkline.media.v1.PromiseCallbackRequest'];
@@ -96,8 +97,13 @@ export const desk = {
     body(api.POST('/v1/contacts/{contact_id}:take', { params: contact(id), body: { agentId } })),
   decline: (agentId: string, id: string) =>
     body(api.POST('/v1/contacts/{contact_id}:decline', { params: contact(id), body: { agentId } })),
-  complete: (agentId: string, id: string, lastSeenNumber?: string) =>
-    body(api.POST('/v1/contacts/{contact_id}:complete', { params: contact(id), body: { agentId, lastSeenNumber } })),
+  complete: (agentId: string, id: string, lastSeenNumber?: string, result?: CompletionResult) =>
+    body(
+      api.POST('/v1/contacts/{contact_id}:complete', {
+        params: contact(id),
+        body: { agentId, lastSeenNumber, result },
+      }),
+    ),
   call: (agent: string, wanted: Placed) =>
     body(api.POST('/v1/agents/{agent_id}:call', { params: of(agent), body: wanted })),
   promise: (agent: string, wanted: Promised) =>

@@ -9,7 +9,7 @@ import { useLanguage } from '../../app/shell/Language';
 import { dayOf } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
-import { Amount, amountIn } from '../../parts/Amount';
+import { Amount, useAmountIn } from '../../parts/Amount';
 import { DayField } from '../../parts/DateField';
 import { Late } from '../../parts/Late';
 import { Refusal } from '../../parts/Why';
@@ -103,22 +103,23 @@ export function MarkPaid({ of }: { of: Issued }): ReactNode {
   const today = dayOf(useNow(60_000), useSession().timeZone || zone).toString();
   const refreshing = useRefreshing(of.companyId);
   const mark = (payment: Parameters<typeof markPaid>[2]) => refreshing(markPaid(of.companyId, of.invoiceId, payment));
-  if (of.paidOn) {
-    return (
-      <Action
-        title={t('billing.markUnpaid')}
-        about={of.number}
-        effect={t('billing.markUnpaidEffect')}
-        act={() => mark({ unpaid: true })}
-        signed={false}
-      />
-    );
-  }
-  return (
+  const overpaid = of.overpaidMicros !== '0';
+  const amount = money(overpaid ? of.overpaidMicros : of.outstandingMicros, of.currency);
+  const unpaid = of.paidOn && (
     <Action
-      title={t('billing.markPaid')}
+      title={t('billing.markUnpaid')}
       about={of.number}
-      effect={t('billing.markPaidEffect', { client: of.buyerName, amount: money(of.outstandingMicros, of.currency) })}
+      effect={t('billing.markUnpaidEffect')}
+      act={() => mark({ unpaid: true })}
+      signed={false}
+    />
+  );
+  if (unpaid && !overpaid && of.outstandingMicros === '0') return unpaid;
+  const paid = (
+    <Action
+      title={t(overpaid ? 'billing.markSettled' : 'billing.markPaid')}
+      about={of.number}
+      effect={t(overpaid ? 'billing.markSettledEffect' : 'billing.markPaidEffect', { client: of.buyerName, amount })}
       act={(_, fields) =>
         mark({ paidOn: String(fields.get('day')), reference: String(fields.get('reference')).trim() })
       }
@@ -130,6 +131,12 @@ export function MarkPaid({ of }: { of: Issued }): ReactNode {
         <input name="reference" maxLength={100} autoComplete="off" />
       </label>
     </Action>
+  );
+  return (
+    <>
+      {paid}
+      {unpaid}
+    </>
   );
 }
 
@@ -152,6 +159,7 @@ export function CancelInvoice({ of }: { of: Issued }): ReactNode {
 export function CreditInvoice({ of }: { of: Issued }): ReactNode {
   const t = useText();
   const refreshing = useRefreshing(of.companyId);
+  const amountIn = useAmountIn(of.currency);
   const credit = async (fields: FormData) => {
     const [lineId, amountMicros] = [String(fields.get('line') ?? ''), amountIn(fields, 'amount')];
     const request = {

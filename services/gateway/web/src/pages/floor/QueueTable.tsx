@@ -6,6 +6,7 @@ import { useNames } from '../../api/names';
 import { duration } from '../../format/duration';
 import { useFormats, useText } from '../../i18n/text';
 import { figuresOf, shown, type ServiceFigures } from '../../report/figures/serviceCounts';
+import { LevelCell } from './LevelCell';
 import { figuresOfRows, isTroubled, type QueueRow } from './queueRows';
 
 /** Healthy queues fill the table up to this many rows; the rest fold into one. */
@@ -39,7 +40,7 @@ export function QueueTable({ rows, total, unfolded, now }: Props): ReactNode {
           {column('floor.worstFirst', '')}
           {column('floor.waiting', 'narrow')}
           {column('floor.longest', 'narrow')}
-          {column('floor.level', '')}
+          {column('board.level', '')}
           {column('floor.target', 'wide tight')}
           {column('floor.trend', 'wide')}
           {column('floor.offered', 'wide narrow')}
@@ -107,7 +108,6 @@ function Cells(props: {
   now: number;
 }): ReactNode {
   const { rows, figures, own, now } = props;
-  const t = useText();
   const { number, percent, shortPercent } = useFormats();
   const waiting = rows.map((it) => it.queue).filter((it) => it.waitingCount > 0);
   const longest =
@@ -120,10 +120,7 @@ function Cells(props: {
         <b>{number(waiting.reduce((sum, it) => sum + it.waitingCount, 0))}</b>
       </td>
       <td className={own?.longWait ? 'missed' : ''}>{shown(longest, duration)}</td>
-      <td className={own?.atRisk ? 'missed short' : onTarget ? 'outcome' : ''}>
-        {shown(figures?.level, percent)}
-        {own?.atRisk && <span className="unseen">{t('floor.atRisk')}</span>}
-      </td>
+      <LevelCell today={figures?.level} row={own} onTarget={onTarget} />
       <td className="wide quiet">{own && shown(target, shortPercent)}</td>
       <td className="wide">{own?.today && <Trend of={own.today} target={target} atRisk={own.atRisk} />}</td>
       <td className="wide">{shown(figures?.offered, number)}</td>

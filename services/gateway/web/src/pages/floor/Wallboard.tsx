@@ -19,6 +19,7 @@ import type { State } from '../staff/activity';
 import { countByState } from './agents/rows';
 import { useAgentRows } from './agents/useAgentRows';
 import { siteName } from './Filter';
+import { LevelCell } from './LevelCell';
 import { useQueueRows, type QueueRow } from './queueRows';
 
 const QUEUE_COUNT_MAX = 5;
@@ -70,7 +71,7 @@ export function Wallboard(): ReactNode {
       <table aria-label={t('floor.queues')}>
         <thead>
           <tr>
-            {(['floor.worstFirst', 'floor.waiting', 'floor.longest', 'floor.level'] as const).map((id) => (
+            {(['floor.worstFirst', 'floor.waiting', 'floor.longest', 'board.level'] as const).map((id) => (
               <th key={id} scope="col">
                 {t(id)}
               </th>
@@ -85,7 +86,7 @@ export function Wallboard(): ReactNode {
               </th>
               <td>{number(row.queue.waitingCount)}</td>
               <td className={row.longWait ? 'missed short' : ''}>{longestWait([row], now)}</td>
-              <td className={row.atRisk ? 'missed short' : ''}>{shown(figuresOf(row.today?.counts).level, percent)}</td>
+              <LevelCell today={figuresOf(row.today?.counts).level} row={row} />
             </tr>
           ))}
         </tbody>

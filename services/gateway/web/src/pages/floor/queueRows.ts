@@ -13,6 +13,8 @@ export interface QueueRow {
   today: QueueToday | undefined;
   longWait: boolean;
   atRisk: boolean;
+  /** The service level of the last 30 minutes, when that and not today's raised the alert. */
+  recentLevel: number | undefined;
 }
 
 export const isTroubled = (row: QueueRow): boolean => row.longWait || row.atRisk || Boolean(row.queue.switched);
@@ -48,8 +50,12 @@ export function useQueueRows(
     );
     const chosenIds = team || channel ? new Set(chosen?.map((it) => it.queueId)) : undefined;
     const alerted = (kind: Alert['kind']) =>
-      new Set(alerts?.flatMap((it) => (it.kind === kind ? it.subjects : [])).map((it) => it.queueId));
+      new Map(alerts?.flatMap((it) => (it.kind === kind ? it.subjects : [])).map((it) => [it.queueId, it]));
     const [longWaits, atRisk] = [alerted('ALERT_KIND_LONG_WAIT'), alerted('ALERT_KIND_SERVICE_LEVEL')];
+    const recentLevel = (queueId: string) => {
+      const breach = atRisk.get(queueId);
+      return breach?.recent ? breach.levelBasisPoints / 10_000 : undefined;
+    };
     return (queues.all ?? [])
       .filter((it) => (!client || it.companyId === client) && (!chosenIds || chosenIds.has(it.queueId)))
       .map((queue): QueueRow => ({
@@ -57,6 +63,7 @@ export function useQueueRows(
         today: today.get(queue.queueId),
         longWait: longWaits.has(queue.queueId),
         atRisk: atRisk.has(queue.queueId),
+        recentLevel: recentLevel(queue.queueId),
       }))
       .toSorted(worstFirst);
   }, [queues.all, companies, roster, alerts, client, team, channel]);

@@ -23,9 +23,16 @@ export function useDocumentText() {
       title: (of: Issued) => t(isCredit(of) ? 'document.credit' : 'invoice.title', { month: month(of.month) }),
       state: (of: Issued) => {
         if (isCredit(of)) return t('document.isCredit');
-        if (of.state === 'INVOICE_STATE_CANCELLED') return t('document.cancelled');
+        const overpaid =
+          of.overpaidMicros !== '0' && t('document.overpaid', { amount: money(of.overpaidMicros, of.currency) });
+        if (of.state === 'INVOICE_STATE_CANCELLED')
+          return [t('document.cancelled'), overpaid].filter(Boolean).join(', ');
         const parts = [
           of.paidOn && t('document.paid', { day: calendarDay(of.paidOn) }),
+          of.paidOn &&
+            of.outstandingMicros !== '0' &&
+            t('document.outstanding', { amount: money(of.outstandingMicros, of.currency) }),
+          overpaid,
           of.overdue && t('document.overdue'),
           of.state === 'INVOICE_STATE_PARTLY_CREDITED' &&
             t('document.partly', { amount: money(of.creditedMicros, of.currency) }),

@@ -42,6 +42,10 @@ export const FIGURES = [
   'transferred',
   'consulted',
   'requeued_abandoned',
+  'no_answer_needed',
+  'spam',
+  'closed_unanswered',
+  'last_message_no_answer_needed',
   'missed',
 ] as const;
 export type Figure = (typeof FIGURES)[number];

@@ -8,7 +8,7 @@ import { maskedPhone } from '../../format/names';
 import { useFormats, useText } from '../../i18n/text';
 import type { Column } from '../../parts/DataTable';
 import { useCaller } from './caller';
-import { ORIGINS, translated } from './contactWords';
+import { ORIGINS, resultText, translated } from './contactWords';
 import { outcomeId } from './outcome';
 
 /** What a row tells of a call. Its time leads to its story. */
@@ -55,7 +55,12 @@ export function useContactColumns(company: string): Column<Contact>[] {
         wide: true,
       },
       { id: 'talked', title: t('column.talked'), cell: (it) => span(it.talkMs), figure: true },
-      { id: 'result', title: t('column.result'), cell: (it) => result(it.wrapUpCode) || '–', wide: true },
+      {
+        id: 'result',
+        title: t('column.result'),
+        cell: (it) => resultText(t, it, result(it.wrapUpCode)) || '–',
+        wide: true,
+      },
       {
         id: 'notes',
         title: t('column.notes'),

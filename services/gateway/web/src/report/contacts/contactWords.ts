@@ -33,9 +33,26 @@ export const ENTRIES: Words = {
   overflow: 'segment.overflow',
   transfer: 'segment.transfer',
   requeue: 'segment.requeue',
+  consultation: 'segment.consulted',
   callback: 'origin.callback',
   outbound: 'origin.outbound',
 };
+
+const COMPLETIONS: Words = {
+  no_answer_needed: 'completion.no_answer_needed',
+  spam: 'completion.spam',
+  unanswered: 'completion.unanswered',
+};
+
+/** A contact's result: why it got no reply, and the name of its wrap-up code. After a reply, a last "thanks" is no result. */
+export function resultText(
+  t: (id: MessageId) => string,
+  { completionResult, agentMessageCount }: { completionResult: string; agentMessageCount: number },
+  codeName: string,
+): string {
+  const served = completionResult === 'no_answer_needed' && agentMessageCount > 0;
+  return [served ? '' : translated(t, COMPLETIONS, completionResult), codeName].filter(Boolean).join(' · ');
+}
 
 /** A word in the reader's language; itself when the portal does not know it. */
 export function translated(t: (id: MessageId) => string, words: Words, word: string): string {

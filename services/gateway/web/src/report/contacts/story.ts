@@ -13,6 +13,8 @@ const SENTENCES: Record<string, MessageId> = {
   ContactConnected: 'story.connected',
   LegHeld: 'story.held',
   LegRetrieved: 'story.retrieved',
+  ConversationInterrupted: 'story.interrupted',
+  ConversationResumed: 'story.resumed',
   ContactDisconnected: 'story.disconnected',
   ContactAbandoned: 'story.abandoned',
   ContactFlowedOut: 'story.flowedOut',

@@ -16,6 +16,9 @@ export interface Tally {
   handled: number;
   transferred: number;
   outbound: number;
+  /** The contacts that the service level counts, and those of them that were served in time. */
+  counted: number;
+  served: number;
   /** The ratios are `null` when there was nothing to measure. */
   serviceLevel: number | null;
   transferRate: number | null;
@@ -24,7 +27,7 @@ export interface Tally {
   longestWaitMs: number | null;
 }
 
-/** The definition of service level that reports show. Its numerator is what was answered in time. */
+/** The definition of service level for a client without an agreed one. Its numerator is what was answered in time. */
 export const USUAL = 'genesys';
 
 const count = (value: string | undefined) => Number(value ?? 0);
@@ -33,14 +36,16 @@ const count = (value: string | undefined) => Number(value ?? 0);
 export function tallyOf(figures?: Figures): Tally {
   const metric = (name: string, variant?: string) =>
     figures?.metrics.find((it) => it.metric === name && (!variant || it.variant === variant));
-  const ratio = (name: string, variant?: string) => {
-    const found = metric(name, variant);
+  const ratio = (name: string) => {
+    const found = metric(name);
     return found && found.denominator !== '0' ? Number(found.numerator) / Number(found.denominator) : null;
   };
   const entered = count(figures?.enteredCount);
   const answered = count(figures?.answeredCount);
   const waiting = count(figures?.waitingCount);
   const inTime = count(metric('service_level', USUAL)?.numerator);
+  const level = figures?.serviceLevel ?? metric('service_level', USUAL);
+  const [served, counted] = [count(level?.numerator), count(level?.denominator)];
   return {
     entered,
     answered,
@@ -52,7 +57,9 @@ export function tallyOf(figures?: Figures): Tally {
     handled: count(figures?.handledCount),
     transferred: count(figures?.transferredCount),
     outbound: count(figures?.outboundCount),
-    serviceLevel: ratio('service_level', USUAL),
+    counted,
+    served,
+    serviceLevel: counted > 0 ? served / counted : null,
     transferRate: ratio('transfer_rate'),
     speedOfAnswerMs: ratio('average_speed_of_answer'),
     handlingMs: ratio('average_handling_time'),

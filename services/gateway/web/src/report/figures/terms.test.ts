@@ -108,8 +108,8 @@ test('a row is marked only when it is a day that the term counts alike, and belo
       ],
     }),
   ];
-  const tally = { inTime: 7, answered: 9, abandoned: 1 };
+  const tally = { served: 7, counted: 10 };
   expect(belowAgreed(terms, day, tally)).toBe(true);
-  expect(belowAgreed(terms, day, { ...tally, inTime: 8 })).toBe(false);
+  expect(belowAgreed(terms, day, { ...tally, served: 8 })).toBe(false);
   expect(belowAgreed(terms, { ...day, to: day.to + DAY }, tally)).toBe(false);
 });

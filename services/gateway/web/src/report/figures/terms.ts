@@ -53,8 +53,7 @@ export function margin(term: Term, of: TermValue | undefined, measure = amount):
 export function belowAgreed(terms: Term[], { from, to }: Span, tally: Tally): boolean {
   return terms.some((term) => {
     const value = term.days.find((it) => Number(it.fromMs) === from && Number(it.toMs) === to)?.value;
-    const same =
-      Number(value?.numerator) === tally.inTime && Number(value?.denominator) === tally.answered + tally.abandoned;
+    const same = Number(value?.numerator) === tally.served && Number(value?.denominator) === tally.counted;
     return term.metric === 'service_level' && same && (margin(term, value) ?? 0) < 0;
   });
 }

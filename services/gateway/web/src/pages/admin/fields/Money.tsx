@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react';
 
+import { readAmount } from '../../../format/typed';
 import { useFormats, useText } from '../../../i18n/text';
 import { textOf, type Item } from '../changes/edits';
 import { useWords } from '../changes/words';
@@ -7,7 +8,7 @@ import { DraftInput, Labelled, Options, type FieldProps } from './Fields';
 import { useBound, usePlace } from './scope';
 
 /** An amount in the JSON of a definition. */
-export const AMOUNT = /("(?:price|amount|flat|monthly_minimum)":"\S* )([A-Z]{3})/g;
+export const AMOUNT = /("(?:price|amount|flat|monthly_minimum)":"[^ "]* )([A-Z]{3})/g;
 
 export const currencyOf = ({ value }: Item) => [...JSON.stringify(value).matchAll(AMOUNT)][0]?.[2] ?? 'EUR';
 
@@ -22,15 +23,27 @@ export function MoneyField({ per, ...props }: FieldProps & { per?: string[] }): 
   const unit = rest.join(' ') || (per?.[0] ?? '');
   const store = (number: string, of: string) =>
     bound.set(number || per ? `${number} ${currency} ${of}`.trimEnd() : undefined);
+  // Text that is no amount is stored as one word, which the server refuses.
+  const change = (text: string) => {
+    // `1.` is on the way to `1.5`.
+    const read = readAmount(text.replace(/(?<=\d)[.,]$/, ''), currency, mark);
+    store(
+      'problem' in read ? text.replaceAll(/\s/g, '\u00a0').replace(/^(\d+\.\d+)$/, '$1\u00a0') : read.decimal,
+      unit,
+    );
+  };
+  const plain = /^-?\d+(\.\d+)?$/.test(amount);
+  const read = amount && !plain ? readAmount(amount, currency, mark) : undefined;
+  const own = read && 'problem' in read && t(`amount.${read.problem}`, { text: amount.trim(), currency });
   return (
-    <Labelled {...props} bound={bound}>
+    <Labelled {...props} bound={own ? { ...bound, all: [own] } : bound}>
       {(control) => (
         <div className="with-unit">
           <DraftInput
             {...control}
             inputMode="decimal"
-            value={amount.replace('.', mark)}
-            change={(it) => store(it.replaceAll(/\s/g, '').replace(mark, '.'), unit)}
+            value={plain ? amount.replace('.', mark) : amount}
+            change={change}
           />
           <span className="quiet">{currency}</span>
           {per && (

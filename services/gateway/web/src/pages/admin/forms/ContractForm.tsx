@@ -20,8 +20,10 @@ import {
 } from '../fields/Fields';
 import { ChipsField, More, Rows } from '../fields/Groups';
 import { SingleDateField, WeekField } from '../fields/Hours';
+import { incrementsOf } from '../fields/increments';
 import { AMOUNT, currencyOf, MoneyField } from '../fields/Money';
 import { Part, useBound, usePlace } from '../fields/scope';
+import { FirstSecondNotice, PriceExample } from './PriceExample';
 import { QueuesField } from './SmallForms';
 
 const TIMED = ['per minute', 'per hour'];
@@ -115,8 +117,9 @@ export function ContractForm(): ReactNode {
             <WordField k="unit" of="talk_time work_time signed_in_time" required />
             <MoneyField k="price" per={TIMED} />
             <MoneyField k="monthly_minimum" />
-            <SpanField k="first_increment" />
             <SpanField k="increment" />
+            <SpanField k="first_increment" fallback={incrementsOf(value)[1] / 1000} />
+            {value.unit !== 'signed_in_time' && <PriceExample of={value} />}
             <p className="whole">
               <button
                 type="button"
@@ -226,6 +229,8 @@ function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] 
       </Labelled>
       {passed ? <PercentField k="charged" fallback={100} /> : <MoneyField k="price" per={timed ? TIMED : COUNTED} />}
       {timed && <SpanField k="increment" fallback={1} />}
+      {timed && <FirstSecondNotice of={of} />}
+      {of.measure === 'contact_time' && <PriceExample of={of} />}
       {(textOf(of.measure).endsWith('results') || textsOf(of.wrap_up_codes).length > 0) && (
         <ChipsField k="wrap_up_codes" options={codes} />
       )}
@@ -238,7 +243,7 @@ function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] 
               empty={t('setup.contract.usual')}
             />
           )}
-          {timed && <SpanField k="first_increment" fallback={1} />}
+          {timed && <SpanField k="first_increment" fallback={incrementsOf(of)[1] / 1000} />}
           {timed && <WordField k="rounding" of="up nearest" />}
           {![...OF_MESSAGES, ...OF_CAMPAIGNS].includes(textOf(of.measure)) && <SpanField k="short" />}
           {quantity('free')}

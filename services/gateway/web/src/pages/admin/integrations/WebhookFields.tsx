@@ -13,6 +13,7 @@ const EVENTS = [
   'contact.connected',
   'contact.transferred',
   'contact.abandoned',
+  'contact.closed_unanswered',
   'contact.ended',
   'voicemail.received',
   'message.received',

@@ -92,7 +92,7 @@ export function NewItem({ kind, client, title, done }: Props): ReactNode {
     const name = NUMBERED.has(kind) ? number || 'withheld' : text('name') || setup.name(owner);
     const fields = blank(setup, kind, name, owner);
     if (kind === 'contract')
-      fields.prices = [{ name: t('setup.contract.calls'), measure: 'contact_time', price: '0.00 EUR per minute' }];
+      fields.prices = [{ name: t('setup.contract.firstPrice'), measure: 'contact_time', price: '0.00 EUR per minute' }];
     const key = kind === 'contract' ? `${textOf(fields.id)}/1` : textOf(fields.id) || name;
     const [queue, flow] = [setup.newId('queue', name), setup.newId('flow', name)];
     const [inbox, inboxQueue] = kind === 'inbox' ? inboxParts(setup, text('transport') as InboxKind, name, owner) : [];

@@ -17,7 +17,7 @@ import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { LegQuality } from '../../../report/audio/LegQuality';
 import { useCaller } from '../../../report/contacts/caller';
-import { CHANNELS, ORIGINS, translated } from '../../../report/contacts/contactWords';
+import { CHANNELS, ORIGINS, resultText, translated } from '../../../report/contacts/contactWords';
 import { outcomeId } from '../../../report/contacts/outcome';
 import { Recordings } from '../../../report/recordings/Recordings';
 import { counted, merged, phases } from '../../../report/contacts/seconds';
@@ -95,7 +95,7 @@ function Particulars({ company, of }: { company: string; of: Contact }): ReactNo
     [t('column.dialled'), phone(of.dialled)],
     [t('column.subject'), of.about?.subject ?? ''],
     [t('column.queue'), name(of.queueId)],
-    [t('column.result'), result(of.wrapUpCode)],
+    [t('column.result'), resultText(t, of, result(of.wrapUpCode))],
   ];
   return (
     <dl className="particulars">

@@ -14,7 +14,7 @@ import { Words } from './Words';
 
 interface Props {
   company: string;
-  what: 'contacts' | 'intervals';
+  what: 'contacts' | 'intervals' | 'company_intervals';
   filter: ContactFilter;
   /** The time that the list covers; `null` where it is open. */
   fromMs: number | null;

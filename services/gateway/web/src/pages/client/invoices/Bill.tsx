@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late, type Read } from '../../../parts/Late';
 import { LiveAge } from '../../../parts/LiveAge';
-import { undecided, type Bill as Shown } from '../../../report/billing/bill';
+import { isCredit, undecided, type Bill as Shown } from '../../../report/billing/bill';
 import { useLineText } from '../../../report/billing/lineText';
 import { useDocumentText } from '../../../report/billing/useDocumentText';
 import { Downloads, RunningDownload } from './Downloads';
@@ -32,6 +32,13 @@ export function Bill({ company, bill, read, line }: Props): ReactNode {
     );
   }
   const { issued, currency } = bill;
+  const total = !issued
+    ? 'invoice.totalNow'
+    : isCredit(issued)
+      ? 'invoice.totalCredited'
+      : issued.paidOn
+        ? 'invoice.totalPaid'
+        : 'invoice.total';
   return (
     <section className={issued ? 'bill issued' : 'bill'}>
       <h1>{issued ? document.title(issued) : t('invoice.title', { month: month(bill.month) })}</h1>
@@ -68,14 +75,26 @@ export function Bill({ company, bill, read, line }: Props): ReactNode {
         ))}
         {bill.totalMicros && (
           <>
-            <dt className="total">{t(issued ? 'invoice.total' : 'invoice.totalNow')}</dt>
+            <dt className="total">{t(total)}</dt>
             <dd className="total">{money(bill.totalMicros, currency)}</dd>
           </>
         )}
       </dl>
       {!issued && bill.lines.length > 0 && <RunningDownload company={company} month={bill.month} />}
-      {issued ? <Downloads company={company} of={issued} /> : <p className="small quiet">{t('invoice.later')}</p>}
+      {issued ? (
+        <Downloads company={company} of={issued} translation />
+      ) : (
+        <p className="small quiet">{t('invoice.later')}</p>
+      )}
       <p className="foot">
+        {!issued?.correctsInvoiceId && (
+          <>
+            <Link to="/$company/invoices/$month/reconciliation" params={{ company, month: bill.month }}>
+              {t('reconciliation.link')}
+            </Link>
+            {' · '}
+          </>
+        )}
         <Link to="/$company/invoices" params={{ company }}>
           {t('invoice.all')}
         </Link>
@@ -105,18 +124,22 @@ function Particulars({ company, bill }: { company: string; bill: Shown }): React
   const { issued } = bill;
   if (!issued) return null;
   const days = { number: issued.number, issued: calendarDay(issued.issuedOn), due: calendarDay(issued.dueOn) };
+  const related = (id: string, title: string) =>
+    id && (
+      <p>
+        <Link to="/$company/invoices/$month" params={{ company, month: id }}>
+          {title}
+        </Link>
+      </p>
+    );
   return (
     <>
       <p className="quiet">{t(issued.dueOn ? 'document.due' : 'document.issued', days)}</p>
       {(issued.state !== 'INVOICE_STATE_ISSUED' || issued.paidOn || issued.overdue) && <p>{document.state(issued)}</p>}
       {issued.reason && <p className="quiet">{issued.reason}</p>}
-      {issued.correctsInvoiceId && (
-        <p>
-          <Link to="/$company/invoices/$month" params={{ company, month: issued.correctsInvoiceId }}>
-            {t('document.corrects')}
-          </Link>
-        </p>
-      )}
+      {related(issued.correctsInvoiceId, t('document.corrects'))}
+      {related(issued.replacesInvoiceId, t('document.replaces'))}
+      {related(issued.replacementInvoiceId, t('document.replacement'))}
     </>
   );
 }

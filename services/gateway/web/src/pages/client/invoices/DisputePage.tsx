@@ -2,7 +2,7 @@ import './invoice.css';
 
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { Link, useParams } from '@tanstack/react-router';
-import { useMemo, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 
 import {
   answerDispute,
@@ -12,22 +12,17 @@ import {
   type Dispute,
 } from '../../../api/billing/disputes';
 import { documentQuery, type Issued } from '../../../api/billing/invoices';
-import { useNames } from '../../../api/names';
 import { absent } from '../../../api/problem';
 import { useLanguage } from '../../../app/shell/Language';
 import { Missing } from '../../../app/routes/Missing';
 import { useMay } from '../../../app/session';
 import { useTitle } from '../../../app/title';
-import { duration } from '../../../format/duration';
-import { exact, sum } from '../../../format/money';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
-import { Amount, amountIn } from '../../../parts/Amount';
-import { DataTable, type Column } from '../../../parts/DataTable';
+import { Amount, useAmountIn } from '../../../parts/Amount';
 import { Late } from '../../../parts/Late';
 import { isOpen, useDisputeText } from '../../../report/billing/useDisputeText';
-
-type Item = Dispute['evidence'][number];
+import { RecordedItems } from './RecordedItems';
 
 /** One objection: the claim, what it is about, and the answer. */
 export function DisputePage(): ReactNode {
@@ -114,6 +109,7 @@ function DisputeActions({ company, of }: { company: string; of: Dispute }): Reac
   const { money } = useFormats();
   const queries = useQueryClient();
   const [mayDispute, mayAnswer] = [useMay('dispute'), useMay('answer')];
+  const amountIn = useAmountIn(currency);
   const done = async (request: Promise<unknown>) => {
     await request;
     await Promise.all([
@@ -161,53 +157,18 @@ function DisputeActions({ company, of }: { company: string; of: Dispute }): Reac
 
 /** The items as they were when it was opened. */
 function Evidence({ company, of }: { company: string; of: Dispute }): ReactNode {
-  const { currency } = of;
   const t = useText();
-  const { moment, exactMoney, number } = useFormats();
-  const name = useNames(company);
-  const columns = useMemo(
-    (): Column<Item>[] => [
-      {
-        id: 'ended',
-        title: t('column.ended'),
-        cell: (it) =>
-          it.contactId ? (
-            <Link to="/$company/calls/$contact" params={{ company, contact: it.contactId }} data-row="">
-              {moment(it.occurredAtMs)}
-            </Link>
-          ) : (
-            moment(it.occurredAtMs)
-          ),
-        by: (it) => Number(it.occurredAtMs),
-      },
-      { id: 'agent', title: t('column.agent'), cell: (it) => (it.agentId ? name(it.agentId) : '–') },
-      { id: 'charged', title: t('column.charged'), cell: (it) => duration(Number(it.billedMs)), figure: true },
-      {
-        id: 'cost',
-        title: t('column.cost'),
-        cell: (it) => exactMoney(exact(it.exactAmount), currency),
-        figure: true,
-      },
-    ],
-    [t, company, moment, exactMoney, currency, name],
-  );
+  const { number } = useFormats();
   const all = Number(of.evidenceCount);
   const shown = of.evidence.length;
   if (shown === 0) return null;
-  const total = exactMoney(sum(of.evidence.map((it) => exact(it.exactAmount))), currency);
   return (
     <section>
       <h2>{t('dispute.evidence')}</h2>
       <p className="quiet">
         {shown < all ? t('dispute.first', { shown: number(shown), all: number(all) }) : t('dispute.asItWas')}
       </p>
-      <DataTable
-        label={t('dispute.evidence')}
-        columns={columns}
-        rows={of.evidence}
-        id={(it) => it.itemId}
-        total={{ ended: t('items.all', { count: shown, number: number(shown) }), cost: total }}
-      />
+      <RecordedItems company={company} label={t('dispute.evidence')} items={of.evidence} currency={of.currency} />
     </section>
   );
 }

@@ -6,7 +6,7 @@ import { disputesQuery, openDispute } from '../../../api/billing/disputes';
 import { useMay } from '../../../app/session';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
-import { Amount, amountIn } from '../../../parts/Amount';
+import { Amount, useAmountIn } from '../../../parts/Amount';
 
 interface Props {
   company: string;
@@ -23,6 +23,7 @@ export function DisputeThis({ company, bill, line, contact = '' }: Props): React
   const queries = useQueryClient();
   const navigate = useNavigate();
   const may = useMay('dispute');
+  const amountIn = useAmountIn(bill.currency);
   if (!may) return null;
   const act = async (fields: FormData) => {
     const wanted = {

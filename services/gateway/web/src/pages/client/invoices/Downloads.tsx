@@ -8,19 +8,27 @@ import { Why } from '../../../parts/Why';
 
 const WORDS = { PDF: 'document.pdf', UBL: 'document.xml', CSV: 'document.lines', ITEMS: 'document.items' } as const;
 
-/** A document as files; a credit note has no items. */
-export function Downloads({ company, of }: { company: string; of: Issued }): ReactNode {
+/** A document's files as they were issued, and with `translation` its PDF in the reader's language. A credit note has no items. */
+export function Downloads(props: { company: string; of: Issued; translation?: boolean }): ReactNode {
+  const { company, of, translation = false } = props;
   const t = useText();
   const { language } = useLanguage();
-  const saving = useMutation({ mutationFn: (form: Form) => saveDocument(company, of, form, language) });
+  const saving = useMutation({
+    mutationFn: ([form, wanted]: [Form, string]) => saveDocument(company, of, form, wanted),
+  });
   const forms = (Object.keys(FORMS) as Form[]).filter((form) => form !== 'ITEMS' || !of.correctsInvoiceId);
   return (
     <div className="acts downloads" role="group" aria-label={t('document.download', { number: of.number })}>
       {forms.map((form) => (
-        <button key={form} type="button" disabled={saving.isPending} onClick={() => saving.mutate(form)}>
+        <button key={form} type="button" disabled={saving.isPending} onClick={() => saving.mutate([form, ''])}>
           {t(WORDS[form])}
         </button>
       ))}
+      {translation && (
+        <button type="button" disabled={saving.isPending} onClick={() => saving.mutate(['PDF', language])}>
+          {t('document.translation')}
+        </button>
+      )}
       <span role="alert" className="missed small">
         <Why of={saving.error} />
       </span>

@@ -12,8 +12,9 @@ import { Missing } from '../../../app/routes/Missing';
 import { useTitle } from '../../../app/title';
 import { useFormats, useText } from '../../../i18n/text';
 import type { Read } from '../../../parts/Late';
-import { documentOf, ofDocument, ofRunning, type Bill as Shown } from '../../../report/billing/bill';
+import { documentOf, isCredit, ofDocument, ofRunning, type Bill as Shown } from '../../../report/billing/bill';
 import { Bill } from './Bill';
+import { CreditedLine } from './CreditedLine';
 import { ItemOfLine } from './ItemOfLine';
 import { LineItems } from './LineItems';
 
@@ -27,10 +28,12 @@ export function InvoicePage(): ReactNode {
   useTitle(bill ? t('invoice.title', { month: month(bill.month) }) : t('nav.invoices'));
   if (!bill && read.error instanceof Problem && read.error.status === 404) return <Missing />;
   const line = bill?.lines.find((it) => it.lineId === search.line) ?? bill?.lines[0];
-  const shown = bill && line && { company, bill, line };
+  const note = bill?.issued && isCredit(bill.issued) ? bill.issued : null;
+  const shown = bill && line && !note && { company, bill, line };
   return (
     <main id="main" className="bill-page">
       <Bill company={company} bill={bill} read={read} line={line?.lineId} />
+      {note && line && <CreditedLine company={company} note={note} line={line} />}
       {shown && <LineItems key={line.lineId} {...shown} chosen={search.item} />}
       {shown && search.item && <ItemOfLine key={search.item} {...shown} itemId={search.item} />}
     </main>

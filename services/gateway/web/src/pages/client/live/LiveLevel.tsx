@@ -10,8 +10,7 @@ export function LiveLevel({ of }: { of: Figures }): ReactNode {
   const today = tallyOf(of);
   const level = today.serviceLevel;
   if (level === null) return null;
-  const whole = today.answered + today.abandoned;
-  const values = { level: <b>{percent(level)}</b>, part: number(today.inTime), whole: number(whole) };
+  const values = { level: <b>{percent(level)}</b>, part: number(today.served), whole: number(today.counted) };
   return (
     <p className="lead">
       <Text id="live.level" values={values} />

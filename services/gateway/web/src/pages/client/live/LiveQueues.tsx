@@ -3,8 +3,8 @@ import './live.css';
 import type { ReactNode } from 'react';
 
 import type { LiveQueue } from '../../../api/reports/reporting';
-import { duration } from '../../../format/duration';
 import { useText } from '../../../i18n/text';
+import { ExpectedWait } from '../../../parts/ExpectedWait';
 import { Since } from '../../../parts/Since';
 
 /** Each queue of a client, live: how many contacts wait, and the expected wait of the next one. */
@@ -29,11 +29,10 @@ export function LiveQueues({ queues }: { queues: LiveQueue[] }): ReactNode {
               <Since at={it.longestWaitingSinceMs} />
             </td>
             <td>
-              {Number(it.expectedWaitMs) >= 1000
-                ? t('queue.upTo', { time: duration(Number(it.expectedWaitMs)) })
-                : it.readyAgentCount > 0
-                  ? t('live.atOnce')
-                  : '–'}
+              <ExpectedWait
+                ms={it.expectedWaitUnknown ? undefined : it.expectedWaitMs}
+                longestSince={it.longestWaitingSinceMs}
+              />
             </td>
           </tr>
         ))}

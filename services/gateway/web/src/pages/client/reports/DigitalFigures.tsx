@@ -5,6 +5,7 @@ import type { ReactNode } from 'react';
 import type { Figures } from '../../../api/reports/reporting';
 import { duration } from '../../../format/duration';
 import { useFormats, useText } from '../../../i18n/text';
+import { Figures as FigureList } from '../../../parts/Figures';
 import type { CallSearch } from '../../../report/contacts/calls';
 import { CallsLink } from '../../../report/contacts/CallsLink';
 
@@ -104,6 +105,37 @@ export function ResponseTimes({ of }: { of: Figures }): ReactNode {
         </tbody>
       </table>
       <p className="foot small quiet">{t('responses.note')}</p>
+    </section>
+  );
+}
+
+/** The contacts that agents completed without a reply, by result. */
+export function Completions({ company, of, calls }: { company: string; of: Figures; calls: CallSearch }): ReactNode {
+  const t = useText();
+  const { number } = useFormats();
+  const times = (kind: string) => of.responses.find((it) => it.kind === kind);
+  const counts = [
+    ['no_answer_needed', Number(of.noAnswerNeededCount)],
+    ['spam', Number(of.spamCount)],
+    ['closed_unanswered', Number(times('resolution')?.closedUnansweredCount)],
+    ['last_message_no_answer_needed', Number(times('next_response')?.noAnswerNeededCount)],
+  ] as const;
+  const figures = counts
+    .filter(([, count]) => count > 0)
+    .map(([figure, count]) => ({
+      word: t(`figure.${figure}`),
+      figure: (
+        <CallsLink company={company} of={{ ...calls, figure }}>
+          {number(count)}
+        </CallsLink>
+      ),
+    }));
+  if (figures.length === 0) return null;
+  return (
+    <section>
+      <h2>{t('completion.title')}</h2>
+      <FigureList of={figures} />
+      <p className="foot small quiet">{t('completion.note')}</p>
     </section>
   );
 }

@@ -13,7 +13,7 @@ import { USUAL } from '../../../report/figures/tally';
 import { AgreedTerms } from './AgreedTerms';
 import { Comparison } from './Comparison';
 import { Corrections } from './Corrections';
-import { ChannelMix, ResponseTimes } from './DigitalFigures';
+import { ChannelMix, Completions, ResponseTimes } from './DigitalFigures';
 import type { Period } from './period';
 import { Counts, Results } from './ReportCounts';
 import { callsOfReport, type Asked } from './reported';
@@ -57,6 +57,7 @@ export default function ReportDetails({ company, report, period, asked, terms }:
       <Results company={company} calls={calls} />
       {figures && <ChannelMix company={company} of={figures} calls={calls} />}
       {figures && <ResponseTimes of={figures} />}
+      {figures && <Completions company={company} of={figures} calls={calls} />}
       {figures && <Waits of={figures} />}
       {figures && <Metrics of={figures.metrics.filter((it) => !SHOWN_APART.test(it.metric))} terms={terms?.data} />}
       <State of={report} />

@@ -1,7 +1,7 @@
 import './reports.css';
 
 import { useQuery } from '@tanstack/react-query';
-import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { lazy, Suspense, useMemo, type ReactNode } from 'react';
 
 import { judgedQuery } from '../../../api/reports/reporting';
@@ -10,7 +10,7 @@ import { useMay } from '../../../app/session';
 import { useTitle } from '../../../app/title';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
-import { asOfMs, periodOf } from './period';
+import { asOfMs, isMonth, periodOf } from './period';
 import { ReportControls } from './ReportControls';
 import { ReportFigures } from './ReportFigures';
 import { periodText, useReport, type Asked } from './reported';
@@ -37,20 +37,26 @@ export function Reports(): ReactNode {
   };
   const read = useReport(company, period, asked);
   const report = read.data;
-  // The exported quarter-hours are by queue, and as they are known now.
+  // The exported quarter-hours are those of a queue or of the company, as they are known now.
   const exportable = useMay('export') && !asked.agent && !asked.asOfMs && Boolean(report?.rows.length);
   // Terms are about the whole company, as it is known now.
   const judged = !asked.queue && !asked.agent && !asked.asOfMs;
   const terms = useQuery({ ...judgedQuery(company, periodText(period), period.toMs < now), enabled: judged });
+  const reconcilable = useMay('invoices') && judged && isMonth(period);
   return (
     <main id="main" className="page">
       <div className="heading">
         <h1>{t('nav.reports')}</h1>
+        {reconcilable && (
+          <Link to="/$company/invoices/$month/reconciliation" params={{ company, month: periodText(period) }}>
+            {t('reconciliation.link')}
+          </Link>
+        )}
         {exportable && (
           <Suspense>
             <ExportList
               company={company}
-              what="intervals"
+              what={asked.queue ? 'intervals' : 'company_intervals'}
               filter={{ queueId: asked.queue }}
               fromMs={period.fromMs}
               toMs={period.toMs}

@@ -1,7 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
-import { desk, draftOwner, drafts, type Slot } from '../../../api/desk/desk';
+import { desk, draftOwner, drafts, type CompletionResult, type Slot } from '../../../api/desk/desk';
 import { Problem } from '../../../api/problem';
 import { useText } from '../../../i18n/text';
 import { Refusal } from '../../../parts/Why';
@@ -41,13 +41,23 @@ export function DigitalControls({ agentId, slot, dock, lastSeenNumber }: Props):
     void queries.invalidateQueries({ queryKey: ['desk thread', agentId, contactId] });
     throw new Refusal(t('thread.staleComplete'));
   };
-  const complete = () =>
-    drafts.saveThen(draftOwner(agentId, slot), () => desk.complete(agentId, contactId, lastSeenNumber).catch(refused));
+  const complete = (result?: CompletionResult) => () =>
+    drafts.saveThen(draftOwner(agentId, slot), () =>
+      desk.complete(agentId, contactId, lastSeenNumber, result).catch(refused),
+    );
   const title = t(lastSeenNumber && slot.channel === 'CHANNEL_CHAT' ? 'thread.endChat' : 'desk.complete');
   return (
     <>
       <Control title={t('transfer.open')} icon="transfer" shortcut="Alt+T" {...dock.toggle('transfer')} />
-      <Command key="complete" title={title} act={complete} className={lastSeenNumber ? '' : 'main'} shortcut="Alt+W" />
+      <Command
+        key="complete"
+        title={title}
+        act={complete()}
+        className={lastSeenNumber ? '' : 'main'}
+        shortcut="Alt+W"
+      />
+      <Command title={t('desk.noAnswerNeeded')} act={complete('COMPLETION_RESULT_NO_ANSWER_NEEDED')} />
+      <Command title={t('desk.spam')} act={complete('COMPLETION_RESULT_SPAM')} />
     </>
   );
 }

@@ -10,12 +10,12 @@ import { queuesQuery } from '../../../api/queries';
 import { Missing } from '../../../app/routes/Missing';
 import { useTitle } from '../../../app/title';
 import { useText } from '../../../i18n/text';
+import { ExpectedWait } from '../../../parts/ExpectedWait';
 import { Figures } from '../../../parts/Figures';
 import { Late } from '../../../parts/Late';
 import { LiveAge } from '../../../parts/LiveAge';
 import { Since } from '../../../parts/Since';
 import { QueueSwitches } from './QueueSwitches';
-import { useExpected } from './expected';
 import { Waiting } from './Waiting';
 
 /** One queue: its waiting contacts in order, and why each still waits. */
@@ -52,7 +52,7 @@ export function QueuePage(): ReactNode {
 
 function Counts({ of }: { of: Queue }): ReactNode {
   const t = useText();
-  const expected = useExpected()(of.expectedWait?.p80Ms);
+  const expected = <ExpectedWait ms={of.expectedWait?.p80Ms} longestSince={of.longestWaitingSinceMs} />;
   return (
     <Figures
       of={[

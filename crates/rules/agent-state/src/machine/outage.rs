@@ -1,0 +1,48 @@
+//! Records the time in which agent-state did not run or had no leader.
+
+use super::{ApplyContext, DueTimer, Machine};
+use crate::{FEATURE_LEVEL_OUTAGES, OUTAGE_AFTER};
+use trunkline_model::facts::{AgentFact, OutageCause};
+use trunkline_model::vocabulary::{AgentId, NodeId, Timestamp};
+
+impl Machine {
+    pub(super) fn was_down_until(&self, at: Timestamp) -> bool {
+        self.state.feature_level >= FEATURE_LEVEL_OUTAGES && at.since(self.state.now) > OUTAGE_AFTER
+    }
+
+    /// Advances the time to `until`. The deadlines of the gap fire inside the outage, so a wrap-up that runs out there is no work.
+    pub(super) fn pass_outage(&mut self, turn: &mut ApplyContext, until: Timestamp) {
+        let (cause, since) = (OutageCause::Cluster, self.state.now);
+        self.post_for_sessions(turn, |agent_id| AgentFact::OutageBegan { agent_id, cause, since });
+        self.spare_channels(until);
+        self.state.now = until;
+        self.settle(turn);
+        self.post_for_sessions(turn, |agent_id| AgentFact::OutageEnded { agent_id, cause });
+    }
+
+    /// Extends the leases of channels that would lapse in the gap, as an election does. A call ends with its process, but a chat can
+    /// go on with its agent.
+    fn spare_channels(&mut self, until: Timestamp) {
+        let gap = until.since(self.state.now);
+        for (resource, lease) in &mut self.state.leases {
+            let of_channels = NodeId::of_lease(resource).is_some_and(|it| it.channels_cell().is_some());
+            if let Some(holding) = lease.holding.as_mut().filter(|it| of_channels && it.expires_at <= until) {
+                holding.expires_at = holding.expires_at + gap;
+                self.timers.set(DueTimer::Lease(resource.clone()), holding.expires_at);
+                self.touched.leases.insert(resource.clone());
+            }
+        }
+    }
+
+    /// Posts a fact for each agent that is signed in.
+    fn post_for_sessions(&mut self, turn: &mut ApplyContext, fact: impl Fn(AgentId) -> AgentFact) {
+        let signed_in = self.state.agents.values().filter(|it| it.session.is_some());
+        turn.traceparent.clear();
+        for agent_id in signed_in.map(|it| it.agent_id.clone()).collect::<Vec<_>>() {
+            self.change(turn, &agent_id, self.state.now, |_, moment| {
+                moment.unseen = true;
+                moment.facts.push(fact(agent_id.clone()));
+            });
+        }
+    }
+}

@@ -1,0 +1,132 @@
+//! The ledger of an earlier release is measured again, once, whatever becomes of the process or its store.
+
+use trunkline_billing_api::v1::{MeasureRule, RatedItem};
+use trunkline_model::vocabulary::{InputPosition, Position};
+use trunkline_runtime_host::store_host::StoreService;
+
+use super::*;
+use crate::hosting::HostedLedger;
+
+fn payer() -> CompanyId {
+    company(UsageUnit::WorkTime)
+}
+
+impl World {
+    /// Three calls in which the customer's phone rings for 50 s and the conversation takes 30 s, with the items of an owner that
+    /// counted both.
+    async fn of_an_earlier_release(dir: &Path) -> Self {
+        let mut world = World::new(dir).await;
+        world.define(-1_000).await;
+        let mut items = Vec::new();
+        for n in 1..=3 {
+            let (call, at) = (Call { company_id: payer(), ..call(n) }, i64::from(n) * 100_000);
+            world.contacts.write(at, [call.arrived(), call.placed()]).await;
+            world.agents.write(at, [call.reserved(), call.accepted()]).await;
+            world.contacts.write(at + 50_000, [call.connected()]).await;
+            world.leave(at + 80_000, &call).await;
+            items.push(BillingFact::UsageRated {
+                item_id: id(&format!("itm_w-c{n}")),
+                company_id: payer(),
+                contract_id: id("ctr_work-time"),
+                contract_version: 1,
+                unit: UsageUnit::WorkTime,
+                contact_id: Some(call.contact_id),
+                agent_id: Some(call.agent_id),
+                session_id: None,
+                measured_ms: Millis(80_000),
+                billed_ms: Millis(120_000),
+                outage_ms: Millis::ZERO,
+                price: euros("0.62"),
+                price_per_ms: Millis(60_000),
+                occurred_at: Timestamp(START + at + 80_000),
+                causes: vec![id("evt_accepted"), id("evt_released")],
+            });
+        }
+        let mut consumed = Vec::new();
+        for log in [LogName::Contacts, LogName::Agents] {
+            let position: Position = world.platform.log.end(log, Cell(0)).await.unwrap().unwrap();
+            consumed.push(InputPosition { log, cell: Cell(0), position });
+        }
+        let mut ledger = LogWriter::open(&world.platform.log, "billing/0").await;
+        let outcome = Outcome { consumed, ..ledger.pen.outcome(START + 400_000, items) };
+        ledger.writer.append(&outcome).unwrap().await.unwrap();
+        world
+    }
+
+    async fn remeasured_count(&self) -> usize {
+        self.billed().await.iter().filter(|it| matches!(it.fact, BillingFact::WorkRemeasured { .. })).count()
+    }
+}
+
+#[tokio::test]
+async fn earlier_items_are_measured_again_once_and_listed_with_their_cause() {
+    let dir = tempfile::tempdir().unwrap();
+    let world = World::of_an_earlier_release(dir.path()).await;
+    // Each of these owners is killed at another point.
+    for epoch in 2..12 {
+        let owned = world.own(epoch);
+        for _ in 0..epoch * epoch * 3 {
+            tokio::task::yield_now().await;
+        }
+        owned.kill().await;
+    }
+    let owned = world.own(20);
+    owned.until_items(3).await;
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
+    let line = bills.get_running_invoice(ask(&payer(), "")).await.unwrap().into_inner().lines.remove(0);
+    assert_eq!((line.item_count, line.measured_ms, line.billed_ms), (3, 90_000, 180_000));
+    assert!(
+        line.explanation.ends_with("Simultaneous contacts are each charged their full time."),
+        "{line:?}"
+    );
+
+    let request =
+        ListRatedItemsRequest { company_id: payer().to_string(), remeasured: true, ..Default::default() };
+    let items = bills.list_rated_items(Request::new(request)).await.unwrap().into_inner().items;
+    let told = |item: RatedItem| {
+        let it = item.remeasurement.unwrap();
+        (it.rules().collect::<Vec<_>>(), it.earlier_ms, it.measured_ms, it.remeasured_at_ms)
+    };
+    let expected = (vec![MeasureRule::Ringing], 80_000, 30_000, START + 3_600_000);
+    assert_eq!(items.into_iter().map(told).collect::<Vec<_>>(), vec![expected; 3]);
+
+    let hash = owned.hash();
+    owned.kill().await;
+    let again = world.own(21);
+    again.until_items(3).await;
+    assert_eq!((again.hash(), world.remeasured_count().await), (hash, 3));
+    again.kill().await;
+}
+
+#[tokio::test]
+async fn a_store_that_is_rebuilt_before_the_first_tenure_skips_no_item() {
+    let dir = tempfile::tempdir().unwrap();
+    let world = World::of_an_earlier_release(dir.path()).await;
+    let health = world.platform.health.component("billing");
+    let view = SharedView::new(world.store("old"), health.clone(), 1);
+    let path = dir.path().join("rebuilt.redb");
+    HostedLedger::new(&world.platform, &view).rebuild(&path, &health).await.unwrap();
+    let owned = world.own_with(2, &Store::open(&path).unwrap());
+    owned.until_items(3).await;
+    assert_eq!(world.remeasured_count().await, 3);
+    owned.kill().await;
+}
+
+#[tokio::test]
+async fn the_logs_are_read_in_step() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::new(dir.path()).await;
+    for n in 0..20 {
+        world.call(n, i64::from(n) * 86_400_000, UsageUnit::TalkTime).await;
+    }
+    let log = &world.platform.log;
+    let mut inputs = crate::inputs::Inputs::open(log, Cell(0), Default::default()).await.unwrap();
+    let (mut ends, mut work_count) = (crate::inputs::Ends::of(log, Cell(0)).await.unwrap(), 0);
+    while let Some((work, ..)) = inputs.next_in_step(&mut ends).await.unwrap() {
+        work_count += work.len();
+        let clocks = inputs.meter.lock().clocks(Cell(0));
+        let (contacts, agents) = (clocks.contacts.0.max(START), clocks.agents.0.max(START));
+        assert!((contacts - agents).abs() <= 86_400_000, "{clocks:?}");
+    }
+    assert_eq!(work_count, 40);
+}

@@ -1,0 +1,1 @@
+export{n as EarlierState}from"./Corrections-C3yP8s0a.js";

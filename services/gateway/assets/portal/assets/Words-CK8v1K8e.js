@@ -1,1 +1,0 @@
-import{u as e,vt as t}from"./parts-Bttfb4k0.js";import{L as n}from"./packages-D-DZ0lvJ.js";var r=n();function i(n){let i=t();return r.jsxs(`label`,{children:[n.title,r.jsx(`select`,{name:n.name,onChange:e=>n.pick?.(e.target.value),children:n.of.map(t=>r.jsx(`option`,{value:t,children:e(i,t)},t))})]})}export{i as t};

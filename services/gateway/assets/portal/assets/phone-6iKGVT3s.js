@@ -1,0 +1,1 @@
+import"./store-DbMKRgQO.js";export{n as PhoneDock}from"./phone-CSlupNnZ.js";

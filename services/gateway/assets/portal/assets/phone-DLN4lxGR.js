@@ -1,1 +1,0 @@
-import"./store-xLpr54cA.js";export{n as PhoneDock}from"./phone-DJFmHTia.js";
