@@ -28,6 +28,8 @@ pub const AGAIN_AFTER_KEY: &str = "trunkline-again-after-ms";
 pub const CALL_TIME_MAX: Duration = Duration::from_secs(5);
 /// How long one attempt of it may take.
 const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(2);
+/// No attempt outlasts the deadline of its call. A call that finds it passed by this much was held up by a pause of this process.
+const PAUSE_MIN: Duration = Duration::from_millis(100);
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(25), Duration::from_millis(400));
 
 /// Sends requests to the current leader. Cheap to clone; clones share connections.
@@ -213,8 +215,8 @@ impl AgentStateClient {
     where
         F: Future<Output = Result<Response<A>, Status>>,
     {
-        let until = Instant::now() + self.time_max;
-        let mut backoff = BACKOFF;
+        let mut until = Instant::now() + self.time_max;
+        let (mut backoff, mut paused) = (BACKOFF, false);
         loop {
             let Some((address, voter)) = self.voter() else {
                 return Err(Status::unavailable("no address of agent-state is known"));
@@ -255,6 +257,11 @@ impl AgentStateClient {
             // leader is asked when it says, but no sooner than the others.
             let pause = backoff.next_pause();
             let wait = if followed { BACKOFF.pause(0) } else { pause.max(busy.unwrap_or_default()) };
+            // A pause says nothing about agent-state, so the call gets its time once more.
+            if !paused && Instant::now() >= until + PAUSE_MIN {
+                (until, paused) = (Instant::now() + self.time_max, true);
+                continue;
+            }
             if Instant::now() + wait >= until {
                 return Err(status);
             }

@@ -2,6 +2,7 @@
 
 pub mod clock;
 pub mod config;
+pub mod deadline;
 mod error_chain;
 pub mod files;
 pub mod grpc;

@@ -43,7 +43,7 @@ async fn in_time<T>(
     path: &str,
     request: impl Future<Output = Result<T, PlaceError>>,
 ) -> Result<T, KeyStoreError> {
-    let reason = match tokio::time::timeout(REQUEST_TIME_MAX, request).await {
+    let reason = match trunkline_runtime::deadline::timeout(REQUEST_TIME_MAX, request).await {
         Ok(Ok(answer)) => return Ok(answer),
         Ok(Err(error)) => error.to_string(),
         Err(_) => "no answer in time".to_owned(),

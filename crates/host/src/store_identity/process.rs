@@ -182,7 +182,7 @@ impl Stores {
 }
 
 async fn in_time(store: &CheckedStore, check: &Check) -> Result<BTreeMap<String, String>, StoreError> {
-    let checked = tokio::time::timeout(CHECK_TIME_MAX, check()).await;
+    let checked = trunkline_runtime::deadline::timeout(CHECK_TIME_MAX, check()).await;
     checked.unwrap_or_else(|_| Err(store.kind.away("no answer in time")))
 }
 

@@ -61,13 +61,27 @@ async fn a_leader_without_room_is_asked_again_when_it_says() {
 #[tokio::test]
 async fn a_voter_that_is_not_there_is_passed_over() {
     let (fake, shutdown) = (Fake::default(), Shutdown::new());
-    let nobody = {
-        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-        listener.local_addr().unwrap().to_string()
-    };
-    let client = AgentStateClient::new(&[nobody, fake.serve(&shutdown)], IdGenerator::seeded(1));
+    let client =
+        AgentStateClient::new(&["127.0.0.1:9".to_owned(), fake.serve(&shutdown)], IdGenerator::seeded(1));
     client.go_ready(go_ready()).await.unwrap();
     assert_eq!(fake.state().applied.len(), 1);
+}
+
+#[tokio::test]
+async fn a_call_whose_process_stood_still_beyond_its_deadline_gets_its_time_once_more() {
+    let client = AgentStateClient::new(&["127.0.0.1:9".to_owned()], IdGenerator::seeded(1));
+    for (pause_count, expected) in [(1, Ok(())), (2, Err(Code::DeadlineExceeded))] {
+        let attempt_count = std::cell::Cell::new(0);
+        let attempt = async |_, _| {
+            if attempt_count.replace(attempt_count.get() + 1) == pause_count {
+                return Ok(tonic::Response::new(()));
+            }
+            std::thread::sleep(Duration::from_millis(300));
+            Err(Status::deadline_exceeded("late"))
+        };
+        let answer = client.with_time_max(Duration::from_millis(100)).follow(attempt).await;
+        assert_eq!(answer.map_err(|it| it.code()), expected, "{pause_count} pauses");
+    }
 }
 
 #[tokio::test]

@@ -149,7 +149,7 @@ async fn in_time<T>(
     path: &str,
     request: impl Future<Output = Result<T, PlaceError>>,
 ) -> Result<T, JournalError> {
-    match tokio::time::timeout(REQUEST_TIME_MAX, request).await {
+    match trunkline_runtime::deadline::timeout(REQUEST_TIME_MAX, request).await {
         Ok(answer) => answer.map_err(|error| failed(path, &error)),
         Err(_) => Err(failed(path, &"no answer in time")),
     }

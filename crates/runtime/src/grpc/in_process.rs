@@ -99,7 +99,7 @@ impl Service<http::Request<Body>> for UnaryChannel {
         // A task of the server's runtime, as over the network: a panic ends the request and not the client.
         let (task, time_max) = (AbortOnDropHandle::new(runtime.spawn(routes.call(request))), self.time_max);
         Box::pin(async move {
-            let status = match tokio::time::timeout(time_max, task).await {
+            let status = match crate::deadline::timeout(time_max, task).await {
                 Ok(Ok(response)) => return response.map_err(BoxError::from),
                 Ok(Err(_)) => Status::unavailable("the server gave no answer"),
                 Err(_) => Status::cancelled("no answer in time"),
@@ -119,8 +119,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_request_reaches_a_server_of_this_process_until_it_stops() {
-        // Nothing accepts connections at the address once the listener is dropped.
-        let address = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        // Nothing listens on the discard port, and the system gives it to no other test.
+        let address = std::net::SocketAddr::from(([127, 0, 0, 1], 9));
         let peer = async |request: Request| {
             let peer = request.extensions().get::<TcpConnectInfo>().and_then(TcpConnectInfo::remote_addr);
             [("peer", peer.unwrap().to_string())]
