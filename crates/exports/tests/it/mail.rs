@@ -111,8 +111,7 @@ async fn what_a_server_refuses_for_now_is_tried_again_and_what_it_refuses_for_ev
     // A server without TLS never sees the file when TLS is wanted.
     let plain = server("127.0.0.1", refusing("-", ""), Security::StartTls);
     assert!(send(&plain, "anna@example.com", &parcel).await.unwrap_err().passing());
-    // Nothing listens there any more.
-    let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
-    let away = server("127.0.0.1", port, Security::None);
+    // Nothing listens on the discard port, and the system gives it to no other test.
+    let away = server("127.0.0.1", 9, Security::None);
     assert!(send(&away, "anna@example.com", &parcel).await.unwrap_err().passing());
 }

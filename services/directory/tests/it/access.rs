@@ -52,7 +52,8 @@ async fn a_person_of_the_portal_gets_a_password_by_a_link_that_counts_once() {
     let world = World::new();
     let process = world.start().await;
     process.apply(&format!("{GOOD}{PEOPLE}"), 0).await.unwrap();
-    let mut access = AccessServiceClient::new(grpc::channel(&process.address));
+    let mut access =
+        AccessServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX));
     let person = access.add_person(ines()).await.unwrap().into_inner().person.unwrap();
     assert_eq!((person.login.as_str(), person.protected, person.kept), ("ines@aurora.example", false, true));
     let status = access.add_person(ines()).await.unwrap_err();
@@ -91,7 +92,8 @@ async fn a_document_leaves_alone_what_the_portal_changed_and_the_last_administra
     let process = world.start().await;
     let document = format!("{GOOD}{PEOPLE}");
     process.apply(&document, 0).await.unwrap();
-    let mut access = AccessServiceClient::new(grpc::channel(&process.address));
+    let mut access =
+        AccessServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX));
     access.add_person(ines()).await.unwrap();
     let bo = pb::ChangePersonRequest {
         login: "bo@northwind.example".to_owned(),
@@ -136,7 +138,8 @@ async fn sessions_end_when_an_administrator_says_so() {
     let world = World::new();
     let process = world.start().await;
     process.apply(&format!("{GOOD}{PEOPLE}"), 0).await.unwrap();
-    let mut access = AccessServiceClient::new(grpc::channel(&process.address));
+    let mut access =
+        AccessServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX));
     let invite = pb::InvitePersonRequest { login: "ada@northwind.example".to_owned(), valid_ms: 60_000 };
     let link = access.invite_person(invite).await.unwrap().into_inner().path.replace("/welcome#", "");
     assert!(keys(&process).await.person(PassKind::Password, &link, NOW).is_some());
@@ -155,7 +158,8 @@ async fn a_key_is_made_once_rotated_with_an_overlap_and_revoked() {
     let world = World::new();
     let process = world.start().await;
     process.apply(GOOD, 0).await.unwrap();
-    let mut access = AccessServiceClient::new(grpc::channel(&process.address));
+    let mut access =
+        AccessServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX));
     let add = pb::AddApiKeyRequest {
         name: "reports".to_owned(),
         company_id: "cmp_aurora".to_owned(),

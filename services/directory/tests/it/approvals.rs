@@ -16,7 +16,7 @@ fn with_keys(keys: &str) -> String {
 
 async fn proposals(process: &Process) -> Vec<pb::ProposalView> {
     let request = pb::ListProposalsRequest { company_id: "cmp_aurora".to_owned(), ..Default::default() };
-    ApprovalServiceClient::new(grpc::channel(&process.address))
+    ApprovalServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX))
         .list_proposals(request)
         .await
         .unwrap()
@@ -59,7 +59,8 @@ async fn a_form_and_a_restore_wait_like_a_document_and_an_override_shows_its_rea
     "#]]
     .assert_eq(&texts.chain(others).collect::<String>());
 
-    let mut client = ApprovalServiceClient::new(grpc::channel(&process.address));
+    let mut client =
+        ApprovalServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX));
     let [company_id, author] = ["cmp_aurora", "ada"].map(str::to_owned);
     let pb::ProposalView { proposal_id, digest, .. } = proposal;
     let mut request =

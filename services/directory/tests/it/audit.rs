@@ -71,14 +71,16 @@ fn chain(entries: &[ActionAudited]) -> AuditChain {
 async fn entries_are_written_once_form_a_chain_and_go_on_after_a_restart() {
     let world = World::new();
     let process = world.start().await;
-    let mut client = AuditServiceClient::new(grpc::channel(&process.address));
+    let mut client =
+        AuditServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX));
     write(&mut client, vec![entry(1, "signed_in", "sam"), entry(2, "contact_viewed", "sam")]).await;
     // The response to the gateway was lost.
     write(&mut client, vec![entry(2, "contact_viewed", "sam"), entry(3, "voicemail_heard", "sam")]).await;
     process.stop().await;
 
     let process = world.start().await;
-    let mut client = AuditServiceClient::new(grpc::channel(&process.address));
+    let mut client =
+        AuditServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX));
     write(&mut client, vec![entry(3, "voicemail_heard", "sam"), entry(4, "signed_out", "sam")]).await;
     let entries = stored(&process).await;
     assert_eq!(entries.iter().map(|it| it.number).collect::<Vec<_>>(), [1, 2, 3, 4]);
@@ -100,7 +102,8 @@ async fn entries_are_written_once_form_a_chain_and_go_on_after_a_restart() {
 async fn pages_go_back_in_time_and_filters_find_what_is_rare() {
     let world = World::new();
     let process = world.start().await;
-    let mut client = AuditServiceClient::new(grpc::channel(&process.address));
+    let mut client =
+        AuditServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX));
     for batch in (1..=1_000_u64).collect::<Vec<_>>().chunks(50) {
         let action = |number: u64| if number == 7 { "export_downloaded" } else { "contact_viewed" };
         let entries = batch.iter().map(|it| entry(*it, action(*it), if it % 2 == 0 { "bo" } else { "sam" }));

@@ -25,7 +25,7 @@ fn with_key<T>(key: &str, message: T) -> Request<T> {
 }
 
 fn reporting(scene: &Scene) -> ReportingServiceClient<Channel> {
-    ReportingServiceClient::new(grpc::channel(&scene.address))
+    ReportingServiceClient::new(grpc::channel_with_deadline(&scene.address, grpc::REQUEST_TIME_MAX))
 }
 
 async fn live(scene: &Scene, key: &str, company_id: &str) -> Result<u32, Status> {
@@ -75,7 +75,8 @@ async fn a_key_follows_its_own_company_over_grpc() {
 #[tokio::test]
 async fn what_is_not_annotated_is_not_there_even_for_the_operator() {
     let scene = Scene::new().await;
-    let mut client = AgentStateServiceClient::new(grpc::channel(&scene.address));
+    let mut client =
+        AgentStateServiceClient::new(grpc::channel_with_deadline(&scene.address, grpc::REQUEST_TIME_MAX));
     let reserve = client.reserve_agents(with_key(OPERATOR, ReserveAgentsRequest::default())).await;
     assert_eq!(reserve.unwrap_err().code(), Code::Unimplemented);
     assert_eq!(scene.asked.count(), 0);
@@ -88,7 +89,8 @@ async fn what_is_not_annotated_is_not_there_even_for_the_operator() {
 async fn a_service_that_is_down_and_a_message_beyond_the_limit_are_statuses() {
     let scene = Scene::new().await;
     let invoice = GetRunningInvoiceRequest { company_id: "cmp_aurora".to_owned(), ..Default::default() };
-    let mut billing = BillingServiceClient::new(grpc::channel(&scene.address));
+    let mut billing =
+        BillingServiceClient::new(grpc::channel_with_deadline(&scene.address, grpc::REQUEST_TIME_MAX));
     let down = billing.get_running_invoice(with_key(AURORA, invoice)).await.unwrap_err();
     assert_eq!((down.code(), down.message()), (Code::Unavailable, "billing does not answer now"));
     let large = GetLiveBoardRequest { company_id: "x".repeat(trunkline_gateway::BODY_BYTES_MAX) };

@@ -44,7 +44,10 @@ async fn a_reader_gets_no_voicemail_audio_over_rest_grpc_or_grpc_web() {
     let cookies = reader.lines().next().unwrap().trim_start_matches("cookie: ");
     request.metadata_mut().insert("cookie", cookies.parse().unwrap());
     request.metadata_mut().insert("x-trunkline-portal", "1".parse().unwrap());
-    let refused = VoicemailServiceClient::new(grpc::channel(&scene.address)).get_voicemail(request).await;
+    let refused =
+        VoicemailServiceClient::new(grpc::channel_with_deadline(&scene.address, grpc::REQUEST_TIME_MAX))
+            .get_voicemail(request)
+            .await;
     assert_eq!(refused.unwrap_err().code(), Code::Unimplemented);
 
     let request = head(

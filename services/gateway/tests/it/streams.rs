@@ -38,7 +38,8 @@ async fn signing_out_ends_an_open_stream_of_events_and_one_over_grpc() {
         let name = tonic::metadata::AsciiMetadataKey::from_bytes(name.as_bytes()).unwrap();
         request.metadata_mut().insert(name, MetadataValue::try_from(value).unwrap());
     }
-    let mut client = AgentStateServiceClient::new(grpc::channel(&scene.address));
+    let mut client =
+        AgentStateServiceClient::new(grpc::channel_with_deadline(&scene.address, grpc::REQUEST_TIME_MAX));
     let mut messages = client.watch_agents(request).await.unwrap().into_inner();
 
     let since = Instant::now();

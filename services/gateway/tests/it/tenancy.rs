@@ -140,7 +140,7 @@ impl Decoder for Plain {
 #[tokio::test]
 async fn no_client_gets_anything_of_another_company_over_grpc() {
     let scene = Scene::new().await;
-    let channel = grpc::channel(&scene.address);
+    let channel = grpc::channel_with_deadline(&scene.address, grpc::REQUEST_TIME_MAX);
     for (client, headers) in clients(&scene).await {
         let asked = scene.asked.count();
         for rpc in rpcs_for(&client) {

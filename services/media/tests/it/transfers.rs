@@ -231,7 +231,9 @@ async fn the_keys_of_a_command_do_not_reach_the_caller_and_others_do() {
         // Once the node has relayed what follows a key, it has read the key.
         (0..3).for_each(|_| {
             centre.anna.sound.say(OTHER);
-            let heard = std::iter::repeat_with(|| centre.sound.hear()).find(|it| it[0] != ANNA);
+            // After a pause, the node sends silence as a keepalive.
+            let heard =
+                std::iter::repeat_with(|| centre.sound.hear()).find(|it| it[0] != ANNA && *it != [0xff; 160]);
             assert_eq!(heard.unwrap(), [OTHER; 160], "the caller heard {key}");
         });
         (0..3).for_each(|_| centre.anna.sound.say(ANNA));

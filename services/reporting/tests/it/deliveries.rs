@@ -98,7 +98,8 @@ async fn a_schedule_mails_its_file_and_puts_it_into_a_bucket_and_tells_what_fail
     let (clock, hands) = Clock::manual(Timestamp(START));
     let config = settings(dir.path(), busy_server(), storage.port);
     let running = Running::with(&log, dir.path(), config, clock.clone()).await;
-    let mut client = ExportServiceClient::new(grpc::channel(&running.address));
+    let mut client =
+        ExportServiceClient::new(grpc::channel_with_deadline(&running.address, grpc::REQUEST_TIME_MAX));
     let daily = CreateScheduleRequest {
         company_id: company().to_string(),
         what: "contacts".to_owned(),
@@ -118,7 +119,8 @@ async fn a_schedule_mails_its_file_and_puts_it_into_a_bucket_and_tells_what_fail
     // The server accepts mail again; one of the recipients does not exist.
     let config = settings(dir.path(), mail.port, storage.port);
     let running = Running::with(&log, dir.path(), config, clock).await;
-    let mut client = ExportServiceClient::new(grpc::channel(&running.address));
+    let mut client =
+        ExportServiceClient::new(grpc::channel_with_deadline(&running.address, grpc::REQUEST_TIME_MAX));
     hands.advance(Millis(60_000));
     let (schedule, deliveries) = once(&mut client, ["delivered", "failed", "delivered"]).await;
     assert_eq!(schedule.last_state, "failed");

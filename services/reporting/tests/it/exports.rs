@@ -24,7 +24,7 @@ use trunkline_runtime::grpc;
 type Client = ExportServiceClient<Channel>;
 
 pub fn client(running: &Running) -> Client {
-    ExportServiceClient::new(grpc::channel(&running.address))
+    ExportServiceClient::new(grpc::channel_with_deadline(&running.address, grpc::REQUEST_TIME_MAX))
 }
 
 /// The contacts of the day on which the samples happen.

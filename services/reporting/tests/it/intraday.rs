@@ -24,7 +24,8 @@ async fn start(
 ) -> (Running, IntradayServiceClient<Channel>) {
     let clock = Clock::manual(Timestamp(START + now)).0;
     let running = Running::with(log, dir, ReportingConfig::default(), clock).await;
-    let client = IntradayServiceClient::new(grpc::channel(&running.address));
+    let client =
+        IntradayServiceClient::new(grpc::channel_with_deadline(&running.address, grpc::REQUEST_TIME_MAX));
     (running, client)
 }
 

@@ -168,7 +168,9 @@ async fn doubled_rows_differ_from_the_logs_and_a_rebuild_replaces_the_store_and_
     let log: SharedLog = Arc::new(WholeLog::new(open_log(dir), archive));
     let mut scribes = LogWriters::open(&log).await;
     let mut running = Running::start(&log, dir, 50).await;
-    let served = async |running: &Running| fetch_summary(grpc::channel(&running.address)).await.unwrap();
+    let served = async |running: &Running| {
+        fetch_summary(grpc::channel_with_deadline(&running.address, grpc::REQUEST_TIME_MAX)).await.unwrap()
+    };
     for (n, at) in [(1, 10_000), (2, 100_000), (3, 3_600_000)] {
         let earlier = served(&running).await;
         scribes.call(n, at).await;
@@ -196,7 +198,8 @@ async fn doubled_rows_differ_from_the_logs_and_a_rebuild_replaces_the_store_and_
     assert_eq!(differences(&log, &served(&running).await).await, found);
 
     let number = number_of(&store);
-    let mut client = ReportStoreServiceClient::new(grpc::channel(&running.address));
+    let mut client =
+        ReportStoreServiceClient::new(grpc::channel_with_deadline(&running.address, grpc::REQUEST_TIME_MAX));
     client.rebuild_report_store(RebuildReportStoreRequest {}).await.unwrap();
     assert!(!copies.join("0.list").exists());
     replaced(&store, number).await;

@@ -26,7 +26,8 @@ async fn list(
     running: &Running,
     request: ListReportedWorkRequest,
 ) -> Result<ListReportedWorkResponse, Status> {
-    let mut client = ReportedWorkServiceClient::new(grpc::channel(&running.address));
+    let mut client =
+        ReportedWorkServiceClient::new(grpc::channel_with_deadline(&running.address, grpc::REQUEST_TIME_MAX));
     let mut parts = client.list_reported_work(request).await?.into_inner();
     let mut all = parts.message().await?.unwrap();
     while let Some(part) = parts.message().await? {

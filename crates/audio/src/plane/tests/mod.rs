@@ -105,7 +105,11 @@ impl Peer {
     fn datagram(&self) -> Vec<u8> {
         let mut buffer = [0; 2_000];
         loop {
-            let (length, source) = self.socket.recv_from(&mut buffer).expect("a packet");
+            let (length, source) = match self.socket.recv_from(&mut buffer) {
+                // A read with a timeout ends so when the process was stopped and continued (signal(7)).
+                Err(error) if error.kind() == std::io::ErrorKind::Interrupted => continue,
+                read => read.expect("a packet"),
+            };
             if source == self.leg {
                 return buffer[..length].to_vec();
             }

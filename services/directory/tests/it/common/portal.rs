@@ -30,7 +30,8 @@ pub fn retire(subject: &str) -> pb::Edit {
 
 impl Process {
     pub fn portal(&self) -> ConfigurationServiceClient<Channel> {
-        ConfigurationServiceClient::new(grpc::channel(&self.address)).max_decoding_message_size(64 << 20)
+        ConfigurationServiceClient::new(grpc::channel_with_deadline(&self.address, grpc::REQUEST_TIME_MAX))
+            .max_decoding_message_size(64 << 20)
     }
 
     pub async fn plan_edits(&self, edits: Vec<pb::Edit>) -> pb::ChangeSetPlan {

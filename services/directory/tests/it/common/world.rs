@@ -92,7 +92,8 @@ impl World {
             shutdown.clone(),
         );
         shutdown.spawn("directory", async move { Box::pin(run).await.unwrap() });
-        let client = DirectoryServiceClient::new(grpc::channel(&address));
+        let client =
+            DirectoryServiceClient::new(grpc::channel_with_deadline(&address, grpc::REQUEST_TIME_MAX));
         Process { platform, client, address, shutdown, log }
     }
 }

@@ -378,9 +378,9 @@ fn serve(routes: Routes, shutdown: &Shutdown) -> String {
     address
 }
 
-/// An address at which nobody listens.
+/// An address without a listener. The system gives the discard port to no other test.
 fn nobody() -> String {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string()
+    "127.0.0.1:9".to_owned()
 }
 
 pub struct Scene {

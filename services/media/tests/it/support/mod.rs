@@ -169,6 +169,8 @@ impl World {
         let mut config = MediaConfig { sip_listen: "127.0.0.1:0".parse().unwrap(), ..MediaConfig::default() };
         config.plane.prompt_dir = self.dir.path().join("prompts");
         config.plane.music_dir = self.dir.path().join("moh");
+        // The node keeps its lease when the machine stands still for some seconds.
+        config.lease_ttl_ms = 30_000;
         config.drain_ms = 0;
         config.register_expires_s_min = 10;
         config

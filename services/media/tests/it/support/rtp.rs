@@ -163,7 +163,11 @@ impl Rtp {
     /// test may still repeat a SIP or STUN request to a socket that had this port.
     fn receive(&self, buffer: &mut [u8]) -> std::io::Result<usize> {
         loop {
-            let (length, from) = self.socket.recv_from(buffer)?;
+            let (length, from) = match self.socket.recv_from(buffer) {
+                // A read with a timeout ends so when the process was stopped and continued (signal(7)).
+                Err(error) if error.kind() == std::io::ErrorKind::Interrupted => continue,
+                read => read?,
+            };
             let stray = Some(from) != self.to && buffer[0] >> 6 != 2;
             if !stray && !is_rtcp(&buffer[..length]) {
                 return Ok(length);

@@ -155,7 +155,15 @@ impl Running {
         let shutdown = Shutdown::new();
         let task = tokio::spawn(run(config, listener, platform, shutdown.clone()));
         health.became_ready().await;
-        Self { client: ReportingServiceClient::new(grpc::channel(&address)), address, shutdown, task }
+        Self {
+            client: ReportingServiceClient::new(grpc::channel_with_deadline(
+                &address,
+                grpc::REQUEST_TIME_MAX,
+            )),
+            address,
+            shutdown,
+            task,
+        }
     }
 
     pub async fn state(&mut self) -> GetReportingStateResponse {

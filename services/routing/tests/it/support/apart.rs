@@ -35,7 +35,10 @@ impl Floor {
     /// Starts the service as `name`.
     pub fn start_apart(&self, name: &str) -> ServiceProcess {
         let (health, shutdown, listener) = (Health::new(), Shutdown::new(), listener());
-        let client = RoutingServiceClient::new(grpc::channel(&listener.local_addr().unwrap().to_string()));
+        let client = RoutingServiceClient::new(grpc::channel_with_deadline(
+            &listener.local_addr().unwrap().to_string(),
+            grpc::REQUEST_TIME_MAX,
+        ));
         let platform = self.platform(name, &Clock::system(), &health);
         let (kill, killed) = oneshot::channel();
         let (died, dead) = oneshot::channel();

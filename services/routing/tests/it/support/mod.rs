@@ -146,7 +146,10 @@ impl Floor {
     pub fn start_at(&self, name: &str, clock: &Clock) -> Process {
         let config = RoutingConfig { lease_ttl_ms: 60_000 };
         let (health, shutdown, listener) = (Health::new(), Shutdown::new(), listener());
-        let client = RoutingServiceClient::new(grpc::channel(&listener.local_addr().unwrap().to_string()));
+        let client = RoutingServiceClient::new(grpc::channel_with_deadline(
+            &listener.local_addr().unwrap().to_string(),
+            grpc::REQUEST_TIME_MAX,
+        ));
         let platform = self.platform(name, clock, &health);
         let run = trunkline_routing::run(config, listener, platform, shutdown.clone());
         shutdown.spawn("routing", async move { run.await.unwrap() });
