@@ -15,6 +15,8 @@ use crate::plan::Rng;
 use crate::stage::{Options, make_cluster, say};
 use crate::tariffs::{self, Piece, ZONE};
 
+/// Reporting waits so many seconds for a month's late facts, and an invoice waits for its figures.
+pub(crate) const PUBLISHED_AFTER: i64 = 15 * 60;
 /// The time of a day's first call, in minutes after midnight.
 const FIRST_MINUTE: i64 = 6 * 60 + 40;
 /// Between two calls of a company. The longest wait and conversation fit in, so that no agent has two calls.
@@ -54,15 +56,15 @@ pub struct PastMonth {
     shifts: [Vec<(i64, i64)>; 2],
 }
 
-/// The month before an instant, `YYYY-MM`, with the calls of every company.
+/// The last month that can be invoiced at an instant, `YYYY-MM`, with the calls of every company.
 ///
 /// # Errors
 /// When the instant is out of range.
 pub fn before(now_ms: i64, seed: u64) -> Result<(String, Vec<PastMonth>), Failure> {
     let zone = TimeZone::get(ZONE).map_err(Failure::new)?;
-    let today =
-        jiff::Timestamp::from_millisecond(now_ms).map_err(Failure::new)?.to_zoned(zone.clone()).date();
-    let last = today.first_of_month().yesterday().map_err(Failure::new)?;
+    let published =
+        jiff::Timestamp::from_millisecond(now_ms - PUBLISHED_AFTER * 1_000).map_err(Failure::new)?;
+    let last = zone.to_datetime(published).date().first_of_month().yesterday().map_err(Failure::new)?;
     let mut chance = Rng(seed ^ 0x1a57);
     let mut months = Vec::new();
     for (company, queue, agents) in SWITCHBOARDS {
@@ -282,6 +284,18 @@ pub fn checks(invoices: &[PastInvoice]) -> Vec<Check> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_month_is_taken_once_its_figures_can_be_published() {
+        for (now, expected) in [
+            ("2026-12-31T22:59:00Z", "2026-11"),
+            ("2026-12-31T23:05:00Z", "2026-11"),
+            ("2026-12-31T23:15:00Z", "2026-12"),
+        ] {
+            let now_ms = now.parse::<jiff::Timestamp>().unwrap().as_millisecond();
+            assert_eq!(before(now_ms, 7).unwrap().0, expected, "{now}");
+        }
+    }
 
     #[test]
     fn a_past_month_is_the_same_for_a_seed_and_no_agent_has_two_calls() {

@@ -10,6 +10,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use trunkline_rig::Failure;
 
+use crate::past::PUBLISHED_AFTER;
 use crate::plan::Rng;
 use crate::tariffs::ZONE;
 
@@ -22,12 +23,12 @@ const PROFILE: [i64; 15] = [35, 65, 90, 100, 100, 85, 80, 85, 85, 80, 70, 60, 45
 const LATE_SHIFT: i64 = 15;
 /// On the bad day, agents are missing until this hour.
 const LATE_START_UNTIL: i64 = 10;
+/// They were missing on this day of the last month too, so that it misses the daily term.
+const LAST_MONTH_BAD_DAY: i8 = 12;
 /// Simulations of a day to choose from.
 const TRY_COUNT: usize = 24;
 /// The threshold of the service level, in seconds.
 const THRESHOLD: i64 = 20;
-/// Reporting waits so many seconds for a month's late facts.
-const PUBLISHED_AFTER: i64 = 15 * 60;
 const HOUR: i64 = 3_600;
 
 #[derive(Debug)]
@@ -151,44 +152,52 @@ impl Weeks {
     /// # Errors
     /// When a day is out of range.
     pub fn csv(&self, client: &Client, seed: u64) -> Result<(String, usize), Failure> {
-        let mut chance = Rng(client.company.bytes().fold(seed, |sum, it| sum.rotate_left(7) ^ u64::from(it)));
-        let calls = self.calls(client, &mut chance)?;
         let mut csv =
             "call_id,start,queue,agent,wait,ring,talk,hold,wrap_up,outcome,result,caller\n".to_owned();
-        for (nth, Call { at, wait, agent, ring, talk, hold, wrap_up }) in calls.iter().enumerate() {
-            let start = jiff::Timestamp::from_second(*at).map_err(Failure::new)?;
-            let (queue, result) = (pick(client.queues, &mut chance), pick(client.results, &mut chance));
-            let served = match agent {
-                Some(agent) => format!("{agent},{wait},{ring},{talk},{hold},{wrap_up},answered,{result}"),
-                None => format!(",{wait},,,,,abandoned,"),
-            };
-            // A range that the Bundesnetzagentur reserves for fiction.
-            let caller = format!("+496990009{:03}", chance.below(1_000));
-            writeln!(csv, "{nth},{start},{queue},{served},{caller}").map_err(Failure::new)?;
+        let mut count = 0;
+        for day in self.first.series(1.day()).take_while(|day| *day <= self.today) {
+            let mut chance = chance_of(client, day, seed);
+            let calls = self.calls(client, day, &mut chance)?;
+            for (nth, Call { at, wait, agent, ring, talk, hold, wrap_up }) in calls.iter().enumerate() {
+                let start = jiff::Timestamp::from_second(*at).map_err(Failure::new)?;
+                let (queue, result) = (pick(client.queues, &mut chance), pick(client.results, &mut chance));
+                let served = match agent {
+                    Some(agent) => format!("{agent},{wait},{ring},{talk},{hold},{wrap_up},answered,{result}"),
+                    None => format!(",{wait},,,,,abandoned,"),
+                };
+                // A range that the Bundesnetzagentur reserves for fiction.
+                let caller = format!("+496990009{:03}", chance.below(1_000));
+                writeln!(csv, "{day}-{nth},{start},{queue},{served},{caller}").map_err(Failure::new)?;
+            }
+            count += calls.len();
         }
-        Ok((csv, calls.len()))
+        Ok((csv, count))
     }
 
-    fn calls(&self, client: &Client, chance: &mut Rng) -> Result<Vec<Call>, Failure> {
-        let mut calls = Vec::new();
-        for day in self.first.series(1.day()).take_while(|day| *day <= self.today) {
-            let opens = day.at(OPENS as i8, 0, 0, 0).to_zoned(self.zone.clone()).map_err(Failure::new)?;
-            let weekend = day.weekday().to_monday_zero_offset() >= 5;
-            let peak = if weekend { client.peak * 2 / 3 } else { client.peak };
-            let late_start = day == self.bad_day && client.company == CLIENTS[0].company;
-            let in_last_month = day.last_of_month() == self.last_month_end;
-            let level = if late_start { 660 } else { client.levels[usize::from(!in_last_month)] };
-            let level = level + between(-20, 20, chance);
-            let tries = (0..TRY_COUNT).map(|nth| {
-                let plan =
-                    DayPlan { opens: opens.timestamp().as_second(), peak, spare: nth as i64, late_start };
-                plan.simulate(client, chance)
-            });
-            calls.extend(tries.min_by_key(|it| (service_level(it) - level).abs()).unwrap_or_default());
-        }
+    fn calls(&self, client: &Client, day: Date, chance: &mut Rng) -> Result<Vec<Call>, Failure> {
+        let opens = day.at(OPENS as i8, 0, 0, 0).to_zoned(self.zone.clone()).map_err(Failure::new)?;
+        let weekend = day.weekday().to_monday_zero_offset() >= 5;
+        let peak = if weekend { client.peak * 2 / 3 } else { client.peak };
+        let in_last_month = day.last_of_month() == self.last_month_end;
+        let bad = day == self.bad_day || (in_last_month && day.day() == LAST_MONTH_BAD_DAY);
+        let late_start = bad && client.company == CLIENTS[0].company;
+        let level = if late_start { 660 } else { client.levels[usize::from(!in_last_month)] };
+        let level = level + between(-20, 20, chance);
+        let tries = (0..TRY_COUNT).map(|nth| {
+            let plan = DayPlan { opens: opens.timestamp().as_second(), peak, spare: nth as i64, late_start };
+            plan.simulate(client, chance)
+        });
+        let mut calls = tries.min_by_key(|it| (service_level(it) - level).abs()).unwrap_or_default();
         calls.retain(|call| call.ends() < self.now);
         Ok(calls)
     }
+}
+
+/// The random numbers of a client's day. They follow from its day of the month and of the week alone, so last month's calls do not depend
+/// on the day on which the demo starts, and a test can try every kind of month.
+fn chance_of(client: &Client, day: Date, seed: u64) -> Rng {
+    let calendar = [day.day(), day.weekday().to_monday_zero_offset()].map(i8::unsigned_abs);
+    Rng(client.company.bytes().chain(calendar).fold(seed, |sum, it| sum.rotate_left(7) ^ u64::from(it)))
 }
 
 /// The load and the staffing of one simulated day.
@@ -265,12 +274,61 @@ fn pick<'a>(choices: &[&'a str], chance: &mut Rng) -> &'a str {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
+    use std::collections::{BTreeMap, BTreeSet};
 
     use super::*;
 
     fn weeks(now: &str) -> Weeks {
         Weeks::until(now.parse::<jiff::Timestamp>().unwrap().as_millisecond()).unwrap()
+    }
+
+    /// Aurora's calls on each day from `first` to `last`, with the demo's default seed.
+    fn days(weeks: &Weeks, first: Date, last: Date) -> Vec<Vec<Call>> {
+        let calls = |day| weeks.calls(&CLIENTS[0], day, &mut chance_of(&CLIENTS[0], day, 7)).unwrap();
+        first.series(1.day()).take_while(|day| *day <= last).map(calls).collect()
+    }
+
+    #[test]
+    fn last_month_has_the_same_calls_whenever_the_demo_starts_after_the_first() {
+        let december = |now: &str| {
+            let (csv, _) = weeks(now).csv(&CLIENTS[0], 7).unwrap();
+            csv.lines().filter(|it| it.starts_with("2026-12")).map(str::to_owned).collect::<Vec<_>>()
+        };
+        let early = december("2027-01-02T13:00:00Z");
+        assert!(early.len() > 5_000 && early == december("2027-01-12T13:00:00Z"));
+    }
+
+    /// The browser tests of reports and invoices rely on these.
+    #[test]
+    fn in_every_kind_of_last_month_aurora_misses_its_terms() {
+        let mut kinds = BTreeSet::new();
+        for first in Date::constant(2027, 1, 1).series(1.month()).take(28 * 12) {
+            if !kinds.insert((first.days_in_month(), first.weekday().to_monday_zero_offset())) {
+                continue;
+            }
+            let (last, next) = (first.last_of_month(), first + 1.month());
+            let mut days = days(&weeks(&format!("{}T13:00:00Z", next + 4.days())), first, last);
+            let check = |days: &[Vec<Call>]| {
+                let too_slow = |calls: &Vec<Call>| {
+                    let waits = calls.iter().filter(|it| it.agent.is_some()).map(|it| it.wait);
+                    waits.clone().sum::<i64>() > 31 * waits.count() as i64
+                };
+                let month = days.concat();
+                let found = [
+                    service_level(&month) < 795,
+                    month.iter().any(|it| it.agent.is_none() && it.wait < 5),
+                    days.iter().any(too_slow),
+                    days.iter().all(|calls| calls.iter().any(|it| it.agent.is_none())),
+                ];
+                assert_eq!(found, [true; 4], "level, a short abandon, a slow day, abandons daily: {first}");
+            };
+            check(&days);
+            // On the first of a month, the bad day is the last of the month before.
+            days.pop();
+            days.extend(self::days(&weeks(&format!("{next}T13:00:00Z")), last, last));
+            check(&days);
+        }
+        assert_eq!(kinds.len(), 4 * 7);
     }
 
     #[test]
@@ -297,7 +355,7 @@ mod tests {
     #[test]
     fn aurora_misses_the_last_month_and_the_bad_day_and_no_agent_has_two_calls() {
         let it = weeks("2026-12-25T13:00:00Z");
-        let calls = it.calls(&CLIENTS[0], &mut Rng(7)).unwrap();
+        let calls = days(&it, it.first, it.today).concat();
         let level = |wanted: &dyn Fn(Date) -> bool| {
             let day =
                 |call: &Call| it.zone.to_datetime(jiff::Timestamp::from_second(call.at).unwrap()).date();
