@@ -5,7 +5,7 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 use trunkline_rig::http::RestError;
-use trunkline_rig::{Brokers, Failure, Trunkline, clear, interrupted};
+use trunkline_rig::{Brokers, Failure, Trunkline, clear, interrupted, unix_ms, wait_for_midnight};
 
 use crate::checks::{Check, Findings};
 use crate::facts::History;
@@ -17,6 +17,12 @@ use crate::stage::{Evidence, Options, Stage, say, start};
 
 /// Runs, compares every promise with the recount, and prints the verdict as one line of JSON. Returns whether all held.
 pub async fn smoke(options: Options) -> bool {
+    // The checks read the running invoices, which begin anew with a month.
+    let wait = wait_for_midnight(unix_ms());
+    if !wait.is_zero() {
+        say(&format!("waiting {} s, so that the day does not end during the run", wait.as_secs()));
+        tokio::time::sleep(wait).await;
+    }
     let (mut checks, mut outcomes) = (Vec::new(), Vec::new());
     let done = tokio::select! {
         biased;

@@ -81,17 +81,10 @@ impl Shift {
 }
 
 /// Creates a cluster for a machine that may be busy.
-///
-/// The default leases are short so that a standby takes over soon. A single process has no standby, and when it waits some seconds for
-/// a processor it would lose them, and refuse requests and calls until it has new ones.
 pub(crate) async fn make_cluster(dir: &Path, program: &Path, shape: Shape) -> Result<ClusterGuard, Failure> {
     let mut cluster = Cluster::make(dir, program, shape).await?;
     if let [process] = &mut cluster.processes[..] {
-        let holders =
-            ["billing", "channels", "dialler", "directory", "media", "quality", "routing", "workforce"];
-        process.settings.extend(holders.map(|service| format!("{service}.lease_ttl_ms=60000")));
-        let deadlines = ["process.drain_ms_max=60000", "gateway.request_ms_max=25000"];
-        process.settings.extend(deadlines.map(str::to_owned));
+        process.lengthen_deadlines();
     }
     Ok(cluster.hold())
 }

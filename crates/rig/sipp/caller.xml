@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   A caller who is answered: stays until the other side hangs up, or hangs up itself after -recv_timeout ms.
+  A request with the method HANGUP and its Call-ID makes it hang up at once.
   Its audio is on AUDIO_PORT: a socket of the rig, because sipp 3.6.1 does not read what comes to the port
   that it plays a file from. By hand, sipp's echo will do: -rtp_echo -mp AUDIO_PORT.
 
@@ -52,6 +53,7 @@ Content-Length: 0
 
 ]]>
   </send>
+  <recv request="HANGUP" optional="true" next="hang_up" ontimeout="hang_up"/>
   <recv request="BYE" ontimeout="hang_up"/>
   <send next="over">
     <![CDATA[

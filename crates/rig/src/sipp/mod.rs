@@ -108,6 +108,24 @@ impl Sipp {
         Ok(self.ended(crate::PATIENCE).await)
     }
 
+    /// Makes a [`Caller`] hang up, once it has been answered.
+    ///
+    /// # Errors
+    /// When it is not answered in time.
+    pub async fn hang_up(&self) -> Result<(), Failure> {
+        let request = crate::until("the caller's ACK", async || {
+            let messages = self.messages();
+            let (_, ack) = messages.split_once("\nACK ").ok_or("it has sent none")?;
+            let call_id = ack.lines().find(|line| line.starts_with("Call-ID:")).ok_or("it is not whole")?;
+            Ok::<_, &str>(format!(
+                "HANGUP sip:caller SIP/2.0\r\nTo: <sip:caller>\r\n{call_id}\r\nCSeq: 1 HANGUP\r\n\r\n"
+            ))
+        })
+        .await?;
+        std::net::UdpSocket::bind("127.0.0.1:0")?.send_to(request.as_bytes(), ("127.0.0.1", self.port))?;
+        Ok(())
+    }
+
     /// Every message that it sent or got so far, whole.
     pub fn messages(&self) -> String {
         self.read("messages.txt")

@@ -10,7 +10,7 @@ use std::process::Command;
 use prost::Message;
 use serde_json::Value;
 use support::cluster::{Cluster, Starting, ask, facts, free_port, int, list, text, told, trunkline, verify};
-use support::operator::{ALPHA, Answer, NOBODY, at_work, sign_out};
+use support::operator::{ALPHA, Answer, NOBODY, at_work, connected_caller, sign_out};
 use support::sip::Peer;
 use support::sipp::call;
 use support::{hold, until};
@@ -26,7 +26,7 @@ fn one_call(dir: &Path) -> (PathBuf, [String; 2]) {
     let data = dir.join("data");
     let cluster = Cluster::with_operator(&data, &[]);
     let _phone = at_work(&cluster, dir, "agt_1", &[Answer::Talk]);
-    call(dir, cluster.sip(), "+4917139200001", ALPHA, 6_000).ends_well();
+    connected_caller(&cluster, dir, "+4917139200001", ALPHA).hang_up();
     until("the call's record and its item", || {
         let records = cluster.contacts()?;
         let over = records.iter().any(|it| int(it, "talked_ms") > 0 && int(it, "ended_at_ms") > 0);

@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 use support::cluster::{Cluster, Starting, ask, facts, int, list, text, told, trunkline, verify};
-use support::operator::{ALPHA, ALPHA_KEY, Answer, BETA_KEY, DOCUMENT, OPERATOR_KEY, at_work};
+use support::operator::{
+    ALPHA, ALPHA_KEY, Answer, BETA_KEY, DOCUMENT, OPERATOR_KEY, at_work, connected_caller,
+};
 use support::sip::Peer;
-use support::sipp::call;
 use support::{hold, until};
 use tempfile::TempDir;
 
@@ -55,7 +56,7 @@ fn a_key_opens_its_own_company_alone() {
     let dir = TempDir::new().unwrap();
     let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
     let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
-    call(dir.path(), cluster.sip(), "+4917139200001", ALPHA, 6_000).ends_well();
+    connected_caller(&cluster, dir.path(), "+4917139200001", ALPHA).hang_up();
     let contact_id = until("the contact's record", || {
         let listed = cluster.get("/v1/companies/cmp_alpha/contacts")?;
         let record = list(&listed, "contacts").first().ok_or("no contact")?;
@@ -162,7 +163,7 @@ fn the_next_caller_is_served_after(garbage: &[Vec<u8>]) {
     }
     assert_eq!(peer.options(), Ok(200));
     let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
-    call(dir.path(), cluster.sip(), "+4917139200001", ALPHA, 6_000).ends_well();
+    connected_caller(&cluster, dir.path(), "+4917139200001", ALPHA).hang_up();
     until("the call's record", || {
         let records = cluster.contacts()?;
         let talked = records.iter().any(|it| int(it, "talked_ms") > 0 && int(it, "ended_at_ms") > 0);

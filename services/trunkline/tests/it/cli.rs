@@ -156,7 +156,7 @@ fn a_document_applied_twice_changes_nothing_and_the_log_tells_it_by_filter() {
     verify(&data);
 }
 
-/// A terminal that `script` makes, with what a command draws on it.
+/// A pseudo-terminal, with what a command draws on it.
 struct Terminal {
     child: Child,
     drawn: Arc<Mutex<String>>,
@@ -164,14 +164,15 @@ struct Terminal {
 
 impl Terminal {
     fn of(command: &str, data: &str) -> Self {
-        // Use `exec`: an intermediate shell would exit on Ctrl-C, however the command handles it.
-        let command = format!("exec {TRUNKLINE} {command} --data {data}");
-        let mut child = Command::new("script")
-            .args(["--quiet", "--return", "--flush", "--command", &command, "/dev/null"])
+        // Not script(1): it stops itself when a pause stops its child, and may then stay stopped.
+        let on_a_terminal =
+            "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))";
+        let mut child = Command::new("python3")
+            .args(["-c", on_a_terminal, TRUNKLINE, command, "--data", data])
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
-            .expect("script is part of util-linux");
+            .expect("python3 runs");
         let (mut out, drawn) = (child.stdout.take().unwrap(), Arc::new(Mutex::new(String::new())));
         let seen = drawn.clone();
         std::thread::spawn(move || {
@@ -191,6 +192,14 @@ impl Terminal {
             let screen = drawn.rsplit("\x1b[H\x1b[J").next().unwrap_or_default();
             hold(screen.contains(wanted), screen)
         });
+    }
+}
+
+impl Drop for Terminal {
+    /// The command ends with its terminal.
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
     }
 }
 

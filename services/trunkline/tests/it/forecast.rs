@@ -117,8 +117,7 @@ pub fn with_history(dir: &TempDir, today: jiff::civil::Date) -> Cluster {
 
 #[test]
 fn a_promotion_reaches_the_forecast_the_staffing_and_the_what_if() {
-    let (dir, today) =
-        (TempDir::new().unwrap(), jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date());
+    let (dir, today) = (TempDir::new().unwrap(), crate::support::today("UTC"));
     let (cluster, day) = (with_history(&dir, today), (today + jiff::Span::new().days(3)).to_string());
     let forecast = format!("/v1/companies/cmp_alpha/forecast?date={day}&day_count=1");
     let total = |cluster: &Cluster, expected: i64| {

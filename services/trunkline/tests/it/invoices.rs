@@ -61,7 +61,7 @@ fn a_month_is_issued_and_written_as_pdf_and_xml() {
     std::fs::write(&document, DOCUMENT).unwrap();
     let cluster = Cluster::start(&dir.path().join("data"), &[]);
     done(&cluster, &["apply", "-f", document.to_str().unwrap()]);
-    let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::get("Europe/Berlin").unwrap()).date();
+    let today = support::today("Europe/Berlin");
     let month = today.first_of_month().yesterday().unwrap().strftime("%Y-%m").to_string();
 
     let (data, issue) = (cluster.data(), ["invoice", "issue", "cmp_aurora", month.as_str(), "--data"]);

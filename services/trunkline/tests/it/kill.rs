@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use serde_json::Value;
 use support::cluster::{Cluster, TRUNKLINE, facts, int, list, text, verify};
-use support::operator::{AGENTS, ALPHA, ALPHA_LONG, ALPHA_TALKATIVE, Answer, BETA, at_work};
+use support::operator::{AGENTS, ALPHA, ALPHA_LONG, ALPHA_TALKATIVE, Answer, BETA, at_work, document_with};
 use support::sipp::{Sipp, call};
 use support::{hold, until};
 use tempfile::TempDir;
@@ -52,6 +52,19 @@ fn reach(data: &Path, stage: Stage, wanted: usize) {
     });
 }
 
+/// Starts a cluster in which the offers of the queues Alpha and Beta run out after 3 s.
+fn start_with_short_offers(data: &Path) -> Cluster {
+    let [alpha, beta] = ["Alpha", "Beta"].map(|queue| {
+        let with = |timeout: &str| {
+            format!("name: {queue}\n        required_skills: [skl_voice]\n        offer_timeout: {timeout}")
+        };
+        (with("60s"), with("3s"))
+    });
+    let cluster = Cluster::with_operator(data, &[]);
+    cluster.apply_text(data.parent().unwrap(), &document_with(&[(&alpha.0, &alpha.1), (&beta.0, &beta.1)]));
+    cluster
+}
+
 fn identity(fact: &Value) -> (String, i64, i64, String) {
     let (log, event) = (text(fact, "log"), text(fact, "event_id"));
     (log.to_owned(), int(fact, "cell"), int(fact, "position"), event.to_owned())
@@ -83,7 +96,7 @@ impl Drop for Witness {
 fn killed_with_20_calls_up_the_cluster_ends_each_once_frees_everybody_and_forgets_nothing() {
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data");
-    let cluster = Cluster::with_operator(&data, &[]);
+    let cluster = start_with_short_offers(&data);
     let seen = dir.path().join("seen.jsonl");
     let witness = Witness::start(&data, &seen);
 
@@ -209,7 +222,7 @@ fn killed_again_and_again_amid_short_calls_the_cluster_still_ends_each_once_and_
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data");
     let seen = dir.path().join("seen.jsonl");
-    let mut cluster = Cluster::with_operator(&data, &[]);
+    let mut cluster = start_with_short_offers(&data);
     let sip = cluster.sip();
     let witness = Witness::start(&data, &seen);
     let plans: [&[Answer]; 3] =

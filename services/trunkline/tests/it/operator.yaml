@@ -14,10 +14,10 @@ companies:
     name: Alpha GmbH
     service_level_threshold: 20s
     queues:
-      - id: que_alpha                   # short: a missed offer is soon over
+      - id: que_alpha                   # short: the agent is soon ready again
         name: Alpha
         required_skills: [skl_voice]
-        offer_timeout: 3s
+        offer_timeout: 60s
         wrap_up: 1s
         miss_count_max: 0
         reoffer_after: 1s
@@ -51,7 +51,7 @@ companies:
       - id: que_beta
         name: Beta
         required_skills: [skl_voice]
-        offer_timeout: 3s
+        offer_timeout: 60s
         wrap_up: 1s
         miss_count_max: 0
         reoffer_after: 1s

@@ -231,11 +231,10 @@ fn an_erased_person_is_in_no_log_store_or_trace_and_reports_and_invoices_keep_th
     std::fs::write(data.join("trunkline.toml"), settings).unwrap();
 
     // The calls are made on the tenth of last month, so that its invoice can be issued.
-    let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::get("Europe/Berlin").unwrap());
-    let tenth = today.date().first_of_month().yesterday().unwrap().with().day(10).build().unwrap();
-    let then =
-        tenth.at(12, 0, 0, 0).to_zoned(today.time_zone().clone()).unwrap().timestamp().as_millisecond();
-    let offset = format!("process.clock_offset_ms={}", then - today.timestamp().as_millisecond());
+    let today = crate::support::today("Europe/Berlin");
+    let tenth = today.first_of_month().yesterday().unwrap().with().day(10).build().unwrap();
+    let then = tenth.at(12, 0, 0, 0).in_tz("Europe/Berlin").unwrap().timestamp().as_millisecond();
+    let offset = format!("process.clock_offset_ms={}", then - trunkline_rig::unix_ms());
     let cluster = Cluster::start(&data, &["--set", &offset]);
     apply(&cluster, dir.path(), "{ hold: yes }");
     apply(&cluster, dir.path(), "{ hold: no }");

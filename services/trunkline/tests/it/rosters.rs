@@ -31,7 +31,7 @@ fn document() -> String {
 #[test]
 fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
     let dir = TempDir::new().unwrap();
-    let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
+    let today = crate::support::today("UTC");
     let (cluster, file) = (with_history(&dir, today), dir.path().join("rosters.yaml"));
     std::fs::write(&file, document()).unwrap();
     cluster.apply(&file);

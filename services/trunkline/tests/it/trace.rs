@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use collector::{Collector, Span};
 use support::cluster::Cluster;
-use support::operator::{ALPHA, Answer, at_work};
-use support::{hold, sipp, until};
+use support::operator::{ALPHA, Answer, at_work, connected_caller};
+use support::{hold, until};
 use tempfile::TempDir;
 use trunkline_runtime::telemetry::names::span;
 
@@ -53,7 +53,7 @@ fn one_call_is_one_trace_from_its_invite_to_its_report_cell_and_its_invoice_item
     let cluster = Cluster::with_operator(&dir.path().join("data"), &["--set", &endpoint]);
     let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
 
-    sipp::call(dir.path(), cluster.sip(), "+4917139200001", ALPHA, 8_000).ends_well();
+    connected_caller(&cluster, dir.path(), "+4917139200001", ALPHA).hang_up();
 
     let names: Vec<&str> = CHAIN.iter().map(|(name, _)| *name).collect();
     let mut rated = names.clone();

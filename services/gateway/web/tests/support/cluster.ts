@@ -17,6 +17,7 @@ export type AgentView = components['schemas']['trunkline.agent_state.v1.AgentVie
 
 const ROOT = path.resolve(import.meta.dirname, '../../../../..');
 const program = (name: string) => path.resolve(process.env.TRUNKLINE_BIN ?? path.join(ROOT, 'target/debug'), name);
+const LONG_DEADLINES = readFileSync(path.join(ROOT, 'crates/rig/long-deadlines.txt'), 'utf8').match(/^\w.*/gm) ?? [];
 
 /** A child process with a temporary directory, in which it logs. */
 class Program {
@@ -74,7 +75,7 @@ export class Cluster extends Api {
       const args = ['dev', '--data', data, '--http', '127.0.0.1:0', '--sip', '127.0.0.1:0'];
       const output = await child.start(
         'trunkline',
-        [...args, ...settings.flatMap((it) => ['--set', it])],
+        [...args, ...[...LONG_DEADLINES, ...settings].flatMap((it) => ['--set', it])],
         /"ready":true/,
       );
       const { http, sip } = JSON.parse(output.trim().split('\n').at(-1) ?? '');

@@ -6,8 +6,10 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 use support::cluster::{Cluster, ask, facts, field, list, text, verify};
-use support::operator::{ALPHA, ALPHA_KEY, Answer, at_work, document_with, go_ready, sign_in};
-use support::{hold, sipp, until};
+use support::operator::{
+    ALPHA, ALPHA_KEY, Answer, at_work, connected_caller, document_with, go_ready, sign_in,
+};
+use support::{hold, until};
 use tempfile::TempDir;
 use trunkline_media::sip::message::Method;
 use ua::Ua;
@@ -79,12 +81,12 @@ fn letters_fill_the_time_between_calls_and_are_lost_neither_by_a_call_nor_by_a_r
     comes_to(&data, &first, "ContactConnected", 1);
 
     // A call interrupts the e-mail for its duration, and no caller is turned away because of the e-mail.
-    let mut caller = sipp::call(dir.path(), cluster.sip(), "+4917139200002", ALPHA, 3_000);
+    let mut caller = connected_caller(&cluster, dir.path(), "+4917139200002", ALPHA);
     until("a conversation beside the letter", || {
         let agents = cluster.get("/v1/agents")?;
         hold(agents.to_string().contains("CHANNEL_EMAIL") && agents.to_string().contains("TALKING"), agents)
     });
-    caller.ends_well();
+    caller.hang_up();
     assert_eq!(count(&data, &first, "ContactEnded").unwrap(), 0);
 
     // A second e-mail waits at the desk when the process dies: neither is lost, and the first stays with its agent.

@@ -3,6 +3,7 @@
 mod callback;
 mod campaigns;
 mod digital;
+mod inbound;
 mod lists;
 mod load;
 mod outage;

@@ -113,7 +113,7 @@ fn a_contact_waits_until_an_agent_has_passed_the_exam_and_the_client_judges_the_
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data");
     let cluster = Cluster::start(&data, &[]);
-    let today = jiff::Timestamp::now().in_tz("Europe/Berlin").unwrap().date();
+    let today = crate::support::today("Europe/Berlin");
     let alpha = format!(
         "    exam: {{ id: exm_alpha, title: Alpha, questions: [{{ text: Capital, right: [Bern], wrong: [Zurich, Basel] }}] }}\n    \
          terms: [{{ name: Replies, metric: resolution_in_time, target: 90 %, threshold: 1h, period: month }}]\n    \

@@ -80,9 +80,8 @@ fn rated_call(cluster: &Cluster, dir: &Path) -> String {
 
 /// Starts with a clock that shows noon of the tenth, some months from now.
 fn start(data: &Path, month_count: i32) -> (Cluster, String) {
-    let now = jiff::Timestamp::now();
-    let day = now.in_tz("Europe/Berlin").unwrap().date().with().day(10).build().unwrap()
-        + jiff::Span::new().months(month_count);
+    let (today, now) = (crate::support::today("Europe/Berlin"), jiff::Timestamp::now());
+    let day = today.with().day(10).build().unwrap() + jiff::Span::new().months(month_count);
     let offset_ms = day.at(12, 0, 0, 0).in_tz("Europe/Berlin").unwrap().timestamp().as_millisecond()
         - now.as_millisecond();
     (

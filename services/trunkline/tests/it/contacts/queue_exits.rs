@@ -3,7 +3,7 @@ use crate::support;
 
 use serde_json::Value;
 use support::cluster::{Cluster, facts, list, text};
-use support::operator::{ALPHA, Answer, at_work, document_with};
+use support::operator::{ALPHA, Answer, at_work, connected_caller, document_with};
 use support::{hold, sipp, until};
 use tempfile::TempDir;
 
@@ -38,7 +38,7 @@ fn a_caller_whom_nobody_serves_is_told_so_and_hung_up_on_and_the_next_is_served(
     assert_eq!(text(&record, "flowOutReason"), "nobody_signed_in", "{record}");
 
     let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
-    sipp::call(dir.path(), cluster.sip(), "+4917139200002", ALPHA, 4_000).ends_well();
+    connected_caller(&cluster, dir.path(), "+4917139200002", ALPHA).hang_up();
     let record = ended(&cluster, 2).remove(0);
     assert_eq!((text(&record, "cause"), text(&record, "flowOutReason")), ("completed", ""), "{record}");
 

@@ -17,7 +17,7 @@ fn the_caller_who_finds_the_queue_full_is_hung_up_on_and_the_one_before_waits_on
     let count = |log: &str, name: &str| -> Result<usize, String> {
         Ok(facts(&data, log)?.iter().filter(|fact| fact.to_string().contains(name)).count())
     };
-    let mut first = sipp::call(dir.path(), cluster.sip(), "+4917139200001", ALPHA, 8_000);
+    let mut first = sipp::call_and_stay(dir.path(), cluster.sip(), "+4917139200001", ALPHA);
     until("the first caller's place", || {
         let queued = count("routing", "ContactQueued")?;
         hold(queued == 1, queued)
@@ -33,7 +33,7 @@ fn the_caller_who_finds_the_queue_full_is_hung_up_on_and_the_one_before_waits_on
         hold(left >= 1, left)
     });
     assert_eq!((count("routing", "ContactQueued"), count("routing", "ContactTurnedAway")), (Ok(1), Ok(1)));
-    first.ends_well();
+    first.hang_up();
     until("the end of the first contact", || {
         let abandoned = count("contacts", "ContactAbandoned")?;
         hold(abandoned == 1, abandoned)

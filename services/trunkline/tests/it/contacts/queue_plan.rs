@@ -48,7 +48,7 @@ fn a_caller_whom_nobody_can_serve_is_told_why_overflows_and_is_served_there() {
     cluster.apply_text(dir.path(), &document());
     let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
 
-    let mut caller = sipp::call(dir.path(), cluster.sip(), "+4917139200001", ALPHA, 14_000);
+    let mut caller = sipp::call_and_stay(dir.path(), cluster.sip(), "+4917139200001", ALPHA);
     let contact_id = waiting(&data, 0);
     let explained = cluster.get(&format!("/v1/contacts/{contact_id}/explain")).unwrap();
     assert_eq!(text(&explained, "queueId"), "que_alpha");
@@ -80,7 +80,7 @@ fn a_caller_whom_nobody_can_serve_is_told_why_overflows_and_is_served_there() {
     });
     let code = told(&trunkline(&["queues", "--explain", &contact_id, "--data", &cluster.data()])).0;
     assert_eq!(code, Some(1), "who talks does not wait");
-    caller.ends_well();
+    caller.hang_up();
     until("the report of both queues", || {
         let cells = cluster.get("/v1/companies/cmp_alpha/intervals?fromMs=0&toMs=9007199254740991")?;
         let of = |queue: &str, name: &str| -> i64 {
@@ -104,9 +104,9 @@ fn what_is_decided_about_who_waits_counts_at_once() {
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data");
     let cluster = Cluster::with_operator(&data, &[]);
-    let mut first = sipp::call(dir.path(), cluster.sip(), "+4917139200001", ALPHA, 20_000);
+    let mut first = sipp::call_and_stay(dir.path(), cluster.sip(), "+4917139200001", ALPHA);
     let one = waiting(&data, 0);
-    let mut second = sipp::call(dir.path(), cluster.sip(), "+4917139200002", ALPHA, 20_000);
+    let mut second = sipp::call_and_stay(dir.path(), cluster.sip(), "+4917139200002", ALPHA);
     let two = waiting(&data, 1);
     let place = |contact_id: &str| -> Result<i64, String> {
         Ok(int(&cluster.get(&format!("/v1/contacts/{contact_id}/explain"))?, "place"))
@@ -140,8 +140,8 @@ fn what_is_decided_about_who_waits_counts_at_once() {
     });
     let replanned = of(&data, "routing", &two, "ContactReplanned").unwrap();
     assert_eq!(replanned.len(), 2, "{replanned:?}");
-    first.ends_well();
-    second.ends_well();
+    first.hang_up();
+    second.hang_up();
     cluster.stop();
     verify(&data);
 }

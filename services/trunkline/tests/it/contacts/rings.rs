@@ -35,7 +35,7 @@ fn three_phones_ring_one_answers_the_others_stop_and_nobody_stays_reserved() {
         });
     };
 
-    let mut caller = sipp::call(dir.path(), cluster.sip(), "+4917139200001", ALPHA, 4_000);
+    let mut caller = sipp::call_and_stay(dir.path(), cluster.sip(), "+4917139200001", ALPHA);
     let connected = until("the conversation", || {
         let connected = conversations(&data)?;
         connected.first().cloned().ok_or_else(|| "nobody talks".to_owned())
@@ -60,15 +60,15 @@ fn three_phones_ring_one_answers_the_others_stop_and_nobody_stays_reserved() {
     let offered = of_contact("routing", "OfferMade");
     assert_eq!(offered.len(), 3, "{offered:?}");
     assert_eq!(of_contact("contacts", "OfferWithdrawn").len(), 2);
-    caller.ends_well();
+    caller.hang_up();
     all_ready();
 
-    let mut caller = sipp::call(dir.path(), cluster.sip(), "+4917139200002", ALPHA, 4_000);
+    let mut caller = sipp::call_and_stay(dir.path(), cluster.sip(), "+4917139200002", ALPHA);
     until("the second conversation", || {
         let connected = conversations(&data)?;
         hold(connected.len() == 2, connected)
     });
-    caller.ends_well();
+    caller.hang_up();
     all_ready();
     assert_eq!(conversations(&data).unwrap().len(), 2, "one agent a caller");
     cluster.stop();

@@ -11,8 +11,8 @@ use tempfile::TempDir;
 use trunkline_rig::Ports;
 
 use crate::support::cluster::{Cluster, TRUNKLINE, ask, free_port, list, text, told};
-use crate::support::operator::Answer;
-use crate::support::sipp::{Phone, call};
+use crate::support::operator::{Answer, connected_caller};
+use crate::support::sipp::Phone;
 use crate::support::{hold, until};
 
 const PAGE: &str = include_str!("../../../../../docs/start/first-company.md");
@@ -77,7 +77,7 @@ fn take_a_call(cluster: &Cluster, dir: &Path) -> (Phone, String) {
     request("POST", "/v1/agents/agt_anna:signIn", Some(&empty));
     let phone = Phone::start(dir, cluster.sip(), named("1001"), named("change-me"), &[Answer::Talk]);
     request("POST", "/v1/agents/agt_anna:goReady", Some(&empty));
-    call(dir, cluster.sip(), "+447700900123", "+442079460100", 10_000).ends_well();
+    connected_caller(cluster, dir, "+447700900123", "+442079460100").hang_up();
     let contact_id = until("the call's record", || {
         let listed = request("GET", "/v1/companies/cmp_harbour/contacts", None);
         let contact = list(&listed, "contacts").first().ok_or("no contact")?;

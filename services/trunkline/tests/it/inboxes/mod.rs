@@ -56,8 +56,7 @@ impl Centre {
 
     fn run_in(dir: TempDir) -> Self {
         let secrets = format!("channels.secret_dir={}", dir.path().join("secrets").display());
-        let settings =
-            [secrets.as_str(), "channels.allowed_networks=127.0.0.1/32", "channels.lease_ttl_ms=8000"];
+        let settings = [secrets.as_str(), "channels.allowed_networks=127.0.0.1/32"];
         let arguments: Vec<&str> = settings.into_iter().flat_map(|it| ["--set", it]).collect();
         Self { cluster: Cluster::start(&dir.path().join("data"), &arguments), dir }
     }

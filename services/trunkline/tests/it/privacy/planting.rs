@@ -55,7 +55,7 @@ pub fn plant(data: &Path, dir: &Path) -> (Cluster, Planted) {
     });
     let runtime = Runtime::new().unwrap();
     let carrier = runtime.block_on(Ua::new(cluster.sip()));
-    let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
+    let today = crate::support::today("UTC");
     let document = include_str!("operator.yaml")
         .replace("$CARRIER", &carrier.address.to_string())
         .replace("$PROVIDER", &provider.url)

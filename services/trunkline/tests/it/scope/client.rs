@@ -116,7 +116,10 @@ impl Client {
         socket.write_all(&[head.as_bytes(), body].concat()).map_err(failed)?;
         let (mut bytes, mut buffer) = (Vec::new(), [0; 16_384]);
         loop {
-            let count = socket.read(&mut buffer).map_err(failed)?;
+            let count = match socket.read(&mut buffer) {
+                Err(error) if error.kind() == std::io::ErrorKind::Interrupted => continue,
+                read => read.map_err(failed)?,
+            };
             bytes.extend_from_slice(&buffer[..count]);
             let (head, body) = match bytes.windows(4).position(|it| it == b"\r\n\r\n") {
                 Some(at) => (String::from_utf8_lossy(&bytes[..at]).into_owned(), &bytes[at + 4..]),

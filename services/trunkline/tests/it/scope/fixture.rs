@@ -20,7 +20,7 @@ pub const BETA_NUMBER: &str = "493023125403";
 pub type Objects = BTreeMap<&'static str, Vec<String>>;
 
 pub fn today() -> jiff::civil::Date {
-    jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date()
+    crate::support::today("UTC")
 }
 
 /// Applies the document twice, so that a change of each company's script waits for its approval. Returns the sockets of the carrier

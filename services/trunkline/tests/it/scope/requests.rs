@@ -16,7 +16,11 @@ use super::fixture::today;
 pub const WRITTEN: &str = "trespass";
 
 /// By RPC, the fields that a valid request needs beside the samples. `null` leaves a sample out, and `{}` fills a message with samples.
-static BODIES: LazyLock<Value> = LazyLock::new(|| serde_json::from_str(include_str!("bodies.json")).unwrap());
+static BODIES: LazyLock<Value> = LazyLock::new(|| {
+    let next_week_ms = (trunkline_rig::unix_ms() / 3_600_000 + 7 * 24) * 3_600_000;
+    serde_json::from_str(&include_str!("bodies.json").replace("$NEXT_WEEK_MS", &next_week_ms.to_string()))
+        .unwrap()
+});
 
 /// The ids of a request, by the dotted paths of their fields.
 pub type Ids = BTreeMap<String, String>;

@@ -206,13 +206,12 @@ impl Cluster {
         logged(&self.process)
     }
 
-    /// Nothing unexpected was logged so far. On a machine that is busy with other tests a lease may be renewed too late; its owner
-    /// takes it again.
+    /// Nothing unexpected was logged so far.
     #[track_caller]
     pub fn quiet(&self) {
         let logged = self.logged();
-        let loud = logged.lines().filter(|line| line.contains(" WARN ") || line.contains(" ERROR "));
-        let loud: Vec<&str> = loud.filter(|line| !line.contains("it ran out unrenewed")).collect();
+        let loud: Vec<&str> =
+            logged.lines().filter(|line| line.contains(" WARN ") || line.contains(" ERROR ")).collect();
         assert!(loud.is_empty(), "{loud:#?}");
     }
 
@@ -263,11 +262,10 @@ impl Starting {
     #[track_caller]
     pub fn wrapped(wrap: &[&str], data: &Path, args: &[&str]) -> Self {
         static NEXT: AtomicU32 = AtomicU32::new(0);
+        super::wait_for_midnight();
         let mut process = Process::all_in_one(data).expect("free ports");
         process.settings.push(format!("media.plane.music_dir={}", music(data).display()));
-        // A busy disk may hold renewals up for seconds, and calls are refused without a lease. No other process waits for these leases.
-        let owners = ["media", "channels", "routing", "billing", "directory"];
-        process.settings.extend(owners.map(|service| format!("{service}.lease_ttl_ms=30000")));
+        process.lengthen_deadlines();
         for pair in args.chunks(2) {
             let [flag, value] = pair else { panic!("{args:?} are not flags with a value each") };
             let value = (*value).to_owned();

@@ -11,10 +11,25 @@ pub mod operator;
 pub mod sip;
 pub mod sipp;
 
+use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 /// The longest wait for anything that must happen.
 pub const DEADLINE: Duration = trunkline_rig::PATIENCE;
+
+/// Lets a midnight that is near pass, once for each test, so that the date holds until the test ends.
+fn wait_for_midnight() {
+    thread_local!(static WAITED: Cell<bool> = const { Cell::new(false) });
+    if !WAITED.replace(true) {
+        std::thread::sleep(trunkline_rig::wait_for_midnight(trunkline_rig::unix_ms()));
+    }
+}
+
+/// The date in a time zone, which holds until the test ends.
+pub fn today(zone: &str) -> jiff::civil::Date {
+    wait_for_midnight();
+    jiff::Timestamp::now().in_tz(zone).unwrap().date()
+}
 
 /// Runs an async part of the rig to completion. Uses its own thread, because a test may itself run within a runtime.
 pub fn now<T: Send>(work: impl AsyncFnOnce() -> T + Send) -> T {

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::json;
 
 use super::cluster::{Cluster, facts, text};
-use super::sipp::Phone;
+use super::sipp::{Phone, Sipp, call_and_stay};
 use super::{hold, until};
 
 pub const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/operator.yaml");
@@ -19,7 +19,7 @@ pub const OPERATOR_KEY: &str = "test-operator-key";
 pub const ALPHA_KEY: &str = "test-alpha-key";
 pub const BETA_KEY: &str = "test-beta-key";
 
-/// Numbers: offers run out soon; offers and wrap-up last; a long greeting; another company's; an unknown one.
+/// Numbers: a short wrap-up; a long one; a long greeting; another company's; an unknown one.
 pub const ALPHA: &str = "+493023125400";
 pub const ALPHA_LONG: &str = "+493023125401";
 pub const ALPHA_TALKATIVE: &str = "+493023125402";
@@ -93,4 +93,17 @@ pub fn at_work(cluster: &Cluster, dir: &Path, agent_id: &str, plan: Plan) -> Pho
     sign_in(cluster, agent_id);
     go_ready(cluster, agent_id);
     phone
+}
+
+/// Calls a number, and waits until an agent has answered.
+#[track_caller]
+pub fn connected_caller(cluster: &Cluster, dir: &Path, number: &str, dialled: &str) -> Sipp {
+    let connection_count = || {
+        let facts = facts(&cluster.data, "contacts")?;
+        Ok::<_, String>(facts.iter().filter(|it| text(it, "name") == "ContactConnected").count())
+    };
+    let before = connection_count().unwrap();
+    let caller = call_and_stay(dir, cluster.sip(), number, dialled);
+    until("the conversation", || hold(connection_count()? > before, before));
+    caller
 }

@@ -19,6 +19,13 @@ impl Sipp {
         self.0.messages()
     }
 
+    /// Makes a caller hang up, and waits until it has.
+    #[track_caller]
+    pub fn hang_up(&mut self) {
+        now(async || self.0.hang_up().await).unwrap();
+        self.ends_well();
+    }
+
     /// Waits for it to exit, which must be successful.
     #[track_caller]
     pub fn ends_well(&mut self) {
@@ -60,6 +67,12 @@ pub fn call(dir: &Path, server: SocketAddr, number: &str, dialled: &str, stay_ms
         Ok(sipp) => Sipp(sipp),
         Err(failure) => panic!("{failure}"),
     }
+}
+
+/// Calls a number and stays until [`Sipp::hang_up`], unless the other side hangs up before.
+#[track_caller]
+pub fn call_and_stay(dir: &Path, server: SocketAddr, number: &str, dialled: &str) -> Sipp {
+    call(dir, server, number, dialled, 3_600_000)
 }
 
 /// A directory that no other sipp has.
