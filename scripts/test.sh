@@ -3,10 +3,11 @@
 
 all_steps=(format build scripts dependencies tests schemas portal chart browser smoke chaos package install)
 chosen=()
-# Each check belongs to one of the lengths short, extended and long. These are the lengths that run.
+# Each check belongs to one of the lengths short, extended and long. No pause, date or chance can fail a short one.
+# These are the lengths that run.
 lengths=short
-# Rows of the table, reasons of skipped tests, and the sums of the last line.
-rows=() skips=() passed=0 failed=0 skipped=0
+# Rows of the table, reasons of skipped tests, names of failed ones, and the sums of the last line.
+rows=() skips=() failures=() passed=0 failed=0 skipped=0
 row_format='%-16s %7s %7s %8s %8s %10s  %s'
 # The folder with each step's output, and its exit code, seconds and processor time.
 results=
@@ -62,10 +63,23 @@ count() {
         bad=1
         [[ $2 != one_test ]] || good=0
     fi
+    ((bad == 0)) || mapfile -t -O "${#failures[@]}" failures < <(failed_tests "$1")
     repeats=$(sed -n 's/^{"chaos":.*"repeats":\([0-9]*\).*/\1/p' "$results/$1")
     ((${repeats:-0} == 0)) || verdict+=", $repeats repeated"
     [[ $2 != closing_line ]] || mapfile -t -O "${#skips[@]}" skips < <(sed -n 's/^skipped //p' "$results/$1")
     add_row "$1" "$good" "$bad" "$left" "$seconds" "$processor" "$verdict"
+}
+
+# Prints "STEP: TEST" for each test that nextest, cargo, vitest, Playwright, the smoke run or a chaos round reports as failed, or else the step.
+failed_tests() {
+    awk -v step="$1" 'function name(test) { if (!seen[test]++) print step ": " test; found = 1 }
+        /^ *(FAIL|TIMEOUT|ABORT|SIG[A-Z]+) +\[/ { name($NF) }
+        /^test [^ ]+ \.\.\. FAILED$/ { name($2) }
+        /^ *FAIL +src\// { sub(/^ *FAIL +/, ""); name($0) }
+        /^ +[0-9]+\) \[[a-z]+\] / { sub(/^ +[0-9]+\) /, ""); sub(/( |─)+$/, ""); name($0) }
+        /^smoke: .* failed: expected/ { sub(/^smoke: /, ""); sub(/ failed: expected.*/, ""); name($0) }
+        step != "browser" && /^[a-z-]+ +[0-9]+ +[0-9]+ .* FAILED/ { name($1) }
+        END { if (!found) print step }' "$results/$1"
 }
 
 add_row() {
@@ -123,6 +137,14 @@ met() {
     'needs a mount namespace') can_mount -m || can_mount -r -m ;;
     *) [[ $1 == needs* ]] ;;
     esac
+}
+
+# Prints the name of each function in a `proptest!` block.
+properties() {
+    # shellcheck disable=SC2016 # The fields are awk's.
+    git ls-files -z '*.rs' | xargs -0 awk '/^ *proptest! \{/ { last = $0; sub(/proptest.*/, "}", last) }
+        $0 == last { last = "" }
+        last && match($0, /fn [a-z0-9_]+/) { print "::" substr($0, RSTART + 3, RLENGTH - 3) }'
 }
 
 # Cargo repeats the warnings of what it need not build again.
@@ -213,14 +235,26 @@ run_ignored_tests() {
     test_broker down
 }
 
-# Each Rust test is in one of three sets: marked `#[ignore]`, else matched by .config/slow-tests, else neither.
+with_fresh_seed() {
+    local seed=${PROPTEST_RNG_SEED:-$SRANDOM}
+    echo "properties: PROPTEST_RNG_SEED=$seed"
+    PROPTEST_RNG_SEED=$seed "$@"
+}
+with_fixed_seed() { PROPTEST_RNG_SEED=${PROPTEST_RNG_SEED:-1} "$@"; }
+
+# Each Rust test is in one of three sets: marked `#[ignore]`, else matched by .config/extended-tests, else neither.
 run_tests() {
-    local slow pattern others=()
+    local extended names pattern others=()
     need_command openssl openssl
-    mapfile -t slow < <(grep -v -e '^#' -e '^$' .config/slow-tests)
-    for pattern in "${slow[@]}"; do others+=(--skip "$pattern"); done
-    if runs short; then step 'tests' rust_tests test_rust "${others[@]}"; fi
-    if runs extended; then step 'slow tests' rust_tests test_rust "${slow[@]}"; fi
+    need_command python3 python3
+    mapfile -t extended < <(grep -v -e '^#' -e '^$' .config/extended-tests)
+    for pattern in "${extended[@]}"; do others+=(--skip "$pattern"); done
+    if runs short; then step 'tests' rust_tests with_fixed_seed test_rust "${others[@]}"; fi
+    if runs extended; then
+        mapfile -t names < <(properties)
+        step 'properties' rust_tests with_fresh_seed test_rust "${names[@]}"
+        step 'real-time tests' rust_tests test_rust "${extended[@]}"
+    fi
     if runs extended || runs long; then run_ignored_tests; fi
 }
 
@@ -236,15 +270,8 @@ run_browser() {
 smoke() { "$(target)/debug/trunkline-loadtest" smoke --dir "$(target)/smoke-$1" --log "$@" | tee "$(target)/smoke-$1.out"; }
 compare() { "$(target)/debug/trunkline-loadtest" compare "$(target)/smoke-embedded.out" "$(target)/smoke-kafka.out"; }
 
-# Whether the present programs have passed the smoke run on the embedded log.
-smoke_has_passed() {
-    local out
-    out=$(target)/smoke-embedded.out
-    [[ $out -nt $(target)/debug/trunkline && $out -nt $(target)/debug/trunkline-loadtest ]] && grep -q '"smoke":"pass"' "$out"
-}
-
 run_smoke() {
-    if runs short || ! smoke_has_passed; then step 'smoke' one_test smoke embedded; fi
+    step 'smoke' one_test smoke embedded
     runs extended || return 0
     step 'smoke on kafka' one_test smoke kafka --secure
     step 'same outcomes' one_test compare
@@ -264,7 +291,9 @@ need_long_chaos() {
 }
 
 run_chaos() {
-    runs long || { step 'chaos' closing_line rounds "$lengths" && return; }
+    local sets=(short)
+    ! runs extended || sets+=(extended)
+    runs long || { step 'chaos' closing_line rounds "${sets[@]}" && return; }
     local times=() kill_count=1000
     ! small || times=(--times 2) kill_count=5
     step 'chaos' closing_line rounds all "${times[@]}"
@@ -288,11 +317,11 @@ run_steps() {
     local name
     if wanted chaos long && runs long; then need_long_chaos; fi
     if wanted format short; then step 'format' no_tests cargo fmt --all -- --check; fi
+    if [[ $lengths != short ]] || wanted chaos; then need_kafka; fi
     lint_while_building
     for name in build tests chart browser smoke chaos package; do
         wanted "$name" short extended long || continue
         need_calls
-        need_kafka
         step 'build' no_tests build_all
         break
     done
@@ -316,8 +345,8 @@ run_steps() {
     if wanted chart short; then collect 'chart' one_test; fi
     # These follow each other: smoke runs and chaos compare times, some of them to milliseconds.
     if wanted browser short extended; then run_browser; fi
-    if wanted smoke short extended; then run_smoke; fi
-    if wanted chaos short extended long; then run_chaos; fi
+    if wanted smoke extended; then run_smoke; fi
+    if wanted chaos extended long; then run_chaos; fi
     if wanted package long; then run_package; fi
     wanted install extended || return 0
     if [[ -n ${TRUNKLINE_KUBE:-} ]]; then
@@ -354,6 +383,7 @@ check_all() {
     run_steps
     rm -rf "$results"
     ((${#skips[@]} == 0)) || { echo && printf 'skipped %s\n' "${skips[@]}"; }
+    ((${#failures[@]} == 0)) || { echo && printf 'FAILED %s\n' "${failures[@]}"; }
     # shellcheck disable=SC2059 # The rows have the same format.
     printf "\n$row_format\n" step passed failed skipped seconds processor verdict
     printf '%s\n' "${rows[@]}"

@@ -4,6 +4,9 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -11,9 +14,10 @@ permissions:
 jobs:
   test:
     strategy:
-      fail-fast: false
       matrix:
-        command: ['./dev test', './dev test --extended']
+        # Each commit gets the check that decides. The release check runs every night, and on request.
+        command:
+          - ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && './dev test --extended' || './dev test' }}
     name: ${{ matrix.command }}
     runs-on: ubuntu-latest
     # ./dev installs Debian's packages.

@@ -1,6 +1,6 @@
-//! Which of the three lengths of `./dev test` plays a round first.
+//! The sets of rounds that have a name.
 
-/// `./dev test`, `./dev test --extended` and `./dev test --long`.
+/// `./dev test --extended` plays the short and the extended rounds, and `./dev test --long` all.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Length {
     Short,

@@ -49,7 +49,7 @@ const TIMES_EXTENDED: usize = 12;
 
 #[derive(Debug, clap::Args)]
 struct RunArgs {
-    /// The rounds: names from `list`, `all`, `short` for those of `./dev test`, or `extended` for those of `./dev test --extended`.
+    /// The rounds: names from `list`, `all`, or the sets `short` and `extended`, which `./dev test --extended` plays.
     #[arg(required = true)]
     names: Vec<String>,
     /// How often a round of the voters alone repeats its fault. Each round has its own default.

@@ -81,7 +81,7 @@ test('when billing does not answer, nobody is offered for invoicing', async ({ s
   await expect(page.getByText('No dispute is open.')).toHaveCount(0);
 });
 
-test('the margin of last month is revenue less pay, day by day @short', async ({ cluster, signIn }) => {
+test('the margin of last month is revenue less pay, day by day', async ({ cluster, signIn }) => {
   const { month } = (await lastInvoice(cluster)).invoice;
   const { revenueMicros, costMicros } = await cluster.get('/v1/margin/{company_id}', { ...AURORA, month });
   const page = await signIn('administrator', `/margin?client=cmp_aurora&month=${month}`);

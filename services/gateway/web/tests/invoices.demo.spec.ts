@@ -28,7 +28,7 @@ function product(formula: string): number {
   return (figure(quantity) / (quantity.endsWith('%') ? 100 : 1)) * figure(price);
 }
 
-test('each line has its own name, and quantity × price as shown is its amount @short', async ({ cluster, signIn }) => {
+test('each line has its own name, and quantity × price as shown is its amount', async ({ cluster, signIn }) => {
   const { invoice } = await lastInvoice(cluster);
   const page = await signIn('reader', '/cmp_aurora/invoices');
   await page.getByRole('link', { name: invoice.number }).click();
@@ -148,7 +148,7 @@ function signedQuantity(text: string): number {
   return Math.round(size) * (text.startsWith('−') ? -1 : 1);
 }
 
-test('last month reconciles for every client, from the totals of its report @short', async ({ cluster }) => {
+test('last month reconciles for every client, from the totals of its report', async ({ cluster }) => {
   const { month } = (await lastInvoice(cluster)).invoice;
   for (const company_id of ['cmp_aurora', 'cmp_borealis', 'cmp_cygnus']) {
     const statement = await cluster.get('/v1/companies/{company_id}/reconciliation', { company_id, month });

@@ -90,7 +90,7 @@ async function visit(signIn: SignIn): Promise<Page> {
   return visitor;
 }
 
-test('a visitor and an agent hear each other, through a reload, a second tab and an unplugged headset @short', async ({
+test('a visitor and an agent hear each other, through a reload, a second tab and an unplugged headset', async ({
   cluster,
   signIn,
 }) => {

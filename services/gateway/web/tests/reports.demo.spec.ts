@@ -57,10 +57,7 @@ test('a daily term is judged on every day, and the worst one says why, down to i
   expect(await followCounts(page)).toBe(2);
 });
 
-test('a report has the totals of the API, and each count opens as many contacts @short', async ({
-  cluster,
-  signIn,
-}) => {
+test('a report has the totals of the API, and each count opens as many contacts', async ({ cluster, signIn }) => {
   const { invoice, from, to } = await lastInvoice(cluster);
   const total = (await report(cluster, invoice.month)).total!;
   const page = await signIn('manager', `/cmp_aurora/reports?from=${from}&to=${to}&step=queue`);

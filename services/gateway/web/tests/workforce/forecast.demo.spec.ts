@@ -4,7 +4,7 @@ import { expect, test } from '../support/fixtures';
 
 const inTwoWeeks = () => new Date(Date.now() + 14 * 86_400_000).toISOString().slice(0, 10);
 
-test('a promotion raises the forecast until it is withdrawn @short', async ({ signIn }) => {
+test('a promotion raises the forecast until it is withdrawn', async ({ signIn }) => {
   const page = await signIn('manager', `/cmp_aurora/forecast?week=${inTwoWeeks()}`);
   await expect(page.getByRole('heading', { level: 1 })).toContainText('contacts are forecast');
   await expect(page.getByRole('row', { name: /^1 day ahead/ })).toBeVisible();
