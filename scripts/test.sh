@@ -73,7 +73,7 @@ count() {
 # Prints "STEP: TEST" for each test that nextest, cargo, vitest, Playwright, the smoke run or a chaos round reports as failed, or else the step.
 failed_tests() {
     awk -v step="$1" 'function name(test) { if (!seen[test]++) print step ": " test; found = 1 }
-        /^ *(FAIL|TIMEOUT|ABORT|SIG[A-Z]+) +\[/ { name($NF) }
+        /^ *(FAIL( \+ LEAK)?|TIMEOUT|ABORT|SIG[A-Z]+) +\[/ { name($NF) }
         /^test [^ ]+ \.\.\. FAILED$/ { name($2) }
         /^ *FAIL +src\// { sub(/^ *FAIL +/, ""); name($0) }
         /^ +[0-9]+\) \[[a-z]+\] / { sub(/^ +[0-9]+\) /, ""); sub(/( |─)+$/, ""); name($0) }
