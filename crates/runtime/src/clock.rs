@@ -72,6 +72,11 @@ impl Clock {
         (Self(Source::Manual(Arc::clone(&sender))), ManualClock(sender))
     }
 
+    /// Whether a [`ManualClock`] moves it, and not the passing of time.
+    pub fn is_manual(&self) -> bool {
+        matches!(self.0, Source::Manual(_))
+    }
+
     /// The wall time, in ms since the Unix epoch; negative before it.
     pub fn now(&self) -> Timestamp {
         match &self.0 {

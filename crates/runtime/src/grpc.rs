@@ -13,6 +13,8 @@ use tonic::transport::server::TcpIncoming;
 use tonic::transport::{Channel, Endpoint, Server};
 use tonic::{Code, Status};
 use tonic_health::ServingStatus;
+use tonic_health::pb::HealthCheckRequest;
+use tonic_health::pb::health_client::HealthClient;
 
 use self::in_process::Registration;
 use crate::health::Health;
@@ -166,6 +168,12 @@ pub fn channel_given_up_after(service: Identity, address: &str, silent_max: Dura
         .keep_alive_timeout(silent_max / 2)
         .connect_timeout(silent_max);
     connect(Tls::of_process(), service, &endpoint)
+}
+
+/// Resolves once the server has answered a health check in any way, or the connection has failed. So it stays pending only while the
+/// server's process hangs or its machine is out of reach.
+pub async fn probe(channel: Channel) {
+    let _ = HealthClient::new(channel).check(HealthCheckRequest::default()).await;
 }
 
 fn connect(tls: Option<&Tls>, service: Identity, endpoint: &Endpoint) -> Channel {

@@ -11,6 +11,7 @@ pub mod id_generator;
 pub mod network;
 pub mod paging;
 pub mod password;
+pub mod pause;
 pub mod retry;
 pub mod shutdown;
 pub mod telemetry;

@@ -9,8 +9,15 @@ use parking_lot::{Mutex, MutexGuard};
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, oneshot};
 use tokio::task::AbortHandle;
-use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
+
+use crate::deadline;
+use crate::pause::processor_wait;
+
+/// A drain's time is counted in steps of this length.
+const DRAIN_STEP: Duration = Duration::from_millis(200);
+/// On an overloaded machine a drain takes at most this many times its limit.
+const DRAIN_STRETCH_MAX: u32 = 10;
 
 /// Asks a group of tasks to end, and waits until they have. Cheap to clone; clones are the same group.
 #[derive(Clone, Default)]
@@ -76,6 +83,18 @@ impl Shutdown {
         }
     }
 
+    /// The same for a task that does not watch for shutdown itself. It is dropped when shutdown begins.
+    pub fn spawn_endless(&self, name: &'static str, task: impl Future<Output = ()> + Send + 'static) {
+        let group = self.clone();
+        self.spawn(name, async move {
+            tokio::select! {
+                biased;
+                () = group.begun() => {}
+                () = task => {}
+            }
+        });
+    }
+
     /// The same on a dedicated thread, for a CPU-heavy task such as folding logs, so that it does not delay the other tasks,
     /// which also renew the leases.
     ///
@@ -104,12 +123,20 @@ impl Shutdown {
     }
 
     /// Begins shutdown, waits for every task, and aborts those still running at the deadline. Returns the names of the aborted
-    /// tasks, sorted.
-    pub async fn drained(&self, deadline: Duration) -> Vec<&'static str> {
+    /// tasks, sorted. Pauses of the process do not count, nor do its waits for a processor: a task that is late for those does not hang.
+    pub async fn drained(&self, mut deadline: Duration) -> Vec<&'static str> {
+        self.drain_within(&mut deadline).await
+    }
+
+    /// Takes the time that it uses from `left`.
+    async fn drain_within(&self, left: &mut Duration) -> Vec<&'static str> {
         self.begin();
-        let until = Instant::now() + deadline;
-        if tokio::time::timeout_at(until, self.idle()).await.is_ok() {
-            return Vec::new();
+        while !left.is_zero() {
+            let (step, waited) = (DRAIN_STEP.min(*left), processor_wait());
+            if deadline::timeout(step, self.idle()).await.is_ok() {
+                return Vec::new();
+            }
+            *left = left.saturating_sub(counted(step, processor_wait().saturating_sub(waited)));
         }
         let mut cut: Vec<&'static str> = Vec::new();
         for task in self.tasks().live.values() {
@@ -141,6 +168,11 @@ impl Shutdown {
     fn tasks(&self) -> MutexGuard<'_, Tasks> {
         self.0.tasks.lock()
     }
+}
+
+/// The part of a drain's step that counts, when the process waited so long for processors meanwhile.
+fn counted(step: Duration, processor_wait: Duration) -> Duration {
+    step.saturating_sub(processor_wait).max(DRAIN_STEP / DRAIN_STRETCH_MAX)
 }
 
 /// Takes a task out of its group however it ends.
@@ -189,12 +221,23 @@ impl Drain {
     /// Drains stage by stage. A stage that is late takes from the time of those after it, but every stage is given at
     /// least a tenth of `deadline`. Returns what was cut off as `stage/task`, in order; empty when nothing was.
     pub async fn run(&self, deadline: Duration) -> Vec<String> {
-        let until = Instant::now() + deadline;
-        let mut cut = Vec::new();
+        let (mut left, mut cut) = (deadline, Vec::new());
         for (name, stage) in &self.0 {
-            let left = until.saturating_duration_since(Instant::now()).max(deadline / 10);
-            cut.extend(stage.drained(left).await.into_iter().map(|task| format!("{name}/{task}")));
+            left = left.max(deadline / 10);
+            cut.extend(stage.drain_within(&mut left).await.into_iter().map(|task| format!("{name}/{task}")));
         }
         cut
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn waits_for_a_processor_stretch_a_drain_tenfold_at_most() {
+        for (wait_ms, counted_ms) in [(0, 200), (150, 50), (195, 20), (5_000, 20)] {
+            assert_eq!(counted(DRAIN_STEP, Duration::from_millis(wait_ms)).as_millis(), counted_ms);
+        }
     }
 }
