@@ -17,6 +17,7 @@ use std::time::{Duration, Instant};
 use futures::FutureExt as _;
 use tokio::sync::Mutex;
 use trunkline_model::vocabulary::{Cell, LogName, Millis};
+use trunkline_runtime::deadline;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::retry::Backoff;
@@ -332,7 +333,7 @@ impl<T: StoreService> HostedStore<T> {
 
 async fn in_time<T>(reading: impl Future<Output = Result<T, LogError>>) -> Result<T, String> {
     let read =
-        tokio::time::timeout(LOG_TIME_MAX, reading).await.map_err(|_| "the logs did not answer in time")?;
+        deadline::timeout(LOG_TIME_MAX, reading).await.map_err(|_| "the logs did not answer in time")?;
     read.map_err(|error| error_chain(&error))
 }
 

@@ -11,6 +11,7 @@ use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{FEATURE_LEVEL_HISTORY, LogEnd, LoggedState, Mismatch};
 use trunkline_model::facts::AgentFact;
 use trunkline_model::vocabulary::{Cell, Epoch, Timestamp};
+use trunkline_runtime::deadline;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::telemetry::Gauge;
 use trunkline_runtime_log::facts::FactReader;
@@ -67,7 +68,7 @@ impl Gate {
     /// The refusal; `None` while there is no result.
     pub async fn pass(&self) -> Result<(), Option<Mismatch>> {
         let mut state = self.state.subscribe();
-        drop(tokio::time::timeout(COMPARED_WITHIN, state.wait_for(|it| *it != GateState::Unchecked)).await);
+        drop(deadline::timeout(COMPARED_WITHIN, state.wait_for(|it| *it != GateState::Unchecked)).await);
         match &*self.state.borrow() {
             GateState::Open => Ok(()),
             GateState::Refused(mismatch) => Err(Some(mismatch.clone())),

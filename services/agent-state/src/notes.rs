@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use trunkline_agent_state_rules::{Slot, State};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, OfferId, Timestamp};
+use trunkline_runtime::deadline;
 use trunkline_runtime_host::key_store::KeyStore;
 
 /// How long a note waits for each of its two steps with the key store. It is sealed regardless.
@@ -34,9 +35,9 @@ impl NotedContact {
     /// Seals a note under the contact's key.
     pub(crate) async fn seal(&self, keys: &KeyStore, now: Timestamp, note: &str) -> String {
         // The company's tree of today is read once. If that fails, a new tree is generated, and stored as soon as possible.
-        drop(tokio::time::timeout(KEY_STORE_TIME_MAX, keys.load(&self.company_id, now..=now)).await);
+        drop(deadline::timeout(KEY_STORE_TIME_MAX, keys.load(&self.company_id, now..=now)).await);
         let sealed = keys.seal(Some(&self.company_id), &self.contact_id, now, note);
-        drop(tokio::time::timeout(KEY_STORE_TIME_MAX, keys.flush()).await);
+        drop(deadline::timeout(KEY_STORE_TIME_MAX, keys.flush()).await);
         sealed
     }
 }

@@ -24,6 +24,7 @@ use trunkline_model::facts::{BillingFact, FileFormat, FilePart, LogFact, Meta, O
 use trunkline_model::vocabulary::{
     Cell, CompanyId, Epoch, EventId, InvoiceId, LogName, Millis, SellerId, Timestamp,
 };
+use trunkline_runtime::deadline;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
@@ -330,7 +331,7 @@ async fn reserve_numbers(platform: &Platform, facts: &[BillingFact]) -> Result<(
         | BillingFact::CreditNoteIssued { number, document: Some(says), .. } = fact
         {
             let reserved = snapshots.archive().reserve_number(says.seller.seller_id.as_str(), *number);
-            let reserved = tokio::time::timeout(RESERVED_WITHIN, reserved).await;
+            let reserved = deadline::timeout(RESERVED_WITHIN, reserved).await;
             let reserved =
                 reserved.map_err(|_| Refused::NumberNotReserved("it does not answer".to_owned()))?;
             reserved.map_err(|error| Refused::NumberNotReserved(error.to_string()))?;

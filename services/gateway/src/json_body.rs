@@ -10,6 +10,7 @@ use http::{HeaderMap, HeaderValue, StatusCode};
 
 use crate::problem::Problem;
 use crate::{BODY_BYTES_MAX, Gateway};
+use trunkline_runtime::deadline;
 
 /// The body, whole, which must be JSON.
 pub(crate) async fn receive(gateway: &Gateway, headers: &HeaderMap, body: Body) -> Result<Bytes, Problem> {
@@ -58,7 +59,7 @@ pub(crate) async fn receive_bytes(
     if length.is_some_and(|length| length > bytes_max as u64) {
         return Err(too_large());
     }
-    match tokio::time::timeout(time_max, axum::body::to_bytes(body, bytes_max)).await {
+    match deadline::timeout(time_max, axum::body::to_bytes(body, bytes_max)).await {
         Ok(Ok(bytes)) => Ok(bytes),
         // The two ways this fails are the limit and a client that went away; the second never sees the answer.
         Ok(Err(_)) => Err(too_large()),

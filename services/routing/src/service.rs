@@ -17,6 +17,7 @@ use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, Millis};
 use trunkline_routing_api::v1 as pb;
 use trunkline_routing_api::v1::routing_service_server::RoutingService;
 use trunkline_routing_rules::{OrderRefused, Router, StandByDemand, SupervisorAction, SupervisorCommand};
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime_host::cells;
@@ -91,7 +92,7 @@ impl OwnerHandle {
             }
         })?;
         // The owner drops the request with its tenure. A command that got no answer may still have been carried out.
-        let answered = tokio::time::timeout(ANSWER_TIME_MAX, answer).await;
+        let answered = deadline::timeout(ANSWER_TIME_MAX, answer).await;
         let late = |_| {
             let message =
                 "the partition's owner did not answer in time; what was decided may take effect all the same";

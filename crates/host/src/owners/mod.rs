@@ -6,7 +6,9 @@
 //! A service without a configured address is unreachable until it has a lease, and a cluster need not run it at all. Requests wait
 //! for it only while an owner is likely to come: just after the client's start, and at the beginning of an outage.
 
+mod attempts;
 mod channel;
+mod metadata;
 pub mod queues;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,33 +18,28 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt;
-use futures::future::join_all;
-use futures::stream::FuturesUnordered;
+use futures::stream::{FuturesOrdered, FuturesUnordered};
 use parking_lot::Mutex;
 use tokio::time::Instant;
-use tonic::metadata::{MetadataMap, MetadataValue};
+use tonic::metadata::MetadataValue;
 use tonic::transport::Channel;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Code, Response, Status};
 use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_model::vocabulary::{Cell, LogName};
+use trunkline_runtime::deadline::{self, Deadline};
 use trunkline_runtime::grpc::{self, RejectionKind, reason_of, status_of};
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_log::history::RECOVERY_LANE;
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
+use self::attempts::HungAttempts;
 pub use self::channel::OwnerChannel;
+use self::metadata::{AWAY_KEY, CELL_COUNT_KEY, NOT_INSTALLED_KEY, number};
+pub use self::metadata::{away_service, not_installed, select_cell, selected_cell, with_cell_count};
 use crate::agent_state_client::AgentStateClient;
 use crate::placement::MEMBERS;
 use crate::platform::Platform;
 
-/// The metadata key with which a request names the one cell that is to answer it.
-const CELL_KEY: &str = "trunkline-cell";
-/// The metadata key with which a service tells how many cells it has.
-const CELL_COUNT_KEY: &str = "trunkline-cell-count";
-/// The metadata key that names the service which gave no answer. It stays on a status that another service passes on.
-const AWAY_KEY: &str = "trunkline-away";
-/// The metadata key that marks that service as one that has never run.
-const NOT_INSTALLED_KEY: &str = "trunkline-not-installed";
 /// A partition with this many records has more than the markers of recoveries, and is not read.
 const RECOVERY_COUNT_MAX: u64 = 64;
 /// The reason of a process that does not own the cell.
@@ -58,16 +55,14 @@ const HAND_OVER_TIME_MAX: Duration = Duration::from_millis(4_500);
 const PAUSE: Duration = Duration::from_millis(100);
 /// How long the leases are cached in a cluster of several cells.
 const CACHED_FOR: Duration = Duration::from_secs(2);
+/// How long a process that hung is asked last, unless it answers again.
+const AVOIDED_FOR: Duration = Duration::from_secs(30);
 /// The timeout of reading the leases.
 const READ_TIME_MAX: Duration = Duration::from_millis(500);
 
 /// The refusal of a process that does not own the cell. [`Owners`] then asks another one.
 pub fn not_owned() -> Status {
     status_of(RejectionKind::Unavailable, NOT_OWNED, "this process does not own the cell now")
-}
-
-pub fn select_cell<T>(request: &mut Request<T>, cell: Cell) {
-    request.metadata_mut().insert(CELL_KEY, MetadataValue::from(cell.0));
 }
 
 /// Whether the service that writes a log has ever owned the cell. A cluster need not run every service.
@@ -91,35 +86,6 @@ async fn has_owner_record(log: &SharedLog, name: LogName, cell: Cell) -> Result<
             return Ok(stored.record.lane != RECOVERY_LANE);
         }
     }
-}
-
-pub fn selected_cell<T>(request: &Request<T>) -> Option<Cell> {
-    number(request.metadata(), CELL_KEY).map(Cell)
-}
-
-/// Adds the number of cells to an answer, so that a client can ask each of them.
-pub fn with_cell_count<T>(answer: Result<T, Status>, cell_count: u32) -> Result<Response<T>, Status> {
-    let mut answer = answer.map(Response::new);
-    let metadata = match &mut answer {
-        Ok(response) => response.metadata_mut(),
-        Err(status) => status.metadata_mut(),
-    };
-    metadata.insert(CELL_COUNT_KEY, MetadataValue::from(cell_count));
-    answer
-}
-
-/// The service that gave no answer. It need not be the one that was asked, which may have asked another.
-pub fn away_service(status: &Status) -> Option<&str> {
-    status.metadata().get(AWAY_KEY)?.to_str().ok()
-}
-
-/// Whether the [`away_service`] has never run in this cluster.
-pub fn not_installed(status: &Status) -> bool {
-    status.metadata().contains_key(NOT_INSTALLED_KEY)
-}
-
-fn number(metadata: &MetadataMap, key: &str) -> Option<u32> {
-    metadata.get(key)?.to_str().ok()?.parse().ok()
 }
 
 /// The addresses in a setting that separates them with commas.
@@ -164,6 +130,8 @@ struct AddressCache {
     read_at: Option<Instant>,
     /// Set when a process did not answer in time: it may have lost its leases.
     doubted: bool,
+    /// When each of the processes that hang was found to.
+    hung_at: BTreeMap<String, Instant>,
     /// The address that answered last.
     last: Option<String>,
     /// The highest number of cells that the service or the caller has told; zero before.
@@ -223,8 +191,8 @@ impl Owners {
         self.0.known.lock().cell_count.max(1)
     }
 
-    /// Asks the owner of `cell`, and the other processes while the answer is UNAVAILABLE. Waits through a start or a hand-over.
-    /// `attempt` gets a connection and the time that is left.
+    /// Asks the owner of `cell`, and the other processes while the answer is UNAVAILABLE or the process hangs. Waits through a start
+    /// or a hand-over. `attempt` gets a connection and the time that is left.
     ///
     /// # Errors
     /// The service's refusal, UNAVAILABLE or DEADLINE_EXCEEDED; never with the reason `NOT_OWNED`.
@@ -237,10 +205,11 @@ impl Owners {
     where
         F: Future<Output = Result<Response<A>, Status>>,
     {
-        let (until, wait_until) = (Instant::now() + time_max, wait_until(time_max));
+        let (until, wait_until) = (Deadline::after(time_max), wait_until(time_max));
         self.keep_leases_fresh().await;
+        let mut hung = HungAttempts::new();
         loop {
-            let (mut tried, mut reread) = (BTreeSet::new(), false);
+            let (mut tried, mut reread) = (hung.addresses().clone(), false);
             let mut refused: Option<Status> = None;
             loop {
                 let Some(address) = self.candidates(cell).into_iter().find(|it| !tried.contains(it)) else {
@@ -250,19 +219,32 @@ impl Owners {
                     self.read_leases(PAUSE).await;
                     continue;
                 };
-                match self.ask_at(&address, until, &attempt).await {
-                    Err(status) if status.code() == Code::Unavailable => {
+                match hung
+                    .run(&address, self.ask_at(address.clone(), until, &attempt), self.hangs(&address))
+                    .await
+                {
+                    Some(Err(status)) if status.code() == Code::Unavailable => {
                         refused = refused.filter(|it| weight(it) > weight(&status)).or(Some(status));
                     }
-                    answer => return answer,
+                    Some(answer) => return answer,
+                    None => {}
                 }
                 tried.insert(address);
+            }
+            match tokio::time::timeout(PAUSE, hung.next()).await {
+                Ok(None) => {}
+                Ok(Some(Err(status))) if status.code() == Code::Unavailable => {
+                    refused = refused.or(Some(status))
+                }
+                Ok(Some(answer)) => return answer,
+                // The process that hangs will answer, or lose its lease to another one.
+                Err(_) => continue,
             }
             let coming = match &refused {
                 Some(status) if !disconnected(status) => not_here(status),
                 _ => self.expects_owner().await,
             };
-            if !coming || Instant::now() >= wait_until {
+            if !coming || wait_until.passed() {
                 return Err(self.unavailable(cell, refused).await);
             }
             tokio::time::sleep(PAUSE).await;
@@ -322,14 +304,24 @@ impl Owners {
     where
         F: Future<Output = Result<Response<A>, Status>>,
     {
-        let until = Instant::now() + time_max;
+        let until = Deadline::after(time_max);
         self.wait_for_address(time_max).await;
         let (mut missing, mut away) = (None, None);
-        for address in self.candidates(None) {
-            match self.ask_at(&address, until, &attempt).await {
-                Err(status) if status.code() == Code::NotFound => missing = Some(status),
-                Err(status) if status.code() == Code::Unavailable => away = Some(status),
-                answer => return answer,
+        let (mut addresses, mut hung) = (self.candidates(None).into_iter(), HungAttempts::new());
+        loop {
+            let answer = match addresses.next() {
+                Some(address) => {
+                    hung.run(&address, self.ask_at(address.clone(), until, &attempt), self.hangs(&address))
+                        .await
+                }
+                None if hung.addresses().is_empty() => break,
+                None => hung.next().await,
+            };
+            match answer {
+                Some(Err(status)) if status.code() == Code::NotFound => missing = Some(status),
+                Some(Err(status)) if status.code() == Code::Unavailable => away = Some(status),
+                Some(answer) => return answer,
+                None => {}
             }
         }
         Err(self.unavailable(None, missing.or(away)).await)
@@ -348,14 +340,23 @@ impl Owners {
     where
         F: Future<Output = Result<Response<A>, Status>>,
     {
-        let until = Instant::now() + time_max;
+        let until = Deadline::after(time_max);
         self.wait_for_address(time_max).await;
-        let (addresses, mut asking) = (self.candidates(None), Vec::new());
+        let addresses = self.candidates(None);
+        let (mut asking, several) = (FuturesOrdered::new(), addresses.len() > 1);
         for address in &addresses {
-            asking.push(self.ask_at(address, until, &attempt));
+            let (answer, hangs) = (self.ask_at(address.clone(), until, &attempt), self.hangs(address));
+            asking.push_back(async move {
+                tokio::select! {
+                    biased;
+                    answer = answer => answer,
+                    // The only process is waited for.
+                    () = hangs, if several => Err(Status::unavailable("a process gives no answer")),
+                }
+            });
         }
         let (mut answers, mut refused) = (Vec::new(), None);
-        for answer in join_all(asking).await {
+        while let Some(answer) = asking.next().await {
             match answer {
                 Ok(answer) => answers.push(answer),
                 Err(status) => {
@@ -379,7 +380,7 @@ impl Owners {
     pub async fn wait_for_address(&self, time_max: Duration) {
         let wait_until = wait_until(time_max);
         self.keep_leases_fresh().await;
-        while self.candidates(None).is_empty() && Instant::now() < wait_until && self.expects_owner().await {
+        while self.candidates(None).is_empty() && !wait_until.passed() && self.expects_owner().await {
             tokio::time::sleep(PAUSE).await;
             self.read_leases(PAUSE).await;
         }
@@ -405,24 +406,19 @@ impl Owners {
     /// Whether `log` shows that the service has ever run; `None` when it cannot tell.
     async fn has_run(&self, log: Option<SharedLog>) -> Option<bool> {
         let (log, name) = (log?, log_of(self.0.service)?);
-        tokio::time::timeout(READ_TIME_MAX, ever_owned(&log, name, Cell(0))).await.ok()?.ok()
+        deadline::timeout(READ_TIME_MAX, ever_owned(&log, name, Cell(0))).await.ok()?.ok()
     }
 
     async fn ask_at<A, F>(
         &self,
-        address: &str,
-        until: Instant,
+        address: String,
+        until: Deadline,
         attempt: &impl Fn(Channel, Duration) -> F,
     ) -> Result<A, Status>
     where
         F: Future<Output = Result<Response<A>, Status>>,
     {
-        let channel = {
-            let mut known = self.0.known.lock();
-            known.channels.entry(address.to_owned()).or_insert_with(|| (self.0.connect)(address)).clone()
-        };
-        let left = until.saturating_duration_since(Instant::now());
-        let answer = tokio::time::timeout(left, attempt(channel, left)).await;
+        let answer = until.limit(attempt(self.channel_to(&address), until.left())).await;
         let answer = answer.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")));
         let metadata = answer.as_ref().map_or_else(Status::metadata, Response::metadata);
         self.expect_cells(number(metadata, CELL_COUNT_KEY).unwrap_or(0));
@@ -432,11 +428,28 @@ impl Owners {
         }
         let mut known = self.0.known.lock();
         match answer.as_ref().map_err(Status::code) {
-            Ok(_) => known.last = Some(address.to_owned()),
+            Ok(_) => {
+                known.hung_at.remove(&address);
+                known.last = Some(address);
+            }
             Err(Code::DeadlineExceeded | Code::Cancelled) => (known.last, known.doubted) = (None, true),
             Err(_) => {}
         }
         answer.map(Response::into_inner).map_err(|status| self.name_service(status))
+    }
+
+    fn channel_to(&self, address: &str) -> Channel {
+        let mut known = self.0.known.lock();
+        known.channels.entry(address.to_owned()).or_insert_with(|| (self.0.connect)(address)).clone()
+    }
+
+    /// Resolves when the process is found to hang. Later requests then ask the others first.
+    async fn hangs(&self, address: &str) {
+        Box::pin(attempts::hangs(self.channel_to(address))).await;
+        let mut known = self.0.known.lock();
+        known.hung_at.retain(|_, at| at.elapsed() < AVOIDED_FOR);
+        known.hung_at.insert(address.to_owned(), Instant::now());
+        known.doubted = true;
     }
 
     /// Every known address once, the most promising first.
@@ -445,12 +458,10 @@ impl Owners {
         let holder = |cell: Cell| known.leases.get(&format!("{}/{cell}", self.0.kind));
         let likely = [cell.and_then(holder), known.last.as_ref(), holder(Cell(0))].into_iter().flatten();
         let mut seen = BTreeSet::new();
-        likely
-            .chain(&self.0.configured)
-            .chain(known.leases.values())
-            .filter(|it| seen.insert(*it))
-            .cloned()
-            .collect()
+        let all = likely.chain(&self.0.configured).chain(known.leases.values());
+        let mut addresses: Vec<String> = all.filter(|it| seen.insert(*it)).cloned().collect();
+        addresses.sort_by_key(|it| known.hung_at.get(it).is_some_and(|at| at.elapsed() < AVOIDED_FOR));
+        addresses
     }
 
     async fn keep_leases_fresh(&self) {
@@ -524,8 +535,8 @@ impl Owners {
 }
 
 /// Until when a request waits for an owner. It gives up early enough that the client learns the cause, not only that time ran out.
-fn wait_until(time_max: Duration) -> Instant {
-    Instant::now() + HAND_OVER_TIME_MAX.min(time_max.saturating_sub(3 * PAUSE))
+fn wait_until(time_max: Duration) -> Deadline {
+    Deadline::after(HAND_OVER_TIME_MAX.min(time_max.saturating_sub(3 * PAUSE)))
 }
 
 /// The log of a service that a cluster need not run.

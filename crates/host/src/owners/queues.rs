@@ -40,9 +40,8 @@ impl QueueClient {
         let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
         let request = &request;
         let of_cell = |cell: Cell| {
-            self.owners.ask(Some(cell), self.time_max, move |channel, left| {
-                let mut request = self.request(request.clone(), cell);
-                request.set_timeout(left);
+            self.owners.ask(Some(cell), self.time_max, move |channel, _| {
+                let request = self.request(request.clone(), cell);
                 async move { client(channel).list_queues(request).await }
             })
         };

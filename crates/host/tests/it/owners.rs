@@ -8,7 +8,8 @@ use tonic::transport::Channel;
 use tonic::{Response, Status};
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
-use trunkline_runtime::grpc::channel_to;
+use trunkline_runtime::deadline::Deadline;
+use trunkline_runtime::grpc::{channel_to, probe};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owners::{Owners, away_service, ever_owned, not_installed};
@@ -125,4 +126,45 @@ async fn the_marker_of_a_recovery_does_not_show_that_a_service_has_run() {
     assert!(!owned_after_recovery(1).await && !owned_after_recovery(2).await);
     FactWriter::<QualityFact>::open(&log, Cell(0), "quality/0", Epoch(3)).await.unwrap();
     assert!(owned_after_recovery(4).await);
+}
+
+#[tokio::test]
+async fn a_request_goes_on_to_the_next_process_when_the_first_hangs_and_later_ones_begin_there() {
+    for kind in ["one", "until found", "all"] {
+        // The system takes its connections, and no thread reads them.
+        let hung = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let addresses = vec![hung.local_addr().unwrap().to_string(), Fake::default().serve(&Shutdown::new())];
+        let owners = Owners::new(Identity::Reporting, "reports", addresses, None, TIME_MAX);
+        let attempt_count = std::cell::Cell::new(0);
+        let attempt = |channel, _| {
+            attempt_count.set(attempt_count.get() + 1);
+            async {
+                probe(channel).await;
+                Ok(Response::new(()))
+            }
+        };
+        match kind {
+            "one" => owners.ask(None, TIME_MAX, attempt).await.unwrap(),
+            "until found" => owners.ask_until_found(TIME_MAX, attempt).await.unwrap(),
+            _ => assert_eq!(owners.ask_all(TIME_MAX, attempt).await.unwrap().len(), 1),
+        }
+        assert_eq!(attempt_count.take(), 2, "{kind}");
+        owners.ask(None, TIME_MAX, attempt).await.unwrap();
+        assert_eq!(attempt_count.get(), 1, "{kind}");
+    }
+}
+
+#[tokio::test]
+async fn the_only_process_is_asked_once_and_waited_for_while_it_hangs() {
+    let hung = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let addresses = vec![hung.local_addr().unwrap().to_string()];
+    let owners = Owners::new(Identity::Billing, "billing", addresses, None, TIME_MAX);
+    let attempt_count = std::cell::Cell::new(0);
+    let attempt = async |_, _| {
+        attempt_count.set(attempt_count.get() + 1);
+        Deadline::after(Duration::from_secs(3)).wait().await;
+        Ok(Response::new(()))
+    };
+    owners.ask(None, TIME_MAX, attempt).await.unwrap();
+    assert_eq!(attempt_count.get(), 1);
 }

@@ -9,6 +9,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_runtime::deadline;
 
 use super::{Archive, ArchiveStore, Folder, PlaceError};
 
@@ -98,7 +99,7 @@ impl Mirror {
         if self.0.failed_at.lock().is_some_and(|at| at.elapsed() < AWAY_FOR) {
             return None;
         }
-        match tokio::time::timeout(ANSWER_WITHIN, request).await {
+        match deadline::timeout(ANSWER_WITHIN, request).await {
             Ok(Err(PlaceError::Failed { .. })) | Err(_) => {
                 *self.0.failed_at.lock() = Some(Instant::now());
                 None

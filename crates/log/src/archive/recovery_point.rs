@@ -4,6 +4,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
+use trunkline_runtime::deadline;
 
 use super::{Archive, PlaceError};
 use crate::{LogError, ReadFrom, Record, SharedLog};
@@ -95,8 +96,7 @@ impl RecoveryPoint {
             // Every start appends to this partition, so one comparison finds a log that went on by itself.
             if (name, cell) == (LogName::Agents, Cell(0))
                 && let Ok(Ok(Some(record))) =
-                    tokio::time::timeout(READ_WITHIN, record_at(log, name, cell, Position(end.position)))
-                        .await
+                    deadline::timeout(READ_WITHIN, record_at(log, name, cell, Position(end.position))).await
                 && digest(&record) != end.digest
             {
                 return Some(format!(

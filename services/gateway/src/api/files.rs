@@ -18,6 +18,7 @@ use http::{HeaderName, HeaderValue, StatusCode};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use prost_reflect::{DynamicMessage, FieldDescriptor, Value};
 use tonic::Status;
+use trunkline_runtime::deadline;
 
 use crate::Gateway;
 use crate::problem::Problem;
@@ -32,8 +33,7 @@ pub(crate) async fn response(
     mut messages: Messages,
 ) -> Result<Response, Problem> {
     let service = route.service.name();
-    let first =
-        tokio::time::timeout(gateway.upstreams.time_max(route.long_running), messages.message()).await;
+    let first = deadline::timeout(gateway.upstreams.time_max(route.long_running), messages.message()).await;
     let first = first.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")));
     let first = first.map_err(|status| Problem::of(service, &status))?.ok_or_else(|| {
         Problem::new(StatusCode::BAD_GATEWAY, "INTERNAL", format!("{service} sent no file"))

@@ -13,6 +13,7 @@ use tonic::server::Grpc;
 use tonic::{Code, Status};
 use tonic_web::GrpcWebLayer;
 use tower::{Layer, ServiceExt};
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry::Span;
 use trunkline_runtime::telemetry::names::attribute;
@@ -66,7 +67,7 @@ pub(crate) async fn handle(gateway: &Arc<Gateway>, request: Request<Body>, span:
                 .max_decoding_message_size(route.body_bytes_max());
             // The deadline of the upstream bounds the call; this one bounds a client that sends its message slowly.
             let time_max = gateway.receive_time_max + gateway.upstreams.time_max(route.long_running);
-            match tokio::time::timeout(time_max, server.unary(call, request)).await {
+            match deadline::timeout(time_max, server.unary(call, request)).await {
                 Ok(response) => response,
                 Err(_) => Status::deadline_exceeded("the message did not arrive in time").into_http(),
             }
@@ -106,7 +107,7 @@ async fn stream(
     let mut server = Grpc::new(DynamicCodec::decoding(route.rpc.input()))
         .max_decoding_message_size(route.body_bytes_max());
     let time_max = gateway.receive_time_max + gateway.upstreams.time_max(route.long_running);
-    match tokio::time::timeout(time_max, server.server_streaming(call, request)).await {
+    match deadline::timeout(time_max, server.server_streaming(call, request)).await {
         Ok(response) => response,
         Err(_) => Status::deadline_exceeded("the message did not arrive in time").into_http(),
     }

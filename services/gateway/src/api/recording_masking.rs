@@ -6,6 +6,7 @@ use http::{HeaderName, HeaderValue};
 use prost_reflect::DynamicMessage;
 use trunkline_model::vocabulary::CompanyId;
 use trunkline_quality_api::v1::{GetCallTranscriptResponse, MaskingState};
+use trunkline_runtime::deadline;
 
 use crate::Gateway;
 use crate::auth::principal::Principal;
@@ -35,7 +36,7 @@ pub(crate) async fn header(
     }
     // The client gets no word of the transcript, so this is not audited as reading it.
     let call = gateway.upstreams.call(transcript, &request, traceparent, visitor.credential.as_ref());
-    let answer = tokio::time::timeout(ANSWER_TIME_MAX, call).await.ok().and_then(Result::ok);
+    let answer = deadline::timeout(ANSWER_TIME_MAX, call).await.ok().and_then(Result::ok);
     let answer = answer.and_then(|it| it.transcode_to::<GetCallTranscriptResponse>().ok());
     let transcribed = || {
         let company_id = CompanyId::parse(download.get_field_by_name("company_id")?.as_str()?).ok()?;

@@ -10,6 +10,7 @@ use http::{Extensions, HeaderMap, HeaderValue, StatusCode};
 use serde::Deserialize;
 use trunkline_directory_api::v1::AdmitPersonRequest;
 use trunkline_model::vocabulary::Millis;
+use trunkline_runtime::deadline;
 
 use crate::Gateway;
 use crate::auth::audit::Actor;
@@ -198,7 +199,7 @@ async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Resul
             tokio::time::sleep(HEARD_EVERY).await;
         }
     };
-    let _ = tokio::time::timeout(HEARD_WITHIN, heard).await;
+    let _ = deadline::timeout(HEARD_WITHIN, heard).await;
     Ok(login)
 }
 

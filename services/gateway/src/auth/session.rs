@@ -17,6 +17,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tonic::Code;
 use trunkline_model::facts::{Person, Role};
 use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_runtime::deadline;
 use trunkline_runtime::password;
 use trunkline_runtime_host::keys::Caller;
 use trunkline_runtime_host::session_token::{PassKind, SessionToken};
@@ -79,7 +80,7 @@ impl Default for SignIns {
 impl SignIns {
     /// Acquires a permit to hash one password.
     async fn check(&self, gateway: &Gateway) -> Result<SemaphorePermit<'_>, Problem> {
-        match tokio::time::timeout(gateway.receive_time_max, self.checks.acquire()).await {
+        match deadline::timeout(gateway.receive_time_max, self.checks.acquire()).await {
             Ok(Ok(check)) => Ok(check),
             _ => Err(Problem::too_many("SIGN_IN_BUSY", "too many people sign in at a time", 1)),
         }
@@ -191,7 +192,7 @@ async fn new_password(gateway: &Gateway, request: Request<Body>) -> Result<Respo
             tokio::time::sleep(HEARD_EVERY).await;
         }
     };
-    let _ = tokio::time::timeout(HEARD_WITHIN, heard).await;
+    let _ = deadline::timeout(HEARD_WITHIN, heard).await;
     gateway.audit.action("password_set", &Actor::person(&login, "", address));
     entered(gateway, &head.headers, &login, address)
 }
@@ -333,7 +334,7 @@ async fn end(gateway: &Gateway, kind: PassKind, text: &str) -> Result<(), Proble
             tokio::time::sleep(HEARD_EVERY).await;
         }
     };
-    let _ = tokio::time::timeout(HEARD_WITHIN, heard).await;
+    let _ = deadline::timeout(HEARD_WITHIN, heard).await;
     Ok(())
 }
 

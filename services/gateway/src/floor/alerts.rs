@@ -16,6 +16,7 @@ use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::alert_kind_number;
 use trunkline_reporting_api::v1::{QueueToday, ServiceLevelRatio};
 use trunkline_routing_api::v1::QueueView;
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::{figures, roster, text};
@@ -99,7 +100,7 @@ async fn failing_inboxes(gateway: &Gateway) -> Result<Arc<Vec<FailingInbox>>, St
 }
 
 async fn in_time<T>(asked: impl Future<Output = Result<T, Status>>) -> Option<T> {
-    tokio::time::timeout(SOURCE_TIME_MAX, asked).await.ok()?.ok()
+    deadline::timeout(SOURCE_TIME_MAX, asked).await.ok()?.ok()
 }
 
 fn optional<T: std::str::FromStr<Err = IdError>>(text: &str) -> Result<Option<T>, Status> {

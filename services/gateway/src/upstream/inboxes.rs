@@ -11,6 +11,7 @@ use trunkline_channels_api::v1::{
     FailingInbox, GetThreadRequest, GetThreadResponse, ListFailingInboxesRequest,
     ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse,
 };
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
 use super::{Upstreams, show};
@@ -27,7 +28,7 @@ impl Upstreams {
             async move { InboxServiceClient::new(channel).receive_provider_webhook(request).await }
         };
         let asked = Box::pin(self.channels().await?.ask(&request.inbox_id, attempt, self.time_max));
-        let asked = tokio::time::timeout(self.time_max(true), asked).await;
+        let asked = deadline::timeout(self.time_max(true), asked).await;
         asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
     }
 

@@ -8,6 +8,7 @@ use tokio::sync::Mutex;
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 use trunkline_agent_state_api::v1::{LeaseView, ListLeasesRequest};
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{self, reason_of};
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
@@ -77,7 +78,8 @@ impl MediaNodes {
         };
         let (mut missing, mut away, mut elsewhere) = (None, None, None);
         for place in places(&about, nodes.len()) {
-            match attempt(nodes[place].clone(), time_max).await {
+            let answer = deadline::timeout(time_max, attempt(nodes[place].clone(), time_max)).await;
+            match answer.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time"))) {
                 Ok(answer) => return Ok(answer.into_inner()),
                 Err(status) if status.code() == Code::NotFound => missing = Some(status),
                 // The process owns other cells, so it takes nothing from the owner's answer.

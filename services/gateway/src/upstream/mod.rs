@@ -32,6 +32,7 @@ use trunkline_model::vocabulary::{AgentId, Cell, CompanyId};
 use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_reporting_api::v1::{GetReportRequest, GetReportResponse};
 use trunkline_routing_api::v1::{ListQueuesRequest, WatchQueuesRequest};
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
 use trunkline_runtime::telemetry;
 use trunkline_runtime::tls::Identity;
@@ -92,7 +93,7 @@ impl Upstreams {
             (Service::Quality, Identity::Quality, "quality", Vec::new()),
             (Service::Workforce, Identity::Workforce, "workforce", Vec::new()),
         ];
-        // Our own deadline expires first, so that the error is the same whichever side notices.
+        // The requests carry no `grpc-timeout`, which would run out in a pause. The gateway cancels each at its own deadline, before this.
         let deadline = time_max.max(REQUEST_TIME_MAX) + Duration::from_secs(1);
         let agent_state =
             AgentStateClient::new(&endpoints.agent_state, platform.mint.clone()).with_time_max(time_max);
@@ -102,7 +103,7 @@ impl Upstreams {
         });
         Self {
             services: services.into(),
-            media: MediaNodes::new(Identity::Media, agent_state.clone(), time_max + Duration::from_secs(1)),
+            media: MediaNodes::new(Identity::Media, agent_state.clone(), deadline),
             channels: MediaNodes::new(Identity::Channels, agent_state.clone(), deadline),
             agent_state,
             directory,
@@ -190,13 +191,8 @@ impl Upstreams {
         self.name_command(&mut message);
         let path = format!("/{}/{}", route.rpc.parent_service().full_name(), route.rpc.name());
         let path = PathAndQuery::try_from(path).map_err(|error| Status::internal(error.to_string()))?;
-        let send = |message: DynamicMessage,
-                    path: &PathAndQuery,
-                    cell: Option<Cell>,
-                    channel: Channel,
-                    time_max: Duration| {
+        let send = |message: DynamicMessage, path: &PathAndQuery, cell: Option<Cell>, channel: Channel| {
             let mut request = Request::new(message);
-            request.set_timeout(time_max);
             if let Some(cell) = cell {
                 select_cell(&mut request, cell);
             }
@@ -207,9 +203,8 @@ impl Upstreams {
             }
             unary(channel, request, path.clone(), DynamicCodec::decoding(route.rpc.output()))
         };
-        let attempt = |cell: Option<Cell>, channel: Channel, left: Duration| {
-            send(message.clone(), &path, cell, channel, left)
-        };
+        let attempt =
+            |cell: Option<Cell>, channel: Channel, _: Duration| send(message.clone(), &path, cell, channel);
         let call = Box::pin(async {
             let anywhere = |channel: Channel, left: Duration| attempt(None, channel, left);
             match route.service {
@@ -225,16 +220,15 @@ impl Upstreams {
                 }
                 Service::Media if digital::is_shared(route) => {
                     let digital_path = digital::path(route).unwrap_or_else(|| path.clone());
-                    let at_channels = |channel: Channel, left: Duration| {
-                        send(message.clone(), &digital_path, None, channel, left)
-                    };
+                    let at_channels =
+                        |channel: Channel, _: Duration| send(message.clone(), &digital_path, None, channel);
                     Box::pin(self.ask_media_and_channels(route, &message, anywhere, at_channels)).await
                 }
                 Service::Dialler | Service::Quality if cells::spans_all(route, &message) => {
                     let (owners, send, path) = (self.owners(route.service)?, &send, &path);
                     let in_cell = |cell: Cell, request: DynamicMessage| {
-                        owners.ask(Some(cell), time_max, move |channel, left| {
-                            send(request.clone(), path, Some(cell), channel, left)
+                        owners.ask(Some(cell), time_max, move |channel, _| {
+                            send(request.clone(), path, Some(cell), channel)
                         })
                     };
                     cells::list(&message, self.platform.log.cell_count(), in_cell).await
@@ -245,7 +239,7 @@ impl Upstreams {
                 _ => self.ask(route, &message, anywhere).await,
             }
         });
-        match tokio::time::timeout(time_max, call).await {
+        match deadline::timeout(time_max, call).await {
             Ok(answer) => answer,
             Err(_) => Err(Status::deadline_exceeded("no answer in time")),
         }
@@ -278,7 +272,7 @@ impl Upstreams {
             let output = route.rpc.output();
             Ok(Messages(watching.await?.map(move |answer| dynamic(output.clone(), &answer?)).boxed()))
         });
-        match tokio::time::timeout(time_max, opened).await {
+        match deadline::timeout(time_max, opened).await {
             Ok(answer) => answer,
             Err(_) => Err(Status::deadline_exceeded("no answer in time")),
         }
@@ -286,10 +280,9 @@ impl Upstreams {
 
     /// Has the directory record that a session token is revoked.
     pub(crate) async fn end_pass(&self, pass: &SessionToken) -> Result<(), Status> {
-        let ask = |channel: Channel, time_max: Duration| {
+        let ask = |channel: Channel, _: Duration| {
             let (pass_id, expires_at_ms) = (pass.pass_id.clone(), pass.expires_at.0);
-            let mut request = Request::new(EndPassRequest { pass_id, expires_at_ms });
-            request.set_timeout(time_max);
+            let request = Request::new(EndPassRequest { pass_id, expires_at_ms });
             async move { DirectoryServiceClient::new(channel).end_pass(request).await }
         };
         self.directory(ask).await.map(drop)
@@ -297,10 +290,9 @@ impl Upstreams {
 
     /// Has the directory set the password that the person of a link chose; returns the login.
     pub(crate) async fn set_password(&self, link: &str, password_hash: &str) -> Result<String, Status> {
-        let ask = |channel: Channel, time_max: Duration| {
+        let ask = |channel: Channel, _: Duration| {
             let (link, password_hash) = (link.to_owned(), password_hash.to_owned());
-            let mut request = Request::new(SetPasswordRequest { link, password_hash });
-            request.set_timeout(time_max);
+            let request = Request::new(SetPasswordRequest { link, password_hash });
             async move { AccessServiceClient::new(channel).set_password(request).await }
         };
         self.directory(ask).await.map(|answer| answer.login)
@@ -312,9 +304,8 @@ impl Upstreams {
         person: &AdmitPersonRequest,
         word: &HeaderValue,
     ) -> Result<String, Status> {
-        let ask = |channel: Channel, time_max: Duration| {
+        let ask = |channel: Channel, _: Duration| {
             let mut request = Request::new(person.clone());
-            request.set_timeout(time_max);
             show(&mut request, Some(word));
             async move { AccessServiceClient::new(channel).admit_person(request).await }
         };
@@ -324,13 +315,12 @@ impl Upstreams {
     /// Connects the visitor of a call button, and returns the SDP answer. A button's visitors go to the same node first, so that
     /// its limits hold for the cluster.
     pub(crate) async fn connect_visitor(&self, visitor: ConnectVisitorRequest) -> Result<String, Status> {
-        let ask = |channel: Channel, time_max: Duration| {
-            let mut request = Request::new(visitor.clone());
-            request.set_timeout(time_max);
+        let ask = |channel: Channel, _: Duration| {
+            let request = Request::new(visitor.clone());
             async move { PhoneServiceClient::new(channel).connect_visitor(request).await }
         };
         let asked =
-            tokio::time::timeout(self.time_max, self.media.ask(&visitor.flow_id, ask, self.time_max)).await;
+            deadline::timeout(self.time_max, self.media.ask(&visitor.flow_id, ask, self.time_max)).await;
         asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time"))).map(|it| it.answer)
     }
 
@@ -348,9 +338,8 @@ impl Upstreams {
         report: &GetReportRequest,
         key: Option<&HeaderValue>,
     ) -> Result<GetReportResponse, Status> {
-        let ask = |channel: Channel, time_max: Duration| {
+        let ask = |channel: Channel, _: Duration| {
             let mut request = Request::new(report.clone());
-            request.set_timeout(time_max);
             show(&mut request, key);
             let mut client =
                 ReportingServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);

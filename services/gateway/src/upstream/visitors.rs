@@ -5,6 +5,7 @@ use std::time::Duration;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 use trunkline_channels_api::v1::visitor_service_client::VisitorServiceClient;
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
 use super::Upstreams;
@@ -24,7 +25,7 @@ impl Upstreams {
             call(client, request.clone())
         };
         let asked = Box::pin(self.channels().await?.ask("", attempt, self.time_max));
-        let asked = tokio::time::timeout(self.time_max(true), asked).await;
+        let asked = deadline::timeout(self.time_max(true), asked).await;
         asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
     }
 }

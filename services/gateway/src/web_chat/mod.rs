@@ -31,6 +31,7 @@ use trunkline_channels_api::v1::{
 };
 use trunkline_model::facts::{Inbox, InboxTransport, WebChatInbox};
 use trunkline_model::vocabulary::InboxId;
+use trunkline_runtime::deadline;
 
 pub(crate) use limits::VisitorLimits;
 
@@ -250,6 +251,6 @@ async fn file(
         response.headers_mut().extend(attachment_headers(&first.file_name, &first.media_type));
         Ok::<_, Problem>(response)
     };
-    let read = tokio::time::timeout(gateway.upstreams.time_max(true), read).await;
+    let read = deadline::timeout(gateway.upstreams.time_max(true), read).await;
     read.unwrap_or_else(|_| Err(refusal(Status::deadline_exceeded("no answer in time"))))
 }

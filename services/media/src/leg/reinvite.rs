@@ -7,6 +7,7 @@ use std::time::Duration;
 use tracing::info;
 use trunkline_model::facts::SipDialog;
 use trunkline_model::vocabulary::{LegId, Millis, Timestamp};
+use trunkline_runtime::deadline;
 
 use super::ringing::{bye, credentials, next_hop, send};
 use super::session::{CODECS, SDP, Session};
@@ -93,7 +94,7 @@ impl Leg {
             let mut answer = None;
             if follow_device(&node, &mut copy, RECONNECTS_WITHIN).await {
                 let exchanged = exchange(&node, &mut copy, Some(&offer));
-                answer = tokio::time::timeout(within, exchanged).await.ok().flatten();
+                answer = deadline::timeout(within, exchanged).await.ok().flatten();
             }
             let answer = answer.map(|answer| (Box::new(answer), copy));
             let _ = inbox.send(CallMessage::Leg(LegSignal::Reinvited(key, answer))).await;

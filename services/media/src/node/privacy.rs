@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tracing::info;
+use trunkline_runtime::deadline;
 
 use super::Node;
 
@@ -21,7 +22,7 @@ fn prepare(node: &Node) {
 pub(crate) async fn load_keys(node: &Node) {
     prepare(node);
     // The process's health reports a key store that is away.
-    drop(tokio::time::timeout(START_TIME_MAX, node.platform.keys.flush()).await);
+    drop(deadline::timeout(START_TIME_MAX, node.platform.keys.flush()).await);
 }
 
 /// Keeps the keys prepared, and deletes the recordings of every erasure, also of those from before this run. Never returns.

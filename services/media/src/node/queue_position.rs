@@ -7,6 +7,7 @@ use tonic::transport::Channel;
 use trunkline_model::vocabulary::{Cell, ContactId, Millis};
 use trunkline_routing_api::v1::ExplainContactRequest;
 use trunkline_routing_api::v1::routing_service_client::RoutingServiceClient;
+use trunkline_runtime::deadline;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owners::{Owners, select_cell};
@@ -41,7 +42,7 @@ impl Node {
         };
         self.routing.expect_cells(self.platform.log.cell_count());
         let told = Box::pin(self.routing.ask_any_cell(ASK_TIME_MAX, ask));
-        let told = tokio::time::timeout(ASK_TIME_MAX, told).await.ok()?.ok()?;
+        let told = deadline::timeout(ASK_TIME_MAX, told).await.ok()?.ok()?;
         let expected_ms = told.expected_wait.map(|it| Millis(it.p80_ms));
         Some(Waiting { place: told.place, expected_ms })
     }

@@ -8,6 +8,7 @@ use std::time::Duration;
 use tracing::{info, warn};
 use trunkline_model::facts::Trunk;
 use trunkline_model::vocabulary::{Millis, Timestamp, TrunkId};
+use trunkline_runtime::deadline;
 use trunkline_runtime::health::Component;
 
 use crate::node::Node;
@@ -80,7 +81,7 @@ pub(crate) async fn unregister(node: &Node) {
         }
     });
     let left = futures::future::join_all(left);
-    let _ = tokio::time::timeout(UNREGISTER_TIME_MAX, left).await;
+    let _ = deadline::timeout(UNREGISTER_TIME_MAX, left).await;
 }
 
 impl Node {
@@ -245,6 +246,6 @@ fn granted(answer: &Message, contact: &str) -> Option<i64> {
 /// The final response of the trunk. `None` when it does not answer in time.
 async fn final_response(node: &Node, request: Message, peer: Peer) -> Option<Message> {
     let mut call = node.stack.request(request, peer).await;
-    let response = tokio::time::timeout(RESPONSE_TIME_MAX, call.final_response()).await;
+    let response = deadline::timeout(RESPONSE_TIME_MAX, call.final_response()).await;
     response.ok().flatten().filter(|it| !it.is_local_failure())
 }

@@ -9,6 +9,7 @@ use tracing::{info, warn};
 use trunkline_agent_state_api::v1 as api;
 use trunkline_media_rules::{FLOW_LOST, HomeDevice};
 use trunkline_model::vocabulary::{AgentId, DeviceId, NodeId, Phone, Timestamp};
+use trunkline_runtime::deadline;
 
 use crate::node::Node;
 use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
@@ -265,6 +266,6 @@ async fn answers_probe(node: &Node, binding: &Binding, flow: &Flow) -> bool {
         .with("CSeq", "1 OPTIONS");
     binding.address(&mut options);
     let mut probe = node.stack.request(options, flow.peer()).await;
-    let response = tokio::time::timeout(PROBE_TIME_MAX, probe.responses.recv()).await;
+    let response = deadline::timeout(PROBE_TIME_MAX, probe.responses.recv()).await;
     response.ok().flatten().is_some_and(|it| !it.is_local_failure())
 }

@@ -13,6 +13,7 @@ use trunkline_proto::convert::script_page;
 use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_api::v1::script_service_server::ScriptService;
 use trunkline_reporting_rules::{ContactWork, SavedAnswers};
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::platform::Platform;
@@ -40,9 +41,9 @@ impl ScriptApi {
 
     async fn seal(&self, company_id: &CompanyId, contact_id: &ContactId, text: &str) -> String {
         let (keys, now) = (&self.reports.keys, self.reports.clock.now());
-        drop(tokio::time::timeout(KEY_STORE_TIME_MAX, keys.load(company_id, now..=now)).await);
+        drop(deadline::timeout(KEY_STORE_TIME_MAX, keys.load(company_id, now..=now)).await);
         let sealed = keys.seal(Some(company_id), contact_id, now, text);
-        drop(tokio::time::timeout(KEY_STORE_TIME_MAX, keys.flush()).await);
+        drop(deadline::timeout(KEY_STORE_TIME_MAX, keys.flush()).await);
         sealed
     }
 }

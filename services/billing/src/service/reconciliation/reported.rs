@@ -7,6 +7,7 @@ use tonic::{Status, Streaming};
 use trunkline_model::vocabulary::{Channel, IdError, Millis, Timestamp};
 use trunkline_reporting_api::v1::reported_work_service_client::ReportedWorkServiceClient;
 use trunkline_reporting_api::v1::{self as api, ListReportedWorkRequest, ListReportedWorkResponse};
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, REQUEST_TIME_MAX};
 use trunkline_runtime_host::owners::Owners;
 use trunkline_work::{
@@ -81,7 +82,7 @@ impl Iterator for ReportedContacts {
 async fn next_part(
     parts: &mut Streaming<ListReportedWorkResponse>,
 ) -> Result<Option<ListReportedWorkResponse>, Status> {
-    let part = tokio::time::timeout(REQUEST_TIME_MAX, parts.message()).await;
+    let part = deadline::timeout(REQUEST_TIME_MAX, parts.message()).await;
     part.unwrap_or_else(|_| Err(Status::deadline_exceeded("reporting did not answer in time")))
 }
 
