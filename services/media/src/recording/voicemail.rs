@@ -13,6 +13,7 @@ use tokio_util::sync::CancellationToken;
 use tracing::error;
 use trunkline_media_rules::{LiveContact, SILENCE_MS_MAX, TONE_MS, VOICEMAIL_MS_MIN, Voicemail};
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis};
+use trunkline_runtime::deadline::Deadline;
 
 use super::encryption::DecryptingReader;
 use super::store::{RecordingName, RecordingStore, RecordingWriter};
@@ -61,7 +62,7 @@ impl VoicemailRecording {
             track: Track::new(begins_at, LATE_MAX),
             written: Vec::new(),
             end_max: length_ms_max.0.unsigned_abs() * u64::from(CLOCK_HZ) / 1_000,
-            spoke_at: begins_at,
+            silent_at: silent_after(begins_at),
             speech_end: 0,
         };
         Ok(Self { tap, task: tokio::spawn(recorder.run(packets, stop.clone(), on_over)), stop })
@@ -148,8 +149,8 @@ struct VoicemailRecorder {
     written: Vec<u8>,
     /// The longest message, in samples.
     end_max: u64,
-    /// When the caller last spoke, and the position after that packet.
-    spoke_at: Instant,
+    /// When the message ends unless the caller speaks again, and the position after the last speech.
+    silent_at: Deadline,
     speech_end: u64,
 }
 
@@ -189,22 +190,21 @@ impl VoicemailRecorder {
         packets: &mut mpsc::Receiver<ReceivedAudio>,
         stop: &CancellationToken,
     ) -> io::Result<u64> {
-        let silence = Duration::from_millis(SILENCE_MS_MAX.0.unsigned_abs());
         let mut batch = Vec::new();
         loop {
             let stopped = tokio::select! {
                 biased;
                 () = stop.cancelled() => true,
                 count = packets.recv_many(&mut batch, PACKET_COUNT_MAX) => count == 0,
-                () = tokio::time::sleep_until((self.spoke_at + silence).into()) => {
+                () = self.silent_at.wait() => {
                     return Ok(self.track.end().min(self.kept_end()));
                 }
             };
             batch.extend(std::iter::from_fn(|| packets.try_recv().ok()));
             for audio in batch.drain(..) {
                 if let Some(end) = self.track.insert(Side::Caller, &audio).filter(|_| has_speech(&audio)) {
-                    (self.spoke_at, self.speech_end) =
-                        (self.spoke_at.max(audio.at), self.speech_end.max(end));
+                    (self.silent_at, self.speech_end) =
+                        (self.silent_at.max(silent_after(audio.at)), self.speech_end.max(end));
                 }
             }
             if stopped {
@@ -228,6 +228,12 @@ impl VoicemailRecorder {
         }
         Ok(())
     }
+}
+
+/// When a silence that begins at `at` ends the message.
+fn silent_after(at: Instant) -> Deadline {
+    let silence = Duration::from_millis(SILENCE_MS_MAX.0.unsigned_abs());
+    Deadline::after((at + silence).saturating_duration_since(Instant::now()))
 }
 
 fn has_speech(audio: &ReceivedAudio) -> bool {
@@ -260,7 +266,7 @@ mod tests {
             track: Track::new(begins_at, LATE_MAX),
             written: Vec::new(),
             end_max: 8 * length_ms_max,
-            spoke_at: begins_at,
+            silent_at: silent_after(begins_at),
             speech_end: 0,
         };
         let (tap, packets) = mpsc::channel(PACKET_COUNT_MAX);
