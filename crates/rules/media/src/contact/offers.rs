@@ -264,10 +264,11 @@ impl Contact {
             Phase::CallingBack { .. } if self.waits_by(offer_id) => {
                 self.not_reached(now, CallFailure::TakenBack);
             }
-            // The agent hung up after answering, before agent-state decided.
+            // The agent hung up after answering, before agent-state decided. The agent has heard only silence and missed nothing, so
+            // the caller must not be passed over.
             Phase::Queued { .. } => {
                 let Some(leg) = self.take_leg(offer_id, |leg| !rings(leg)) else { return };
-                let failed = self.failed(&leg, OfferFailure::DeviceUnreachable);
+                let failed = self.failed(&leg, OfferFailure::ReservationRefused);
                 self.record(now, failed);
                 self.over(&leg, ReleaseOutcome::Failed);
                 self.recheck_wait_limit(now);

@@ -355,10 +355,9 @@ fn missed(end: OfferEnd) -> bool {
         OfferEnd::Declined | OfferEnd::Unanswered | OfferEnd::Lapsed => true,
         OfferEnd::Withdrawn => false,
         OfferEnd::Failed(failure) => match failure {
-            OfferFailure::DeviceUnreachable
-            | OfferFailure::ReservationRefused
-            | OfferFailure::MediaFailed => true,
-            OfferFailure::ContactGone | OfferFailure::NodeLost => false,
+            OfferFailure::DeviceUnreachable | OfferFailure::MediaFailed => true,
+            // With a refused reservation the agent has answered, or was never rung.
+            OfferFailure::ContactGone | OfferFailure::NodeLost | OfferFailure::ReservationRefused => false,
         },
     }
 }
