@@ -6,11 +6,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::{Mutex, MutexGuard};
-use tokio::time::Instant;
 use tonic::transport::Channel;
 use tonic::{Code, Request, Response, Status};
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_runtime::deadline::{self, Deadline};
 use trunkline_runtime::grpc;
 use trunkline_runtime::grpc::in_process::UnaryChannel;
 use trunkline_runtime::id_generator::IdGenerator;
@@ -28,8 +28,6 @@ pub const AGAIN_AFTER_KEY: &str = "trunkline-again-after-ms";
 pub const CALL_TIME_MAX: Duration = Duration::from_secs(5);
 /// How long one attempt of it may take.
 const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(2);
-/// No attempt outlasts the deadline of its call. A call that finds it passed by this much was held up by a pause of this process.
-const PAUSE_MIN: Duration = Duration::from_millis(100);
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(25), Duration::from_millis(400));
 
 /// Sends requests to the current leader. Cheap to clone; clones share connections.
@@ -215,14 +213,13 @@ impl AgentStateClient {
     where
         F: Future<Output = Result<Response<A>, Status>>,
     {
-        let mut until = Instant::now() + self.time_max;
-        let (mut backoff, mut paused) = (BACKOFF, false);
+        let (until, mut backoff) = (Deadline::after(self.time_max), BACKOFF);
         loop {
             let Some((address, voter)) = self.voter() else {
                 return Err(Status::unavailable("no address of agent-state is known"));
             };
-            let left = until.saturating_duration_since(Instant::now()).min(ATTEMPT_TIME_MAX);
-            let answer = match tokio::time::timeout(left, attempt(voter, left)).await {
+            let left = until.left().min(ATTEMPT_TIME_MAX);
+            let answer = match deadline::timeout(left, attempt(voter, left)).await {
                 Ok(answer) => answer,
                 Err(_) => Err(Status::deadline_exceeded("agent-state did not answer in time")),
             };
@@ -257,12 +254,7 @@ impl AgentStateClient {
             // leader is asked when it says, but no sooner than the others.
             let pause = backoff.next_pause();
             let wait = if followed { BACKOFF.pause(0) } else { pause.max(busy.unwrap_or_default()) };
-            // A pause says nothing about agent-state, so the call gets its time once more.
-            if !paused && Instant::now() >= until + PAUSE_MIN {
-                (until, paused) = (Instant::now() + self.time_max, true);
-                continue;
-            }
-            if Instant::now() + wait >= until {
+            if wait >= until.left() {
                 return Err(status);
             }
             tokio::time::sleep(wait).await;

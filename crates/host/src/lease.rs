@@ -4,6 +4,7 @@
 //! that was suspended and resumes therefore finds its lease lapsed before it does anything.
 
 mod renewer;
+mod standalone;
 
 use std::future::poll_fn;
 use std::pin::pin;
@@ -22,6 +23,7 @@ use trunkline_runtime::grpc;
 use trunkline_runtime::shutdown::Shutdown;
 
 use self::renewer::LeaseRenewer;
+pub use self::standalone::Standalone;
 use crate::agent_state_client::{AgentStateClient, CALL_TIME_MAX};
 
 /// How long a lease lasts without renewal, by default.
@@ -94,8 +96,10 @@ pub struct Candidate<'a> {
     pub holder: &'a NodeId,
     /// Where the holder answers gRPC, empty when it serves nothing.
     pub address: &'a str,
-    /// How long it is to last without renewal; at least 30 ms.
+    /// How long it is to last without renewal; at least 30 ms. It is renewed every third of this.
     pub ttl: Millis,
+    /// Makes the lease last longer.
+    pub standalone: &'a Standalone,
     /// The policy for a lease that expires while agent-state is unreachable.
     pub doubt: ExpiryPolicy,
 }
@@ -120,7 +124,7 @@ impl Candidate<'_> {
     /// # Errors
     /// When there is no lease.
     pub async fn ask(&self) -> Result<Lease, AcquireError> {
-        let ttl = self.ttl.max(TTL_MIN);
+        let ttl = self.standalone.ttl(self.ttl.max(TTL_MIN));
         let request = AcquireLeaseRequest {
             command_id: String::new(),
             resource: self.resource.to_owned(),
@@ -145,7 +149,7 @@ impl Candidate<'_> {
         tenure.learn_feature_level(granted.feature_level);
         let previous = granted.previous_renewed_at_ms;
         let previous_renewed_at = (previous != 0).then_some(Timestamp(previous));
-        Ok(Lease::kept(self, tenure, previous_renewed_at, until, ttl))
+        Ok(Lease::kept(self, tenure, previous_renewed_at, sent_at + moved, until))
     }
 
     /// Releases a lease that was granted but is not wanted. If that fails, it expires by itself.
@@ -339,7 +343,7 @@ impl Tenure {
         }
     }
 
-    /// Extends the tenure to `until` unless it has ended; returns whether it is held.
+    /// Makes the tenure last to `until` unless it has ended; returns whether it is held.
     fn prolong(&self, until: Timestamp) -> bool {
         self.0.state.send_if_modified(|state| {
             let held = *state != State::Over;
@@ -373,32 +377,34 @@ impl Lease {
         ttl: Millis,
         shutdown: &Shutdown,
     ) -> Result<Self, LeaseError> {
-        let doubt = ExpiryPolicy::Ends;
-        Candidate { client, clock, resource, holder, address, ttl, doubt }.wait(shutdown, |_| {}).await
+        let (standalone, doubt) = (&Standalone::default(), ExpiryPolicy::Ends);
+        Candidate { client, clock, resource, holder, address, ttl, standalone, doubt }
+            .wait(shutdown, |_| {})
+            .await
     }
 
     fn kept(
         by: &Candidate<'_>,
         tenure: Tenure,
         previous_renewed_at: Option<Timestamp>,
+        granted_at: Timestamp,
         until: Timestamp,
-        ttl: Millis,
     ) -> Self {
         let (resource, epoch) = (tenure.0.resource.clone(), tenure.0.epoch);
         let keeper = LeaseRenewer {
-            // A short timeout, so that an unanswered renewal leaves time to try the other voters before the lease expires.
-            client: by.client.with_time_max(call_time_max(ttl)),
+            client: by.client.clone(),
             request: RenewLeaseRequest {
                 command_id: String::new(),
                 resource: resource.clone(),
                 holder: by.holder.to_string(),
                 epoch: epoch.0,
-                ttl_ms: ttl.0,
+                ttl_ms: 0,
             },
-            ttl,
+            ttl: by.ttl.max(TTL_MIN),
+            standalone: by.standalone.clone(),
             tenure: tenure.clone(),
         };
-        let task = tokio::spawn(keeper.keep(until)).abort_handle();
+        let task = tokio::spawn(keeper.keep(granted_at, until)).abort_handle();
         Self {
             resource,
             epoch,
@@ -442,7 +448,7 @@ impl Lease {
     }
 }
 
-/// How long one call about a lease may take.
+/// How long one call about a lease may take. An unanswered renewal leaves time to try the other voters before the lease expires.
 fn call_time_max(ttl: Millis) -> Duration {
     Duration::from_millis(Millis(ttl.0 / 3).max(CALL_TIME_MIN).0.unsigned_abs()).min(CALL_TIME_MAX)
 }
@@ -494,6 +500,7 @@ mod tests {
             holder: &holder,
             address: "",
             ttl,
+            standalone: &Standalone::default(),
             doubt: ExpiryPolicy::Ends,
         };
         assert_eq!(candidate.pause(&denied), Millis(pause));

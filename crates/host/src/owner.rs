@@ -231,7 +231,7 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
     /// Waits for the lease while the standby keeps folding.
     async fn wait<S: Standby>(&self, mut standby: S) -> StandbyResult<S> {
         let OwnerSpec { resource, address, ttl } = self.seat;
-        let Platform { clock, node_id: holder, .. } = self.platform;
+        let Platform { clock, node_id: holder, standalone, .. } = self.platform;
         (self.idle)(IdleReason::NotReady(format!("waits for the lease {resource}")));
         let candidate = Candidate {
             client: self.client,
@@ -240,6 +240,7 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
             holder,
             address,
             ttl: *ttl,
+            standalone,
             doubt: ExpiryPolicy::Ends,
         };
         let mut asking = pin!(async {

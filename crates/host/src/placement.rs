@@ -194,6 +194,7 @@ impl Shared {
             holder: node_id,
             address: &self.address,
             ttl: self.ttl,
+            standalone: &self.platform.standalone,
             doubt: ExpiryPolicy::Ends,
         };
         candidate.ask().await.ok()

@@ -17,6 +17,7 @@ use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::archive::Journal;
 
 use crate::key_store::KeyStore;
+use crate::lease::Standalone;
 use crate::store_identity::Stores;
 
 /// The name of the file that keeps the node's identity, under the data directory.
@@ -48,6 +49,7 @@ pub struct Platform {
     pub node_id: NodeId,
     pub health: Health,
     pub endpoints: Endpoints,
+    pub standalone: Standalone,
     /// `trunkline_schemas::DESCRIPTOR`, which says who may call an RPC and which are audited. It comes from the program, so that a change of
     /// one API does not rebuild this crate and every service.
     pub schemas: &'static [u8],
@@ -93,6 +95,7 @@ impl Platform {
             node_id,
             health,
             endpoints,
+            standalone: Standalone::default(),
             schemas,
         }
     }

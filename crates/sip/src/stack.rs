@@ -423,7 +423,7 @@ impl Shared {
                 // A retransmission may belong to a call that was taken.
                 let first = || !self.validator.lock().is_retransmission(&message);
                 match message.to_tag().as_deref() {
-                    None if invites && sheds() && first() => {
+                    None if invites && first() && sheds() => {
                         self.count(OVERLOADED);
                         // Without `Retry-After`: the carrier may send the next call here.
                         return Some(Message::response(&message, 503, OVERLOADED));

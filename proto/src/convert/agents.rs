@@ -7,7 +7,7 @@ use super::{DecodeError, WireEnum};
 use crate::agents::v1 as wire;
 
 facts! {
-    AgentFact as agent_fact, body Agents, schema version 8 by version_of;
+    AgentFact as agent_fact, body Agents, schema version 9 by version_of;
     AgentSignedIn { agent_id, session_id, site_id }
     AgentSignedOut { agent_id, session_id, reason }
     AgentBecameReady { agent_id }
@@ -18,6 +18,7 @@ facts! {
     SessionLost { agent_id, session_id }
     OutageBegan { agent_id, cause | since as since_ms }
     OutageEnded { agent_id, cause }
+    ReservationExtended { agent_id, offer_id | expires_at as expires_at_ms }
     ReservationInterrupted { agent_id, offer_id | since as since_ms }
     DeviceRegistered { agent_id, device_id, contact_uri, node_id | expires_at as expires_at_ms }
     DeviceUnregistered { agent_id, device_id, reason }
@@ -49,8 +50,10 @@ facts! {
 /// older reader would take everything for a call. Version 4: agents write notes, and consult others while the caller waits; an
 /// older reader would charge for a hold. Version 5: calls between colleagues leave a fact. Version 6: notes are sealed; an
 /// older reader would show the ciphertext. Version 7: agents stand by for campaigns. Version 8: outages are facts.
+/// Version 9: a pause extends offers.
 fn version_of(fact: &AgentFact) -> u32 {
     match fact {
+        AgentFact::ReservationExtended { .. } => 9,
         AgentFact::OutageBegan { .. }
         | AgentFact::OutageEnded { .. }
         | AgentFact::ReservationInterrupted { .. } => 8,

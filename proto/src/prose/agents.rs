@@ -69,6 +69,9 @@ pub(super) fn agent(fact: &Fact) -> String {
         Fact::ReservationReleased { agent_id, offer_id, outcome, .. } => {
             format!("released {} from {}: {}", short(agent_id), short(offer_id), words(outcome.as_str()))
         }
+        Fact::ReservationExtended { agent_id, offer_id, expires_at } => {
+            format!("{} stays reserved for {} until {}", short(agent_id), short(offer_id), clock(*expires_at))
+        }
         Fact::ReservationInterrupted { agent_id, offer_id, since } => {
             format!("{} on {} is without its node since {}", short(agent_id), short(offer_id), clock(*since))
         }

@@ -119,6 +119,10 @@ impl Clocks {
         self.0.told.borrow().now()
     }
 
+    pub(crate) fn is_manual(&self) -> bool {
+        self.0.told.borrow().is_manual()
+    }
+
     /// The time to stamp into a command.
     ///
     /// # Errors

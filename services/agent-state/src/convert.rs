@@ -12,7 +12,7 @@ use trunkline_agent_state_rules::{
 };
 use trunkline_directory_api::v1::{ChannelRule, NotReadyReason};
 use trunkline_model::vocabulary::{
-    AgentId, Cell, Channels, ChannelsError, Epoch, IdError, Millis, Timestamp,
+    AgentId, Cell, Channels, ChannelsError, Epoch, IdError, Millis, NodeId, Timestamp,
 };
 use trunkline_proto::convert::{channel, read_channel_rules, release_outcome, wrap_up_mode};
 use trunkline_runtime::grpc::{Refusal, RejectionKind, refuse, status_of};
@@ -263,7 +263,13 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
             let (resource, holder) = (resource(it.resource)?, id(&it.holder, "holder")?);
             (it.command_id, Action::ReleaseLease { resource, holder, epoch: Epoch(it.epoch) })
         }
-        Logged::DeadlineTick(it) => (it.command_id, if it.resumes { Action::Resume } else { Action::Expire }),
+        Logged::DeadlineTick(it) if it.resumes => {
+            let restarted = NodeId::parse(&it.restarted_node_id)
+                .ok()
+                .map(|node_id| (node_id, Millis(it.lease_margin_ms)));
+            (it.command_id, Action::Resume { paused: Millis(it.paused_ms), restarted })
+        }
+        Logged::DeadlineTick(it) => (it.command_id, Action::Expire),
         Logged::OutboxAdvance(it) => {
             (it.command_id, Action::AdvancePublished { through: it.published_raft_index, term: it.term })
         }

@@ -99,7 +99,7 @@ impl Leading {
     }
 
     fn tick(&self) -> Logged {
-        Logged::DeadlineTick(api::DeadlineTick { command_id: self.command_id(), resumes: false })
+        Logged::DeadlineTick(api::DeadlineTick { command_id: self.command_id(), ..Default::default() })
     }
 
     async fn announce(&self) {

@@ -137,7 +137,8 @@ async fn replicate(
     let store = tokio::task::spawn_blocking(move || Store::open(&dir, segment_bytes, minted)).await??;
     let failure = store.failure.clone();
     let clocks = Clocks::new(platform.clock.clone(), afresh, Millis(config.clock_skew_ms_max.cast_signed()));
-    let consensus = Consensus::start(&config, store, clocks).await?;
+    let standalone = platform.standalone.holds().then(|| platform.node_id.clone());
+    let consensus = Consensus::start(&config, store, clocks, standalone).await?;
     tracing::info!(node_id = consensus.node_id(), address = config.advertise, "agent-state replica runs");
 
     let codes = Codes::default();
@@ -256,6 +257,9 @@ async fn watch(
         let permitted = trusted.borrow_and_update().permits();
         let seen = consensus.glance(LAG_MAX);
         let standing = consensus.standing();
+        if consensus.others().is_some_and(|voters| !voters.is_empty()) {
+            platform.standalone.end();
+        }
         telemetry.gauge(names::RAFT_TERM, &[]).set(standing.term.cast_signed());
         telemetry.gauge(names::RAFT_APPLIED_INDEX, &[]).set(standing.applied_index.cast_signed());
         telemetry.gauge(STATE_BYTES, &[]).set(consensus.machine().state_bytes().cast_signed());

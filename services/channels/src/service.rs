@@ -7,7 +7,7 @@ use trunkline_channels_rules::{
     self as rules, Decision, Index, Outputs, OwnerState, RowsMut, fold_agents, fold_contacts, fold_threads,
 };
 use trunkline_model::facts::{AgentFact, ContactFact, Recorded, ReleaseOutcome, ThreadFact};
-use trunkline_model::vocabulary::{CompanyId, LogName, Timestamp, is_sealed};
+use trunkline_model::vocabulary::{CompanyId, LogName, Millis, Timestamp, is_sealed};
 use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_runtime_host::cell_host::{
     CellPort, CellService, Command, Records, RequestError, ServiceSpec, Turn,
@@ -111,6 +111,10 @@ impl CellService for Context {
 
     fn fire_timer(decision: &mut Self::Decision<'_>) {
         decision.fire_timer();
+    }
+
+    fn postpone_timers(state: &mut OwnerState, paused: Millis) {
+        state.postpone_offers(paused);
     }
 
     fn react(input: &Input) -> Vec<Command<Self>> {

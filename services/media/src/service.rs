@@ -21,6 +21,7 @@ use trunkline_media_api::v1::recording_service_server::RecordingServiceServer;
 use trunkline_media_api::v1::sip_relay_service_server::SipRelayServiceServer;
 use trunkline_media_api::v1::voicemail_service_server::VoicemailServiceServer;
 use trunkline_model::vocabulary::Millis;
+use trunkline_runtime::deadline::{self, Deadline};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::spawn_vital;
 use trunkline_runtime::retry::Backoff;
@@ -43,6 +44,7 @@ use crate::failover::recovery;
 use crate::failover::standby::Standby;
 use crate::intake::dispatch;
 use crate::intake::phone_calls;
+use crate::intake::refusals::RefusalRecorder;
 use crate::node::follow;
 use crate::node::inbox::CallMessage;
 use crate::node::privacy;
@@ -64,6 +66,8 @@ use crate::webrtc::service::PhoneApi;
 
 /// How long contacts have to end after the grace period.
 const LAST_WORDS: Duration = Duration::from_secs(2);
+/// How long a stopping node may take to record the calls that it has refused.
+const LAST_REFUSALS_TIME_MAX: Duration = Duration::from_millis(2_500);
 
 /// The pause after an ownership that could not begin.
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(200), Duration::from_secs(2));
@@ -167,7 +171,9 @@ impl Media {
             node.stack.shed(move |invite, source| {
                 // An agent's call may be a consultation, which belongs to a contact that was taken.
                 let node = known.upgrade().filter(|node| node.sheds_calls());
-                node.is_some_and(|node| phone_calls::caller(&node, invite, source, node.now()).is_none())
+                let node =
+                    node.filter(|node| phone_calls::caller(node, invite, source, node.now()).is_none());
+                node.inspect(|node| node.note_refusal(invite, source.address.ip())).is_some()
             });
             let known = Arc::downgrade(&node);
             node.stack.locate_nodes(move |node_id| {
@@ -210,25 +216,26 @@ impl Media {
                 followed = follow::logs(&node, &followers, &gone) => followed?,
             }
             let standby = Standby::begin(&node, &followers);
-            spawn_endless(
-                &followers,
+            let refusals = RefusalRecorder::new(&node, standby.clone());
+            followers.spawn_endless("media refusals", refusals.clone().run());
+            followers.spawn_endless(
                 "media take-overs",
                 absent_nodes::watch(Arc::clone(&node), standby, lost_nodes),
             );
             privacy::load_keys(&node).await;
-            spawn_endless(&followers, "media privacy", privacy::maintain(Arc::clone(&node)));
+            followers.spawn_endless("media privacy", privacy::maintain(Arc::clone(&node)));
             read_music(&node).await;
             let component = node.platform.health.component("media/log");
             followers.spawn("media spool", follow::spool(Arc::clone(&node), component, followers.clone()));
             let trunks = node.platform.health.component("media/trunks");
-            spawn_endless(&followers, "media trunks", trunk_monitor::run(Arc::clone(&node), trunks));
-            spawn_endless(&followers, "media flows", registrar::monitor_flows(Arc::clone(&node)));
-            spawn_endless(&followers, "media sites", sites::watch(Arc::clone(&node)));
+            followers.spawn_endless("media trunks", trunk_monitor::run(Arc::clone(&node), trunks));
+            followers.spawn_endless("media flows", registrar::monitor_flows(Arc::clone(&node)));
+            followers.spawn_endless("media sites", sites::watch(Arc::clone(&node)));
             let recordings = node.platform.health.component("media/recordings");
             let known = Arc::clone(&node);
             let retention = move || store::first_kept_days(&known.directory.read(), known.now());
             let maintained = store::maintain(node.recordings.clone(), recordings, retention);
-            spawn_endless(&followers, "media recordings", maintained);
+            followers.spawn_endless("media recordings", maintained);
             let campaigns =
                 CampaignApi { node: Arc::clone(&node), lines: OpenLines::start(&node, &followers) };
             let recording_api = || RecordingApi(node.recordings.clone(), node.platform.keys.clone());
@@ -243,7 +250,7 @@ impl Media {
                 .add_service(RecordingServiceServer::new(recording_api()));
             let served = tokio::select! {
                 served = node.platform.serve(listener, routes, &followers) => served.map_err(MediaError::from),
-                owned = own(&node, &browsers, &address, &shutdown) => owned,
+                owned = own(&node, &browsers, &refusals, &address, &shutdown) => owned,
             };
             followers.drained(Duration::from_secs(1)).await;
             token.cancel();
@@ -252,22 +259,11 @@ impl Media {
     }
 }
 
-/// Runs a task that does not watch for shutdown itself, and drops it when the group's shutdown begins.
-fn spawn_endless(group: &Shutdown, name: &'static str, task: impl Future<Output = ()> + Send + 'static) {
-    let ended = group.clone();
-    group.spawn(name, async move {
-        tokio::select! {
-            biased;
-            () = ended.begun() => {}
-            () = task => {}
-        }
-    });
-}
-
 /// Takes the lease and serves calls under it, again and again until shutdown.
 async fn own(
     node: &Arc<Node>,
     browsers: &BrowserPhones,
+    refusals: &RefusalRecorder,
     address: &str,
     shutdown: &Shutdown,
 ) -> Result<(), MediaError> {
@@ -278,10 +274,10 @@ async fn own(
     let (mut paused, mut first) = (None, true);
     loop {
         ready.not_ready(why.as_str());
-        let ttl = Millis(node.config.lease_ttl_ms);
+        let (ttl, standalone) = (Millis(node.config.lease_ttl_ms), &node.platform.standalone);
         let (client, clock) = (&node.agent_state, &node.platform.clock);
         let (resource, holder, doubt) = (lane.as_str(), &node.platform.node_id, ExpiryPolicy::Lasts);
-        let candidate = Candidate { client, clock, resource, holder, address, ttl, doubt };
+        let candidate = Candidate { client, clock, resource, holder, address, ttl, standalone, doubt };
         let told = |denied: &AcquireError| {
             ready.not_ready(format!("agent-state does not grant the lease {lane}: {denied}"))
         };
@@ -333,6 +329,7 @@ async fn own(
                 () = shutdown.begun() => {
                     tokio::join!(drain(node), browsers.drained());
                     ready.not_ready("shutting down");
+                    let _ = deadline::timeout(LAST_REFUSALS_TIME_MAX, refusals.round()).await;
                     writer.end().await;
                     lease.release().await;
                     return Ok(());
@@ -428,8 +425,8 @@ async fn drain(node: &Arc<Node>) {
 
 /// Waits until no contact is left, at most for `at_most`.
 async fn gone(node: &Node, at_most: Duration) {
-    let until = tokio::time::Instant::now() + at_most;
-    while node.contact_count() > 0 && tokio::time::Instant::now() < until {
+    let until = Deadline::after(at_most);
+    while node.contact_count() > 0 && !until.passed() {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }

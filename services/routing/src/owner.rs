@@ -7,8 +7,9 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use trunkline_model::facts::{Outcome, RoutingFact};
 use trunkline_model::kernel::Engine;
-use trunkline_model::vocabulary::Cell;
+use trunkline_model::vocabulary::{Cell, Timestamp};
 use trunkline_routing_rules::{HELD_MAX, Input, Outgoing, Output, Router};
+use trunkline_runtime::pause::PauseWatch;
 use trunkline_runtime::telemetry::{Gauge, names};
 use trunkline_runtime_host::owner::Grant;
 use trunkline_runtime_host::platform::Platform;
@@ -70,6 +71,7 @@ pub(crate) async fn own(
         line: EffectQueue::default(),
         waiting,
         teller,
+        pauses: PauseWatch::begin(&platform.clock),
     };
     owner.give(Input::Taken { owner: platform.node_id.clone(), epoch }).await?;
     for input in backlog {
@@ -124,7 +126,8 @@ pub(crate) async fn own(
             Some(ask) = asks.recv() => {
                 match ask.answer(&owner.router) {
                     Some(QueueCommand::Order(order, reply)) => {
-                        let answer = owner.router.order(clock.now(), &order);
+                        let now = owner.now();
+                        let answer = owner.router.order(now, &order);
                         owner.carry_out().await?;
                         // The client gets its reply once the command is durable.
                         owner.outgoing.let_go();
@@ -133,7 +136,8 @@ pub(crate) async fn own(
                     }
                     Some(QueueCommand::Watch(reply)) => drop(reply.send(owner.teller.join(&mut owner.router))),
                     Some(QueueCommand::StandBys(demands, reply)) => {
-                        owner.router.demand_stand_bys(clock.now(), demands);
+                        let now = owner.now();
+                        owner.router.demand_stand_bys(now, demands);
                         let _ = reply.send(());
                     }
                     None => {}
@@ -158,16 +162,27 @@ struct Owner<'a> {
     line: EffectQueue,
     waiting: Waiting,
     teller: QueuePublisher,
+    pauses: PauseWatch,
 }
 
 impl Owner<'_> {
+    /// The time for the router's next decision. The router learns of a pause before that time.
+    fn now(&mut self) -> Timestamp {
+        let now = self.platform.clock.now();
+        if let Some(paused) = self.pauses.take() {
+            self.router.postpone_offers(paused);
+        }
+        now
+    }
+
     /// Gives the router one input and queues all its outputs.
     async fn give(&mut self, input: Input) -> Result<(), LogError> {
         let answered: Vec<_> = match &input {
             Input::ReservationsAnswered { answers } => answers.iter().map(|(id, _)| id.clone()).collect(),
             _ => Vec::new(),
         };
-        self.router.handle(self.platform.clock.now(), input);
+        let now = self.now();
+        self.router.handle(now, input);
         self.carry_out().await?;
         answered.iter().for_each(|offer_id| self.traces.forget_turn(offer_id));
         Ok(())

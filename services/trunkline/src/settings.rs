@@ -94,7 +94,7 @@ pub(crate) struct ProcessSection {
     pub ops_listen: SocketAddr,
     /// Where services listen for each other when section `listen` does not say, each on a free port.
     pub grpc_ip: IpAddr,
-    /// How long the drain may take, in ms.
+    /// How long the drain may take, in ms. On an overloaded machine it may take up to ten times as long.
     pub drain_ms_max: u64,
     /// The networks from which people need no operator's key for what changes something over gRPC, as `10.1.0.0/16`. This
     /// machine needs none either.

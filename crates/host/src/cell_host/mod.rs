@@ -90,6 +90,9 @@ pub trait CellService: Deref<Target = ServiceContext> + Send + Sync + Sized + 's
     /// The command that the host runs at that time.
     fn fire_timer(_: &mut Self::Decision<'_>) {}
 
+    /// The process stood still for this long. The host says so before any command or timer of a later time.
+    fn postpone_timers(_: &mut Self::State, _paused: Millis) {}
+
     /// The commands that follow from another service's record. A standby only folds it, so [`CellService::resume`] must find what
     /// is left to do in the rows.
     fn react(_: &Input) -> Vec<Command<Self>> {

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use trunkline_model::vocabulary::{Cell, Epoch, Timestamp};
+use trunkline_runtime::pause::PauseWatch;
 use trunkline_runtime_log::LogError;
 
 use super::follower::Follower;
@@ -29,6 +30,7 @@ struct Owner<S: CellService> {
     queue: VecDeque<Command<S>>,
     /// The time of the last command. A clock that is set back must not make a duration negative.
     now: Timestamp,
+    pauses: PauseWatch,
     /// The last accepted loss of the key store that the service has paused for.
     keys_lost_at: Option<Timestamp>,
 }
@@ -50,8 +52,20 @@ pub(super) async fn own<S: CellService>(
     let tenure = PortTenure { context, cell, grant, store, commands, lossy_recovery, journal };
     let (state, port) = S::begin(CellPort::new(tenure));
     let (queue, now) = (S::resume(&port).await?.into(), service.platform.clock.now());
-    let mut owner =
-        Owner { service, cell, epoch, port: port.clone(), state, follower, lane, queue, now, keys_lost_at };
+    let pauses = PauseWatch::begin(&service.platform.clock);
+    let mut owner = Owner {
+        service,
+        cell,
+        epoch,
+        port: port.clone(),
+        state,
+        follower,
+        lane,
+        queue,
+        now,
+        pauses,
+        keys_lost_at,
+    };
     owner.pause(lost_at)?;
     owner.decide_queue().await?;
     // The workers end when the set is dropped.
@@ -126,11 +140,14 @@ impl<S: CellService> Owner<S> {
         let mut records = Records { epoch: self.epoch, outcomes: Vec::new() };
         let (mut effects, mut clients, mut accepted) = (Vec::new(), Vec::new(), true);
         write.change(|rows| {
-            let Self { service, cell, state, queue, now, .. } = self;
+            let Self { service, cell, state, queue, now, pauses, .. } = self;
             let directory = service.directory.read();
             let (mut commands, mut timer_count) = (queue.drain(..queue.len().min(S::SPEC.batch_len_max)), 0);
             loop {
                 *now = service.platform.clock.now().max(*now);
+                if let Some(paused) = pauses.take() {
+                    S::postpone_timers(state, paused);
+                }
                 let command = match (commands.next(), S::next_timeout(state)) {
                     (Some(command), _) => command,
                     (None, Some(at)) if at <= *now && timer_count < S::SPEC.batch_len_max => {

@@ -4,7 +4,7 @@ use tonic::{Code, Status};
 use trunkline_agent_state_api::v1::RenewLeaseRequest;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-use super::{ExpiryPolicy, Tenure, ahead};
+use super::{ExpiryPolicy, Standalone, Tenure, ahead, call_time_max};
 use crate::agent_state_client::AgentStateClient;
 
 /// Renewals fall on multiples of this wall time, so that those of all leases share one Raft entry and one sync.
@@ -13,34 +13,42 @@ const RENEWAL_GRID: Millis = Millis(333);
 pub(super) struct LeaseRenewer {
     pub client: AgentStateClient,
     pub request: RenewLeaseRequest,
+    /// As configured.
     pub ttl: Millis,
+    pub standalone: Standalone,
     pub tenure: Tenure,
 }
 
 impl LeaseRenewer {
-    pub async fn keep(self, mut until: Timestamp) {
+    pub async fn keep(self, granted_at: Timestamp, mut until: Timestamp) {
         let clock = &self.tenure.0.clock;
         let lasts = self.tenure.0.doubt == ExpiryPolicy::Lasts;
         // A lease that stays in doubt never ends by expiry alone.
         let over_at = |until| if lasts { None } else { Some(until) };
         let pause = Millis(self.ttl.0 / 3);
-        let mut renew_at = renewal_after(until - self.ttl, pause);
+        let mut renew_at = renewal_after(granted_at, pause);
         loop {
             tokio::select! {
                 biased;
                 () = clock.sleep_until(over_at(until)) => return self.tenure.end(Some("it ran out unrenewed")),
                 () = clock.sleep_until(Some(renew_at)) => {}
             }
-            let sent_at = clock.now();
+            let (sent_at, ttl) = (clock.now(), self.standalone.ttl(self.ttl));
+            // A renewal that shortens the lease does so also when its answer is lost.
+            if sent_at + ttl < until {
+                until = sent_at + ttl;
+                self.tenure.prolong(until);
+            }
+            let client = self.client.with_time_max(call_time_max(ttl));
             let answer = tokio::select! {
                 biased;
                 () = clock.sleep_until(over_at(until)) => return self.tenure.end(Some("it ran out unrenewed")),
-                answer = self.client.renew_lease(self.request.clone()) => answer,
+                answer = client.renew_lease(RenewLeaseRequest { ttl_ms: ttl.0, ..self.request.clone() }) => answer,
             };
             match answer {
                 Ok(renewed) => {
                     self.tenure.learn_feature_level(renewed.feature_level);
-                    if let Some(by) = ahead(sent_at, renewed.expires_at_ms, self.ttl) {
+                    if let Some(by) = ahead(sent_at, renewed.expires_at_ms, ttl) {
                         // The clock was set forward, so this renewal does not extend the tenure.
                         tracing::warn!(
                             resource = self.request.resource,
@@ -50,8 +58,8 @@ impl LeaseRenewer {
                         renew_at = sent_at + pause;
                         continue;
                     }
-                    let moved = clock.not_before(Timestamp(renewed.expires_at_ms) - self.ttl);
-                    until = sent_at + moved + self.ttl;
+                    let moved = clock.not_before(Timestamp(renewed.expires_at_ms) - ttl);
+                    until = sent_at + moved + ttl;
                     if !self.tenure.prolong(until) {
                         return;
                     }

@@ -10,7 +10,9 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::agent_state_client::{AGAIN_AFTER_KEY, AgentStateClient, OVERLOADED, undecided};
-use trunkline_runtime_host::lease::{AcquireError, Candidate, ExpiryPolicy, Lease, LeaseError, tell_holder};
+use trunkline_runtime_host::lease::{
+    AcquireError, Candidate, ExpiryPolicy, Lease, LeaseError, Standalone, tell_holder,
+};
 
 use crate::support::{Fake, InjectedFault, held, not_leader};
 
@@ -68,20 +70,18 @@ async fn a_voter_that_is_not_there_is_passed_over() {
 }
 
 #[tokio::test]
-async fn a_call_whose_process_stood_still_beyond_its_deadline_gets_its_time_once_more() {
+async fn a_call_whose_process_was_paused_beyond_its_deadline_is_tried_again() {
     let client = AgentStateClient::new(&["127.0.0.1:9".to_owned()], IdGenerator::seeded(1));
-    for (pause_count, expected) in [(1, Ok(())), (2, Err(Code::DeadlineExceeded))] {
-        let attempt_count = std::cell::Cell::new(0);
-        let attempt = async |_, _| {
-            if attempt_count.replace(attempt_count.get() + 1) == pause_count {
-                return Ok(tonic::Response::new(()));
-            }
-            std::thread::sleep(Duration::from_millis(300));
-            Err(Status::deadline_exceeded("late"))
-        };
-        let answer = client.with_time_max(Duration::from_millis(100)).follow(attempt).await;
-        assert_eq!(answer.map_err(|it| it.code()), expected, "{pause_count} pauses");
-    }
+    let paused = std::cell::Cell::new(false);
+    let attempt = async |_, _| {
+        if paused.replace(true) {
+            return Ok(tonic::Response::new(()));
+        }
+        let pause = format!("kill -STOP {0}; sleep 3; kill -CONT {0}", std::process::id());
+        assert!(std::process::Command::new("sh").args(["-c", &pause]).status().unwrap().success());
+        Err(Status::deadline_exceeded("late"))
+    };
+    client.with_time_max(Duration::from_secs(2)).follow(attempt).await.unwrap();
 }
 
 #[tokio::test]
@@ -290,6 +290,7 @@ async fn a_candidate_is_told_who_has_the_lease() {
         holder,
         address: "",
         ttl: TTL,
+        standalone: &Standalone::default(),
         doubt: ExpiryPolicy::Ends,
     };
     let mut refusals = Vec::new();
@@ -305,9 +306,17 @@ async fn a_candidate_is_told_who_has_the_lease() {
 async fn a_lease_that_lasts_through_doubt_is_not_valid_meanwhile_and_valid_again_when_it_was_renewed() {
     let scene = Scene::new();
     let Scene { client, clock, node: holder, shutdown, .. } = &scene;
-    let doubt = ExpiryPolicy::Lasts;
-    let candidate =
-        Candidate { client, clock, resource: "media/nod_a", holder, address: "", ttl: TTL, doubt };
+    let (standalone, doubt) = (&Standalone::default(), ExpiryPolicy::Lasts);
+    let candidate = Candidate {
+        client,
+        clock,
+        resource: "media/nod_a",
+        holder,
+        address: "",
+        ttl: TTL,
+        standalone,
+        doubt,
+    };
     let lease = candidate.wait(shutdown, |_| {}).await.unwrap();
     let tenure = lease.tenure();
     tokio::time::timeout(PATIENCE, tenure.becomes(true)).await.unwrap();
@@ -328,13 +337,38 @@ async fn a_lease_that_lasts_through_doubt_is_not_valid_meanwhile_and_valid_again
 }
 
 #[tokio::test]
+async fn the_lease_of_a_standalone_process_is_long_until_the_cluster_has_another_voter() {
+    let scene = Scene::new();
+    let Scene { client, clock, node: holder, .. } = &scene;
+    let (standalone, doubt) = (&Standalone::new(true), ExpiryPolicy::Ends);
+    let candidate =
+        Candidate { client, clock, resource: "billing/0", holder, address: "", ttl: TTL, standalone, doubt };
+    let lease = candidate.ask().await.unwrap();
+    let lasts = |ms: i64| lease.valid(clock.now() + Millis(ms - 1)) && !lease.valid(clock.now() + Millis(ms));
+    let renewed_for = async |ms: i64| {
+        scene.hand.advance(Millis(TTL.0 / 3));
+        let renewed = async {
+            while !lasts(ms) {
+                tokio::time::sleep(Duration::from_millis(1)).await;
+            }
+        };
+        tokio::time::timeout(PATIENCE, renewed).await.unwrap_or_else(|_| panic!("no renewal for {ms} ms"));
+    };
+    assert!(lasts(TTL.0 + 30_000));
+    renewed_for(TTL.0 + 30_000).await;
+    standalone.end();
+    renewed_for(TTL.0).await;
+}
+
+#[tokio::test]
 async fn a_clock_that_is_an_hour_ahead_of_agent_states_gets_no_lease_and_is_told_so() {
     let scene = Scene::new();
     let Scene { client, clock, node: holder, .. } = &scene;
     scene.fake.state().expires_at_ms = (clock.now() + TTL).0;
     scene.hand.advance(Millis(3_600_000));
-    let doubt = ExpiryPolicy::Ends;
-    let candidate = Candidate { client, clock, resource: "billing/0", holder, address: "", ttl: TTL, doubt };
+    let (standalone, doubt) = (&Standalone::default(), ExpiryPolicy::Ends);
+    let candidate =
+        Candidate { client, clock, resource: "billing/0", holder, address: "", ttl: TTL, standalone, doubt };
     let denied = candidate.ask().await.map(|lease| lease.epoch).unwrap_err();
     assert_eq!(denied.to_string(), "this clock is 3600.0 s ahead of agent-state's");
     assert!(scene.fake.state().leases.is_empty(), "what is not wanted is given back");

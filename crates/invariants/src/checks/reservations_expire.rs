@@ -44,6 +44,11 @@ pub fn check(history: &History) -> Vec<Violation> {
                 deadlines.insert((cell, offer_id), *expires_at);
                 offered.insert((cell, offer_id), *expires_at);
             }
+            AgentFact::ReservationExtended { offer_id, expires_at, .. } => {
+                for known in [&mut deadlines, &mut offered] {
+                    known.entry((cell, offer_id)).and_modify(|deadline| *deadline = *expires_at);
+                }
+            }
             AgentFact::ReservationTakenOver { offer_id, .. } => {
                 let key = (cell, offer_id);
                 match offered.get(&key) {

@@ -153,6 +153,15 @@ fn a_reservation_that_outlives_its_expiry_is_found() {
         pen.agents(110_000, vec![reserved(4, 8, 1, 130_000)]);
         pen.agents(130_001, vec![AgentFact::AgentBecameReady { agent_id: agent(2) }]);
     });
+    for (names, at) in [(&[][..], 140_000), (&["reservations_expire"], 140_001)] {
+        check(names, |pen| {
+            let (agent_id, offer_id) = (agent(1), call(4, 8, 1).offer_id);
+            let expires_at = trunkline_model::vocabulary::Timestamp(140_000);
+            pen.agents(110_000, vec![reserved(4, 8, 1, 130_000)]);
+            pen.agents(120_000, vec![AgentFact::ReservationExtended { agent_id, offer_id, expires_at }]);
+            pen.agents(at, vec![AgentFact::AgentBecameReady { agent_id: agent(2) }]);
+        });
+    }
     // An import into a stopped cluster ends no offer.
     check(&[], |pen| {
         pen.agents(110_000, vec![reserved(4, 8, 1, 130_000)]);

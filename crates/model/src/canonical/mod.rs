@@ -8,7 +8,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 928267
+    checksum 888117
     records {
         About { channel, reference, subject, link, author }
         AgentSegment { offer_id, agent_id, visit, role, began_at, joined_at, ended_at, transferred }
@@ -33,6 +33,7 @@ crate::canonical! {
             ReservationHeld { agent_id, offer_id, contact_id, token, consulting },
             ReservationRetrieved { agent_id, offer_id, contact_id, token },
             ReservationReleased { agent_id, offer_id, contact_id, token, outcome },
+            ReservationExtended { agent_id, offer_id, expires_at },
             ReservationInterrupted { agent_id, offer_id, since },
             ReservationUnconfirmed { agent_id, offer_id, contact_id, token, resolves_at },
             ReservationTakenOver { agent_id, offer_id, contact_id, token, node_id },

@@ -80,6 +80,8 @@ facts! {
             token: u64,
             outcome: ReleaseOutcome,
         },
+        /// An unanswered offer or a stand-by lasts until `expires_at`, because agent-state stood still for a while.
+        ReservationExtended { agent_id: AgentId, offer_id: OfferId, expires_at: Timestamp },
         /// The node that carries a reservation or a stand-by has lost its lease, and was last alive at `since`.
         ReservationInterrupted { agent_id: AgentId, offer_id: OfferId, since: Timestamp },
         /// The node that carries the contact lost its lease; the reservation resolves once, at `resolves_at` at the latest.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::hash::Hash;
 
 use super::index::Index;
-use crate::vocabulary::Timestamp;
+use crate::vocabulary::{Millis, Timestamp};
 
 /// Deadlines by name. Setting a name again moves its deadline; the earliest is [`Timers::next_timeout`].
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,6 +32,12 @@ impl<K: Ord + Hash + Clone> Timers<K> {
             Some(at) => self.by_time.remove(&(at, name.clone())),
             None => false,
         }
+    }
+
+    /// Moves the deadlines with the chosen names to a later time.
+    pub fn postpone(&mut self, by: Millis, chosen: impl Fn(&K) -> bool) {
+        let moved: Vec<_> = self.by_time.iter().filter(|(_, name)| chosen(name)).cloned().collect();
+        moved.into_iter().for_each(|(at, name)| self.set(name, at + by));
     }
 
     pub fn get(&self, name: &K) -> Option<Timestamp> {

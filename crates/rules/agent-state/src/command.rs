@@ -225,7 +225,13 @@ pub enum Action {
     Expire,
     /// As [`Action::Expire`], ahead of the first commands of a leader that has committed nothing for some seconds. A gap of more
     /// than [`super::OUTAGE_AFTER`] since the last command is an outage of every agent that is signed in.
-    Resume,
+    Resume {
+        /// How long the leader ran, but could take no command: its process was paused, or its disk stalled. Zero after a restart.
+        paused: Millis,
+        /// Set by the only voter when it starts: its own process, and the margin by which the leases of that process were longer than
+        /// configured. The run that held them has ended, so they lose the margin.
+        restarted: Option<(NodeId, Millis)>,
+    },
     /// Every fact up to and including this Raft index is durable in the agents log. Takes effect only in an entry of the term in
     /// which the facts were published: all readers ignore what a leader wrote after it was deposed.
     AdvancePublished {
@@ -266,7 +272,7 @@ impl Action {
             Self::AcquireLease { .. } => 12,
             Self::RenewLease { .. } => 13,
             Self::ReleaseLease { .. } => 14,
-            Self::Expire | Self::Resume => 15,
+            Self::Expire | Self::Resume { .. } => 15,
             Self::AdvancePublished { .. } => 16,
             Self::RaiseFeatureLevel { .. } => 17,
             Self::ForcePresence { .. } => 18,
@@ -321,7 +327,7 @@ impl Action {
             self,
             Self::KeepSession { .. }
                 | Self::Expire
-                | Self::Resume
+                | Self::Resume { .. }
                 | Self::AdvancePublished { .. }
                 | Self::RaiseFeatureLevel { .. }
                 | Self::BeginHistory { .. }

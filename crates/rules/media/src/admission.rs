@@ -40,32 +40,6 @@ impl CallLoad {
     }
 }
 
-/// How many calls that were refused for overload a node records in a second.
-const RECORDED_REFUSAL_COUNT_MAX: u32 = 10;
-
-/// Limits the refusals for overload that become contacts. Clients see a few lost calls in their reports; to record a flood would
-/// add to the overload.
-#[derive(Debug, Default)]
-pub struct RefusalBudget {
-    second: i64,
-    used_count: u32,
-}
-
-impl RefusalBudget {
-    /// Whether a refusal at `now` would be recorded.
-    pub fn has_room(&self, now: Timestamp) -> bool {
-        self.second != now.0 / 1_000 || self.used_count < RECORDED_REFUSAL_COUNT_MAX
-    }
-
-    /// Counts a refusal. Returns whether it is recorded.
-    pub fn take(&mut self, now: Timestamp) -> bool {
-        let (recorded, second) = (self.has_room(now), now.0 / 1_000);
-        let before = if self.second == second { self.used_count } else { 0 };
-        *self = Self { second, used_count: before + u32::from(recorded) };
-        recorded
-    }
-}
-
 #[derive(Debug, Clone, Copy)]
 pub struct CallerIdentity<'a> {
     /// The number, which a trusted trunk may give also when it is withheld.
@@ -135,14 +109,6 @@ mod tests {
             admitted
         };
         turns.iter().map(|(name, times)| (0..*times).filter(|_| calls(name)).count()).collect()
-    }
-
-    #[test]
-    fn ten_refusals_a_second_are_recorded() {
-        let mut budget = RefusalBudget::default();
-        let recorded = (5_000..8_000).filter(|ms| budget.take(Timestamp(*ms))).count();
-        assert_eq!(recorded, 30);
-        assert!(!budget.has_room(Timestamp(7_999)) && budget.has_room(Timestamp(8_000)));
     }
 
     #[test]

@@ -13,7 +13,7 @@
 //! | consultation, conference, blind and warm transfer | `consultation.rs`, `transfer.rs` |
 //! | recording; monitoring, whisper, barge | `recording.rs`; `monitoring.rs` |
 //! | queue exits | `exits.rs`, `external.rs`, `callback.rs`, `voicemail.rs` |
-//! | scheduled callbacks; agents' outbound calls | `scheduled.rs`; `outbound.rs` |
+//! | scheduled callbacks; agents' outbound calls | `scheduled.rs`; `scheduled/outbound.rs` |
 //! | a campaign's call to a lead | `attempt.rs`; permits and agents' open lines are in `campaign/` |
 //! | continuing the call of a failed node | `failover.rs` |
 //!
@@ -42,13 +42,14 @@ mod owners;
 mod phones;
 mod question;
 mod refusal;
+mod refused_calls;
 mod ring_group;
 mod sites;
 mod speech;
 #[cfg(test)]
 mod tests;
 
-pub use admission::{Admission, CallLoad, CallerIdentity, RefusalBudget, admit};
+pub use admission::{Admission, CallLoad, CallerIdentity, admit};
 pub use campaign::{
     CampaignCalls, PermitRefusal, PermitTerms, PoolAction, PoolState, RING_MAX, StandBy, TrunkRefusal,
     TrunkShare, spoken_value,
@@ -80,5 +81,6 @@ pub use owners::RoutingOwners;
 pub use phones::{Phones, Reservation};
 pub use question::{Answer, Customer, Question};
 pub use refusal::CallRefusal;
+pub use refused_calls::{RefusedCall, RefusedCalls};
 pub use sites::Sites;
 pub use speech::{LANGUAGES, place, texts, wait};

@@ -260,6 +260,9 @@ impl Router {
                 }
                 _ if self.phase != Phase::Live => {}
                 AgentFact::ReservationReleased { offer_id, outcome, .. } => self.released(offer_id, *outcome),
+                AgentFact::ReservationExtended { offer_id, expires_at, .. } => {
+                    self.extended(offer_id, *expires_at)
+                }
                 AgentFact::AgentReserved { agent_id, .. } => self.give_back_orphan(agent_id),
                 _ => {}
             }

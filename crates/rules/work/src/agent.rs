@@ -159,6 +159,7 @@ impl AgentState {
             | AgentFact::SessionLost { .. }
             | AgentFact::DeviceRegistered { .. }
             | AgentFact::DeviceUnregistered { .. }
+            | AgentFact::ReservationExtended { .. }
             | AgentFact::StandByRecalled { .. }
             | AgentFact::WrapUpExtended { .. }
             | AgentFact::ContactNoted { .. }

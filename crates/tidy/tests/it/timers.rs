@@ -33,7 +33,7 @@ const ASLEEP: &[(&str, usize, &str)] = &[
         "after one phone's refusal, until the agent's other phones had time to ring",
     ),
     ("services/media/src/leg/ringing.rs", 1, "until a phone has been silent for too long"),
-    ("services/media/src/call/reservation.rs", 1, "agent-state did not answer: asked again"),
+    ("services/media/src/call/reservation.rs", 2, "agent-state did not answer: asked again"),
     (
         "services/agent-state/src/outbox.rs",
         2,
@@ -41,8 +41,8 @@ const ASLEEP: &[(&str, usize, &str)] = &[
     ),
     (
         "services/agent-state/src/raft/propose.rs",
-        2,
-        "a command that may ride with another; a lease that is doubted",
+        3,
+        "a command that may ride with another; a lease that is doubted; idle turns, which tell a pause from idleness",
     ),
     ("crates/log/src/embedded/stream.rs", 1, "a reader that no caller waits for"),
     ("crates/log/src/retrying.rs", 2, "the log did not answer: asked again"),

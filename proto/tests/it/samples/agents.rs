@@ -197,6 +197,11 @@ pub fn agents() -> Vec<Sample<AgentFact>> {
         ),
         (
             "",
+            AgentFact::ReservationExtended { agent_id: agent(), offer_id: offer(), expires_at: at(24_000) },
+            "agt_anna stays reserved for ofr_…h38x until 12:00:24.000",
+        ),
+        (
+            "",
             AgentFact::ReservationInterrupted { agent_id: agent(), offer_id: offer(), since: at(-3_000) },
             "agt_anna on ofr_…h38x is without its node since 11:59:57.000",
         ),

@@ -28,7 +28,7 @@ use openraft::{BasicNode, ReadPolicy, ServerState, SnapshotPolicy};
 use tokio::sync::Mutex;
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::Reply;
-use trunkline_model::vocabulary::Timestamp;
+use trunkline_model::vocabulary::{NodeId, Timestamp};
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use self::admin::Admin;
@@ -144,7 +144,12 @@ pub struct Consensus {
 impl Consensus {
     /// Starts the replica whose data is in `store`. It follows; it leads only once it [campaigns](Consensus::campaign), unless
     /// it is alone.
-    pub async fn start(config: &Config, store: Store, clocks: Clocks) -> Result<Self, ConsensusError> {
+    pub async fn start(
+        config: &Config,
+        store: Store,
+        clocks: Clocks,
+        standalone: Option<NodeId>,
+    ) -> Result<Self, ConsensusError> {
         let raft_config = openraft::Config {
             cluster_name: config.cluster.clone(),
             // Only the heartbeat timeout: `election` sends the heartbeats.
@@ -175,7 +180,8 @@ impl Consensus {
         let quorum = Quorum::new(Duration::from_millis(2 * config.election_ms));
         let (turn, changing, leaving) = (WriteTurn::default(), Arc::default(), Arc::default());
         let time_max = Duration::from_millis(config.propose_timeout_ms);
-        let proposer = Proposer::start(raft.clone(), quorum.clone(), turn.clone(), time_max);
+        let proposer =
+            Proposer::start(raft.clone(), quorum.clone(), clocks.clone(), standalone, turn.clone(), time_max);
         let cluster = config.cluster.clone();
         let consensus = Self {
             raft,

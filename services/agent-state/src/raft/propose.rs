@@ -13,10 +13,13 @@ use prost::Message;
 use tokio::sync::{Mutex, Notify, oneshot};
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::{OUTAGE_AFTER, Reply, WISH_COUNT_MAX};
+use trunkline_model::vocabulary::{NodeId, Timestamp};
+use trunkline_runtime::deadline;
+use trunkline_runtime_host::lease::Standalone;
 
 use super::quorum::Quorum;
 use super::waiting::{FairQueue, Pace, Party};
-use crate::clocks::ClockError;
+use crate::clocks::{ClockError, Clocks};
 use crate::store::raft_types::{Applied, Proposed, Raft, TypeConfig};
 
 /// Upper and lower bound on the length of the proposal queue. When it is full, a command is rejected; see [`FairQueue`].
@@ -68,6 +71,12 @@ const RIDE_WAIT_MAX: Duration = Duration::from_millis(50);
 /// After this time without a commit, an entry begins with a tick that lets the machine look for an outage.
 const RESUMES_AFTER: Duration = Duration::from_millis(OUTAGE_AFTER.0.unsigned_abs() / 2);
 
+/// How often an idle proposer notes that it runs.
+const IDLE_TURN_EVERY: Duration = Duration::from_millis(250);
+/// What a turn of the proposer takes beyond this is a pause. So much of each turn always counts against leases, and that of a
+/// dead node lapses also while every commit is slow.
+const TURN_TIME_MAX: Duration = Duration::from_millis(500);
+
 struct Waiting {
     command: api::LoggedCommand,
     /// `None` for a deferred command, which may have been stamped before the process was suspended.
@@ -81,10 +90,20 @@ impl Waiting {
         Self { command, stamped_at: None, reply: None }
     }
 
-    /// The tick that goes before a batch, at the time of the batch's newest command.
-    fn resuming(batch: &[Self]) -> Self {
-        let proposed_at_ms = batch.iter().map(|it| it.command.proposed_at_ms).max().unwrap_or_default();
-        let tick = api::DeadlineTick { command_id: format!("cmd_resume-{proposed_at_ms}"), resumes: true };
+    /// The tick that goes before a batch, at the time of the batch's newest command. After a pause it is at the time when that ended:
+    /// the commands may have waited through most of it.
+    fn resuming(batch: &[Self], pause: Option<(Duration, Timestamp)>, restarted: Option<&NodeId>) -> Self {
+        let stamps = batch.iter().map(|it| it.command.proposed_at_ms);
+        let proposed_at_ms = stamps.chain(pause.map(|(_, now)| now.0)).max().unwrap_or_default();
+        let paused_ms = pause.and_then(|(length, _)| i64::try_from(length.as_millis()).ok()).unwrap_or(0);
+        let command_id = format!("cmd_resume-{proposed_at_ms}");
+        let tick = api::DeadlineTick {
+            command_id,
+            resumes: true,
+            paused_ms,
+            restarted_node_id: restarted.map(ToString::to_string).unwrap_or_default(),
+            lease_margin_ms: restarted.map_or(0, |_| Standalone::MARGIN.0),
+        };
         let action = Some(api::logged_command::Action::DeadlineTick(tick));
         Self::rider(api::LoggedCommand { proposed_at_ms, traceparent: String::new(), action })
     }
@@ -190,14 +209,22 @@ impl Drop for QueueGuard {
 pub type WriteTurn = Arc<Mutex<()>>;
 
 impl Proposer {
-    /// Starts a replica's proposal queue. It closes when the last clone is dropped.
-    pub fn start(raft: Raft, quorum: Quorum, turn: WriteTurn, time_max: Duration) -> Self {
+    /// Starts a replica's proposal queue. It closes when the last clone is dropped. `standalone` is the node of this process, if
+    /// this replica is the only voter.
+    pub fn start(
+        raft: Raft,
+        quorum: Quorum,
+        clocks: Clocks,
+        standalone: Option<NodeId>,
+        turn: WriteTurn,
+        time_max: Duration,
+    ) -> Self {
         let lines = parking_lot::Mutex::new((FairQueue::new(WAITING_COUNT_MAX), Pace::default()));
         let room = Arc::new(ProposalQueue { lines, came: Notify::new(), closed: AtomicBool::new(false) });
         let rider = Arc::new(DeferredCommand::default());
         trunkline_runtime::health::spawn_vital(
             "agent-state proposer",
-            run(Writer { raft, quorum, time_max }, turn, room.clone(), rider.clone()),
+            run(Writer { raft, quorum, time_max }, clocks, standalone, turn, room.clone(), rider.clone()),
         );
         Self { room: Arc::new(QueueGuard(room)), rider }
     }
@@ -226,10 +253,19 @@ impl Proposer {
     }
 }
 
-async fn run(writer: Writer, turn: WriteTurn, room: Arc<ProposalQueue>, rider: Arc<DeferredCommand>) {
+async fn run(
+    writer: Writer,
+    clocks: Clocks,
+    mut restarted: Option<NodeId>,
+    turn: WriteTurn,
+    room: Arc<ProposalQueue>,
+    rider: Arc<DeferredCommand>,
+) {
     let mut first = None;
     // When the newest command that this replica has committed was stamped.
     let mut committed_at: Option<Instant> = None;
+    // The time in which no command could be taken, and that the machine has not been told of.
+    let (mut paused, mut turned_at) = (Duration::ZERO, Instant::now());
     loop {
         // Lock before building the batch, so that commands that arrive during the wait join it.
         let mine = turn.lock().await;
@@ -239,15 +275,20 @@ async fn run(writer: Writer, turn: WriteTurn, room: Arc<ProposalQueue>, rider: A
             let Some(waiting) = room.next(&mut size) else { break };
             batch.push(waiting);
         }
+        // After the batch is built, so that no command from after a pause overtakes the news of it.
+        let before = std::mem::replace(&mut turned_at, Instant::now());
+        paused += (turned_at - before).saturating_sub(TURN_TIME_MAX);
         if !batch.is_empty() {
             batch.extend(rider.seat().take().map(Waiting::rider));
             let (count, left_count, began) = (batch.len(), room.count(), Instant::now());
             let stamped_at = batch.iter().filter_map(|it| it.stamped_at).max();
-            if committed_at.is_none_or(|at| at.elapsed() > RESUMES_AFTER) {
-                batch.insert(0, Waiting::resuming(&batch));
+            let real = !paused.is_zero() && !clocks.is_manual();
+            let pause = real.then(|| clocks.stamp().ok()).flatten().map(|now| (paused, now));
+            if pause.is_some() || committed_at.is_none_or(|at| at.elapsed() > RESUMES_AFTER) {
+                batch.insert(0, Waiting::resuming(&batch, pause, restarted.as_ref()));
             }
             if writer.commit(batch).await {
-                committed_at = committed_at.max(stamped_at);
+                (committed_at, paused, restarted) = (committed_at.max(stamped_at), Duration::ZERO, None);
             }
             room.decided(count, began.elapsed(), left_count);
             continue;
@@ -260,6 +301,7 @@ async fn run(writer: Writer, turn: WriteTurn, room: Arc<ProposalQueue>, rider: A
             biased;
             () = room.came.notified() => {}
             command = rider.waited() => first = Some(Waiting::rider(command)),
+            () = tokio::time::sleep(IDLE_TURN_EVERY) => {}
         }
     }
 }
@@ -377,6 +419,6 @@ impl Writer {
             std::future::pending().await
         };
         // The timeout applies whether or not the quorum is lost.
-        let _ = tokio::time::timeout(self.time_max, silent).await;
+        let _ = deadline::timeout(self.time_max, silent).await;
     }
 }

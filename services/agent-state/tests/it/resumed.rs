@@ -45,7 +45,7 @@ async fn a_leader_back_in_its_old_term_shows_what_was_answered_last() {
     let (clock, _) = Clock::manual(Timestamp(1_000));
     let (afresh, skew_max) = (clock.clone(), Millis(config.clock_skew_ms_max.cast_signed()));
     let clocks = Clocks::new(clock, Arc::new(move || afresh.clone()), skew_max);
-    let consensus = Consensus::start(&config, store, clocks).await.unwrap();
+    let consensus = Consensus::start(&config, store, clocks, None).await.unwrap();
     let (kept, component) = (consensus.clone(), Health::new().component("clock"));
     let keeping =
         tokio::spawn(async move { tokio::join!(clocks::keep(&config, &kept, &component), kept.campaign()) });

@@ -68,7 +68,9 @@ impl ContactTask {
                 self.accepts_pending += 1;
                 let traceparent = self.trace.accepting(&offer_id);
                 let lead = self.engine.connects_stand_by(&offer_id).then_some(&self.stream.contact_id);
-                self.reservations.accept((offer_id, agent_id, token), lead, &traceparent, self.outbox.clone());
+                let (tenure, clock) = (self.writer.tenure(), self.node.platform.clock.clone());
+                let leased = move || tenure.valid(clock.now());
+                self.reservations.accept((offer_id, agent_id, token), lead, leased, &traceparent, self.outbox.clone());
             }
             Output::Hold { offer_id, agent_id, token, on_hold } => {
                 let state = if on_hold { ReservationState::OnHold } else { ReservationState::Connected };

@@ -33,6 +33,7 @@ use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactEndCause, OfferId, Party, PhoneNumber, Timestamp,
 };
+use trunkline_runtime::pause::PauseWatch;
 
 use self::audio::Audio;
 use self::campaign::CampaignLink;
@@ -152,6 +153,7 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         trace,
         again: VecDeque::new(),
         last_at: at,
+        pauses: PauseWatch::begin(&node.platform.clock),
         closed: false,
         accepts_pending: 0,
         begun,
@@ -205,6 +207,7 @@ struct ContactTask {
     /// Inputs that came from the contact's own effects. The engine takes them before the next message.
     again: VecDeque<Input>,
     last_at: Timestamp,
+    pauses: PauseWatch,
     closed: bool,
     /// How many requests to accept a reservation agent-state has not answered.
     accepts_pending: u32,
@@ -287,6 +290,9 @@ impl ContactTask {
     fn feed(&mut self, at: Timestamp, input: Input) {
         // A message may carry the time at which it was written. Time within a contact never goes back.
         self.last_at = self.last_at.max(at);
+        if let Some(paused) = self.pauses.take() {
+            self.engine.postpone_timeouts(paused);
+        }
         self.engine.handle(self.last_at, input);
     }
 

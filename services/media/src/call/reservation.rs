@@ -67,19 +67,20 @@ impl Reservations {
         Self { client, mint, node_id, epoch, reported: BTreeMap::new() }
     }
 
-    /// Asks agent-state to accept the reservation, and tells the contact the answer. An error counts as a refusal,
-    /// after which the contact releases the reservation. `lead` is the contact, if the reservation is a stand-by.
+    /// Asks agent-state to accept the reservation, and tells the contact the answer. It asks again while `leased`. An error
+    /// counts as a refusal, after which the contact releases the reservation. `lead` is the contact, if the reservation is a stand-by.
     pub fn accept(
         &self,
         (offer_id, agent_id, token): Reservation,
         lead: Option<&ContactId>,
+        leased: impl Fn() -> bool + Send + 'static,
         traceparent: &str,
         contact: Inbox,
     ) {
         let client = self.client.with_traceparent(traceparent);
         let request = api::AcceptReservationRequest {
             contact_id: lead.map(ToString::to_string).unwrap_or_default(),
-            command_id: String::new(),
+            command_id: self.mint.command().to_string(),
             agent_id: agent_id.to_string(),
             offer_id: offer_id.to_string(),
             token,
@@ -87,7 +88,8 @@ impl Reservations {
             media_epoch: self.epoch.borrow().0,
         };
         tokio::spawn(async move {
-            let answer = client.accept_reservation(request).await;
+            let attempt = || client.accept_reservation(request.clone());
+            let answer = BACKOFF.retry(attempt, move |status| undecided(status) && leased()).await;
             if let Err(status) = &answer {
                 info!(%offer_id, reason = status.message(), "agent-state did not accept an agent's answer");
             }

@@ -32,6 +32,7 @@ pub(crate) struct Standby(Arc<Mutex<Vec<FollowedCell>>>);
 #[derive(Clone)]
 struct FollowedCell {
     fences: mpsc::Sender<Fence>,
+    catch_ups: mpsc::Sender<oneshot::Sender<()>>,
     /// Empty until the cell's log has been read to its end.
     known: Arc<Mutex<KnownContacts>>,
 }
@@ -48,12 +49,12 @@ impl Standby {
         let standby = Self(Arc::default());
         let (known, all, group) = (Arc::clone(node), standby.clone(), followers.clone());
         each_cell(&node.platform.log, followers, move |cell| {
-            let (fences, asked) = mpsc::channel(4);
+            let ((fences, asked), (catch_ups, awaited)) = (mpsc::channel(4), mpsc::channel(4));
             let (node, shutdown) = (Arc::clone(&known), group.clone());
             let contacts = Arc::<Mutex<KnownContacts>>::default();
-            all.0.lock().push(FollowedCell { fences, known: Arc::clone(&contacts) });
+            all.0.lock().push(FollowedCell { fences, catch_ups, known: Arc::clone(&contacts) });
             group.spawn("media standby", async move {
-                if let Err(error) = follow(&node, cell, asked, &contacts, &shutdown).await {
+                if let Err(error) = follow(&node, cell, asked, awaited, &contacts, &shutdown).await {
                     stop(&node, "contacts", &error, &shutdown);
                 }
             });
@@ -77,6 +78,17 @@ impl Standby {
             contacts.extend(cell.known.lock().of(&lane).take());
         }
         contacts
+    }
+
+    /// Returns when every cell's log has been read to its present end. Waits while the log is away.
+    pub async fn catch_up(&self) {
+        let cells = self.0.lock().clone();
+        for cell in cells {
+            let (reply, caught_up) = oneshot::channel();
+            // A cell whose reader has failed is left out.
+            let _ = cell.catch_ups.send(reply).await;
+            let _ = caught_up.await;
+        }
     }
 
     /// Fences a lane in every cell under `epoch`, whose lease this node holds. Returns the contacts that were live
@@ -106,6 +118,7 @@ async fn follow(
     node: &Arc<Node>,
     cell: Cell,
     mut asked: mpsc::Receiver<Fence>,
+    mut awaited: mpsc::Receiver<oneshot::Sender<()>>,
     known: &Mutex<KnownContacts>,
     shutdown: &Shutdown,
 ) -> Result<(), LogError> {
@@ -114,7 +127,11 @@ async fn follow(
     let caught_up = async {
         let (mut known, marks) = snapshots::begin::<KnownContacts>(log, cell).await;
         let mut reader = marks.reader::<ContactFact>(log, cell).await?;
-        reader.fold_to_end(|delivered| known.fold(&delivered)).await?;
+        let fold = |delivered| {
+            known.fold(&delivered);
+            settle_refusals(node, &delivered);
+        };
+        reader.fold_to_end(fold).await?;
         Ok::<_, LogError>((known, reader))
     };
     let (contacts, mut reader) = tokio::select! {
@@ -123,6 +140,11 @@ async fn follow(
         caught_up = caught_up => caught_up?,
     };
     *known.lock() = contacts;
+    let fold = |delivered: Delivered<ContactFact>| {
+        known.lock().fold(&delivered);
+        notify_contacts(node, &delivered);
+        settle_refusals(node, &delivered);
+    };
     reader.pace(Pace::Unhurried);
     loop {
         tokio::select! {
@@ -135,11 +157,15 @@ async fn follow(
                 // The task that asked may have ended.
                 let _ = fence.reply.send(live);
             }
-            delivered = reader.next() => {
-                let delivered = delivered?;
-                known.lock().fold(&delivered);
-                notify_contacts(node, &delivered);
-            }
+            Some(reply) = awaited.recv() => tokio::select! {
+                biased;
+                () = shutdown.begun() => return Ok(()),
+                folded = reader.fold_to_end(fold) => {
+                    folded?;
+                    let _ = reply.send(());
+                }
+            },
+            delivered = reader.next() => fold(delivered?),
         }
     }
 }
@@ -153,8 +179,21 @@ async fn begin_epoch(
 ) -> Result<LiveContacts, LogError> {
     let (log, Fence { lane, epoch, .. }) = (&node.platform.log, fence);
     let (writer, position) = FactWriter::<ContactFact>::open(log, cell, lane, *epoch).await?;
-    reader.catch_up(&writer, position, |delivered| known.lock().fold(&delivered)).await?;
+    let fold = |delivered| {
+        known.lock().fold(&delivered);
+        settle_refusals(node, &delivered);
+    };
+    reader.catch_up(&writer, position, fold).await?;
     Ok(known.lock().of(lane))
+}
+
+/// A call that any node has recorded is not recorded as refused.
+fn settle_refusals(node: &Node, delivered: &Delivered<ContactFact>) {
+    for recorded in &delivered.outcome.facts {
+        if let ContactFact::ContactArrived { sip_call_id, .. } = &recorded.fact {
+            node.refusals.lock().settle(node.now(), recorded.meta.occurred_at, sip_call_id);
+        }
+    }
 }
 
 /// Another node writes about a contact of this node: it has taken the contact over, because this node seemed lost. The contact

@@ -98,7 +98,8 @@ pub(crate) async fn take_over(node: &Arc<Node>, standby: &Standby, from: &NodeId
 async fn ask_for(node: &Node, lane: &str) -> Option<Lease> {
     let (client, clock, holder) = (&node.agent_state, &node.platform.clock, &node.platform.node_id);
     let (ttl, doubt) = (Millis(node.config.lease_ttl_ms), ExpiryPolicy::Ends);
-    let candidate = Candidate { client, clock, resource: lane, holder, address: "", ttl, doubt };
+    let standalone = &node.platform.standalone;
+    let candidate = Candidate { client, clock, resource: lane, holder, address: "", ttl, standalone, doubt };
     let mut retries = 1..TRIES;
     let again =
         |denied: &AcquireError| matches!(denied, AcquireError::Unanswered(_)) && retries.next().is_some();

@@ -1,11 +1,12 @@
 //! Reads a caller's INVITE into what its contact starts with.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{Admission, CallerIdentity, IncomingCall, Input, Plan, admit, number_plan};
 use trunkline_model::facts::NumberPlan;
-use trunkline_model::vocabulary::{ContactEndCause, Millis, PhoneNumber, Timestamp};
+use trunkline_model::vocabulary::{Cell, ContactEndCause, Millis, PhoneNumber, Timestamp};
 use trunkline_runtime::telemetry::names::attribute;
 
 use crate::call::fact_stream::FactStream;
@@ -19,12 +20,63 @@ use crate::sip::privacy::WithheldNumbers;
 use crate::sip::stack::ServerTransaction;
 
 /// Looks up what the contact's first decision needs: the caller, the dialled number's flow and queue, and ports for
-/// the audio. `None` when the call was refused for overload without a contact.
+/// the audio. `None` when the node has no room for the call, and has refused it.
 pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> Option<CallStart> {
-    let (invite, at) = (&transaction.request, transaction.arrived_at);
+    let (invite, source, at) =
+        (&transaction.request, transaction.source.address.ip(), transaction.arrived_at);
+    let Arrival { mut call, cell, shown_as, withheld_numbers } = read(node, invite, source, at);
+    let arrival = Arc::clone(&node.arrivals).try_acquire_owned().ok();
+    if arrival.is_none() || matches!(&call.plan, Plan::Serve(service) if !node.admits(&service.company_id)) {
+        node.note_refusal(invite, source);
+        transaction.responder.respond(Message::response(invite, 503, "trunkline"));
+        return None;
+    }
+    transaction.responder.respond(Message::response(invite, 100, ""));
+    let mut leg = Leg::from_caller(node, transaction, withheld_numbers);
+    call.leg_id = leg.leg_id.clone();
+    let mut company_id = None;
+    if let Plan::Serve(service) = &mut call.plan {
+        service.ring_ms = Millis(node.config.ring_ms);
+        match leg.open_audio(None) {
+            Ok(()) => company_id = Some(service.company_id.clone()),
+            Err(503) => {
+                leg.refuse_for_lack_of_ports();
+                return None;
+            }
+            Err(status) => {
+                let (company_id, flow_id) = (Some(service.company_id.clone()), service.flow_id.clone());
+                let cause = ContactEndCause::SignallingFailed;
+                call.plan = Plan::Refuse { company_id, flow_id, cause, status: Some(status) };
+            }
+        }
+    }
+    let trace = Trace::begin(&node.platform.telemetry, &call.contact_id, "");
+    if !call.caller.as_ref().is_some_and(|it| it.appears_in(&call.sip_call_id)) {
+        trace.note(attribute::SIP_CALL_ID, &call.sip_call_id);
+    }
+    let caller_id = CallerId {
+        number: call.caller.clone(),
+        dialled: call.dialled.clone(),
+        name: shown_as,
+        ..CallerId::default()
+    };
+    let stream = FactStream::new(call.contact_id.clone(), cell);
+    let start = CallStart::new(stream, Input::Invited(Box::new(call)), at, trace, caller_id);
+    Some(CallStart { company_id, legs: vec![(CALLER, leg)], arrival, ..start })
+}
+
+/// A caller's INVITE, as the directory understands it.
+pub(super) struct Arrival {
+    pub call: IncomingCall,
+    pub cell: Cell,
+    shown_as: String,
+    withheld_numbers: Option<WithheldNumbers>,
+}
+
+pub(super) fn read(node: &Node, invite: &Message, source: IpAddr, at: Timestamp) -> Arrival {
     let withheld = withholds(invite);
     let directory = node.directory.read();
-    let trunk = numbers::trunk_at(&directory, &node.trunks.lock(), transaction.source.address.ip(), at);
+    let trunk = numbers::trunk_at(&directory, &node.trunks.lock(), source, at);
     let number_plan = trunk.and_then(|trunk| trunk.number_plan.as_ref());
     let dialled = dialled(invite, number_plan, &directory, at);
     let caller = calling(invite, number_plan, dialled.as_ref());
@@ -32,65 +84,26 @@ pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> Option
     let number = dialled.as_ref().and_then(|it| directory.number(it, at));
     let flow_id = node.browsers.visitor_flow(invite.call_id()).or_else(|| Some(number?.flow_id.clone()));
     let identity = CallerIdentity { number: caller.as_ref(), withheld };
-    let Admission { mut plan, cell, shown_as } =
-        admit(&directory, identity, flow_id.as_ref(), &|| node.platform.mint.leg(), at);
-    let directory_revision = directory.revision();
-    drop(directory);
-    let arrival = Arc::clone(&node.arrivals).try_acquire_owned().ok();
-    let full = matches!(&plan, Plan::Serve(service) if !node.admits(&service.company_id));
-    if arrival.is_none() || (full && !node.refusals.lock().take(node.now())) {
-        transaction.responder.respond(Message::response(invite, 503, "trunkline"));
-        return None;
-    }
-    transaction.responder.respond(Message::response(invite, 100, ""));
-    let contact_id = node.platform.mint.contact();
-    let trace = Trace::begin(&node.platform.telemetry, &contact_id, "");
+    let mint = &node.platform.mint;
+    let Admission { plan, cell, shown_as } =
+        admit(&directory, identity, flow_id.as_ref(), &|| mint.leg(), at);
     let withheld_numbers = withheld.then(|| WithheldNumbers::of(invite));
     // Some carriers build the Call-ID from the caller's number.
-    let reveals = withheld_numbers.as_ref().is_some_and(|it| it.appear_in(invite.call_id()));
-    let sip_call_id: String = invite.call_id().chars().take(if reveals { 0 } else { 200 }).collect();
-    if !caller.as_ref().is_some_and(|it| it.appears_in(&sip_call_id)) {
-        trace.note(attribute::SIP_CALL_ID, &sip_call_id);
-    }
-    let mut leg = Leg::from_caller(node, transaction, withheld_numbers);
-    let mut company_id = None;
-    if let Plan::Serve(service) = &mut plan {
-        service.ring_ms = Millis(node.config.ring_ms);
-        let opened = if full { Err(None) } else { leg.open_audio(None).map_err(Some) };
-        match opened {
-            Ok(()) => company_id = Some(service.company_id.clone()),
-            Err(status) => {
-                let overloaded = status.is_none_or(|status| status == 503);
-                let cause =
-                    if overloaded { ContactEndCause::Overloaded } else { ContactEndCause::SignallingFailed };
-                let (company_id, flow_id) = (Some(service.company_id.clone()), service.flow_id.clone());
-                plan = Plan::Refuse { company_id, flow_id, cause, status };
-            }
-        }
-    }
-    // Clients read the number in lists, reports and exports. A withheld one goes no further than the blocklist.
-    let caller = caller.filter(|_| !withheld);
-    let caller_id =
-        CallerId { number: caller.clone(), dialled: dialled.clone(), name: shown_as, ..CallerId::default() };
-    let invited = IncomingCall {
-        contact_id: contact_id.clone(),
+    let reveals = withheld_numbers.as_ref().is_some_and(|it| it.appear_in(invite.call_id()))
+        || (withheld && caller.as_ref().is_some_and(|it| it.appears_in(invite.call_id())));
+    let call = IncomingCall {
+        contact_id: mint.contact(),
         node_id: node.platform.node_id.clone(),
-        leg_id: leg.leg_id.clone(),
-        sip_call_id,
-        caller,
+        leg_id: mint.leg(),
+        sip_call_id: invite.call_id().chars().take(if reveals { 0 } else { 200 }).collect(),
+        // Clients read the number in lists, reports and exports. A withheld one goes no further than the blocklist.
+        caller: caller.filter(|_| !withheld),
         dialled,
         forwarded_by,
-        directory_revision,
+        directory_revision: directory.revision(),
         plan,
     };
-    let start = CallStart::new(
-        FactStream::new(contact_id, cell),
-        Input::Invited(Box::new(invited)),
-        at,
-        trace,
-        caller_id,
-    );
-    Some(CallStart { company_id, legs: vec![(CALLER, leg)], arrival, ..start })
+    Arrival { call, cell, shown_as, withheld_numbers }
 }
 
 /// The caller's number: the identity that a trusted trunk asserts (RFC 3325), else From.

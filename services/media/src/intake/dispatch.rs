@@ -75,6 +75,7 @@ fn take(node: &Arc<Node>, transaction: ServerTransaction) {
 /// A caller calls: a contact begins.
 fn invite(node: &Arc<Node>, transaction: ServerTransaction) {
     let Some(writer) = node.admitting_writer() else {
+        node.note_refusal(&transaction.request, transaction.source.address.ip());
         return transaction.responder.respond(unavailable(&transaction.request));
     };
     if let Some(site) = node.site_of_call(&transaction.request, node.now()) {

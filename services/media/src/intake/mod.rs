@@ -6,3 +6,4 @@ pub(crate) mod lead;
 pub(crate) mod opening;
 pub(crate) mod outbound;
 pub(crate) mod phone_calls;
+pub(crate) mod refusals;

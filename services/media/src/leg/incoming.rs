@@ -152,6 +152,14 @@ impl Leg {
         }
     }
 
+    /// Refuses a caller before any contact has begun.
+    pub fn refuse_for_lack_of_ports(mut self) {
+        if let LegState::Offered(incoming) = &self.state {
+            self.node.note_refusal(&incoming.invite, incoming.source.address.ip());
+        }
+        self.reject(503, None);
+    }
+
     pub(super) fn reject(&mut self, status: u16, reason: Option<String>) {
         let LegState::Offered(incoming) = &self.state else { return };
         self.ringing.iter_mut().for_each(ReliableResponse::end);

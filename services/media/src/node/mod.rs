@@ -26,11 +26,11 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::{Notify, Semaphore, mpsc};
 use tracing::warn;
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{
-    CampaignCalls, HomeDevices, Neighbours, Phones, RefusalBudget, RoutingOwners, Sites,
+    CampaignCalls, HomeDevices, Neighbours, Phones, RefusedCalls, RoutingOwners, Sites,
 };
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
@@ -50,6 +50,7 @@ use crate::node::writer::LeasedWriter;
 use crate::plane::{LegHandle, LegStats, MediaPlane};
 use crate::recording::store::RecordingStore;
 use crate::sip::digest::DigestAuthenticator;
+use crate::sip::message::Message;
 use crate::sip::stack::Stack;
 use crate::sip::trunks::Trunks;
 
@@ -63,6 +64,14 @@ pub(crate) struct AudioAddress {
     pub ip: IpAddr,
     /// What peers are told.
     pub advertised: IpAddr,
+}
+
+/// An INVITE that got 503, without its body. It is read when it is recorded: a starting node has no directory yet, and a full one no time.
+#[derive(Debug, Clone)]
+pub(crate) struct RefusedInvite {
+    pub message: Message,
+    pub source: IpAddr,
+    pub at: Timestamp,
 }
 
 pub(crate) struct Node {
@@ -97,7 +106,9 @@ pub(crate) struct Node {
     pub routing: Owners,
     /// A call holds a permit from its INVITE until its first facts are durable.
     pub arrivals: Arc<Semaphore>,
-    pub refusals: Mutex<RefusalBudget>,
+    pub refusals: Mutex<RefusedCalls<RefusedInvite>>,
+    /// Told of each refusal.
+    pub refused: Notify,
     contacts: Mutex<ContactRegistry>,
     /// The contact of each dialog, by Call-ID and our tag.
     dialogs: Mutex<BTreeMap<(String, String), mpsc::Sender<CallMessage>>>,
@@ -157,6 +168,7 @@ impl Node {
             recordings,
             arrivals: Arc::new(Semaphore::new(ARRIVING_COUNT_MAX)),
             refusals: Mutex::default(),
+            refused: Notify::new(),
             contacts: Mutex::default(),
             dialogs: Mutex::default(),
             listeners: Mutex::default(),
@@ -189,14 +201,16 @@ impl Node {
         self.writer.lock().clone().filter(|writer| !writer.ended.is_cancelled())
     }
 
-    /// The writer under which a contact may begin now. Also `None` while the node drains, while its lease is in
-    /// doubt, and while the spool is so full that the rest of its room is kept for the ends of contacts that are
-    /// live.
+    /// The writer under which a contact may begin now. Also `None` while the node drains.
     pub fn admitting_writer(&self) -> Option<Arc<LeasedWriter>> {
-        let closed = self.draining.load(Ordering::Acquire)
-            || self.spool.short_of_room()
-            || self.platform.health.disk_full();
-        self.writer().filter(|writer| !closed && writer.tenure().valid(self.now()))
+        self.writer_with_room().filter(|_| !self.draining.load(Ordering::Acquire))
+    }
+
+    /// The writer, unless its lease is in doubt, or the spool or the disk is so full that the rest of its room is kept for the ends
+    /// of contacts that are live.
+    pub fn writer_with_room(&self) -> Option<Arc<LeasedWriter>> {
+        let full = self.spool.short_of_room() || self.platform.health.disk_full();
+        self.writer().filter(|writer| !full && writer.tenure().valid(self.now()))
     }
 
     /// Sets the writer of a new lease. With `None`, the node takes no more contacts.
@@ -225,10 +239,19 @@ impl Node {
         self.contacts.lock().admits(company_id, self.config.contact_count_max, shared)
     }
 
-    /// Whether any new call would be refused without a record, so that it need not be read further.
+    /// Whether any new call would be refused, so that it need not be read further.
     pub fn sheds_calls(&self) -> bool {
-        let full = || self.contacts.lock().call_count() >= self.config.contact_count_max;
-        self.arrivals.available_permits() == 0 || (full() && !self.refusals.lock().has_room(self.now()))
+        self.arrivals.available_permits() == 0
+            || self.contacts.lock().call_count() >= self.config.contact_count_max
+    }
+
+    /// Keeps a caller's INVITE that gets 503, until `intake::refusals` records it.
+    pub fn note_refusal(&self, invite: &Message, source: IpAddr) {
+        let message =
+            || Message { start: invite.start.clone(), headers: invite.headers.clone(), body: Vec::new() };
+        let at = self.now();
+        self.refusals.lock().add(invite.call_id(), || RefusedInvite { message: message(), source, at });
+        self.refused.notify_one();
     }
 
     pub fn contact(&self, contact_id: &ContactId) -> Option<mpsc::Sender<CallMessage>> {

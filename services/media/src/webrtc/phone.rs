@@ -9,6 +9,7 @@ use trunkline_media_rules::browser::{
     BrowserPhone, CloseReason, LineState, PhoneAction, PhoneEvent, PhoneUser, RingRefusal, needs_fec,
 };
 use trunkline_model::vocabulary::{AgentId, FlowId, Timestamp};
+use trunkline_runtime::pause::PauseWatch;
 
 use super::audio::Frame;
 use super::config::BrowserCodec;
@@ -42,6 +43,7 @@ struct Phone {
     /// The user part of its SIP URI.
     user: String,
     rules: BrowserPhone,
+    pauses: PauseWatch,
     commands: mpsc::UnboundedSender<Command>,
     inbox: mpsc::Sender<Datagram>,
     current: Option<Connection>,
@@ -71,6 +73,7 @@ pub(super) async fn run(
     let (inbox, mut packets) = mpsc::channel(INBOX_LEN);
     let (wants_registration, wanted) = watch::channel(false);
     let (node, now) = (Arc::clone(&context.node), context.node.now());
+    let pauses = PauseWatch::begin(&node.platform.clock);
     let kind = match &owner {
         Owner::Agent(agent_id, _) => {
             let uri = format!("sip:{user}@{}", context.sip_address);
@@ -96,6 +99,7 @@ pub(super) async fn run(
         wants_opus: false,
         echo: None,
         packets_since_heartbeat: 0,
+        pauses,
         state_sequence: 0,
         closed: None,
     });
@@ -351,7 +355,11 @@ impl Phone {
 
     fn decide(&mut self, event: PhoneEvent) {
         let before = (self.rules.line(), self.rules.muted());
-        for action in self.rules.handle(self.context.node.now(), event) {
+        let now = self.context.node.now();
+        if let Some(paused) = self.pauses.take() {
+            self.rules.postpone_timeouts(paused);
+        }
+        for action in self.rules.handle(now, event) {
             self.perform(action);
         }
         if before != (self.rules.line(), self.rules.muted()) || self.closed.is_some() {

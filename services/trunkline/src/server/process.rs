@@ -14,6 +14,7 @@ use tokio::runtime::Handle;
 use trunkline_media::Media;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::deadline;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
@@ -21,6 +22,7 @@ use trunkline_runtime::shutdown::{Drain, Shutdown};
 use trunkline_runtime::telemetry::{self, Telemetry};
 use trunkline_runtime::tls::expiry;
 use trunkline_runtime_host::key_store::{KeyStore, SealedLog};
+use trunkline_runtime_host::lease::Standalone;
 use trunkline_runtime_host::platform::{self, Endpoints, Platform};
 use trunkline_runtime_host::store_identity::{StoreKind, Stores};
 use trunkline_runtime_log::archive::{Archive, Archiver, Mirror};
@@ -33,6 +35,9 @@ use crate::server::disk::Disk;
 use crate::server::{archive, mirror, stores, voter};
 use crate::settings::{Config, EndpointsSection, Service, identify};
 use crate::{Failure, logs};
+
+/// How long each step may take that follows the drain of the services.
+const LAST_STEP_TIME_MAX: Duration = Duration::from_secs(2);
 
 /// The sockets of the services here that answer gRPC, bound before any of them starts.
 struct Listeners(BTreeMap<Service, TcpListener>);
@@ -151,7 +156,7 @@ pub(crate) async fn run(
         log = Box::pin(opened) => log?,
     };
     let goes_on = services.iter().all(|service| service.goes_on_without_log());
-    ops_stage.spawn("log", log.clone().watch(log_health, goes_on));
+    ops_stage.spawn_endless("log", log.clone().watch(log_health, goes_on));
 
     let endpoints = Endpoints {
         keyless: config.process.keyless().map_err(Failure::usage)?,
@@ -195,13 +200,7 @@ pub(crate) async fn run(
         keys = Box::pin(opened) => keys.map_err(Failure::world)?,
     };
     if keys.is_configured() {
-        let (maintained, ended) = (keys.clone().maintain(health.component("key_store")), ops_stage.clone());
-        ops_stage.spawn("key store", async move {
-            tokio::select! {
-                () = ended.begun() => {}
-                () = maintained => {}
-            }
-        });
+        ops_stage.spawn_endless("key store", keys.clone().maintain(health.component("key_store")));
     }
 
     let whole: SharedLog = if cfg!(debug_assertions) && keys.is_configured() {
@@ -209,6 +208,11 @@ pub(crate) async fn run(
     } else {
         whole
     };
+    let standalone = Standalone::new(
+        services.contains(&Service::AgentState)
+            && config.agent_state.peers.len() <= 1
+            && config.endpoints.agent_state.is_empty(),
+    );
     let platform = Platform {
         keys,
         stores: own_stores,
@@ -222,6 +226,7 @@ pub(crate) async fn run(
         node_id,
         health: health.clone(),
         endpoints,
+        standalone,
     };
     let mut sip = None;
     let mut drain = Drain::new();
@@ -334,15 +339,10 @@ pub(crate) async fn run(
         tracing::warn!(reason = failure.message, "could not take the addresses away");
     }
     let mut cut = drain.run(Duration::from_millis(config.process.drain_ms_max)).await;
-    if !matches!(tokio::time::timeout(Duration::from_secs(1), platform.keys.flush()).await, Ok(Ok(()))) {
+    if !matches!(deadline::timeout(LAST_STEP_TIME_MAX, platform.keys.flush()).await, Ok(Ok(()))) {
         tracing::warn!("could not store new keys; the personal data under them is lost");
     }
-    // The log watcher never ends by itself and needs no time to drain.
-    last.run(Duration::from_millis(200))
-        .await
-        .into_iter()
-        .filter(|task| task != "ops/log")
-        .for_each(|it| cut.push(it));
+    cut.extend(last.run(LAST_STEP_TIME_MAX).await);
     telemetry.flush().await;
     log.close().await;
     if let Some((task, _)) = health.failures().into_iter().find(|(_, reason)| reason == "panicked") {

@@ -6,7 +6,7 @@ use crate::reply::Rejection;
 use crate::{FEATURE_LEVEL_NOT_REACHED, FEATURE_LEVEL_OUTAGES};
 use trunkline_model::facts::UNCONFIRMED_GRACE;
 use trunkline_model::facts::{AgentFact, ReleaseOutcome};
-use trunkline_model::vocabulary::{Cell, Epoch, NodeId, OfferId, Timestamp};
+use trunkline_model::vocabulary::{Cell, Epoch, Millis, NodeId, OfferId, Timestamp};
 
 /// An exclusive hold on an agent for one offer.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -162,6 +162,21 @@ impl Agent {
         self.become_next(moment);
     }
 
+    pub(crate) fn spare_offers(&mut self, by: Millis, moment: &mut DecisionContext<'_>) {
+        for slot in &mut self.slots {
+            if let Slot::Held(held) = slot
+                && held.awaits_answer()
+            {
+                held.wish.expires_at = held.wish.expires_at + by;
+                moment.tell(AgentFact::ReservationExtended {
+                    agent_id: self.agent_id.clone(),
+                    offer_id: held.wish.offer_id.clone(),
+                    expires_at: held.wish.expires_at,
+                });
+            }
+        }
+    }
+
     /// Marks the agent's reservations on a media node as unconfirmed, after the node lost or renewed its lease. It was last
     /// alive at `since`.
     pub(crate) fn unconfirm(&mut self, node_id: &NodeId, since: Timestamp, moment: &mut DecisionContext<'_>) {
@@ -239,6 +254,11 @@ impl Reservation {
 
     pub fn accepted(&self) -> bool {
         self.stage != Stage::Offered
+    }
+
+    /// Whether the offer rings, on a node that has not been lost.
+    pub(crate) fn awaits_answer(&self) -> bool {
+        !self.accepted() && self.unconfirmed_until.is_none()
     }
 
     pub fn node_id(&self) -> &NodeId {

@@ -107,14 +107,14 @@ impl Machine {
             self.state.last_index = index;
             (self.state.fact_count, self.state.wish_count) = (0, 0);
         }
-        if term > self.state.last_term {
-            if self.state.last_term > 0 {
-                self.spare_leases(proposed_at.since(self.state.now));
-            }
-            self.state.last_term = term;
-        }
+        let elected = (1..term).contains(&self.state.last_term);
+        self.state.last_term = self.state.last_term.max(term);
+        let (gap, paused) = (proposed_at.since(self.state.now), self.pause_before(&action, proposed_at));
         let mut turn = ApplyContext { index, term, traceparent: String::new() };
-        if matches!(action, Action::Resume) && self.was_down_until(proposed_at) {
+        self.drop_lease_margins(&action);
+        self.spare_leases(if elected { gap } else { paused });
+        self.spare_offers(&mut turn, paused);
+        if matches!(action, Action::Resume { .. }) && self.was_down_until(proposed_at) {
             self.pass_outage(&mut turn, proposed_at);
         }
         self.state.now = self.state.now.max(proposed_at);
@@ -278,7 +278,7 @@ impl Machine {
             Action::ReleaseLease { resource, holder, epoch } => {
                 self.release_lease(turn, resource, &holder, epoch)
             }
-            Action::Expire | Action::Resume => Ok(CommandResult::Expired),
+            Action::Expire | Action::Resume { .. } => Ok(CommandResult::Expired),
             Action::AdvancePublished { through, term } => {
                 if term == turn.term {
                     self.advance_published(through);

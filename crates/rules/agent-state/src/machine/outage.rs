@@ -1,11 +1,50 @@
-//! Records the time in which agent-state did not run or had no leader.
+//! The time in which agent-state did not run, stood still or had no leader.
 
 use super::{ApplyContext, DueTimer, Machine};
-use crate::{FEATURE_LEVEL_OUTAGES, OUTAGE_AFTER};
+use crate::agent::{Agent, Reservation};
+use crate::{Action, FEATURE_LEVEL_OUTAGES, FEATURE_LEVEL_PAUSES, OUTAGE_AFTER};
 use trunkline_model::facts::{AgentFact, OutageCause};
-use trunkline_model::vocabulary::{AgentId, NodeId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Millis, NodeId, Timestamp};
 
 impl Machine {
+    /// The pause that a command ends. Only time without commands counts: another leader may have served meanwhile.
+    pub(super) fn pause_before(&self, action: &Action, at: Timestamp) -> Millis {
+        match action {
+            Action::Resume { paused, .. } if self.state.feature_level >= FEATURE_LEVEL_PAUSES => {
+                at.since(self.state.now).min(*paused)
+            }
+            _ => Millis::ZERO,
+        }
+    }
+
+    /// Lets the leases of a process that has died lapse when they would have without their margin.
+    pub(super) fn drop_lease_margins(&mut self, action: &Action) {
+        let Action::Resume { restarted: Some((holder, margin)), .. } = action else { return };
+        if self.state.feature_level < FEATURE_LEVEL_PAUSES {
+            return;
+        }
+        for (resource, lease) in &mut self.state.leases {
+            if let Some(holding) = lease.holding.as_mut().filter(|it| it.holder == *holder) {
+                holding.expires_at = (holding.expires_at - *margin).max(self.state.now);
+                self.timers.set(DueTimer::Lease(resource.clone()), holding.expires_at);
+                self.touched.leases.insert(resource.clone());
+            }
+        }
+    }
+
+    /// Extends every unanswered offer by a period in which no answer could have been accepted.
+    pub(super) fn spare_offers(&mut self, turn: &mut ApplyContext, by: Millis) {
+        if by <= Millis::ZERO {
+            return;
+        }
+        let offered = |agent: &&Agent| agent.held().any(Reservation::awaits_answer);
+        let agents: Vec<AgentId> =
+            self.state.agents.values().filter(offered).map(|it| it.agent_id.clone()).collect();
+        for agent_id in agents {
+            self.change(turn, &agent_id, self.state.now, |agent, moment| agent.spare_offers(by, moment));
+        }
+    }
+
     pub(super) fn was_down_until(&self, at: Timestamp) -> bool {
         self.state.feature_level >= FEATURE_LEVEL_OUTAGES && at.since(self.state.now) > OUTAGE_AFTER
     }

@@ -145,6 +145,7 @@ fn action(machine: &Machine, now: i64, it: &Move) -> Action {
             }
             None => acquire("media/nod_k", "nod_k"),
         },
+        _ if it.stale => Action::Resume { paused: Millis(4_000), restarted: None },
         _ => Action::Expire,
     }
 }
@@ -363,6 +364,7 @@ fn well_formed(machine: &Machine) {
             AgentFact::SessionLost { .. } => assert!(it.signed_in),
             AgentFact::OutageBegan { .. } | AgentFact::OutageEnded { .. } => assert!(it.signed_in),
             AgentFact::ReservationInterrupted { offer_id, .. } => assert!(!it.slots[offer_id].wrap_up),
+            AgentFact::ReservationExtended { offer_id, .. } => assert!(!it.slots[offer_id].accepted),
             AgentFact::PauseLimitExceeded { .. } => assert!(it.signed_in && !it.ready),
             AgentFact::AgentPresenceUnsteady { change_count, .. } => assert!(*change_count > 6),
             AgentFact::DeviceRegistered { device_id, .. } => drop(it.devices.insert(device_id.clone())),

@@ -19,7 +19,7 @@ use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{ContactFact, LogFact, Meta, Recorded, ReleaseOutcome, ThreadFact};
 use trunkline_model::kernel::Timers;
 use trunkline_model::vocabulary::{
-    AgentId, Cell, CompanyId, ContactId, Epoch, EventId, OfferId, ThreadId, Timestamp,
+    AgentId, Cell, CompanyId, ContactId, Epoch, EventId, Millis, OfferId, ThreadId, Timestamp,
 };
 
 pub use self::cases::{CaseChange, due_at};
@@ -81,6 +81,14 @@ impl OwnerState {
     /// When [`Decision::fire_timer`] next has work.
     pub fn next_timeout(&self) -> Option<Timestamp> {
         self.timers.next_timeout()
+    }
+
+    /// Keeps the offers on the desks through a pause of this process: an agent's acceptance may be waiting to be read.
+    pub fn postpone_offers(&mut self, paused: Millis) {
+        // A timer that fires early finds the new deadline.
+        for expires_at in self.offers.values_mut().filter_map(|it| it.expires_at.as_mut()) {
+            *expires_at = *expires_at + paused;
+        }
     }
 
     pub fn live_count(&self) -> usize {

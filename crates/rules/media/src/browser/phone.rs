@@ -176,6 +176,11 @@ impl BrowserPhone {
         take_over || unused || self.instance.as_deref() == Some(instance)
     }
 
+    /// A pause of this process is no silence of the browser.
+    pub fn postpone_timeouts(&mut self, paused: Millis) {
+        (self.heard_at, self.offered_until) = (self.heard_at + paused, self.offered_until + paused);
+    }
+
     /// Decides what follows from an event.
     pub fn handle(&mut self, now: Timestamp, event: PhoneEvent) -> Vec<PhoneAction> {
         let mut actions = Vec::new();

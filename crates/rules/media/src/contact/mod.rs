@@ -4,6 +4,7 @@ mod agent_call;
 mod agent_line;
 mod announcements;
 mod attempt;
+mod call;
 mod callback;
 mod consultation;
 mod control;
@@ -14,7 +15,6 @@ mod failover;
 mod ivr;
 mod monitoring;
 mod offers;
-mod outbound;
 mod recording;
 mod scheduled;
 mod transfer;
@@ -27,7 +27,8 @@ use self::agent_line::AgentLine;
 use self::announcements::AnnouncementSchedule;
 pub use self::attempt::AGENT_WAIT_MAX;
 use self::attempt::Attempt;
-use self::callback::{Callback, QueuePlace, WaitingAgent};
+use self::call::Call;
+use self::callback::{QueuePlace, WaitingAgent};
 use self::consultation::Consultation;
 pub use self::consultation::TRANSFER_WAIT_MAX;
 pub use self::control::{CallControl, ControlContext};
@@ -46,8 +47,7 @@ use crate::ring_group::RingGroup;
 use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure};
 use trunkline_model::kernel::{Engine, Timers};
 use trunkline_model::vocabulary::{
-    AgentId, CallerDigest, CompanyId, ContactEndCause, ContactId, LegId, Millis, NodeId, OfferId, Owner,
-    Party, RecordingEnd, Timestamp,
+    AgentId, ContactEndCause, LegId, Millis, OfferId, Party, RecordingEnd, Timestamp,
 };
 
 /// One contact. The same inputs at the same times give the same outputs.
@@ -67,22 +67,6 @@ pub struct Contact {
     attempt: Option<Box<Attempt>>,
     /// The parties of the conversation that are cut off.
     silent: Vec<LegRef>,
-}
-
-/// The state that a contact has in every phase.
-#[derive(Debug)]
-struct Call {
-    contact_id: ContactId,
-    node_id: NodeId,
-    leg_id: LegId,
-    company_id: Option<CompanyId>,
-    caller_digest: Option<CallerDigest>,
-    callback: Option<Callback>,
-    /// The agent that the contact waits for first.
-    owner: Option<Owner>,
-    /// Whether an agent has transferred the caller. A queue then admits the contact however full it is.
-    transferred: bool,
-    ivr: IvrResult,
 }
 
 #[derive(Debug, Default)]
@@ -340,6 +324,26 @@ impl Contact {
         matches!(self.phase, Phase::Talking { .. } | Phase::External { .. })
     }
 
+    /// Gives the parties back the time in which this process was paused: an answer or a key may be waiting to be read. The limits that
+    /// a law or a promise sets stay as they are.
+    pub fn postpone_timeouts(&mut self, paused: Millis) {
+        let offered = matches!(&self.phase, Phase::Queued { round, .. } if round.legs().next().is_some());
+        self.timers.postpone(paused, |timer| match timer {
+            Timer::OfferExpiry(_)
+            | Timer::RingLimit
+            | Timer::ConsultationLimit
+            | Timer::Reconnect
+            | Timer::KeptRinging(_)
+            | Timer::Step => true,
+            Timer::WaitLimit => offered,
+            Timer::Answer
+            | Timer::Announcement
+            | Timer::CallBack
+            | Timer::VoicemailLimit
+            | Timer::AgentWait => false,
+        });
+    }
+
     /// Begins the conversation between the caller and an agent.
     fn talk(&mut self, place: QueuePlace, offer: Offer, since: Timestamp, held_by: Vec<Party>) {
         let line = AgentLine::new(held_by.contains(&Party::Agent));
@@ -351,47 +355,8 @@ impl Contact {
         if !matches!(self.phase, Phase::New) {
             return;
         }
-        let IncomingCall {
-            contact_id,
-            node_id,
-            leg_id,
-            sip_call_id,
-            caller,
-            dialled,
-            forwarded_by,
-            directory_revision,
-            plan,
-        } = invited;
-        let (company_id, flow_id) = match &plan {
-            Plan::Refuse { company_id, flow_id, .. } => (company_id.clone(), flow_id.clone()),
-            Plan::Serve(service) => (Some(service.company_id.clone()), service.flow_id.clone()),
-        };
-        let both = company_id.as_ref().zip(caller.as_ref());
-        let caller_digest = both.map(|(company_id, caller)| CallerDigest::of(company_id, caller));
-        let ivr = IvrResult::between(caller.clone(), dialled.clone());
-        let arrived = ContactFact::ContactArrived {
-            contact_id: contact_id.clone(),
-            company_id: company_id.clone(),
-            caller,
-            dialled,
-            node_id: node_id.clone(),
-            sip_call_id,
-            flow_id,
-            directory_revision,
-            forwarded_by,
-        };
-        let contact = contact_id.clone();
-        let call = Call {
-            contact_id: contact,
-            node_id,
-            leg_id,
-            company_id,
-            caller_digest,
-            callback: None,
-            owner: None,
-            transferred: false,
-            ivr,
-        };
+        let (call, arrived, plan) = Call::arrive(invited);
+        let contact_id = call.contact_id.clone();
         match plan {
             Plan::Refuse { cause, status, .. } => {
                 let status = status.unwrap_or_else(|| cause.sip_status());
@@ -549,45 +514,6 @@ impl Contact {
         // RFC 3261 §9.2: after the final response a CANCEL changes nothing.
         if matches!(self.phase, Phase::Ringing(_)) {
             self.end(now, End { cause: ContactEndCause::LeftInFlow, by: Party::Caller, flow_out: None });
-        }
-    }
-}
-
-impl Call {
-    fn queue_requested(&self, service: &Service, visit: u32, enqueued_at: Timestamp) -> ContactFact {
-        ContactFact::ContactQueueRequested {
-            contact_id: self.contact_id.clone(),
-            company_id: service.company_id.clone(),
-            queue_id: service.queue.queue_id.clone(),
-            visit,
-            priority: self.ivr.priority_in(&service.queue),
-            enqueued_at,
-            required_skills: service.queue.required_skills.clone(),
-            caller_digest: self.caller_digest,
-            node_id: self.node_id.clone(),
-            owner: self.owner.clone(),
-            keeps_place: self.callback.is_some() || self.transferred,
-        }
-    }
-
-    /// Requests the queue for a contact that goes back to the place it had.
-    fn queue_requested_again(&self, service: &Service, visit: u32, enqueued_at: Timestamp) -> ContactFact {
-        let mut requested = self.queue_requested(service, visit, enqueued_at);
-        if let ContactFact::ContactQueueRequested { keeps_place, .. } = &mut requested {
-            *keeps_place = true;
-        }
-        requested
-    }
-
-    fn ended(&self, cause: ContactEndCause, by: Party, sip_status: Option<u16>) -> ContactFact {
-        ContactFact::ContactEnded {
-            contact_id: self.contact_id.clone(),
-            company_id: self.company_id.clone(),
-            cause: self.ivr.cause(cause),
-            by,
-            sip_status,
-            rtp_received_count: 0,
-            rtp_sent_count: 0,
         }
     }
 }

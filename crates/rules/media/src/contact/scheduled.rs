@@ -1,5 +1,7 @@
 //! Contacts that do not start with a call: scheduled callbacks, and agents' calls to customers.
 
+mod outbound;
+
 use super::callback::{Callback, QueuePlace, leg_of};
 use super::{Call, Contact, IvrResult, Phase};
 use crate::input::OpenedContact;

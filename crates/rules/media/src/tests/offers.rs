@@ -54,6 +54,17 @@ fn an_answer_behind_the_deadline_is_too_late() {
 }
 
 #[test]
+fn a_pause_of_the_process_does_not_count_against_an_offer() {
+    for (answered_at, outcome) in [(18_999, "RequestAccept"), (19_000, "OfferUnanswered")] {
+        let mut contact = queued_at(0);
+        transcript(&mut contact, &[(10, offer(1, 9_000)), (20, alerting(1))]);
+        contact.postpone_timeouts(Millis(10_000));
+        let told = transcript(&mut contact, &[(answered_at, answered(1))]);
+        assert!(told.contains(outcome), "{told}");
+    }
+}
+
+#[test]
 fn a_declined_offer_leaves_the_contact_in_its_place() {
     check_queued(
         &[
@@ -196,7 +207,7 @@ fn an_agent_who_hangs_up_before_the_grant_is_not_connected_by_it() {
               > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-            @30 OfferFailed {offer_id: ofr_1, reason: DeviceUnreachable}
+            @30 OfferFailed {offer_id: ofr_1, reason: ReservationRefused}
               > Release {offer_id: ofr_1, token: 101, outcome: Failed}
               > Release {offer_id: ofr_1, token: 101, outcome: Failed}
         "#]],

@@ -4,7 +4,7 @@ use crate::engine::{Cause, Router, Timer};
 use crate::input::{OfferCommand, OfferRefusal, Output, ReleaseCommand};
 use crate::state::agents::HeldFor;
 use trunkline_model::facts::{OfferEnd, OfferFailure, ReleaseOutcome, RoutingFact};
-use trunkline_model::vocabulary::{AgentId, Millis, OfferId};
+use trunkline_model::vocabulary::{AgentId, Millis, OfferId, Timestamp};
 
 /// How long after its deadline an offer without a reported outcome lapses. This leaves time for the media node's report to
 /// arrive.
@@ -61,6 +61,18 @@ impl Router {
 
     pub(crate) fn release(&mut self, agent_id: AgentId, offer_id: OfferId, token: u64) {
         self.commands.push(Output::Release(ReleaseCommand { agent_id, offer_id, token }));
+    }
+
+    /// Keeps the offers from lapsing in a pause of this process: their outcomes may be waiting to be read.
+    pub fn postpone_offers(&mut self, paused: Millis) {
+        self.timers.postpone(paused, |timer| matches!(timer, Timer::Lapse(_)));
+    }
+
+    pub(crate) fn extended(&mut self, offer_id: &OfferId, expires_at: Timestamp) {
+        let timer = Timer::Lapse(offer_id.clone());
+        if let Some(at) = self.timers.get(&timer) {
+            self.timers.set(timer, at.max(expires_at + LAPSE_AFTER));
+        }
     }
 
     pub(crate) fn lapse(&mut self, offer_id: &OfferId) {

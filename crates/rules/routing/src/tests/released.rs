@@ -2,8 +2,8 @@
 
 use super::bench::*;
 use super::table::{bench, offered};
-use trunkline_model::facts::AgentFact;
 use trunkline_model::facts::ReleaseOutcome::{self, *};
+use trunkline_model::facts::{AgentFact, ContactFact, OfferFailure};
 use trunkline_model::vocabulary::{Epoch, Millis, Timestamp};
 
 fn release(outcome: ReleaseOutcome) -> AgentFact {
@@ -109,4 +109,43 @@ fn a_new_owner_keeps_offers_whose_reservations_the_agents_log_does_not_have_yet(
     bench.granted("r0-9-1", 60);
     bench.tell_agents(vec![reserved("anna", "r0-7-1", "one", 51, 7), lease_granted(9)]);
     assert_eq!(bench.router.book().offers().count(), 2);
+}
+
+#[test]
+fn a_caller_whose_agent_answered_in_vain_is_not_overtaken() {
+    let mut bench = bench();
+    bench.comes("anna");
+    bench.queues("one", &["german"]);
+    bench.granted("r0-7-1", 51);
+    bench.tell_agents(vec![reserved("anna", "r0-7-1", "one", 51, 7)]);
+    bench.wait(Millis(10));
+    bench.queues("two", &["german"]);
+    bench.tell_contacts(vec![ContactFact::OfferFailed {
+        contact_id: contact_id("one"),
+        offer_id: offer_id("r0-7-1"),
+        agent_id: agent_id("anna"),
+        reason: OfferFailure::ReservationRefused,
+    }]);
+    bench.told();
+    bench.tell_agents(vec![release(Failed)]);
+    assert_eq!(told(&mut bench), "→ reserve agt_anna for ctc_one");
+}
+
+#[test]
+fn an_offer_lapses_later_by_a_pause_of_routing_or_of_agent_state_and_not_by_both() {
+    for (own_pause, extended) in [(true, false), (false, true), (true, true)] {
+        let (mut bench, paused) = (offered(), Millis(10_000));
+        let expires_at = bench.router.book().offer(&offer_id("r0-7-1")).unwrap().expires_at + paused;
+        if own_pause {
+            bench.router.postpone_offers(paused);
+        }
+        if extended {
+            let (agent_id, offer_id) = (agent_id("anna"), offer_id("r0-7-1"));
+            bench.tell_agents(vec![AgentFact::ReservationExtended { agent_id, offer_id, expires_at }]);
+        }
+        bench.wait(expires_at.since(bench.router.now) + Millis(1_999));
+        assert_eq!(told(&mut bench), "");
+        bench.wait(Millis(1));
+        assert!(told(&mut bench).contains("ended ofr_r0-7-1 Lapsed"));
+    }
 }

@@ -18,7 +18,7 @@ async fn a_call_for_which_there_is_no_room_is_answered_503_and_counted() {
     let mut other = Ua::new(node.sip).await;
     let invite = other.invite("4930111112", SALES, "one-too-many");
     assert_eq!(other.exchange(&invite).await.status(), Some(503));
-    assert_eq!(refused(&node), ["unavailable 1"]);
+    assert_eq!(refused(&node), ["overloaded 1"]);
     assert_eq!(causes(&world.ended(1).await), [ContactEndCause::Overloaded]);
 }
 

@@ -30,6 +30,8 @@ pub struct FakeAgentState {
     /// Whether it accepts reservations.
     pub grants: AtomicBool,
     pub renews: AtomicBool,
+    /// The node whose renewals find no leader.
+    pub cut_off: std::sync::Mutex<Option<String>>,
     /// How many holds and releases it refuses for lack of room before it takes one.
     pub busy: AtomicU64,
     /// The beginning and end of every hold, and every release, in order.
@@ -57,6 +59,7 @@ impl FakeAgentState {
             talks_by: Mutex::default(),
             grants: AtomicBool::new(true),
             renews: AtomicBool::new(true),
+            cut_off: std::sync::Mutex::default(),
             busy: AtomicU64::new(0),
             heard: watch::Sender::default(),
             retrieved: watch::Sender::default(),
@@ -235,8 +238,11 @@ impl AgentStateService for Service {
 
     async fn renew_lease(
         &self,
-        _: Request<RenewLeaseRequest>,
+        request: Request<RenewLeaseRequest>,
     ) -> Result<Response<RenewLeaseResponse>, Status> {
+        if *self.0.cut_off.lock().unwrap() == Some(request.into_inner().holder) {
+            return Err(Status::unavailable("no leader"));
+        }
         match self.0.renews.load(Ordering::Acquire) {
             true => Ok(Response::new(RenewLeaseResponse::default())),
             false => Err(Status::failed_precondition("the lease lapsed")),

@@ -1,7 +1,7 @@
 //! The only process dies and starts again, with its own data or from a backup of the logs.
 
 use trunkline_agent_state_rules::{Action, FEATURE_LEVEL, LoggedState, Machine};
-use trunkline_model::vocabulary::Timestamp;
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::media::LAPSES_AFTER;
 use super::{Cluster, Event, RENEWS_AFTER};
@@ -23,7 +23,7 @@ impl Cluster {
 
     pub fn restart(&mut self, now: Timestamp) {
         self.now = now;
-        self.apply(Action::Resume).unwrap();
+        self.apply(Action::Resume { paused: Millis::ZERO, restarted: None }).unwrap();
         self.start_services();
     }
 

@@ -4,11 +4,13 @@ use expect_test::expect;
 
 use crate::tests::*;
 
+const RESTART: Action = Action::Resume { paused: Millis::ZERO, restarted: None };
+
 #[test]
 fn the_deadlines_of_a_gap_fire_inside_the_outage_of_each_agent_that_is_signed_in() {
     check(
         &[wrapping_up(), vec![(11_000, sign_in("ben"))]].concat(),
-        (41_000, Action::Resume),
+        (41_000, RESTART),
         expect![[r#"
             Expired
             @11000 OutageBegan: agent_id: agt_anna, cause: Cluster, since: @11000
@@ -25,7 +27,7 @@ fn an_election_is_no_outage_and_a_long_time_without_a_leader_is_one() {
     for (at, fact_count) in [(5_200, 0), (5_201, 2)] {
         let mut world = World::after(&ready());
         world.term += 1;
-        let reply = world.at(at, Action::Resume);
+        let reply = world.at(at, RESTART);
         assert_eq!(story(&world, &reply).matches("Outage").count(), fact_count, "at {at}");
     }
 }
@@ -35,7 +37,7 @@ fn the_lease_of_channels_outlasts_an_outage_by_the_time_that_it_had_left() {
     for term in [1, 2] {
         let mut world = World::after(&[(1_000, acquire("channels/0", "nod_c")), (2_000, Action::Expire)]);
         world.term = term;
-        world.go(&[(502_000, Action::Resume)]);
+        world.go(&[(502_000, RESTART)]);
         let holding = world.machine.state().leases["channels/0"].holding.clone();
         assert_eq!(holding.map(|it| it.expires_at), Some(Timestamp(801_000)), "in term {term}");
     }
@@ -72,5 +74,83 @@ fn below_its_feature_level_no_outage_is_recorded_and_older_voters_agree() {
         assert!(world.machine.state().outbox.values().all(|it| !it.fact.name().starts_with("Outage")));
         world.machine.state_hash()
     };
-    assert_eq!(after(Action::Resume), after(Action::Expire));
+    assert_eq!(after(RESTART), after(Action::Expire));
+}
+
+/// Anna has a desk until 5 100 and an offer until 20 000, `billing/0` lasts until 4 000, and the last command was at 1 000.
+fn before_a_pause() -> World {
+    let (resource, ttl) = ("billing/0".to_owned(), Millis(3_000));
+    World::after(&[
+        (100, sign_in_for("anna", 5_000)),
+        (200, go_ready("anna")),
+        (1_000, reserve(&[wish("anna", "c", "main", 20_000)])),
+        (1_000, Action::AcquireLease { resource, holder: node("nod_b"), ttl, address: String::new() }),
+    ])
+}
+
+/// The deadlines of the lease, the desk and the offer.
+fn deadlines(world: &World) -> [Option<i64>; 3] {
+    let (state, anna) = (world.machine.state(), &world.machine.state().agents[&agent("anna")]);
+    let lease = state.leases["billing/0"].holding.as_ref().map(|it| it.expires_at);
+    let desk = anna.session.as_ref().filter(|it| !it.lost()).and_then(|it| it.deadline());
+    [lease, desk, anna.held().next().and_then(|it| it.deadline())].map(|at| at.map(|it| it.0))
+}
+
+#[test]
+fn a_pause_extends_leases_desks_and_offers_once_and_only_by_time_without_commands() {
+    for (at, paused, term, expected) in [
+        (4_500, 3_000, 1, [Some(7_000), Some(8_100), Some(23_000)]),
+        (31_000, 29_500, 1, [Some(33_500), Some(34_600), Some(49_500)]),
+        // The leader ran for long enough to have heard of the holder.
+        (5_000, 500, 1, [None, Some(5_600), Some(20_500)]),
+        // Another leader served during most of the pause.
+        (1_400, 60_000, 1, [Some(4_400), Some(5_500), Some(20_400)]),
+        // An election followed the pause.
+        (5_000, 3_000, 2, [Some(8_000), Some(9_100), Some(23_000)]),
+        // A restart.
+        (31_000, 0, 1, [None, None, None]),
+    ] {
+        let mut world = before_a_pause();
+        world.term = term;
+        world.go(&[(at, Action::Resume { paused: Millis(paused), restarted: None })]);
+        assert_eq!(deadlines(&world), expected, "{paused} ms until {at}");
+    }
+}
+
+#[test]
+fn an_answer_after_a_pause_is_accepted_and_the_log_has_the_new_deadline() {
+    let mut world = before_a_pause();
+    let reply = world.at(31_000, Action::Resume { paused: Millis(29_500), restarted: None });
+    expect![[r#"
+        Expired
+        @1000 ReservationExtended: agent_id: agt_anna, offer_id: ofr_c-anna, expires_at: @49500
+        @1000 OutageBegan: agent_id: agt_anna, cause: Cluster, since: @1000
+        @31000 OutageEnded: agent_id: agt_anna, cause: Cluster
+    "#]]
+    .assert_eq(&story(&world, &reply));
+    world.go(&[(31_001, accept("anna", "c", 6144))]);
+}
+
+#[test]
+fn below_its_feature_level_a_pause_extends_nothing_and_older_voters_agree() {
+    let after = |tick: Action| {
+        let mut world = before_a_pause();
+        let feature_level = FEATURE_LEVEL_PAUSES - 1;
+        world.machine = Machine::from_state(State { feature_level, ..world.machine.state().clone() });
+        world.go(&[(31_000, tick)]);
+        world.machine.state_hash()
+    };
+    assert_eq!(after(Action::Resume { paused: Millis(29_500), restarted: None }), after(RESTART));
+}
+
+#[test]
+fn the_leases_of_a_process_that_has_restarted_lose_their_margin() {
+    for (holder, margin, expires_at) in
+        [("nod_b", 1_000, Some(3_000)), ("nod_b", 9_000, None), ("nod_m", 1_000, Some(4_000))]
+    {
+        let mut world = before_a_pause();
+        let restarted = Some((node(holder), Millis(margin)));
+        world.go(&[(2_000, Action::Resume { paused: Millis::ZERO, restarted })]);
+        assert_eq!(deadlines(&world)[0], expires_at, "{holder}, {margin}");
+    }
 }
