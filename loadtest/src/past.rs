@@ -8,11 +8,11 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde_json::Value;
 use trunkline_rig::http::int;
-use trunkline_rig::{Failure, Shape, Trunkline, unix_ms, until};
+use trunkline_rig::{Cluster, Failure, Shape, Trunkline, unix_ms, until};
 
 use crate::checks::Check;
 use crate::plan::Rng;
-use crate::stage::{Options, make_cluster, say};
+use crate::stage::{Options, say};
 use crate::tariffs::{self, Piece, ZONE};
 
 /// Reporting waits so many seconds for a month's late facts, and an invoice waits for its figures.
@@ -205,7 +205,7 @@ pub async fn invoices(options: &Options) -> Result<Vec<PastInvoice>, Failure> {
     say(&format!("importing the calls of {month}"));
     let (dir, folder) = (options.dir.join("last-month"), options.dir.join("invoices"));
     std::fs::create_dir_all(&folder)?;
-    let cluster = make_cluster(&dir.join("data"), &options.program, Shape::ONE_PROCESS).await?;
+    let cluster = Cluster::make(&dir.join("data"), &options.program, Shape::ONE_PROCESS).await?.hold();
     cluster.up().await?;
     let trunkline = cluster.trunkline();
     let document = options.document.display().to_string();

@@ -80,22 +80,13 @@ impl Shift {
     }
 }
 
-/// Creates a cluster for a machine that may be busy.
-pub(crate) async fn make_cluster(dir: &Path, program: &Path, shape: Shape) -> Result<ClusterGuard, Failure> {
-    let mut cluster = Cluster::make(dir, program, shape).await?;
-    if let [process] = &mut cluster.processes[..] {
-        process.lengthen_deadlines();
-    }
-    Ok(cluster.hold())
-}
-
 /// Starts an empty cluster in the options' directory and applies the document.
 pub async fn start(options: &Options) -> Result<ClusterGuard, Failure> {
     match options.shape.brokers {
         0 => say("starting all services in one process"),
         count => say(&format!("starting {count} of Apache Kafka's brokers, then a process a service")),
     }
-    let cluster = make_cluster(&options.dir.join("data"), &options.program, options.shape).await?;
+    let cluster = Cluster::make(&options.dir.join("data"), &options.program, options.shape).await?.hold();
     cluster.up().await?;
     let document = options.document.display().to_string();
     cluster.trunkline().demand(&["apply", "-f", &document, "--author", "demo"]).await?;

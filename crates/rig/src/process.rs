@@ -122,12 +122,6 @@ impl Process {
         Self::new("trunkline", ALL, data, "127.0.0.1")
     }
 
-    /// Adds the settings of `long-deadlines.txt`. Settings that are added later win.
-    pub fn lengthen_deadlines(&mut self) {
-        let lines = include_str!("../long-deadlines.txt").lines();
-        self.settings.extend(lines.filter(|line| !line.starts_with('#')).map(str::to_owned));
-    }
-
     pub fn runs(&self, service: &str) -> bool {
         self.service == service || self.service == ALL
     }

@@ -127,6 +127,23 @@ test('a visitor and an agent hear each other, through a reload, a second tab and
   await expect(visitor.getByRole('status')).toContainText('The call has ended');
 });
 
+test('an agent who answers in a pause of the cluster gets the call, and it outlasts another pause', async ({
+  cluster,
+  signIn,
+}) => {
+  const agent = await seatVera(cluster, signIn);
+  const visitor = await visit(signIn);
+  await expect(phoneOf(agent).getByRole('button', { name: 'Answer', exact: true })).toBeVisible();
+  await cluster.pause(() => press(agent, 'Answer'));
+  await hears(agent, VISITOR_HZ);
+  const { contactId } = await cluster.slot(VERA.id, 'TALKING');
+
+  await cluster.pause(() => hears(agent, 0));
+  await hears(agent, VISITOR_HZ);
+  await hears(visitor, AGENT_HZ);
+  expect((await cluster.slot(VERA.id, 'TALKING')).contactId).toBe(contactId);
+});
+
 test('a page takes the phone when the page before it releases its lock late', async ({ cluster, signIn }) => {
   const old = await seatVera(cluster, signIn);
   const next = await old.context().newPage();

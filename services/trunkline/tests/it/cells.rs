@@ -158,7 +158,7 @@ fn second_processes_take_half_of_the_cells_and_clients_see_all_cells_throughout(
         let mut process = Process::new(service, service, &dir.path().join(service), "127.0.0.1").unwrap();
         process.config = Some(data.join("trunkline.toml"));
         process.settings.push(format!("endpoints.agent_state={voter}"));
-        // As in the first process: a busy machine must not end a lease.
+        // The first process has long leases because it runs the only voter. A busy machine must not end those of the second.
         process
             .settings
             .extend(["routing", "billing", "directory"].map(|it| format!("{it}.lease_ttl_ms=30000")));

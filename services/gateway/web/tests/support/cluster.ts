@@ -17,7 +17,6 @@ export type AgentView = components['schemas']['trunkline.agent_state.v1.AgentVie
 
 const ROOT = path.resolve(import.meta.dirname, '../../../../..');
 const program = (name: string) => path.resolve(process.env.TRUNKLINE_BIN ?? path.join(ROOT, 'target/debug'), name);
-const LONG_DEADLINES = readFileSync(path.join(ROOT, 'crates/rig/long-deadlines.txt'), 'utf8').match(/^\w.*/gm) ?? [];
 
 /** A child process with a temporary directory, in which it logs. */
 class Program {
@@ -75,7 +74,7 @@ export class Cluster extends Api {
       const args = ['dev', '--data', data, '--http', '127.0.0.1:0', '--sip', '127.0.0.1:0'];
       const output = await child.start(
         'trunkline',
-        [...args, ...[...LONG_DEADLINES, ...settings].flatMap((it) => ['--set', it])],
+        [...args, ...settings.flatMap((it) => ['--set', it])],
         /"ready":true/,
       );
       const { http, sip } = JSON.parse(output.trim().split('\n').at(-1) ?? '');
@@ -107,6 +106,14 @@ export class Cluster extends Api {
   async run(...args: string[]): Promise<string> {
     const options = { maxBuffer: 64 << 20 };
     return (await promisify(execFile)(program('trunkline'), [...args, '--data', this.dir], options)).stdout;
+  }
+
+  /** Stops the process for ten seconds, as a virtual machine is paused. `meanwhile` begins in the pause. */
+  async pause(meanwhile: () => Promise<void>): Promise<void> {
+    const { pid } = JSON.parse(readFileSync(path.join(this.dir, 'endpoints.json'), 'utf8'));
+    process.kill(pid, 'SIGSTOP');
+    const over = new Promise((resolve) => setTimeout(resolve, 10_000)).then(() => process.kill(pid, 'SIGCONT'));
+    await Promise.all([meanwhile(), over]);
   }
 
   /** Applies a whole document, and waits until the gateway and agent-state have it. */

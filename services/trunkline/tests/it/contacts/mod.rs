@@ -9,6 +9,7 @@ mod load;
 mod outage;
 mod outbound;
 mod oversight;
+mod pause;
 mod quality;
 mod queue_exits;
 mod queue_full;

@@ -13,8 +13,8 @@ use tempfile::TempDir;
 /// Longer than a media node's lease, the grace of its reservations and the queue's wrap-up together.
 const DOWN_MS: i64 = 16_000;
 
-/// An outage begins at the last renewal of a lease, which the tests' clusters renew every 10 s.
-const SERVED_MS: i64 = 13_000;
+/// An outage begins at the last renewal of a lease, which is renewed every second.
+const SERVED_MS: i64 = 4_000;
 
 /// The time of the first fact with this name in the contacts log.
 #[track_caller]
@@ -70,9 +70,9 @@ fn a_call_counts_until_the_kill() {
     let (total, billed_ms) = accounts(&cluster);
     let served = 1..=killed_at - time_of(&data, "ContactConnected");
     assert!(served.contains(&int(&total, "talk_ms")), "{total}, and served for {served:?}");
-    // The restarted node finds the parties gone, and the agent wraps up then.
-    assert_eq!((int(&total, "answered_count"), int(&total, "wrap_up_ms")), (1, 1_000), "{total}");
-    assert_eq!(billed_ms, int(&total, "talk_ms") + 1_000, "{total}");
+    // The wrap-up ran out within the outage.
+    assert_eq!((int(&total, "answered_count"), int(&total, "wrap_up_ms")), (1, 0), "{total}");
+    assert_eq!(billed_ms, int(&total, "talk_ms"), "{total}");
     cluster.stop_and_verify();
 }
 

@@ -6,7 +6,9 @@ use std::ops::Deref;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
 
+use rustix::process::Signal;
 use serde_json::Value;
 use trunkline_media::wire::wav::file_of;
 use trunkline_rig::http::Rest;
@@ -237,6 +239,17 @@ impl Cluster {
         cluster
     }
 
+    /// Stops the process for ten seconds, as a virtual machine is paused. `meanwhile` begins in the pause, and may last beyond it.
+    pub fn pause<T: Send>(&self, meanwhile: impl FnOnce() -> T + Send) -> T {
+        self.process.signal(Signal::STOP).unwrap();
+        std::thread::scope(|scope| {
+            let done = scope.spawn(meanwhile);
+            std::thread::sleep(Duration::from_secs(10));
+            self.process.signal(Signal::CONT).unwrap();
+            done.join().unwrap()
+        })
+    }
+
     /// kill -9.
     pub fn kill(self) {
         drop(self);
@@ -265,7 +278,6 @@ impl Starting {
         super::wait_for_midnight();
         let mut process = Process::all_in_one(data).expect("free ports");
         process.settings.push(format!("media.plane.music_dir={}", music(data).display()));
-        process.lengthen_deadlines();
         for pair in args.chunks(2) {
             let [flag, value] = pair else { panic!("{args:?} are not flags with a value each") };
             let value = (*value).to_owned();

@@ -44,6 +44,8 @@ pub type Plan<'a> = &'a [Answer];
 pub enum Answer {
     /// Answers after a moment, and talks until the other side hangs up.
     Talk,
+    /// The same after 1.3 s of ringing.
+    TalkLate,
     /// Declines with 486.
     Decline,
     /// Rings until it is cancelled.

@@ -46,6 +46,7 @@ impl Phone {
             .iter()
             .map(|answer| match answer {
                 Answer::Talk => "0;0;4\n",
+                Answer::TalkLate => "0;2;4\n",
                 Answer::Decline => "1;0;0\n",
                 Answer::Ring => "2;0;0\n",
             })
