@@ -282,6 +282,10 @@ async fn run(
             batch.extend(rider.seat().take().map(Waiting::rider));
             let (count, left_count, began) = (batch.len(), room.count(), Instant::now());
             let stamped_at = batch.iter().filter_map(|it| it.stamped_at).max();
+            // In a cluster that has grown, this run may have got its leases from another leader, and they have no margin.
+            restarted.take_if(|_| {
+                writer.raft.metrics().borrow_watched().membership_config.voter_ids().count() > 1
+            });
             let real = !paused.is_zero() && !clocks.is_manual();
             let pause = real.then(|| clocks.stamp().ok()).flatten().map(|now| (paused, now));
             if pause.is_some() || committed_at.is_none_or(|at| at.elapsed() > RESUMES_AFTER) {
