@@ -31,7 +31,10 @@ test('both languages have the same messages', () => {
   expect(Object.keys(en)).toEqual(english.flatMap(Object.keys));
 });
 
-test.each(Object.keys(en))('%s has the same values in both languages', (id) => {
-  expect(ru[id].length).toBeGreaterThan(0);
-  expect(named(ru[id])).toEqual(named(en[id]));
+test.each([
+  ['English', en],
+  ['Russian', ru],
+])('no %s message is empty, and each has the values of the English one', (_, messages) => {
+  const wrong = (id) => messages[id].length === 0 || named(messages[id]).join() !== named(en[id]).join();
+  expect(Object.keys(en).filter(wrong)).toEqual([]);
 });
