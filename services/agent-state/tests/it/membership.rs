@@ -3,7 +3,6 @@ use crate::common;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use common::*;
@@ -72,22 +71,11 @@ impl Operator<'_> {
 
     async fn transfer(&self, node_id: u64) -> Result<api::TransferLeadershipResponse, Status> {
         let request = api::TransferLeadershipRequest { cluster: CLUSTER.to_owned(), node_id };
-        let undecided_count = &AtomicU32::new(0);
         let attempt = |channel, _| {
             let request = request.clone();
-            async move {
-                undecided_count.fetch_add(1, Ordering::Relaxed);
-                let answer = RaftAdminServiceClient::new(channel).transfer_leadership(request).await;
-                if answer.as_ref().err().is_none_or(|it| reason_of(it) == Some("NOT_LEADER")) {
-                    undecided_count.fetch_sub(1, Ordering::Relaxed);
-                }
-                answer
-            }
+            async move { RaftAdminServiceClient::new(channel).transfer_leadership(request).await }
         };
-        let mut answer = self.0.follow(attempt).await?;
-        // An attempt that a busy machine lets time out may still move the leadership. The next one then finds nothing to do.
-        answer.transferred |= undecided_count.load(Ordering::Relaxed) > 0;
-        Ok(answer)
+        self.0.follow(attempt).await
     }
 }
 

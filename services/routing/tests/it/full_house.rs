@@ -4,8 +4,6 @@
 //! test goes through the log, the lease and the standby.
 use crate::support;
 
-use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use support::apart::ServiceProcess;
@@ -29,19 +27,6 @@ fn waits(nth: usize, now: Timestamp) -> Call {
         enqueued_at: now - Millis(i64::try_from(nth * 7_919 % WAITING_COUNT).unwrap()),
         ..call(&format!("{nth:04}"))
     }
-}
-
-/// How long each thread has waited for a processor so far. That delay says nothing about the program.
-fn stalled() -> BTreeMap<PathBuf, Duration> {
-    let wait = |thread: PathBuf| {
-        let figures = std::fs::read_to_string(thread.join("schedstat")).ok()?;
-        Some((thread, Duration::from_nanos(figures.split(' ').nth(1)?.parse().ok()?)))
-    };
-    std::fs::read_dir("/proc/self/task")
-        .into_iter()
-        .flatten()
-        .filter_map(|it| wait(it.ok()?.path()))
-        .collect()
 }
 
 /// The queue as the owner lists it; `None` if this process does not own the partition.
@@ -92,18 +77,14 @@ async fn two_thousand_who_wait_are_served_in_their_order_by_who_takes_over() {
         }
     })
     .await;
-    let (owned_at, stalled_before) = (Instant::now(), stalled());
+    let owned_at = Instant::now();
     let mut served = Vec::new();
     for nth in 0..SERVED_COUNT {
         let offer = floor.next_offer().await;
         if nth == 0 {
             let took = owned_at.elapsed();
-            let since = |(thread, total): (PathBuf, Duration)| {
-                total.saturating_sub(stalled_before.get(&thread).copied().unwrap_or_default())
-            };
-            let stall = stalled().into_iter().map(since).max().unwrap_or_default();
             println!("the first offer came {} ms after the lease was granted", took.as_millis());
-            assert!(took < TAKE_OVER_MAX + stall, "{took:?}, with a stall of {stall:?}");
+            assert!(took < TAKE_OVER_MAX, "{took:?}");
         }
         let call = Call { queue_id: id("que_rest"), ..offered(&offer) };
         floor.tell(vec![call.connected()]).await;
