@@ -144,7 +144,9 @@ impl Leg {
         });
         let lost_count = quality.as_ref().map_or(0, |it| it.inbound_lost_count);
         let silent_for = self.heard_at.map(|at| now.saturating_duration_since(at));
-        LegStats { lost_count, silent_for, quality, ..self.stats.clone() }
+        let confirmed_at = self.peer.as_ref().and_then(|peer| peer.rtcp.confirmed_at);
+        let confirmed_ago = confirmed_at.map(|at| now.saturating_duration_since(at));
+        LegStats { lost_count, silent_for, confirmed_ago, quality, ..self.stats.clone() }
     }
 
     /// Whether the leg hears music, so that no other leg hears it.

@@ -17,6 +17,8 @@ const NTP_TO_UNIX: Duration = Duration::from_secs(2_208_988_800);
 const ROUND_TRIP_MAX: i32 = 10 << 16;
 /// A round trip may come out this far below zero, because peers round their delay: 20 ms.
 const ROUND_TRIP_MIN: i32 = -1_311;
+/// A peer that is further behind than this second of packets no longer receives the stream.
+const IN_FLIGHT_MAX: u16 = 50;
 
 pub(super) struct RtcpSession {
     /// When the leg got its peer, by both clocks.
@@ -29,6 +31,8 @@ pub(super) struct RtcpSession {
     sent_counts: [u64; 2],
     /// The time in the peer's last sender report, and when that report arrived.
     peer_report: Option<(u32, Instant)>,
+    /// When a report last named one of the newest packets.
+    pub(super) confirmed_at: Option<Instant>,
     pub(super) reception: Reception,
     /// The jitter with which packets leave. A relayed stream has that of its source.
     pub(super) departure_jitter: Jitter,
@@ -47,6 +51,7 @@ impl RtcpSession {
             random,
             sent_counts: [0; 2],
             peer_report: None,
+            confirmed_at: None,
             reception: Reception::default(),
             departure_jitter: Jitter::default(),
             outbound: Loss::default(),
@@ -104,6 +109,9 @@ impl RtcpSession {
         }
         let Some(block) = report.block else { return };
         let in_flight = stream.sequence.wrapping_sub(block.highest_sequence as u16);
+        if in_flight <= IN_FLIGHT_MAX {
+            self.confirmed_at = Some(now);
+        }
         let expected = stream.numbered_count.saturating_sub(u64::from(in_flight) + stream.gap_count);
         if expected > self.outbound.expected {
             let lost = u64::try_from(block.lost_count).unwrap_or(0).saturating_sub(stream.gap_count);
@@ -172,6 +180,10 @@ mod tests {
         let quality = session.quality(at(5_000));
         assert_eq!((quality.outbound_expected_count, quality.outbound_lost_count), (190, 4));
         assert_eq!((quality.outbound_jitter_ms, quality.round_trip_ms), (Millis(12), Millis(125)));
+        // The stream no longer reaches the peer, whose reports still arrive.
+        let stale = ReportBlock { highest_sequence: u32::from(stream.sequence.wrapping_sub(51)), ..block };
+        session.receive(at(4_700), &Report { ssrc: 1, sender: None, block: Some(stale) }, &stream);
+        assert_eq!(session.confirmed_at, Some(at(4_625)));
 
         session.reception.count(&Header {
             marker: false,

@@ -39,6 +39,8 @@ pub struct LegStats {
     pub rtcp_received_count: u64,
     /// The time since the peer's last RTP packet, comfort noise included. `None` before its first.
     pub silent_for: Option<Duration>,
+    /// The time since an RTCP report last showed that the peer receives this leg's audio. `None` before the first.
+    pub confirmed_ago: Option<Duration>,
     pub(super) quality: Option<LegQuality>,
 }
 

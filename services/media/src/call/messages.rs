@@ -38,6 +38,7 @@ impl ContactTask {
             CallMessage::Answered { number, answer } => {
                 self.turn(now, Input::Answered { number, answer }).await?
             }
+            CallMessage::PhoneUnreachable(offer_id) => self.phone_unreachable(now, offer_id).await?,
             CallMessage::Lead(signal) => self.turn(now, Input::Lead(signal)).await?,
             CallMessage::PoolsChanged => self.turn(now, Input::Tick).await?,
             CallMessage::VoicemailOver => self.turn(now, Input::VoicemailOver).await?,

@@ -16,6 +16,7 @@ pub(crate) mod internal;
 mod ivr;
 mod messages;
 pub(crate) mod open_lines;
+mod partition;
 pub(crate) mod reservation;
 mod silence;
 pub(crate) mod trace;
@@ -153,6 +154,7 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         trace,
         again: VecDeque::new(),
         last_at: at,
+        probed_at: None,
         pauses: PauseWatch::begin(&node.platform.clock),
         closed: false,
         accepts_pending: 0,
@@ -207,6 +209,7 @@ struct ContactTask {
     /// Inputs that came from the contact's own effects. The engine takes them before the next message.
     again: VecDeque<Input>,
     last_at: Timestamp,
+    probed_at: Option<Timestamp>,
     pauses: PauseWatch,
     closed: bool,
     /// How many requests to accept a reservation agent-state has not answered.
@@ -275,6 +278,7 @@ impl ContactTask {
                 () = clock.sleep_until(refresh_at) => self.legs.refresh().await,
                 () = clock.sleep_until(Some(watch_at)), if self.engine.is_connected() => {
                     watch_at = clock.now() + silence::WATCH_EVERY;
+                    self.probe_phones(clock.now()).await;
                     self.watch_legs(clock.now()).await?;
                 }
             }

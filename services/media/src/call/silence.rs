@@ -41,7 +41,7 @@ impl ContactTask {
     }
 
     /// `None` for a leg that has never sent audio, and for a SIP phone that holds the call.
-    async fn silence_of(&self, leg: &LegRef) -> Option<Millis> {
+    pub(super) async fn silence_of(&self, leg: &LegRef) -> Option<Millis> {
         let leg = self.legs.get(&Role::Party(leg.clone()));
         let handle = leg.filter(|it| !it.holds() || it.is_browser() == Some(true))?.handle()?;
         let silence = self.node.plane.stats(handle).await.ok()?.silent_for?;

@@ -37,9 +37,10 @@ use crate::node::Node;
 use crate::node::inbox::LegKey;
 use crate::plane::LegHandle;
 use crate::sip::dialog::Dialog;
+use crate::sip::outbound::Binding;
 use crate::sip::prack::ReliableResponse;
 use crate::sip::privacy::WithheldNumbers;
-use crate::sip::stack::ServerSignal;
+use crate::sip::stack::{Peer, ServerSignal};
 
 /// How many servers a call may pass that begins here (RFC 3261 §8.1.1.6).
 const HOPS_MAX: u32 = 70;
@@ -200,6 +201,12 @@ impl Leg {
                 Err(error) => tracing::warn!(leg_id = %self.leg_id, %error, "could not mute a leg"),
             }
         }
+    }
+
+    /// The registration and the address of a party that is a phone.
+    pub fn phone(&self) -> Option<(&Binding, &Peer)> {
+        let dialog = self.dialog.as_ref()?;
+        Some((dialog.binding.as_deref()?, &dialog.peer))
     }
 
     /// What another node needs to continue the leg.

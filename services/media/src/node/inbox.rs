@@ -86,6 +86,8 @@ pub(crate) enum CallMessage {
     },
     /// A device of an agent on this call has registered or unregistered.
     DevicesChanged(AgentId),
+    /// The phone with this offer, or its home node, did not answer a probe.
+    PhoneUnreachable(OfferId),
     Accept {
         offer_id: OfferId,
         granted: bool,

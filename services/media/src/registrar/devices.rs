@@ -15,7 +15,7 @@ use crate::node::Node;
 use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
 use crate::sip::message::{Message, Method};
 use crate::sip::outbound::{Binding, Flow, home_of, is_connectionless};
-use crate::sip::stack::Transport;
+use crate::sip::stack::{Peer, Transport};
 
 /// How often flows and home nodes are checked.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
@@ -250,14 +250,15 @@ async fn adopt(node: &Node, uri: &str) -> Option<Binding> {
     }
     // A phone behind a NAT may have put its public address into its Contact, so only a probe shows whether it accepts this
     // node's packets. A phone that may ignore the probe is assumed reachable.
-    if (binding.answers_options || !binding.direct) && !answers_probe(node, &binding, &flow).await {
+    if (binding.answers_options || !binding.direct) && !answers_probe(node, &binding, flow.peer()).await {
         return None;
     }
     binding.flow = Some(Flow { token: node.stack.flow_token(&flow.peer()), ..flow });
     Some(binding)
 }
 
-async fn answers_probe(node: &Node, binding: &Binding, flow: &Flow) -> bool {
+/// Whether the phone answers an OPTIONS in time, with any status.
+pub(crate) async fn answers_probe(node: &Node, binding: &Binding, peer: Peer) -> bool {
     let mut options = Message::request(Method::Options, "")
         .with("Max-Forwards", "70")
         .with("From", format!("<sip:trunkline@{}>;tag={}", node.stack.advertised(), node.stack.unique()))
@@ -265,7 +266,7 @@ async fn answers_probe(node: &Node, binding: &Binding, flow: &Flow) -> bool {
         .with("Call-ID", node.stack.unique())
         .with("CSeq", "1 OPTIONS");
     binding.address(&mut options);
-    let mut probe = node.stack.request(options, flow.peer()).await;
+    let mut probe = node.stack.request(options, peer).await;
     let response = deadline::timeout(PROBE_TIME_MAX, probe.responses.recv()).await;
     response.ok().flatten().is_some_and(|it| !it.is_local_failure())
 }

@@ -12,8 +12,7 @@ use tracing::{info, warn};
 use trunkline_model::facts::Agent;
 use trunkline_model::vocabulary::{AgentId, DeviceId, Millis, Phone, Timestamp, device_id};
 
-pub(crate) use self::devices::monitor_flows;
-pub(crate) use self::devices::{register_local, unregister_local};
+pub(crate) use self::devices::{answers_probe, monitor_flows, register_local, unregister_local};
 pub(crate) use self::location::{dialog_owner, flow_changed, follow_device, locate, next_hop, try_next_hop};
 use crate::node::Node;
 use crate::sip::digest::{Algorithm, Credentials, Verdict};

@@ -12,7 +12,7 @@ use trunkline_media::sip::outbound::Binding;
 use trunkline_media::wire::sdes::Suite;
 use trunkline_media_api::v1::sip_relay_service_client::SipRelayServiceClient;
 use trunkline_media_api::v1::{SendSipRequestRequest, SipFlow};
-use trunkline_model::facts::AgentFact;
+use trunkline_model::facts::{AgentFact, ContactFact};
 use trunkline_model::samples::leased;
 use trunkline_model::vocabulary::{Cell, ContactEndCause, ContactId, Millis};
 use trunkline_runtime::clock::Clock;
@@ -39,14 +39,14 @@ struct Cluster {
 
 impl Cluster {
     async fn new() -> Self {
-        Self::linked_by(str::to_owned).await
+        Self::with(str::to_owned, 30_000).await
     }
 
     /// `link` gives the address at which a node reaches the other one's gRPC address.
-    async fn linked_by(link: fn(&str) -> String) -> Self {
+    async fn with(link: fn(&str) -> String, lease_ttl_ms: i64) -> Self {
         let world = World::new().await;
         let files = Files::make(world.dir.path(), &[("node", &["127.0.0.1"])]);
-        let config = || MediaConfig { sip_tls: files.config("node"), ..world.config() };
+        let config = || MediaConfig { sip_tls: files.config("node"), lease_ttl_ms, ..world.config() };
         let (home, other) = (world.start_as(&id("nod_home"), config()).await, world.start(config()).await);
         world.agent_state.tell(leased(&id("nod_home"), 1, &link(&home.grpc))).await;
         world.agent_state.tell(leased(&world.node_id, 2, &link(&other.grpc))).await;
@@ -178,9 +178,119 @@ async fn a_phone_on_tcp_or_behind_a_filter_takes_a_call_of_the_other_node_holds_
     }
 }
 
+/// A call of the other node that a phone at the home node has answered.
+struct Conversation {
+    cluster: Cluster,
+    phone: Ua,
+    _carrier: Ua,
+    caller: Rtp,
+    agent: Rtp,
+}
+
+impl Conversation {
+    /// With `silent_home` the other node then finds that listener in the home node's place.
+    async fn begin(silent_home: Option<&TcpListener>) -> Self {
+        let cluster = Cluster::with(str::to_owned, 10_000).await;
+        let phone = Ua::behind_filter(cluster.home.sip).await;
+        Self::with(cluster, phone, silent_home).await
+    }
+
+    /// The phone registers at the call's node instead, and the node `home` is lost.
+    async fn beside_a_lost_node() -> Self {
+        let mut cluster = Cluster::new().await;
+        cluster.lose_home().await;
+        let phone = Ua::new(cluster.other.sip).await;
+        Self::with(cluster, phone, None).await
+    }
+
+    async fn with(mut cluster: Cluster, mut phone: Ua, silent_home: Option<&TcpListener>) -> Self {
+        register(&mut phone, "", &[]).await;
+        let (carrier, mut caller, contact_id) = cluster.caller().await;
+        let invite = cluster.ring(&phone, &contact_id).await;
+        let agent = phone.pick_up(&invite, Rtp::new()).await;
+        cluster.world.fact("ContactConnected").await;
+        assert!(caller.reaches(&agent, 0x21));
+        if let Some(listener) = silent_home {
+            let address = listener.local_addr().unwrap().to_string();
+            cluster.world.agent_state.tell(leased(&id("nod_home"), 1, &address)).await;
+        }
+        Self { cluster, phone, _carrier: carrier, caller, agent }
+    }
+
+    fn without_lease(self) -> Self {
+        let world = &self.cluster.world;
+        world.agent_state.cut_off.lock().unwrap().replace(world.node_id.to_string());
+        self
+    }
+
+    /// The names of the facts from the connection to the caller's second visit.
+    async fn until_requeued(&self) -> Vec<&'static str> {
+        let second_visit =
+            |it: &ContactFact| matches!(it, ContactFact::ContactQueueRequested { visit: 2, .. });
+        let world = &self.cluster.world;
+        let facts =
+            world.facts_until("a second visit", |all| all.iter().any(|it| second_visit(&it.fact))).await;
+        let after = names(&facts).into_iter().skip_while(|it| *it != "ContactConnected").skip(1);
+        after.filter(|it| !it.starts_with("Leg")).collect()
+    }
+
+    fn goes_on(&mut self) -> bool {
+        self.caller.reaches(&self.agent, 0x33) && self.agent.reaches(&self.caller, 0x44)
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_without_a_lease_gives_up_an_agent_whose_home_node_is_silent_unless_rtcp_confirms_the_audio() {
+    let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let mut home_answers = Conversation::begin(None).await.without_lease();
+    let mut confirmed = Conversation::begin(Some(&silent)).await.without_lease();
+    // With this head start the two have decided when the third has.
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    let cut_off = Conversation::begin(Some(&silent)).await.without_lease();
+    let requeued = async {
+        until("the lease's expiry", || !cut_off.cluster.other.health.ready()).await;
+        cut_off.until_requeued().await
+    };
+    let reports = async {
+        loop {
+            confirmed.caller.say(0x21);
+            confirmed.agent.confirm();
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
+    };
+    let facts = tokio::select! {
+        facts = requeued => facts,
+        () = reports => unreachable!("the phone reports for ever"),
+    };
+    assert_eq!(facts, ["ConversationInterrupted", "ContactDisconnected", "ContactQueueRequested"]);
+    assert!(home_answers.goes_on() && confirmed.goes_on());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_caller_returns_to_the_queue_when_the_phone_and_its_home_node_fall_silent_but_not_for_a_quiet_phone()
+ {
+    let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let mut quiet = Conversation::begin(None).await;
+    assert!(quiet.goes_on());
+    let mut cut_off = Conversation::begin(Some(&silent)).await;
+    assert!(cut_off.goes_on());
+    let facts = cut_off.until_requeued().await;
+    assert_eq!(facts, ["ConversationInterrupted", "ContactDisconnected", "ContactQueueRequested"]);
+    assert!(quiet.goes_on());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn while_a_node_is_lost_a_silent_phone_is_probed_and_given_up_when_it_does_not_answer() {
+    let mut conversation = Conversation::beside_a_lost_node().await;
+    assert!(conversation.goes_on());
+    conversation.phone.request(Method::Options).await;
+    let facts = conversation.until_requeued().await;
+    assert_eq!(facts, ["ConversationInterrupted", "ContactDisconnected", "ContactQueueRequested"]);
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_way_of_ack_and_bye_between_the_nodes_is_no_talk_time() {
-    let (mut cluster, clock) = (Cluster::linked_by(slow_link).await, Clock::system());
+    let (mut cluster, clock) = (Cluster::with(slow_link, 30_000).await, Clock::system());
     let mut phone = on_tcp(&cluster.home).await;
     register(&mut phone, "", &[]).await;
     let (_caller, _mouth, contact_id) = cluster.caller().await;

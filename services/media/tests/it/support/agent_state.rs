@@ -233,7 +233,13 @@ impl AgentStateService for Service {
         }
         let epoch = self.0.epoch.fetch_add(1, Ordering::AcqRel);
         let previous_renewed_at_ms = self.0.renewed_at_ms.load(Ordering::Acquire);
-        Ok(Response::new(AcquireLeaseResponse { epoch, previous_renewed_at_ms, ..Default::default() }))
+        let feature_level = FEATURE_LEVEL_OUTAGES;
+        Ok(Response::new(AcquireLeaseResponse {
+            epoch,
+            previous_renewed_at_ms,
+            feature_level,
+            ..Default::default()
+        }))
     }
 
     async fn renew_lease(

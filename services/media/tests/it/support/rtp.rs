@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use trunkline_media::sip::message::Message;
-use trunkline_media::wire::rtcp::is_rtcp;
+use trunkline_media::wire::rtcp::{Report, ReportBlock, is_rtcp};
 use trunkline_media::wire::rtp::{Header, Packet};
 use trunkline_media::wire::sdes::{self, Crypto, Suite};
 use trunkline_media::wire::sdp;
@@ -139,6 +139,16 @@ impl Rtp {
             self.say(code);
             other.come().any(|payload| payload.iter().all(|heard| *heard == code))
         })
+    }
+
+    /// Reports the next packet as received, in RTCP.
+    pub fn confirm(&self) {
+        let mut buffer = [0; 2_000];
+        let length = self.receive(&mut buffer).expect("audio in time");
+        let Header { ssrc, sequence, .. } = Packet::parse(&buffer[..length]).unwrap().header;
+        let block = ReportBlock { ssrc, highest_sequence: sequence.into(), ..ReportBlock::default() };
+        let report = Report { ssrc: self.header.ssrc, sender: None, block: Some(block) };
+        self.socket.send_to(&report.to_bytes("phone", false), self.to.unwrap()).unwrap();
     }
 
     pub fn next_key(&self) -> Key {
