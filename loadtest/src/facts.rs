@@ -31,6 +31,7 @@ pub struct Contact {
     pub talked_ms: i64,
     /// Talk time between the facts' own times, in ms.
     pub talk_between_facts_ms: i64,
+    pub conversations: Vec<Conversation>,
     /// The interruptions of its conversations, as Unix times in ms. One without an end goes on.
     pub interruptions: Vec<(i64, Option<i64>)>,
     /// Whether a leg was answered anew during an interruption, as when the agent's home node was lost.
@@ -49,6 +50,15 @@ pub struct Contact {
     pub sip_status: u16,
     /// RTP packets of the caller's leg, received and sent.
     pub rtp: (u64, u64),
+}
+
+/// The time that a caller spent with one agent.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Conversation {
+    pub agent_id: String,
+    /// Unix times, in ms. `to` is `from` until it has ended.
+    pub from: i64,
+    pub to: i64,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -194,10 +204,14 @@ impl Contact {
             ContactFact::ContactConnected { agent_id, .. } => {
                 self.agent_id = agent_id.to_string();
                 self.connected_at = at;
+                self.conversations.push(Conversation { agent_id: agent_id.to_string(), from: at, to: at });
             }
             ContactFact::ContactDisconnected { talked_ms: Millis(talked_ms), .. } => {
                 self.talked_ms += talked_ms;
                 self.talk_between_facts_ms += at - self.connected_at;
+                if let Some(last) = self.conversations.last_mut() {
+                    last.to = at;
+                }
                 self.end_interruption(at);
             }
             ContactFact::ConversationInterrupted { since, .. }

@@ -3,13 +3,14 @@
 use std::time::Instant;
 
 use serde_json::{Value, json};
-use trunkline_loadtest::facts::{Contact, History};
+use trunkline_loadtest::facts::{Contact, Conversation, History};
+use trunkline_loadtest::plan::AGENTS;
 use trunkline_model::facts::UNCONFIRMED_GRACE;
 use trunkline_rig::Failure;
 use trunkline_rig::http::text;
 
 use crate::faults::{Fault, FaultAction, FaultTarget};
-use crate::repeat::{repeatable, too_slow};
+use crate::repeat::repeatable;
 use crate::scene::Scene;
 use crate::wave::Call;
 
@@ -18,6 +19,9 @@ use crate::wave::Call;
 pub const SILENCE_MS_MAX: i64 = 1_500;
 /// The same when a site returns: five processes and a broker start at once, on the two cores of all the others.
 const SILENCE_OF_SITES_MS_MAX: i64 = 4_000;
+/// The same for a caller whose agent's phone is on the other side of a cut. The caller is back in the queue before agent-state frees
+/// that agent: 3 s of lease and 10 s of grace.
+const SILENCE_ACROSS_MS_MAX: i64 = 13_000;
 /// How long before a media node's death a caller may have left without the log recording it, in ms. A fact waits half a second
 /// for the log before it is spooled, and both cores are busy. No service is told that the fact is written before then.
 const UNWRITTEN_MS_MAX: i64 = 2_000;
@@ -28,14 +32,6 @@ const TAKE_OVER_MS_MAX: i64 = 3_000;
 const SERVED_MS_MAX: i64 = 15_000;
 /// How long a site may accept new calls after it is cut off, in ms: until its media node's lease expires.
 const ALONE_MS: i64 = 11_000;
-
-const BUSY: &str = "the cluster is busy before the fault";
-const AUDIO: &str = "audio goes on";
-const SERVED: &str = "callers are served after the fault";
-const SERVED_THERE: &str = "callers get agents at the other site within 15 s";
-const TAKEN_OVER: &str = "the standby takes over within 3 s";
-/// The promises that a correct cluster misses when it lacks processor time.
-const ON_TIME: [&str; 5] = [BUSY, AUDIO, SERVED, SERVED_THERE, TAKEN_OVER];
 
 /// The counts before the round.
 pub struct Baseline {
@@ -61,6 +57,17 @@ pub struct RoundRecord {
     pub calls: Vec<Call>,
     /// The failures to recover.
     pub troubles: Vec<String>,
+}
+
+impl RoundRecord {
+    /// Whether the fault came between the call's node and the phone of this conversation. Agents are at the two sites in turns.
+    fn cuts_through(&self, call: &Call, conversation: &Conversation) -> bool {
+        let site = AGENTS.iter().position(|it| it.id == conversation.agent_id).map(|nth| nth % 2);
+        matches!(self.fault.deed, FaultAction::CutOff | FaultAction::CutOffOneWay)
+            && site.is_some_and(|it| it != call.node)
+            && conversation.from < self.healed_at
+            && conversation.to > self.hit_at
+    }
 }
 
 /// The head of the table: calls placed, calls up when the fault came, the longest silence from then on in a call
@@ -92,30 +99,19 @@ impl Outcome {
         self.failed.is_empty()
     }
 
-    /// Why the round counts as skipped.
-    pub fn skipped(&self) -> Option<String> {
-        let late_count = self.failed.iter().filter(|(promise, _)| ON_TIME.contains(promise)).count();
-        let (name, idle) = (self.told.fault.name, self.told.idle_percent);
-        too_slow(idle, self.failed.len(), late_count).then(|| {
-            format!("{name}: its time limits need a faster machine: the processors were {idle} % idle")
-        })
-    }
-
     /// The overshoot of a round that may be repeated.
     pub fn repeatable(&self) -> Option<i64> {
-        repeatable(self.failed.len(), &self.overshoots_ms).filter(|_| self.skipped().is_none())
+        repeatable(self.failed.len(), &self.overshoots_ms)
     }
 
     /// Its row of the table under [`HEAD`]. `repeated_ms` are the overshoots of earlier attempts.
     pub fn row(&self, repeated_ms: &[i64]) -> String {
         let failed = self.failed.iter().map(|(promise, found)| format!("{promise}: {found}"));
         let repeated = repeated_ms.iter().map(|ms| format!("repeated after an overshoot of {ms} ms"));
-        let remarks: Vec<String> = failed.chain(repeated).collect();
-        let verdict = match self.skipped() {
-            Some(_) => "skipped",
-            None if self.passed() => "ok",
-            None => "FAILED",
-        };
+        // For the reader, who may suspect the machine. It excuses nothing: the product's own load counts too.
+        let idle = (!self.passed()).then(|| format!("the processors were {} % idle", self.told.idle_percent));
+        let remarks: Vec<String> = failed.chain(repeated).chain(idle).collect();
+        let verdict = if self.passed() { "ok" } else { "FAILED" };
         let (name, calls) = (self.told.fault.name, self.told.calls.len());
         // A JSON value's `Display` ignores the width.
         let gap = self.figures["gap_ms_max"].to_string();
@@ -156,7 +152,7 @@ pub async fn judge(
             failed.push((promise, found.join("; ")));
         }
     };
-    check(BUSY, told.not_busy.iter().cloned().collect());
+    check("the cluster is busy before the fault", told.not_busy.iter().cloned().collect());
     check("everything is as before", told.troubles.clone());
     let caught_up = scene.cluster.caught_up(&scene.operator).await;
     check("live equals replayed", caught_up.err().map(|it| it.to_string()).into_iter().collect());
@@ -190,12 +186,13 @@ pub async fn judge(
         if of_call.len() > 1 {
             doubled.push(format!("{name} is {} contacts", of_call.len()));
         }
+        let refused = call.final_status() == Some(503);
+        refused_count += usize::from(refused);
         let Some(contact) = of_call.first() else {
-            // A call that was refused on arrival is no contact; an answered one is.
             match call.final_status() {
                 Some(200) if unwritten(call) => {}
                 Some(200) => left.push(format!("{name} was answered and is no contact")),
-                Some(503) => refused_count += 1,
+                Some(503) if !harmed(call) => left.push(format!("{name} was refused and is no contact")),
                 status if !harmed(call) => {
                     let (code, words) = (call.code, &call.last_words);
                     left.push(format!("{name} ended with {status:?}; sipp ended with {code}: {words}"));
@@ -216,19 +213,21 @@ pub async fn judge(
         if harmed(call) {
             continue;
         }
-        if !matches!(contact.cause.as_str(), "completed" | "abandoned") {
+        let causes: &[&str] = if refused { &["overloaded"] } else { &["completed", "abandoned"] };
+        if !causes.contains(&contact.cause.as_str()) {
             let (cause, after) = (&contact.cause, call.over_at - told.hit_at);
             wrong.push(format!("{name} ended as {cause}, its caller {after} ms after the fault"));
         }
         if contact.outage_ms() > 0 && !contact.reconnected && !told.fault.needs_sites() {
             wrong.push(format!("{name} has {} ms of outage, and its audio went on", contact.outage_ms()));
         }
-        if call.code != 0 {
+        if call.code != 0 && !refused {
             left.push(format!("{name}: sipp ended with {}", call.code));
         }
         let (gap, since) = call.longest_gap(told.hit_at);
-        gap_ms_max = gap_ms_max.max(gap);
-        if gap > silence_ms_max {
+        let across = contact.conversations.iter().any(|it| told.cuts_through(call, it));
+        gap_ms_max = gap_ms_max.max(if across { 0 } else { gap });
+        if gap > if across { SILENCE_ACROSS_MS_MAX } else { silence_ms_max } {
             silent.push(format!(
                 "{name} heard nothing for {gap} ms, {} ms after the fault",
                 since - told.hit_at
@@ -245,8 +244,11 @@ pub async fn judge(
     check("contacts ended as their callers did", wrong);
     check("every caller was heard and answered", left);
     let mut overshoots_ms = vec![gap_ms_max - silence_ms_max];
-    check(AUDIO, silent);
-    check(SERVED, if served_after > 0 { vec![] } else { vec!["none was".into()] });
+    check("audio goes on", silent);
+    check(
+        "callers are served after the fault",
+        if served_after > 0 { vec![] } else { vec!["none was".into()] },
+    );
     check("no agent has two calls at once", overlaps(&history));
     let mut served_there_after_ms = None;
     if told.fault.needs_sites() {
@@ -254,14 +256,25 @@ pub async fn judge(
         let new = there().filter(|call| call.placed_at >= told.hit_at && call.final_status() != Some(200));
         let refused = new.map(|call| format!("{} ended with {:?}", call.call_id_prefix, call.final_status()));
         check("the other site answers new calls", refused.collect());
-        let connected = there().flat_map(&contacts).map(|it| it.connected_at).filter(|at| *at > told.hit_at);
+        let conversations = there().flat_map(&contacts).flat_map(|it| &it.conversations);
+        let connected = conversations.map(|it| it.from).filter(|at| *at > told.hit_at);
         served_there_after_ms = connected.min().map(|at| at - told.hit_at);
         let late = match served_there_after_ms {
             Some(ms) if ms <= SERVED_MS_MAX => vec![],
             Some(ms) => vec![format!("the first one after {ms} ms")],
             None => vec!["none was".to_owned()],
         };
-        check(SERVED_THERE, late);
+        check("callers get agents at the other site within 15 s", late);
+        let lost = told.calls.iter().filter(|call| call.node == 0).flat_map(&contacts);
+        let lost = lost.flat_map(|it| &it.conversations).filter(|it| it.from < told.hit_at);
+        let held = lost.filter(|it| {
+            // The agent's engagement that had begun with this conversation.
+            let own = history.engagements.values().filter(|own| own.agent_id == it.agent_id);
+            let own = own.filter(|own| own.accepted_at <= it.from).max_by_key(|own| own.accepted_at);
+            own.is_none_or(|own| own.accepted_at + own.talk_ms > told.healed_at)
+        });
+        let held = held.map(|it| format!("{} was not", it.agent_id));
+        check("the agents of the site's calls are released before it returns", held.collect());
         let alone = |call: &&Call| {
             let after = call.placed_at - told.hit_at;
             call.node == 0 && after >= ALONE_MS && call.placed_at < told.healed_at
@@ -281,7 +294,7 @@ pub async fn judge(
         match take_over_ms {
             Some(ms) if ms <= TAKE_OVER_MS_MAX + withheld_ms => {}
             Some(ms) => check(
-                TAKEN_OVER,
+                "the standby takes over within 3 s",
                 vec![format!("after {ms} ms, of which the machine stood still for {withheld_ms}")],
             ),
             None => check("the standby takes over", vec!["never".to_owned()]),
@@ -310,18 +323,16 @@ pub async fn judge(
 /// Overlapping conversations of one agent, by the facts' own times. An agent that is cut off from a call for longer than
 /// agent-state waits gets other calls, so the log must show that outage.
 fn overlaps(history: &History) -> Vec<String> {
-    let mut talks: Vec<(&str, i64, i64, &str)> = history
-        .contacts
-        .values()
-        .filter(|it| it.connected_at > 0)
-        .map(|it| {
-            let long =
-                |(from, to): &&(i64, Option<i64>)| to.is_none_or(|to| to - from >= UNCONFIRMED_GRACE.0);
-            let until =
-                it.interruptions.iter().find(long).map_or(it.connected_at + it.talked_ms, |(from, _)| *from);
-            (it.agent_id.as_str(), it.connected_at, until, it.contact_id.as_str())
-        })
-        .collect();
+    let mut talks: Vec<(&str, i64, i64, &str)> = Vec::new();
+    for contact in history.contacts.values() {
+        for Conversation { agent_id, from, to } in &contact.conversations {
+            let long = |(since, until): &&(i64, Option<i64>)| {
+                (from..to).contains(&since) && until.is_none_or(|it| it - since >= UNCONFIRMED_GRACE.0)
+            };
+            let until = contact.interruptions.iter().find(long).map_or(*to, |(since, _)| *since);
+            talks.push((agent_id, *from, until, &contact.contact_id));
+        }
+    }
     talks.sort_unstable();
     talks
         .windows(2)

@@ -231,26 +231,19 @@ async fn run(args: RunArgs) -> Result<bool, Failure> {
     println!("{}", judge::HEAD);
     rows.iter().for_each(|row| println!("{}", row.text));
     let good = rows.iter().filter(|row| row.passed).count();
-    let skips: Vec<&String> = rows.iter().filter_map(|row| row.skipped.as_ref()).collect();
-    skips.iter().for_each(|reason| println!("skipped {reason}"));
-    let bad = rows.len() - good - skips.len();
+    let bad = rows.len() - good;
     let repeats: usize = rows.iter().map(|row| row.repeat_count).sum();
     println!(
         "{}",
-        json!({"chaos": if bad == 0 { "pass" } else { "fail" }, "rounds": rows.len(), "failed": bad, "skipped": skips.len(), "repeats": repeats, "seed": args.seed})
+        json!({"chaos": if bad == 0 { "pass" } else { "fail" }, "rounds": rows.len(), "failed": bad, "repeats": repeats, "seed": args.seed})
     );
-    match skips.len() {
-        0 => println!("{good} passed, {bad} failed"),
-        count => println!("{good} passed, {bad} failed, {count} skipped"),
-    }
+    println!("{good} passed, {bad} failed");
     Ok(bad == 0)
 }
 
 /// A row of the table under [`judge::HEAD`].
 struct Row {
     passed: bool,
-    /// Why it neither passed nor failed.
-    skipped: Option<String>,
     repeat_count: usize,
     text: String,
 }
@@ -267,7 +260,7 @@ impl Row {
             0,
             failed.join("; ")
         );
-        Self { passed: failed.is_empty(), skipped: None, repeat_count: 0, text: text.trim_end().to_owned() }
+        Self { passed: failed.is_empty(), repeat_count: 0, text: text.trim_end().to_owned() }
     }
 
     /// Of a round without calls: of what was asked instead.
@@ -278,7 +271,7 @@ impl Row {
             "{name:<28} {seconds:>7} {asked_count:>6} {none:>6} {none:>11} {:>7} {verdict:>8}  {failed_text}",
             0
         );
-        Self { passed: failed.is_empty(), skipped: None, repeat_count: 0, text: text.trim_end().to_owned() }
+        Self { passed: failed.is_empty(), repeat_count: 0, text: text.trim_end().to_owned() }
     }
 }
 
@@ -331,7 +324,7 @@ async fn calls(
                 outcome = play(&mut scene, fault).await?;
             }
             let (repeat_count, text) = (repeated_ms.len(), outcome.row(&repeated_ms));
-            rows.push(Row { passed: outcome.passed(), skipped: outcome.skipped(), repeat_count, text });
+            rows.push(Row { passed: outcome.passed(), repeat_count, text });
         }
         if limit.is_none() {
             break;

@@ -1,4 +1,4 @@
-//! Decides whether a failed round is played again, or counts as skipped.
+//! Decides whether a failed round is played again.
 //!
 //! Another program on the machine can delay a takeover or an audio packet once. A slow product is late each time, and a broken
 //! one is late by far more.
@@ -6,14 +6,6 @@
 /// The most by which a round may exceed a time limit and still be repeated, in ms.
 pub const OVERSHOOT_MS_MAX: i64 = 750;
 pub const REPEAT_COUNT_MAX: usize = 2;
-
-/// With less idle processor time than this, run queues grow long, and a delay says nothing about the product.
-const IDLE_PERCENT_MIN: u64 = 15;
-
-/// Whether the machine was too slow for a round: it was saturated, and the only promises that failed are some on time.
-pub fn too_slow(idle_percent: u64, failed_count: usize, late_count: usize) -> bool {
-    idle_percent < IDLE_PERCENT_MIN && late_count > 0 && late_count == failed_count
-}
 
 /// The largest overshoot of a round that may be repeated: every check that failed is a time limit, missed by at most
 /// [`OVERSHOOT_MS_MAX`]. `overshoots_ms` has an entry for each time limit that was measured, negative where it held.
@@ -25,14 +17,6 @@ pub fn repeatable(failed_count: usize, overshoots_ms: &[i64]) -> Option<i64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn only_a_round_that_was_late_on_a_saturated_machine_is_skipped() {
-        assert!(too_slow(14, 2, 2));
-        assert!(!too_slow(15, 2, 2), "the machine had time");
-        assert!(!too_slow(0, 2, 1), "a contact is doubled too");
-        assert!(!too_slow(0, 0, 0), "it passed");
-    }
 
     #[test]
     fn only_a_round_that_missed_time_limits_narrowly_is_repeated() {

@@ -33,6 +33,9 @@ const WARM_UP_CALLERS: usize = 16;
 const LATE_CALLERS: usize = 4;
 /// Callers while a site is away: one a second, at both sites in turns.
 const CALLERS_OF_SITES: usize = 15;
+/// Is at the second site, has every skill, and is kept out of the calls until the first site is hit. The callers stay long, so without
+/// a free agent the wait for one would measure their calls and not the failover.
+const SPARE_AGENT: &str = "agt_hugo";
 /// How long the log retains archived records.
 const KEPT_MS: u64 = 15_000;
 /// After this many new records the states and the report store are copied beside the archive.
@@ -126,6 +129,9 @@ impl Scene {
             alive = Some(LongLivedContacts::begin(&self.cluster, &self.trunkline).await?);
             without_beginning(&self.cluster).await?;
         }
+        if fault.needs_sites() {
+            agent_does(&self.operator, SPARE_AGENT, "goNotReady", json!({"reason": "training"})).await?;
+        }
         let before = judge::before(self).await?;
         let mut wave = Wave::new(self, self.round, self.seed);
         let idle = IdleTime::watch();
@@ -141,7 +147,11 @@ impl Scene {
             true => wave.place(CALLERS_OF_SITES, Duration::from_secs(1)),
             false => wave.place(LATE_CALLERS, Duration::from_millis(400)),
         }
-        tokio::time::sleep(fault.lasts()).await;
+        let over = tokio::time::sleep(fault.lasts());
+        if fault.needs_sites() {
+            agent_does(&self.operator, SPARE_AGENT, "goReady", json!({})).await?;
+        }
+        over.await;
         let healed_at = unix_ms();
         let mut troubles = fault.deed.unnoticed(&self.cluster, &victims).await;
         fault.deed.heal(&self.cluster, &victims).await?;

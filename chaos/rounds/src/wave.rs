@@ -38,11 +38,13 @@ impl Call {
         finals.filter_map(|it| it.status).find(|status| *status >= 200)
     }
 
-    /// The longest gap between two received packets, in ms, and when it began. Considers only gaps that had not ended at
-    /// `since`.
+    /// The longest time without audio between the first packet and the BYE, in ms, and when it began. Considers only gaps that had
+    /// not ended at `since`.
     pub fn longest_gap(&self, since: i64) -> (i64, i64) {
-        let gaps = self.heard_at.windows(2).filter(|pair| pair[1] >= since);
-        gaps.map(|pair| (pair[1] - pair[0], pair[0])).max().unwrap_or((0, 0))
+        let bye_at = self.messages.iter().find(|it| it.method == "BYE").map(|it| it.at_us / 1_000);
+        let ends = self.heard_at.iter().skip(1).copied().chain(bye_at);
+        let gaps = self.heard_at.iter().zip(ends).filter(|(_, to)| *to >= since);
+        gaps.map(|(from, to)| (to - from, *from)).max().unwrap_or((0, 0))
     }
 }
 
@@ -188,4 +190,33 @@ impl Caller {
 /// Spreads the bits of a seed.
 pub(crate) fn mix(seed: u64) -> u64 {
     trunkline_model::kernel::Rng(seed).next_u64()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_silence_that_lasts_until_the_bye_is_a_gap() {
+        let bye = Message {
+            at_us: 9_000_000,
+            sent: true,
+            call_id: String::new(),
+            method: "BYE".into(),
+            status: None,
+        };
+        let call = |heard_at: &[i64]| Call {
+            call_id_prefix: String::new(),
+            node: 0,
+            placed_at: 0,
+            over_at: 9_500,
+            code: 0,
+            last_words: String::new(),
+            messages: vec![bye.clone()],
+            heard_at: heard_at.to_vec(),
+        };
+        assert_eq!(call(&[1_000, 1_020]).longest_gap(0), (7_980, 1_020));
+        assert_eq!(call(&[1_000, 8_000, 8_980]).longest_gap(0), (7_000, 1_000));
+        assert_eq!(call(&[1_000, 8_000, 8_980]).longest_gap(8_001), (980, 8_000));
+    }
 }

@@ -11,6 +11,8 @@ pub const SITES: [&str; 3] = ["north", "south", "west"];
 /// The group of the first site. The others follow.
 const GROUP: u32 = 7_001;
 const TABLE: &str = "inet trunkline_sites";
+/// Has a packet dropped on its arrival. A drop as it leaves would give the sender an error, at which sipp ends its echo for good.
+const LOSE: &str = "meta mark set 1";
 
 /// The direction in which traffic between a site and the others is blocked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,8 +54,8 @@ impl Cluster {
         Ok(ports)
     }
 
-    /// Cuts a site off from the others until [`join_sites`]. `phones` has the ports of the phones at each site. The audio of calls
-    /// goes on: it needs no port that is known before.
+    /// Cuts a site off from the others until [`join_sites`]. `phones` has the SIP ports of the phones at each site. Of a
+    /// call across the cut, the phone's audio is lost and the node's passes: the node opens that flow, to a port that is not known before.
     ///
     /// # Errors
     /// When the firewall refuses the rules, as outside a network of our own.
@@ -66,9 +68,9 @@ impl Cluster {
         let drops = |from: usize, to: usize| -> Result<[String; 2], Failure> {
             let (group, ports, opener) = (group(from), of(to)?, to + 1);
             Ok([
-                format!("add rule {TABLE} leaving meta skgid {group} th dport {{ {ports} }} drop"),
+                format!("add rule {TABLE} leaving meta skgid {group} th dport {{ {ports} }} {LOSE}"),
                 format!(
-                    "add rule {TABLE} leaving meta skgid {group} ct direction reply ct mark {opener} drop"
+                    "add rule {TABLE} leaving meta skgid {group} ct direction reply ct mark {opener} {LOSE}"
                 ),
             ])
         };
@@ -89,6 +91,8 @@ pub fn tell_sites_apart() -> Result<(), Failure> {
         format!("add table {TABLE}"),
         format!("add chain {TABLE} opening {{ type filter hook output priority -10 ; }}"),
         format!("add chain {TABLE} leaving {{ type filter hook output priority 0 ; }}"),
+        format!("add chain {TABLE} arriving {{ type filter hook prerouting priority 0 ; }}"),
+        format!("add rule {TABLE} arriving meta mark 1 drop"),
     ];
     rules.extend((0..SITES.len()).map(|site| {
         let (group, opener) = (group(site), site + 1);
