@@ -3,6 +3,8 @@
 
 all_steps=(format build scripts dependencies tests schemas portal chart browser smoke chaos package install)
 chosen=()
+# The one package whose Rust tests run; empty for all.
+package=
 # Each check belongs to one of the lengths short, extended and long. No pause, date or chance can fail a short one.
 # These are the lengths that run.
 lengths=short
@@ -66,7 +68,6 @@ count() {
     ((bad == 0)) || mapfile -t -O "${#failures[@]}" failures < <(failed_tests "$1")
     repeats=$(sed -n 's/^{"chaos":.*"repeats":\([0-9]*\).*/\1/p' "$results/$1")
     ((${repeats:-0} == 0)) || verdict+=", $repeats repeated"
-    [[ $2 != closing_line ]] || mapfile -t -O "${#skips[@]}" skips < <(sed -n 's/^skipped //p' "$results/$1")
     add_row "$1" "$good" "$bad" "$left" "$seconds" "$processor" "$verdict"
 }
 
@@ -102,9 +103,7 @@ rust_tests() {
         $1 == "Summary" { sub(/.*\] */, ""); good = $4; bad = $1 - $4 }
         END { print good + 0, bad + 0, skipped }' "$1"
 }
-closing_line() {
-    awk '/^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$/ { good = $1; bad = $3; left = $5 } END { print good + 0, bad + 0, left + 0 }' "$1"
-}
+closing_line() { awk '/^[0-9]+ passed, [0-9]+ failed$/ { good = $1; bad = $3 } END { print good + 0, bad + 0, 0 }' "$1"; }
 playwright_tests() {
     awk '$1 ~ /^[0-9]+$/ { sum[$2] = $1 } END { print sum["passed"] + 0, sum["failed"] + sum["did"], sum["skipped"] + 0 }' "$1"
 }
@@ -183,10 +182,11 @@ test_rust() {
     if cargo nextest --version >/dev/null 2>&1; then
         local profile=default
         ! runs long || profile=long
-        cargo nextest run --locked --workspace --profile "$profile" --test-threads "$((3 * $(nproc)))" -- "$@"
+        # With --package, cargo would choose other features of the dependencies, and build them again.
+        cargo nextest run --locked --workspace ${package:+--filterset "package(=$package)"} --profile "$profile" --test-threads "$((3 * $(nproc)))" -- "$@"
     else
         say "cargo-nextest is not installed; with it this step is faster"
-        cargo test --locked --workspace --no-fail-fast -- "$@"
+        cargo test --locked "${package:+--package=}${package:---workspace}" --no-fail-fast -- "$@"
     fi
 }
 
@@ -363,8 +363,10 @@ check_all() {
             flags+=" $word"
         elif [[ " ${all_steps[*]} " == *" $word "* ]]; then
             chosen+=("$word")
+        elif [[ $# == 1 && -f services/$word/Cargo.toml ]]; then
+            chosen=(tests) package=$(sed -n 's/^name = "\(.*\)"$/\1/p;T;q' "services/$word/Cargo.toml")
         else
-            say "there is no step $word; the steps are: ${all_steps[*]}" && exit 64
+            say "there is no step $word; the steps are: ${all_steps[*]}. The name of a service stands alone" && exit 64
         fi
     done
     case $flags in
