@@ -31,8 +31,9 @@ fn complete(centre: &Centre, thread: &Value, result: &str) -> Result<Value, Stri
 fn ended(centre: &Centre, thread: &Value) -> Value {
     until("the contact to end", || {
         let listed = centre.cluster.get("/v1/companies/cmp_alpha/contacts")?;
-        let own =
-            |it: &&Value| it["contact_id"] == thread["thread"]["contact_id"] && it["cause"] == "completed";
+        let own = |it: &&Value| {
+            text(it, "contact_id") == text(&thread["thread"], "contact_id") && it["cause"] == "completed"
+        };
         list(&listed, "contacts").iter().find(own).cloned().ok_or_else(|| listed.to_string())
     })
 }
