@@ -195,13 +195,16 @@ TEXT
 # Starts a node that does not run; it is ready when its log says so behind this start.
 kafka_start() {
     local node=$1 jars=$2 enter=()
+    # Where the kernel groups processes by session, `nice` counts only within a session (sched(7)).
+    # shellcheck disable=SC2016 # The inner shell expands them.
+    local lower_session='{ echo "$0" >/proc/self/autogroup; } 2>/dev/null; exec "$@"'
     : >"$node/start.log"
     [[ ! -f $node/group ]] || enter=(setpriv "--regid=$(cat "$node/group")" --keep-groups)
     # Beside calls on the same machine a broker's start must not take their audio's turn; to compile what it does often a second time
     # would take a third of a core for minutes. Each time its young generation is full it stands still for some 50 ms. Who measures has it
     # otherwise, by the names that Kafka's own scripts have for it, and KAFKA_NICE.
     # shellcheck disable=SC2086 # several words
-    setsid nice -n "${KAFKA_NICE:-5}" "${enter[@]}" java ${KAFKA_HEAP_OPTS:--Xmx320m -Xms256m -Xmn160m} ${KAFKA_JVM_PERFORMANCE_OPTS:--XX:+UseSerialGC -XX:TieredStopAtLevel=1} -Dlog4j2.configurationFile="$PWD/deploy/kafka-local/log4j2.properties" \
+    setsid sh -c "$lower_session" "${KAFKA_NICE:-5}" nice -n "${KAFKA_NICE:-5}" "${enter[@]}" java ${KAFKA_HEAP_OPTS:--Xmx320m -Xms256m -Xmn160m} ${KAFKA_JVM_PERFORMANCE_OPTS:--XX:+UseSerialGC -XX:TieredStopAtLevel=1} -Dlog4j2.configurationFile="$PWD/deploy/kafka-local/log4j2.properties" \
         -cp "$jars/*" kafka.Kafka "$node/server.properties" >"$node/start.log" 2>&1 </dev/null &
     echo $! >"$node/pid"
 }
