@@ -6,7 +6,6 @@
 //! - This node's lease has expired, and the phone has another home node. Agent-state frees the agent after [`UNCONFIRMED_GRACE`], and
 //!   that node then rings the phone, so this one has to let go first. The lease alone proves nothing: agent-state may be down.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use tracing::info;
@@ -16,9 +15,6 @@ use trunkline_model::vocabulary::{Millis, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced, Role};
 use crate::node::inbox::CallMessage;
-use crate::registrar::answers_probe;
-use crate::sip::outbound::Binding;
-use crate::sip::stack::Peer;
 
 /// How long a case must have lasted until the first probe, and the time between two. The other half of the grace is for the watch's
 /// period and the probe's time limit.
@@ -34,16 +30,14 @@ impl ContactTask {
         }
         for leg in self.engine.conversation_legs() {
             let LegRef::Agent(offer_id) = leg.clone() else { continue };
-            let Some((binding, peer)) = self.suspect_phone(now, &leg).await else { continue };
+            if !self.suspects(now, &leg).await {
+                continue;
+            }
+            let Some(probe) = self.legs.get(&Role::Party(leg)).and_then(|it| it.probe()) else { continue };
             self.probed_at = Some(now);
-            let (node, outbox) = (Arc::clone(&self.node), self.outbox.clone());
+            let outbox = self.outbox.clone();
             tokio::spawn(async move {
-                // A home node that answers watches its phones itself.
-                let reached = match peer.home {
-                    Some(_) => node.stack.connect(&peer).await.is_ok(),
-                    None => answers_probe(&node, &binding, peer).await,
-                };
-                if !reached {
+                if !probe.await {
                     // The call may have ended meanwhile.
                     let _ = outbox.send(CallMessage::PhoneUnreachable(offer_id)).await;
                 }
@@ -60,9 +54,7 @@ impl ContactTask {
         let leg = LegRef::Agent(offer_id.clone());
         let Some(handle) = self.legs.handle(&Role::Party(leg.clone())) else { return Ok(()) };
         let confirmed_ago = self.node.plane.stats(handle).await.ok().and_then(|it| it.confirmed_ago);
-        if confirmed_ago.is_some_and(|it| it <= REPORT_AGE_MAX)
-            || self.suspect_phone(now, &leg).await.is_none()
-        {
+        if confirmed_ago.is_some_and(|it| it <= REPORT_AGE_MAX) || !self.suspects(now, &leg).await {
             return Ok(());
         }
         info!(contact_id = %self.stream.contact_id, %offer_id, "gave up an agent whose phone is cut off");
@@ -70,14 +62,12 @@ impl ContactTask {
         self.turn(now, Input::DeviceLost { offer_id, may_return: false }).await
     }
 
-    /// The leg's phone, while one of the two cases holds.
-    async fn suspect_phone(&self, now: Timestamp, leg: &LegRef) -> Option<(Binding, Peer)> {
-        let (binding, peer) = self.legs.get(&Role::Party(leg.clone()))?.phone()?;
-        let relayed = peer.home.is_some();
+    /// Whether one of the two cases holds.
+    async fn suspects(&self, now: Timestamp, leg: &LegRef) -> bool {
+        let relayed = self.legs.get(&Role::Party(leg.clone())).is_some_and(|it| it.is_relayed());
         // This node may have become the home node of a lost node's phone that it cannot reach.
         let exposed = relayed || self.node.neighbours.lock().absent().next().is_some();
-        let suspect = (relayed && !self.writer.tenure().valid(now - SUSPECT_AFTER))
-            || (exposed && self.silence_of(leg).await.is_some_and(|it| it >= SUSPECT_AFTER));
-        suspect.then(|| (binding.clone(), peer.clone()))
+        (relayed && !self.writer.tenure().valid(now - SUSPECT_AFTER))
+            || (exposed && self.silence_of(leg).await.is_some_and(|it| it >= SUSPECT_AFTER))
     }
 }

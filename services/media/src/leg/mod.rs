@@ -36,11 +36,11 @@ pub(crate) use self::set::{LegUpdate, Legs};
 use crate::node::Node;
 use crate::node::inbox::LegKey;
 use crate::plane::LegHandle;
+use crate::registrar::answers_probe;
 use crate::sip::dialog::Dialog;
-use crate::sip::outbound::Binding;
 use crate::sip::prack::ReliableResponse;
 use crate::sip::privacy::WithheldNumbers;
-use crate::sip::stack::{Peer, ServerSignal};
+use crate::sip::stack::ServerSignal;
 
 /// How many servers a call may pass that begins here (RFC 3261 §8.1.1.6).
 const HOPS_MAX: u32 = 70;
@@ -203,10 +203,22 @@ impl Leg {
         }
     }
 
-    /// The registration and the address of a party that is a phone.
-    pub fn phone(&self) -> Option<(&Binding, &Peer)> {
+    /// Whether the party's signalling goes through another node.
+    pub fn is_relayed(&self) -> bool {
+        self.dialog.as_ref().is_some_and(|it| it.peer.home.is_some())
+    }
+
+    /// Finds out whether the party's phone can be reached. `None` for a party that is no phone.
+    pub fn probe(&self) -> Option<impl Future<Output = bool> + use<>> {
         let dialog = self.dialog.as_ref()?;
-        Some((dialog.binding.as_deref()?, &dialog.peer))
+        let (node, binding, peer) = (Arc::clone(&self.node), dialog.binding.clone()?, dialog.peer.clone());
+        Some(async move {
+            // A home node that answers watches its phones itself.
+            match peer.home {
+                Some(_) => node.stack.connect(&peer).await.is_ok(),
+                None => answers_probe(&node, &binding, peer).await,
+            }
+        })
     }
 
     /// What another node needs to continue the leg.
