@@ -108,7 +108,7 @@ impl Outcome {
     pub fn row(&self, repeated_ms: &[i64]) -> String {
         let failed = self.failed.iter().map(|(promise, found)| format!("{promise}: {found}"));
         let repeated = repeated_ms.iter().map(|ms| format!("repeated after an overshoot of {ms} ms"));
-        // For the reader, who may suspect the machine. It excuses nothing: the product's own load counts too.
+        // The figure helps to find the cause. It excuses nothing: the product's own load counts too.
         let idle = (!self.passed()).then(|| format!("the processors were {} % idle", self.told.idle_percent));
         let remarks: Vec<String> = failed.chain(repeated).chain(idle).collect();
         let verdict = if self.passed() { "ok" } else { "FAILED" };

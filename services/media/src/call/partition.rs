@@ -1,4 +1,4 @@
-//! Gives up an agent who is on the other side of a network partition, and returns the caller to the queue.
+//! Returns the caller to the queue when a network partition cuts off the agent's phone.
 //!
 //! The way to the phone is probed in two cases:
 //!
