@@ -28,6 +28,11 @@ pub const AGAIN_AFTER_KEY: &str = "trunkline-again-after-ms";
 pub const CALL_TIME_MAX: Duration = Duration::from_secs(5);
 /// How long one attempt of it may take.
 const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(2);
+/// While an attempt is unanswered, the other voters are asked for the leader at this interval. A voter behind a partition closes no
+/// connection, and one timeout for each voter of a lost site would outlast a lease.
+const SEARCH_EVERY: Duration = Duration::from_millis(250);
+/// How soon a waiting call notices what the search has found.
+const SEARCH_POLL: Duration = Duration::from_millis(50);
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(25), Duration::from_millis(400));
 
 /// Sends requests to the current leader. Cheap to clone; clones share connections.
@@ -54,6 +59,23 @@ struct LeaderCache {
     /// The voter tried next when no leader is known.
     next: usize,
     channels: BTreeMap<String, UnaryChannel>,
+    /// No search for the leader begins before this, however many calls wait.
+    next_search: Option<Deadline>,
+}
+
+impl LeaderCache {
+    fn channel(&mut self, address: &str) -> UnaryChannel {
+        let connect = || {
+            let remote = grpc::channel_to(Identity::AgentState, address, grpc::DEADLINE_DEFAULT);
+            UnaryChannel::new(address, remote, grpc::DEADLINE_DEFAULT)
+        };
+        self.channels.entry(address.to_owned()).or_insert_with(connect).clone()
+    }
+
+    /// The presumed leader, unless it is at `address`.
+    fn leader_other_than(&self, address: &str) -> Option<&String> {
+        self.leader.as_ref().filter(|leader| *leader != address)
+    }
 }
 
 /// Requests that carry a command id.
@@ -219,9 +241,11 @@ impl AgentStateClient {
                 return Err(Status::unavailable("no address of agent-state is known"));
             };
             let left = until.left().min(ATTEMPT_TIME_MAX);
-            let answer = match deadline::timeout(left, attempt(voter, left)).await {
-                Ok(answer) => answer,
-                Err(_) => Err(Status::deadline_exceeded("agent-state did not answer in time")),
+            let late = || Status::deadline_exceeded("agent-state did not answer in time");
+            let answer = tokio::select! {
+                biased;
+                answer = deadline::timeout(left, attempt(voter, left)) => answer.unwrap_or_else(|_| Err(late())),
+                () = self.superseded(&address) => Err(late()),
             };
             let status = match answer {
                 Ok(response) => {
@@ -267,17 +291,47 @@ impl AgentStateClient {
             Some(leader) => leader.clone(),
             None => self.shared.voters.get(known.next % self.shared.voters.len().max(1))?.clone(),
         };
-        let connect = || {
-            let remote = grpc::channel_to(Identity::AgentState, &address, grpc::DEADLINE_DEFAULT);
-            UnaryChannel::new(&address, remote, grpc::DEADLINE_DEFAULT)
-        };
-        let channel = known.channels.entry(address.clone()).or_insert_with(connect).clone();
+        let channel = known.channel(&address);
         Some((address, channel))
     }
 
+    /// Resolves once the voter at `silent` has had [`SEARCH_EVERY`] to answer, and another one is known to lead. A leader that is
+    /// only slow keeps its request, because its followers go on naming it.
+    async fn superseded(&self, silent: &str) {
+        tokio::time::sleep(SEARCH_EVERY).await;
+        while self.known().leader_other_than(silent).is_none() {
+            self.search_leader(silent);
+            tokio::time::sleep(SEARCH_POLL).await;
+        }
+    }
+
+    /// Asks the voters other than `silent` for the leader, in the background. Only a follower's redirect counts: a voter that answers
+    /// as the leader may be the silent one under another name.
+    fn search_leader(&self, silent: &str) {
+        let mut known = self.known();
+        if known.next_search.is_some_and(|next| !next.passed()) {
+            return;
+        }
+        known.next_search = Some(Deadline::after(SEARCH_EVERY));
+        for address in self.shared.voters.iter().filter(|voter| *voter != silent) {
+            let mut voter = AgentStateServiceClient::new(known.channel(address));
+            let (client, silent) = (self.clone(), silent.to_owned());
+            tokio::spawn(async move {
+                let answer = voter.list_leases(api::ListLeasesRequest { stale_ok: false });
+                let Ok(Err(status)) = deadline::timeout(ATTEMPT_TIME_MAX, answer).await else { return };
+                let RetryAction::Follow(leader) = next_step(&status) else { return };
+                let mut known = client.known();
+                if leader != silent && known.leader_other_than(&silent).is_none() {
+                    known.leader = Some(leader);
+                }
+            });
+        }
+    }
+
+    /// Keeps another leader that was found meanwhile.
     fn forget_leader(&self, address: &str) {
         let mut known = self.known();
-        known.leader = None;
+        known.leader.take_if(|leader| leader == address);
         // Continues with the voter after the failed one; a leader outside the list leaves the order unchanged.
         if let Some(place) = self.shared.voters.iter().position(|voter| voter == address) {
             known.next = (place + 1) % self.shared.voters.len();

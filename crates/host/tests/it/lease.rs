@@ -1,4 +1,6 @@
 //! Clients follow the leader, retry under the same command id, and keep a lease.
+use std::cell::Cell;
+use std::net::TcpListener;
 use std::time::Duration;
 
 use futures::FutureExt;
@@ -69,10 +71,47 @@ async fn a_voter_that_is_not_there_is_passed_over() {
     assert_eq!(fake.state().applied.len(), 1);
 }
 
+/// The address of a voter that accepts connections and never answers, as long as the listener lives.
+fn silent_voter() -> (TcpListener, String) {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = listener.local_addr().unwrap().to_string();
+    (listener, address)
+}
+
+#[tokio::test]
+async fn the_silent_voters_of_a_lost_site_are_not_waited_for_one_by_one() {
+    let (follower, leader, shutdown) = (Fake::default(), Fake::default(), Shutdown::new());
+    follower.state().follows = Some(leader.serve(&shutdown));
+    // Their timeouts together are longer than the call may take.
+    let lost: Vec<_> = (0..40).map(|_| silent_voter()).collect();
+    let voters: Vec<_> = lost.iter().map(|it| it.1.clone()).chain([follower.serve(&shutdown)]).collect();
+    let client = AgentStateClient::new(&voters, IdGenerator::seeded(1)).with_time_max(PATIENCE);
+    client.go_ready(go_ready()).await.unwrap();
+    assert_eq!((follower.state().seen.len(), leader.state().applied.len()), (0, 1));
+}
+
+#[tokio::test]
+async fn a_slow_leader_keeps_its_request_while_its_follower_names_it() {
+    let (follower, shutdown, (_listener, leader)) = (Fake::default(), Shutdown::new(), silent_voter());
+    follower.state().follows = Some(leader.clone());
+    let client = AgentStateClient::new(&[leader, follower.serve(&shutdown)], IdGenerator::seeded(1));
+    let attempt_count = Cell::new(0);
+    let attempt = async |_, _| {
+        attempt_count.set(attempt_count.get() + 1);
+        // Answers once the follower has been asked twice.
+        while follower.state().list_count < 2 {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        Ok(tonic::Response::new(()))
+    };
+    client.with_time_max(PATIENCE).follow(attempt).await.unwrap();
+    assert_eq!(attempt_count.get(), 1);
+}
+
 #[tokio::test]
 async fn a_call_whose_process_was_paused_beyond_its_deadline_is_tried_again() {
     let client = AgentStateClient::new(&["127.0.0.1:9".to_owned()], IdGenerator::seeded(1));
-    let paused = std::cell::Cell::new(false);
+    let paused = Cell::new(false);
     let attempt = async |_, _| {
         if paused.replace(true) {
             return Ok(tonic::Response::new(()));

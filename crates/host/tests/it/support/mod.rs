@@ -31,6 +31,8 @@ pub struct State {
     pub address: String,
     /// How often the leases were listed.
     pub list_count: u32,
+    /// The leader to which a listing of the leases is redirected.
+    pub follows: Option<String>,
     /// By command id, how often it came.
     pub seen: BTreeMap<String, u32>,
     /// Answers by command id.
@@ -176,6 +178,9 @@ macro_rules! fake {
             ) -> Result<Response<ListLeasesResponse>, Status> {
                 let mut state = self.state();
                 state.list_count += 1;
+                if let Some(leader) = &state.follows {
+                    return Err(not_leader(leader));
+                }
                 let view = |(resource, (holder, _)): (&String, &(String, u64))| LeaseView {
                     resource: resource.clone(),
                     holder: holder.clone(),
