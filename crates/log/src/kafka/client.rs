@@ -1,6 +1,8 @@
 //! The parts that all Kafka clients here share: their log output, and their requests to the brokers.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
@@ -132,6 +134,8 @@ impl ConsumerContext for ErrorRecorder {}
 pub struct MetadataClient {
     client: Arc<Mutex<AskingClient>>,
     options: Arc<KafkaOptions>,
+    /// The ids of the brokers at the last probe. Receivers are notified only when one has left.
+    brokers: watch::Sender<BTreeSet<i32>>,
 }
 
 #[derive(Clone)]
@@ -139,6 +143,7 @@ struct AskingClient {
     consumer: Arc<BaseConsumer<ErrorRecorder>>,
     voice: ErrorRecorder,
     made_at: Instant,
+    answered: Arc<AtomicBool>,
 }
 
 impl AskingClient {
@@ -147,7 +152,7 @@ impl AskingClient {
         let mut config = options.client();
         config.set("isolation.level", "read_committed").set("allow.auto.create.topics", "false");
         let consumer = Arc::new(config.create_with_context(voice.clone())?);
-        Ok(Self { consumer, voice, made_at: Instant::now() })
+        Ok(Self { consumer, voice, made_at: Instant::now(), answered: Arc::default() })
     }
 }
 
@@ -155,7 +160,15 @@ impl MetadataClient {
     /// Creates the client without contacting a broker.
     pub fn new(options: &KafkaOptions) -> Result<Self, KafkaOpenError> {
         let client = AskingClient::new(options).map_err(client_error)?;
-        Ok(Self { client: Arc::new(Mutex::new(client)), options: Arc::new(options.clone()) })
+        let (client, options) = (Arc::new(Mutex::new(client)), Arc::new(options.clone()));
+        Ok(Self { client, options, brokers: watch::Sender::default() })
+    }
+
+    /// Changes when [`Self::leaderless`] finds that a broker has left the cluster. Clients made before that must be replaced. A
+    /// broker whose machine vanished closes no connection, so each of them would find out by a timeout at its next request, and
+    /// those timeouts add up along a call's way.
+    pub fn departures(&self) -> watch::Receiver<BTreeSet<i32>> {
+        self.brokers.subscribe()
     }
 
     /// The first retained offset, and the one after the last durable, committed record.
@@ -163,12 +176,19 @@ impl MetadataClient {
         let (asked, partition) = (Instant::now(), partition_of(cell));
         let attempt = || {
             let topic = topic.to_owned();
-            self.ask(move |asker, deadline| {
+            let mut departures = self.departures();
+            let answer = self.ask(move |asker, deadline| {
                 asker.fetch_watermarks(&topic, partition, deadline).map_err(|error| match unknown(&error) {
                     true => why_unknown(asker, &topic, partition, error),
                     false => error,
                 })
-            })
+            });
+            async move {
+                tokio::select! {
+                    answer = answer => answer,
+                    _ = departures.changed() => Err(KafkaError::MetadataFetch(Code::NodeUpdate)),
+                }
+            }
         };
         // A broker may not know yet of a topic that was just created, or that it is its leader.
         let deadline = self.options.answer_deadline;
@@ -195,8 +215,10 @@ impl MetadataClient {
     /// The first partition of these topics without a leader, as `topic/partition`, or the first missing topic. A quick probe: a
     /// broker that does not answer within two seconds counts as down.
     pub async fn leaderless(&self, topics: Vec<String>) -> Result<Option<String>, KafkaError> {
+        let client = self.clone();
         self.ask(move |asker, deadline| {
             let there = asker.fetch_metadata(None, deadline.min(PROBE_TIME_MAX))?;
+            client.note_brokers(&there);
             let missing =
                 topics.iter().find(|name| !there.topics().iter().any(|it| it.name() == name.as_str()));
             if let Some(missing) = missing {
@@ -211,13 +233,27 @@ impl MetadataClient {
         .await
     }
 
+    fn note_brokers(&self, metadata: &Metadata) {
+        let present: BTreeSet<i32> = metadata.brokers().iter().map(|broker| broker.id()).collect();
+        let left: Vec<i32> = self.brokers.borrow().difference(&present).copied().collect();
+        if !left.is_empty() {
+            tracing::info!(brokers = ?left, "kafka brokers have left the cluster");
+            // First, so that a question that is asked again gets the new client.
+            self.replace(&mut self.client.lock());
+        }
+        self.brokers.send_if_modified(|brokers| {
+            *brokers = present;
+            !left.is_empty()
+        });
+    }
+
     async fn ask<T: Send + 'static>(
         &self,
         question: impl Fn(&BaseConsumer<ErrorRecorder>, Duration) -> Result<T, KafkaError> + Send + 'static,
     ) -> Result<T, KafkaError> {
         let (asker, deadline) = (self.clone(), self.options.answer_deadline);
         let answer = tokio::task::spawn_blocking(move || {
-            let AskingClient { consumer, voice, .. } = asker.client();
+            let AskingClient { consumer, voice, answered, .. } = asker.client();
             // Polls the client's events, which nothing else does; it may need its token before it can connect. A log event looks
             // like an empty queue here, so it polls a number of times.
             let listen = || (0..WORDS_MAX).for_each(|_| drop(consumer.poll(Duration::ZERO)));
@@ -225,8 +261,11 @@ impl MetadataClient {
             let answer = question(&consumer, deadline);
             listen();
             match &answer {
-                Ok(_) => voice.forget(),
-                Err(_) => asker.replace_if_stuck(),
+                Ok(_) => {
+                    voice.forget();
+                    answered.store(true, Ordering::Relaxed);
+                }
+                Err(error) => asker.replace_if_stuck(&consumer, error),
             }
             answer
         });
@@ -238,13 +277,20 @@ impl MetadataClient {
     }
 
     /// Replaces a client that has lost its brokers, or fails to authenticate: it reads its certificate only at creation, and that may
-    /// have been renewed.
-    fn replace_if_stuck(&self) {
+    /// have been renewed. Also one whose broker has fallen silent, because librdkafka keeps asking the broker that it used last. A
+    /// client that never had an answer tries all brokers by itself, and may only need longer to connect.
+    fn replace_if_stuck(&self, asked: &Arc<BaseConsumer<ErrorRecorder>>, error: &KafkaError) {
         let mut client = self.client.lock();
         let locked_out = client.voice.locked_out() && client.made_at.elapsed() >= SIGN_IN_EVERY;
-        if !locked_out && !client.voice.has_lost_brokers() {
-            return;
+        let silent = error.rdkafka_error_code() == Some(Code::OperationTimedOut)
+            && Arc::ptr_eq(asked, &client.consumer)
+            && client.answered.load(Ordering::Relaxed);
+        if locked_out || silent || client.voice.has_lost_brokers() {
+            self.replace(&mut client);
         }
+    }
+
+    fn replace(&self, client: &mut AskingClient) {
         match AskingClient::new(&self.options) {
             Ok(next) => {
                 // The new client keeps the last error until it has one of its own.

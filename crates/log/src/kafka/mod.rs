@@ -19,6 +19,7 @@ mod token;
 mod topics;
 mod wire;
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -108,6 +109,11 @@ impl KafkaLog {
             "kafka deadlines",
             expire(Arc::downgrade(&partitions), options.append_deadline),
         );
+        tokio::spawn(renew_producers(
+            asker.departures(),
+            Arc::downgrade(&spare),
+            Arc::downgrade(&partitions),
+        ));
         // The only remaining findings are that these topics are missing.
         let lacking = |log: &LogName| findings.iter().any(|it| it.topic == options.topic(*log));
         let missing = watch::Sender::new(LATE.into_iter().filter(lacking).collect::<Missing>());
@@ -178,8 +184,11 @@ impl KafkaLog {
     }
 
     /// Why nothing can be written or read now; `None` when no problem is known. An unacknowledged record counts as stalled after
-    /// `stalled_after`. Probes a broker, which takes two seconds when none answers.
+    /// `stalled_after`. Probes a broker, which takes two seconds when none answers. When the probe shows that a broker has left,
+    /// readers and idle producers connect anew, so a process should call this regularly.
     pub async fn trouble(&self, stalled_after: Duration) -> Option<String> {
+        let logs = LogName::ALL.into_iter().filter(|log| !self.lacks(*log));
+        let probed = self.asker.leaderless(logs.map(|log| self.options.topic(log)).collect()).await;
         for partition in self.partitions() {
             if let Some(waits) = partition.oldest_wait().filter(|waits| *waits >= stalled_after) {
                 let (log, cell) = partition.name();
@@ -187,9 +196,7 @@ impl KafkaLog {
                 return Some(format!("log {log}/{cell} has taken nothing for {since:.1} s"));
             }
         }
-        let logs = LogName::ALL.into_iter().filter(|log| !self.lacks(*log));
-        let topics = logs.map(|log| self.options.topic(log)).collect();
-        match self.asker.leaderless(topics).await {
+        match probed {
             Ok(None) => None,
             Ok(Some(leaderless)) => Some(format!("{leaderless} has no leader")),
             Err(error) => {
@@ -271,6 +278,20 @@ async fn expire(partitions: Weak<RwLock<Vec<Arc<Partition>>>>, deadline: Duratio
         let Some(partitions) = partitions.upgrade() else { return };
         let partitions = partitions.read().clone();
         partitions.iter().for_each(|partition| partition.expire());
+    }
+}
+
+/// Replaces the idle producers whenever a broker has left, for as long as the log is open.
+async fn renew_producers(
+    mut departures: watch::Receiver<BTreeSet<i32>>,
+    spare: Weak<SpareProducer>,
+    partitions: Weak<RwLock<Vec<Arc<Partition>>>>,
+) {
+    while departures.changed().await.is_ok() {
+        let (Some(spare), Some(partitions)) = (spare.upgrade(), partitions.upgrade()) else { return };
+        spare.renew();
+        let partitions = partitions.read().clone();
+        partitions.iter().for_each(Partition::renew_idle_producer);
     }
 }
 

@@ -316,6 +316,15 @@ impl Partition {
         }
     }
 
+    /// Replaces the producer if nothing is under way. One that has records in flight finds a lost broker by their timeout.
+    pub fn renew_idle_producer(self: &Arc<Self>) {
+        let mut state = self.state();
+        if state.in_flight.is_empty() && state.line.is_some() {
+            // Without a producer, the next append makes one or reports why it cannot.
+            state.line = self.spare.take(self).ok();
+        }
+    }
+
     /// Refuses new appends.
     pub fn begin_close(self: &Arc<Self>) {
         let mut state = self.state();

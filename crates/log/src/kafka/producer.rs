@@ -57,6 +57,12 @@ impl SpareProducer {
         let _ = line.client().context().partition.set(Arc::downgrade(partition));
         Ok(line)
     }
+
+    /// Replaces the spare. Without one, [`Self::take`] makes a producer or reports why it cannot.
+    pub fn renew(&self) {
+        let next = line(&self.options).ok();
+        *self.line.lock() = next;
+    }
 }
 
 impl Drop for SpareProducer {

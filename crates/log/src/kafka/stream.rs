@@ -1,5 +1,6 @@
 //! Reads one partition.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -58,6 +59,7 @@ pub struct KafkaStream {
     consumer: Option<StreamConsumer<ErrorRecorder>>,
     consumer_made_at: Instant,
     asker: MetadataClient,
+    departures: watch::Receiver<BTreeSet<i32>>,
     closed: watch::Receiver<bool>,
     /// The next expected offset; the actual one may be higher.
     next: u64,
@@ -76,7 +78,7 @@ impl KafkaStream {
         asker: MetadataClient,
         closed: watch::Receiver<bool>,
     ) -> Result<Self, KafkaError> {
-        let (topic, pace) = (options.topic(log), Pace::Prompt);
+        let (topic, pace, departures) = (options.topic(log), Pace::Prompt, asker.departures());
         let consumer = Some(consumer(&options, &topic, cell, next, pace)?);
         let (displaced, stopped, rests_until) = (false, None, None);
         Ok(Self {
@@ -89,6 +91,7 @@ impl KafkaStream {
             consumer,
             consumer_made_at: Instant::now(),
             asker,
+            departures,
             closed,
             next,
             displaced,
@@ -107,6 +110,7 @@ impl KafkaStream {
 
     /// Replaces the consumer by a new one at the same offset.
     fn replace(&mut self, pace: Pace) {
+        self.departures.mark_unchanged();
         self.consumer_made_at = Instant::now();
         match consumer(&self.options, &self.topic, self.cell, self.next, pace) {
             Ok(consumer) => {
@@ -170,7 +174,7 @@ impl RecordStream for KafkaStream {
                 (Some(interval), None) => match consumer.recv().now_or_never() {
                     Some(received) => received,
                     None => {
-                        if voice.has_lost_brokers() {
+                        if voice.has_lost_brokers() || self.departures.has_changed().is_ok_and(|left| left) {
                             self.replace(self.pace);
                         }
                         self.rests_until = Some(aligned(Instant::now(), interval));
@@ -187,6 +191,7 @@ impl RecordStream for KafkaStream {
                         received = consumer.recv() => Some(received),
                         _ = self.closed.wait_for(|closed| *closed) => return Err(LogError::Closed { log, cell }),
                         _ = lost => None,
+                        Ok(()) = self.departures.changed() => None,
                     };
                     let Some(received) = received else {
                         self.replace(self.pace);

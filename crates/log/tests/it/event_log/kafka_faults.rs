@@ -109,6 +109,7 @@ async fn what_one_of_three_brokers_does_to_a_log_on_them() {
     let brokers = Brokers::up(3);
     a_leader_of_three_killed_under_load_loses_and_doubles_nothing(&brokers).await;
     a_leader_that_falls_silent_costs_seconds_and_not_a_minute(&brokers).await;
+    idle_clients_leave_a_silent_broker_once_it_has_left_the_cluster(&brokers).await;
     nobody_reads_a_record_that_no_other_broker_has(&brokers).await;
 }
 
@@ -151,6 +152,39 @@ async fn a_leader_that_falls_silent_costs_seconds_and_not_a_minute(brokers: &Bro
         brokers.revive();
     })
     .await;
+}
+
+/// No request times out here, so only new clients can reach the new leader.
+async fn idle_clients_leave_a_silent_broker_once_it_has_left_the_cluster(brokers: &Brokers) {
+    let mut options = patient(&brokers.addresses);
+    options.settings.insert("socket.timeout.ms".to_owned(), "300000".to_owned());
+    let kafka = Arc::new(open(&options, &TopicShape::default()).await);
+    let log: SharedLog = kafka.clone();
+    let first = append(&log, record(0, "0")).await;
+    let mut live = reader(&log, ReadFrom::Start).await;
+    take(&mut live, 1).await;
+    assert_eq!(kafka.trouble(Duration::MAX).await, None);
+
+    let leads = leader(&options);
+    brokers.signal(leads, "-STOP");
+    let probes = async {
+        loop {
+            kafka.trouble(Duration::MAX).await;
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    };
+    let work = async {
+        // Asked of the silent leader first, and answered by the next one.
+        assert_eq!(log.end(LOG, CELL).await.unwrap(), Some(first));
+        let second = append(&log, record(1, "1")).await;
+        assert_eq!(take(&mut live, 1).await[0].position, second);
+    };
+    tokio::select! {
+        done = tokio::time::timeout(Duration::from_secs(60), work) => done.unwrap(),
+        () = probes => {}
+    }
+    brokers.signal(leads, "-KILL");
+    brokers.revive();
 }
 
 async fn nobody_reads_a_record_that_no_other_broker_has(brokers: &Brokers) {
