@@ -180,6 +180,7 @@ pub async fn judge(
     let silence_ms_max = if told.fault.needs_sites() { SILENCE_OF_SITES_MS_MAX } else { SILENCE_MS_MAX };
     let (mut doubled, mut open, mut wrong, mut left, mut silent) = (vec![], vec![], vec![], vec![], vec![]);
     let (mut gap_ms_max, mut refused_count, mut talk_count, mut served_after) = (0, 0, 0, 0);
+    let mut silence_overshoot_ms = i64::MIN;
     for call in &told.calls {
         let name = &call.call_id_prefix;
         let of_call = contacts(call);
@@ -227,7 +228,9 @@ pub async fn judge(
         let (gap, since) = call.longest_gap(told.hit_at);
         let across = contact.conversations.iter().any(|it| told.cuts_through(call, it));
         gap_ms_max = gap_ms_max.max(if across { 0 } else { gap });
-        if gap > if across { SILENCE_ACROSS_MS_MAX } else { silence_ms_max } {
+        let overshoot_ms = gap - if across { SILENCE_ACROSS_MS_MAX } else { silence_ms_max };
+        silence_overshoot_ms = silence_overshoot_ms.max(overshoot_ms);
+        if overshoot_ms > 0 {
             silent.push(format!(
                 "{name} heard nothing for {gap} ms, {} ms after the fault",
                 since - told.hit_at
@@ -243,7 +246,7 @@ pub async fn judge(
     check("every contact ended", open);
     check("contacts ended as their callers did", wrong);
     check("every caller was heard and answered", left);
-    let mut overshoots_ms = vec![gap_ms_max - silence_ms_max];
+    let mut overshoots_ms = vec![silence_overshoot_ms];
     check("audio goes on", silent);
     check(
         "callers are served after the fault",
@@ -271,7 +274,8 @@ pub async fn judge(
             // The agent's engagement that had begun with this conversation.
             let own = history.engagements.values().filter(|own| own.agent_id == it.agent_id);
             let own = own.filter(|own| own.accepted_at <= it.from).max_by_key(|own| own.accepted_at);
-            own.is_none_or(|own| own.accepted_at + own.talk_ms > told.healed_at)
+            // An engagement has no talk time until it is released.
+            own.is_none_or(|own| own.talk_ms == 0 || own.accepted_at + own.talk_ms > told.healed_at)
         });
         let held = held.map(|it| format!("{} was not", it.agent_id));
         check("the agents of the site's calls are released before it returns", held.collect());
