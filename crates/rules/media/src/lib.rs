@@ -65,6 +65,7 @@ pub use dialling::{
     queues_to_call_for, serves,
 };
 pub use failover::absence::{Absence, LeaseEnd};
+pub use failover::cut_off::PhonePath;
 pub use failover::live_contacts::{LiveContact, LiveContacts, PendingCallback};
 pub use failover::lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
 pub use failover::neighbours::{Neighbours, Takeovers};

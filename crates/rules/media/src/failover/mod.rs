@@ -2,6 +2,7 @@
 
 pub(crate) mod absence;
 mod contact_legs;
+pub(crate) mod cut_off;
 pub(crate) mod live_contacts;
 pub(crate) mod lost_call;
 pub(crate) mod neighbours;
