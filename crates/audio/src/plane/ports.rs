@@ -60,10 +60,16 @@ impl Ports {
     }
 }
 
+/// Holds the packets of 10 s, and the digits among them, while this process is paused. Linux doubles the value, and counts some 830
+/// bytes for a small packet. It is the most that the default `net.core.rmem_max` allows.
+const RECEIVE_BUFFER_BYTES: usize = 212_992;
+
 impl Sockets {
     fn new(rtp: UdpSocket, rtcp: UdpSocket) -> Result<Self, PlaneError> {
         let prepared = rtp.set_nonblocking(true).and_then(|()| rtcp.set_nonblocking(true));
         prepared.map_err(|source| system("prepare a media port", source))?;
+        // A call works with the default buffer too.
+        let _ = socket2::SockRef::from(&rtp).set_recv_buffer_size(RECEIVE_BUFFER_BYTES);
         let local = rtp.local_addr().map_err(|source| system("read a media port", source))?;
         Ok(Self { rtp, rtcp, local })
     }

@@ -23,6 +23,12 @@ use crate::wire::rtp::Header;
 /// This limits how many digits a peer can report.
 const INTERVAL_MIN: Duration = Duration::from_millis(40);
 
+/// The same in timestamp units, from one beginning to the next: 80 ms at 8 kHz.
+const SPACING_MIN: u32 = 640;
+
+/// So many presses count when they are read at once, if their timestamps are apart: the network or a pause of this process held them.
+const BURST_COUNT_MAX: u32 = 32;
+
 /// The repetitions of an end packet follow each other at the packet interval (§2.5.1.4), which is below this.
 const REPEATED_WITHIN: Duration = Duration::from_millis(100);
 
@@ -41,6 +47,8 @@ struct KeyPress {
     ended: bool,
     received_at: Instant,
     reported_at: Instant,
+    /// When the presses so far would have ended at one in each [`INTERVAL_MIN`].
+    paced_until: Instant,
 }
 
 impl EventDetector {
@@ -50,7 +58,7 @@ impl EventDetector {
         let (ended, duration) = (flags & 0x80 != 0, u16::from_be_bytes([high, low]));
         let key = Key::of_event(event)?;
         let (ssrc, timestamp) = (header.ssrc, header.timestamp);
-        let press = KeyPress {
+        let mut press = KeyPress {
             ssrc,
             event,
             timestamp,
@@ -59,6 +67,7 @@ impl EventDetector {
             ended,
             received_at: now,
             reported_at: now,
+            paced_until: now + INTERVAL_MIN,
         };
         if let Some(last) = &mut self.0 {
             let (stream, later) = (ssrc == last.ssrc, timestamp.wrapping_sub(last.timestamp));
@@ -78,11 +87,15 @@ impl EventDetector {
                 && now.saturating_duration_since(last.received_at) < REPEATED_WITHIN;
             let same =
                 stream && last.event == event && !header.marker && (grows || next_segment || repeats_end);
-            if same || now.saturating_duration_since(last.reported_at) < INTERVAL_MIN {
+            let apart = now.saturating_duration_since(last.reported_at) >= INTERVAL_MIN
+                || (stream && timestamp.wrapping_sub(last.began) >= SPACING_MIN);
+            if same || !apart || last.paced_until >= now + INTERVAL_MIN * BURST_COUNT_MAX {
                 let began = if same && (grows || repeats_end) { last.began } else { timestamp };
-                *last = KeyPress { began, reported_at: last.reported_at, ..press };
+                *last =
+                    KeyPress { began, reported_at: last.reported_at, paced_until: last.paced_until, ..press };
                 return None;
             }
+            press.paced_until = last.paced_until.max(now) + INTERVAL_MIN;
         }
         self.0 = Some(press);
         Some(key)
@@ -126,6 +139,10 @@ mod tests {
 
     /// The keys that are reported when one packet comes every 20 ms.
     fn reported(packets: &[Packet]) -> String {
+        reported_every(Duration::from_millis(20), packets)
+    }
+
+    fn reported_every(interval: Duration, packets: &[Packet]) -> String {
         let (mut keys, mut now, mut reported) = (EventDetector::default(), Instant::now(), String::new());
         for (marker, timestamp, event, end, duration) in packets {
             let header =
@@ -133,7 +150,7 @@ mod tests {
             let [high, low] = duration.to_be_bytes();
             let payload = [*event, if *end { 0x8a } else { 0x0a }, high, low];
             reported.extend(keys.detect(now, &header, &payload).map(Key::as_str));
-            now += Duration::from_millis(20);
+            now += interval;
         }
         reported
     }
@@ -221,6 +238,17 @@ mod tests {
                 keys.detect(begun + Duration::from_millis(ms), &header, &[5, 0x0a, 0, 160]).is_some()
             });
         assert_eq!(reported, [true, true, false, true]);
+    }
+
+    #[test]
+    fn presses_that_are_read_at_once_count_up_to_a_limit() {
+        let typed =
+            |count: u8| (0..count).flat_map(|n| press(n % 10, 1_200 * u32::from(n))).collect::<Vec<_>>();
+        assert_eq!(reported_every(Duration::ZERO, &typed(12)), "012345678901");
+        assert_eq!(reported_every(Duration::ZERO, &typed(200)).len(), 32);
+        // 200 presses in 1.6 s: the burst, and one in each 40 ms.
+        assert_eq!(reported_every(Duration::from_millis(1), &typed(200)).len(), 72);
+        assert_eq!(reported_every(Duration::ZERO, &[press(1, 1_000), press(2, 1_160)].concat()), "1");
     }
 
     #[test]
