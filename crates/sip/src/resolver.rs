@@ -9,6 +9,7 @@ use super::outbound::Binding;
 use super::peer::{Peer, Transport};
 use super::stack::Stack;
 use super::tcp;
+use trunkline_runtime::deadline;
 
 impl Stack {
     /// Opens a connection to a peer, if it is reached on one and has none. For a peer at another home node, checks its flow.
@@ -97,7 +98,7 @@ impl Stack {
     /// Looks a host up, for at most 3 s.
     async fn address_of(&self, host: &str, port: u16) -> Result<SocketAddr, String> {
         let look_up = tokio::net::lookup_host((host, port));
-        match tokio::time::timeout(Duration::from_secs(3), look_up).await {
+        match deadline::timeout(Duration::from_secs(3), look_up).await {
             Ok(Ok(found)) => {
                 let main = self.local().is_ipv4();
                 let near = found.filter(|address| self.0.addresses.reach(address.ip()));

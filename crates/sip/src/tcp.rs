@@ -14,6 +14,7 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::{Semaphore, mpsc};
 use tracing::debug;
+use trunkline_runtime::deadline;
 
 use super::message::{MESSAGE_LEN_MAX, find};
 use super::outbound::keepalive;
@@ -80,7 +81,7 @@ pub(super) fn flow(shared: &Arc<Shared>, peer: &Peer) -> BoxFuture<'static, std:
             configure(&stream)?;
             serve(&shared, certificates.connect(&name, stream).await?, peer).await
         };
-        tokio::time::timeout(STALL_MAX, connect).await?
+        deadline::timeout(STALL_MAX, connect).await?
     })
 }
 
@@ -142,7 +143,7 @@ async fn accept_tls(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> bool
         configure(&stream)?;
         serve(shared, certificates.accept(stream).await?, peer).await
     };
-    match tokio::time::timeout(STALL_MAX, handshake).await {
+    match deadline::timeout(STALL_MAX, handshake).await {
         Ok(Ok(_)) => true,
         Ok(Err(error)) => {
             debug!(%error, "a TLS handshake failed");

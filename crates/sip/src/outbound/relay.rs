@@ -23,6 +23,7 @@ use trunkline_media_api::v1::{
     SipFlow, SipTransactionEvent,
 };
 use trunkline_model::vocabulary::{Millis, NodeId, Timestamp};
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::channel_given_up_after;
 use trunkline_runtime::tls::Identity;
 
@@ -353,7 +354,7 @@ fn arrival_time<T>(request: &Request<T>, now: Timestamp) -> Timestamp {
 }
 
 async fn accepted<T>(call: impl Future<Output = Result<Response<T>, Status>>) -> Result<T, Status> {
-    match tokio::time::timeout(ACCEPT_TIME_MAX, call).await {
+    match deadline::timeout(ACCEPT_TIME_MAX, call).await {
         Ok(response) => Ok(response?.into_inner()),
         Err(_) => Err(Status::deadline_exceeded("the node does not answer")),
     }

@@ -15,8 +15,8 @@ use serde_json::{Map, Value};
 use trunkline_https::{HttpClient, HttpError};
 use trunkline_media_rules::Customer;
 use trunkline_model::vocabulary::Millis;
-use trunkline_runtime::error_chain;
 use trunkline_runtime::network::{Network, is_public};
+use trunkline_runtime::{deadline, error_chain};
 
 const ANSWER_BYTES_MAX: usize = 16 << 10;
 /// The longest answer that can select a branch.
@@ -74,7 +74,9 @@ impl CrmLookup {
             request.headers_mut().insert(AUTHORIZATION, token);
         }
         let wait = Duration::from_millis(u64::try_from(wait_ms.0).unwrap_or(0));
-        match client.send(request, wait, ANSWER_BYTES_MAX).await {
+        // The client's own timeout would count a pause of this process against the CRM.
+        let answer = deadline::timeout(wait, client.send(request, Duration::MAX, ANSWER_BYTES_MAX)).await;
+        match answer.unwrap_or(Err(HttpError::TimedOut)) {
             Ok(answer) if answer.status().is_success() => read(answer.body()),
             Ok(answer) => Err(format!("the CRM answered {}", answer.status())),
             Err(HttpError::Body { status, .. }) if !status.is_success() => {
@@ -293,6 +295,27 @@ mod tests {
         ] {
             assert_eq!(read(body.as_bytes()), expected, "{body}");
         }
+    }
+
+    #[tokio::test]
+    async fn a_pause_of_this_process_does_not_count_against_the_crm() {
+        let customers = customers(&["127.0.0.0/8"], PathBuf::new());
+        let crm = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}/", crm.local_addr().unwrap());
+        let answers = async {
+            let (mut stream, _) = crm.accept().await.unwrap();
+            stream.read_u8().await.unwrap();
+            let pause = format!("kill -STOP {0}; sleep 4; kill -CONT {0}", std::process::id());
+            assert!(std::process::Command::new("sh").args(["-c", &pause]).status().unwrap().success());
+            stream
+                .write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 17\r\n\r\n{\"answer\":\"gold\"}")
+                .await
+                .unwrap();
+            stream
+        };
+        let question = asked();
+        let (found, _stream) = tokio::join!(customers.ask(&url, Millis(3_000), &question), answers);
+        assert_eq!(found.unwrap().answer, "gold");
     }
 
     #[tokio::test]

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::time::Duration;
 
 use trunkline_model::vocabulary::NodeId;
+use trunkline_runtime::deadline;
 
 use crate::node::Node;
 use crate::sip::dialog::Dialog;
@@ -43,10 +44,7 @@ pub(crate) async fn locate(node: &Node, last: &Binding) -> Option<(Binding, Peer
         let works = if peer.home.is_none() {
             node.stack.has_flow(&peer)
         } else if home_is_absent(node, binding) {
-            matches!(
-                tokio::time::timeout(ABSENT_ANSWER_TIME_MAX, node.stack.connect(&peer)).await,
-                Ok(Ok(()))
-            )
+            matches!(deadline::timeout(ABSENT_ANSWER_TIME_MAX, node.stack.connect(&peer)).await, Ok(Ok(())))
         } else {
             node.stack.connect(&peer).await.is_ok()
         };
@@ -86,7 +84,7 @@ pub(crate) async fn follow_device(node: &Node, dialog: &mut Dialog, wait_max: Du
             tokio::time::sleep(SEARCH_INTERVAL).await;
         }
     };
-    let Ok((binding, peer)) = tokio::time::timeout(wait_max, search).await else { return false };
+    let Ok((binding, peer)) = deadline::timeout(wait_max, search).await else { return false };
     dialog.rebind(binding, peer);
     true
 }
