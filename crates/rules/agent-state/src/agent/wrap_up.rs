@@ -77,6 +77,25 @@ impl Agent {
         Ok(ends_at)
     }
 
+    pub(crate) fn has_timed_wrap_up(&self) -> bool {
+        self.slots.iter().filter_map(Slot::wrap_up).any(|it| it.ends_at.is_some())
+    }
+
+    /// Moves the end of each timed wrap-up. This uses none of the time by which the agent may extend it.
+    pub(crate) fn spare_wrap_ups(&mut self, by: Millis, moment: &mut DecisionContext<'_>) {
+        for slot in &mut self.slots {
+            if let Slot::WrapUp(WrapUp { offer_id, contact_id, ends_at: Some(ends_at), .. }) = slot {
+                *ends_at = *ends_at + by;
+                moment.tell(AgentFact::WrapUpExtended {
+                    agent_id: self.agent_id.clone(),
+                    offer_id: offer_id.clone(),
+                    contact_id: contact_id.clone(),
+                    ends_at: *ends_at,
+                });
+            }
+        }
+    }
+
     /// Records the agent's note on a contact in conversation or wrap-up. The note replaces that of the draft.
     pub(crate) fn note_contact(
         &mut self,

@@ -114,6 +114,7 @@ impl Machine {
         self.drop_lease_margins(&action);
         self.spare_leases(if elected { gap } else { paused });
         self.spare_offers(&mut turn, paused);
+        self.spare_wrap_ups(&mut turn, paused);
         if matches!(action, Action::Resume { .. }) && self.was_down_until(proposed_at) {
             self.pass_outage(&mut turn, proposed_at);
         }

@@ -2,7 +2,9 @@
 
 use super::{ApplyContext, DueTimer, Machine};
 use crate::agent::{Agent, Reservation};
-use crate::{Action, FEATURE_LEVEL_OUTAGES, FEATURE_LEVEL_PAUSES, OUTAGE_AFTER};
+use crate::{
+    Action, FEATURE_LEVEL_OUTAGES, FEATURE_LEVEL_PAUSED_WRAP_UPS, FEATURE_LEVEL_PAUSES, OUTAGE_AFTER,
+};
 use trunkline_model::facts::{AgentFact, OutageCause};
 use trunkline_model::vocabulary::{AgentId, Millis, NodeId, Timestamp};
 
@@ -42,6 +44,17 @@ impl Machine {
             self.state.agents.values().filter(offered).map(|it| it.agent_id.clone()).collect();
         for agent_id in agents {
             self.change(turn, &agent_id, self.state.now, |agent, moment| agent.spare_offers(by, moment));
+        }
+    }
+
+    /// Extends every timed wrap-up by a period in which no wrap-up code could have been accepted.
+    pub(super) fn spare_wrap_ups(&mut self, turn: &mut ApplyContext, by: Millis) {
+        if by <= Millis::ZERO || self.state.feature_level < FEATURE_LEVEL_PAUSED_WRAP_UPS {
+            return;
+        }
+        let timed = self.state.agents.values().filter(|it| it.has_timed_wrap_up());
+        for agent_id in timed.map(|it| it.agent_id.clone()).collect::<Vec<_>>() {
+            self.change(turn, &agent_id, self.state.now, |agent, moment| agent.spare_wrap_ups(by, moment));
         }
     }
 

@@ -132,6 +132,29 @@ fn an_answer_after_a_pause_is_accepted_and_the_log_has_the_new_deadline() {
 }
 
 #[test]
+fn a_wrap_up_lasts_longer_by_a_pause_from_its_feature_level_on() {
+    let after_a_pause = |feature_level| {
+        let mut world = World::after(&[wrapping_up(), vec![(14_000, Action::Expire)]].concat());
+        world.machine = Machine::from_state(State { feature_level, ..world.machine.state().clone() });
+        let reply = world.at(17_500, Action::Resume { paused: Millis(3_000), restarted: None });
+        let told = story(&world, &reply);
+        let reply = world.at(18_000, Action::Expire);
+        told + &story(&world, &reply)
+    };
+    expect![[r#"
+        Expired
+        @14000 WrapUpExtended: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, ends_at: @18000
+        Expired
+        @18000 WrapUpEnded: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, finished_by_agent: false, wrap_up_code: ""
+    "#]].assert_eq(&after_a_pause(FEATURE_LEVEL_PAUSED_WRAP_UPS));
+    expect![[r#"
+        Expired
+        @15000 WrapUpEnded: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, finished_by_agent: false, wrap_up_code: ""
+        Expired
+    "#]].assert_eq(&after_a_pause(FEATURE_LEVEL_PAUSED_WRAP_UPS - 1));
+}
+
+#[test]
 fn below_its_feature_level_a_pause_extends_nothing_and_older_voters_agree() {
     let after = |tick: Action| {
         let mut world = before_a_pause();
