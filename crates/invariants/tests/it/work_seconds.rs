@@ -374,3 +374,8 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_pause_is_an_outage_of_calls_when_it_is_one_of_other_work() {
+    assert_eq!(trunkline_media_rules::PAUSE_MAX, trunkline_agent_state_rules::OUTAGE_AFTER);
+}

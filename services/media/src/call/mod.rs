@@ -28,7 +28,9 @@ use std::sync::Arc;
 use futures::future::OptionFuture;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
 use tracing::{error, info, warn};
-use trunkline_media_rules::{Contact, HangUpCause, Input, LegRef, Output, with_dialogs, with_rtp_counts};
+use trunkline_media_rules::{
+    Contact, HangUpCause, Input, LegRef, Output, PAUSE_MAX, with_dialogs, with_rtp_counts,
+};
 use trunkline_model::facts::{ContactFact, FEATURE_LEVEL_OUTAGES, Recorded};
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{
@@ -278,6 +280,10 @@ impl ContactTask {
                 () = clock.sleep_until(refresh_at) => self.legs.refresh().await,
                 () = clock.sleep_until(Some(watch_at)), if self.engine.is_connected() => {
                     watch_at = clock.now() + silence::WATCH_EVERY;
+                    // Each second, so that the short pauses of a long conversation do not add up to an interruption.
+                    if self.note_pause() {
+                        self.drain(true).await?;
+                    }
                     self.probe_phones(clock.now()).await;
                     self.watch_legs(clock.now()).await?;
                 }
@@ -294,10 +300,19 @@ impl ContactTask {
     fn feed(&mut self, at: Timestamp, input: Input) {
         // A message may carry the time at which it was written. Time within a contact never goes back.
         self.last_at = self.last_at.max(at);
-        if let Some(paused) = self.pauses.take() {
-            self.engine.postpone_timeouts(paused);
-        }
+        self.note_pause();
         self.engine.handle(self.last_at, input);
+    }
+
+    /// Tells the contact how long this process has stood still since the last call. Returns whether that interrupts a conversation.
+    fn note_pause(&mut self) -> bool {
+        let Some(paused) = self.pauses.take() else { return false };
+        if paused > PAUSE_MAX {
+            // The input may have been written before the pause.
+            self.last_at = self.last_at.max(self.node.now());
+        }
+        self.engine.resume_after_pause(self.last_at, paused);
+        paused > PAUSE_MAX
     }
 
     /// Performs the engine's outputs. Without `durable`, it may return before deferrable facts are in the log.

@@ -7,7 +7,10 @@ use super::{AfterPrompt, Contact, End, Phase, Timers};
 use crate::offer_leg::release;
 use crate::output::{LegRef, Output};
 use trunkline_model::facts::{ContactFact, ReleaseOutcome};
-use trunkline_model::vocabulary::{ContactEndCause, OfferId, Party, RecordingEnd, Timestamp};
+use trunkline_model::vocabulary::{ContactEndCause, Millis, OfferId, Party, RecordingEnd, Timestamp};
+
+/// A longer pause of a media node interrupts its conversations. Agent-state has the same limit for all other work.
+pub const PAUSE_MAX: Millis = Millis::from_secs(5);
 
 impl Contact {
     /// A party began or ended a hold, which also shows that it is there.
@@ -232,6 +235,15 @@ impl Contact {
             );
         }
         self.silent.push(leg);
+    }
+
+    /// This process has stood still until `now`, and passed no audio.
+    pub fn resume_after_pause(&mut self, now: Timestamp, paused: Millis) {
+        self.postpone_timeouts(paused);
+        if paused > PAUSE_MAX && !self.silent.contains(&LegRef::Caller) {
+            self.interrupt(now, LegRef::Caller, now - paused);
+            self.heard(now, &LegRef::Caller);
+        }
     }
 
     pub(super) fn heard(&mut self, now: Timestamp, leg: &LegRef) {

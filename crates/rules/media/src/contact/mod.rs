@@ -32,6 +32,7 @@ use self::callback::{QueuePlace, WaitingAgent};
 use self::consultation::Consultation;
 pub use self::consultation::TRANSFER_WAIT_MAX;
 pub use self::control::{CallControl, ControlContext};
+pub use self::conversation::PAUSE_MAX;
 pub use self::exits::REFUSED;
 use self::external::Stage;
 pub use self::ivr::QUIET;
@@ -326,7 +327,7 @@ impl Contact {
 
     /// Gives the parties back the time in which this process was paused: an answer or a key may be waiting to be read. The limits that
     /// a law or a promise sets stay as they are.
-    pub fn postpone_timeouts(&mut self, paused: Millis) {
+    fn postpone_timeouts(&mut self, paused: Millis) {
         let offered = matches!(&self.phase, Phase::Queued { round, .. } if round.legs().next().is_some());
         self.timers.postpone(paused, |timer| match timer {
             Timer::OfferExpiry(_)

@@ -36,6 +36,23 @@ fn the_silence_before_a_timeout_is_an_interruption_within_the_conversation() {
 }
 
 #[test]
+fn a_long_pause_of_the_process_is_an_interruption_unless_the_caller_is_cut_off_already() {
+    let interrupted = "@20000 ConversationInterrupted {offer_id: None, since: @14999}\n\
+                       @20000 ConversationResumed {offer_id: None}\n";
+    for (before, paused, expected) in [
+        (Input::Tick, 5_000, ""),
+        (Input::Tick, 5_001, interrupted),
+        (silent(LegRef::Caller, 2_000), 9_000, ""),
+    ] {
+        let mut contact = queued_at(0);
+        let begun = [(100, offer(1, 24_000)), (900, answered(1)), (1_000, granted(1)), (5_000, before)];
+        transcript(&mut contact, &begun);
+        contact.resume_after_pause(Timestamp(20_000), Millis(paused));
+        assert_eq!(transcript(&mut contact, &[(20_000, Input::Tick)]), expected, "{paused} ms");
+    }
+}
+
+#[test]
 fn a_conversation_resumes_when_its_last_silent_party_is_back() {
     check(
         &[

@@ -58,7 +58,7 @@ fn a_pause_of_the_process_does_not_count_against_an_offer() {
     for (answered_at, outcome) in [(18_999, "RequestAccept"), (19_000, "OfferUnanswered")] {
         let mut contact = queued_at(0);
         transcript(&mut contact, &[(10, offer(1, 9_000)), (20, alerting(1))]);
-        contact.postpone_timeouts(Millis(10_000));
+        contact.resume_after_pause(Timestamp(12_000), Millis(10_000));
         let told = transcript(&mut contact, &[(answered_at, answered(1))]);
         assert!(told.contains(outcome), "{told}");
     }

@@ -1,4 +1,4 @@
-//! The only process is killed during a call and during a chat: the time without it is outage, and no client pays for it.
+//! The only process is killed or paused during a call, and killed during a chat: the time without it is outage, and no client pays for it.
 use crate::support;
 
 use std::path::Path;
@@ -41,11 +41,11 @@ fn kill_and_start(cluster: Cluster, data: &Path) -> (Cluster, i64) {
 
 /// Waits until the timesheet has the outage, and returns the report's totals and the billed time of Beta's only contact.
 #[track_caller]
-fn accounts(cluster: &Cluster) -> (Value, i64) {
+fn accounts(cluster: &Cluster, outage_ms: i64) -> (Value, i64) {
     until("the outage in the timesheet", || {
         let sheets = cluster.get("/v1/timesheets")?;
         let outages = list(&sheets, "lines").iter().filter(|it| text(it, "activity") == "outage");
-        hold(outages.map(|it| int(it, "duration_ms")).sum::<i64>() >= DOWN_MS, &sheets)
+        hold(outages.map(|it| int(it, "duration_ms")).sum::<i64>() >= outage_ms, &sheets)
     });
     let billed_ms = until("the item", || {
         let items = cluster.get("/v1/companies/cmp_beta/items")?;
@@ -67,12 +67,30 @@ fn a_call_counts_until_the_kill() {
     let (cluster, killed_at) = kill_and_start(cluster, &data);
     time_of(&data, "ContactEnded");
 
-    let (total, billed_ms) = accounts(&cluster);
+    let (total, billed_ms) = accounts(&cluster, DOWN_MS);
     let served = 1..=killed_at - time_of(&data, "ContactConnected");
     assert!(served.contains(&int(&total, "talk_ms")), "{total}, and served for {served:?}");
     // The wrap-up ran out within the outage.
     assert_eq!((int(&total, "answered_count"), int(&total, "wrap_up_ms")), (1, 0), "{total}");
     assert_eq!(billed_ms, int(&total, "talk_ms"), "{total}");
+    cluster.stop_and_verify();
+}
+
+#[test]
+fn a_call_does_not_count_while_the_process_is_paused() {
+    let dir = TempDir::new().unwrap();
+    let data = dir.path().join("data");
+    let cluster = Cluster::with_operator(&data, &[]);
+    let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
+    let mut caller = sipp::call_and_stay(dir.path(), cluster.sip(), "+4917139200001", BETA);
+    let connected_at = time_of(&data, "ContactConnected");
+    cluster.pause(|| ());
+    caller.hang_up();
+    let length_ms = time_of(&data, "ContactEnded") - connected_at;
+
+    let (total, billed_ms) = accounts(&cluster, 9_500);
+    assert!((1..length_ms - 9_500).contains(&int(&total, "talk_ms")), "{total}, in a call of {length_ms} ms");
+    assert_eq!(billed_ms, int(&total, "talk_ms") + int(&total, "wrap_up_ms"), "{total}");
     cluster.stop_and_verify();
 }
 
@@ -104,7 +122,7 @@ fn a_chat_goes_on_with_its_agent_and_is_served_once() {
 
     let served_ms =
         killed_at - time_of(&data, "ContactConnected") + time_of(&data, "ContactDisconnected") - resumed_at;
-    let (_, billed_ms) = accounts(&cluster);
+    let (_, billed_ms) = accounts(&cluster, DOWN_MS);
     assert!(
         (1..=served_ms + 1_100).contains(&billed_ms),
         "{billed_ms} ms billed for {served_ms} ms and a wrap-up"
