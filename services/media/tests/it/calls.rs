@@ -366,7 +366,8 @@ async fn a_restarted_node_ends_once_a_call_whose_caller_has_left() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_without_its_lease_takes_no_call_and_takes_them_again_with_a_new_one() {
     let world = World::new().await;
-    let config = trunkline_media::MediaConfig { lease_ttl_ms: 300, ..world.config() };
+    // The next renewal is refused within 5 s, and no pause makes the lease lapse before.
+    let config = trunkline_media::MediaConfig { lease_ttl_ms: 15_000, ..world.config() };
     let node = world.start(config).await;
     let mut ready = node.health.watch();
     world.agent_state.renews.store(false, Ordering::Release);

@@ -15,7 +15,8 @@ use trunkline_model::vocabulary::*;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_conversation_outlives_a_lost_lease_and_keeps_its_agent() {
     let world = World::new().await;
-    let mut node = world.start(MediaConfig { lease_ttl_ms: 300, ..world.config() }).await;
+    // The next renewal is refused within 5 s, and no pause makes the lease lapse before.
+    let mut node = world.start(MediaConfig { lease_ttl_ms: 15_000, ..world.config() }).await;
     let mut caller = Ua::new(node.sip).await;
     let (invite, ok) = caller.call("4930111111", SALES, "goes-on").await;
     let contact_id = world.queued().await;
