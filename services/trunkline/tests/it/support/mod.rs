@@ -42,6 +42,10 @@ pub fn now<T: Send>(work: impl AsyncFnOnce() -> T + Send) -> T {
     })
 }
 
+const POLL_GAP_MIN: Duration = Duration::from_millis(50);
+/// A poll may have been slow only because the machine paused. A caller that speaks in its polls must not fall silent for longer.
+const POLL_GAP_MAX: Duration = Duration::from_secs(2);
+
 /// Asks until the answer is `Ok`, at most [`DEADLINE`]; an `Err` says what is still missing.
 #[track_caller]
 pub fn until<T>(what: &str, ask: impl FnMut() -> Result<T, String>) -> T {
@@ -60,7 +64,7 @@ pub fn within<T>(limit: Duration, mut ask: impl FnMut() -> Result<T, String>) ->
             Ok(answer) => return Ok(answer),
             Err(missing) if begun.elapsed() > limit => return Err(missing),
             // Back off after an expensive poll, to leave most of the time to the awaited work and to other tests.
-            Err(_) => std::thread::sleep((3 * asked.elapsed()).max(Duration::from_millis(50))),
+            Err(_) => std::thread::sleep((3 * asked.elapsed()).clamp(POLL_GAP_MIN, POLL_GAP_MAX)),
         }
     }
 }
