@@ -2,8 +2,8 @@
 
 use trunkline_model::facts::{
     Activity, BillingFact, ChargedDay, ExchangeRate, FileFormat, FilePart, InvoiceLine, InvoiceLineKind,
-    IssuedDocument, LineDetails, MeasureRule, PassedCost, RatedItem, Remeasurement, ServiceCredit, UsageUnit,
-    VatSum, WorkFate, WorkPart, WorkSpan,
+    IssuedDocument, LineDetails, PassedCost, RatedItem, ServiceCredit, UsageUnit, VatSum, WorkFate, WorkPart,
+    WorkSpan,
 };
 use trunkline_model::vocabulary::{Channel, CompanyId, ItemId, Timestamp};
 
@@ -14,14 +14,10 @@ facts! {
     BillingFact as billing_fact, body Billing, schema version 9 by version_of;
     UsageRated {
         item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms,
-        billed_ms, outage_ms, price, price_per_ms, causes | occurred_at as occurred_at_ms
+        billed_ms, outage_ms, sliced, price, price_per_ms, causes | occurred_at as occurred_at_ms
     }
     WorkMeasured {
-        item_id, company_id, contact_id, agent_id, session_id, queue_id, wrap_up_code, spans, causes, channel
-        | began_at as began_at_ms, ended_at as ended_at_ms
-    }
-    WorkRemeasured {
-        item_id, company_id, contact_id, remeasurement, billed_ms, outage_ms, spans
+        item_id, company_id, contact_id, agent_id, session_id, queue_id, wrap_up_code, spans, causes, channel, sliced
         | began_at as began_at_ms, ended_at as ended_at_ms
     }
     MessageCounted {
@@ -61,14 +57,13 @@ facts! {
 /// Version 7: messages are counted. A reader before it would leave them out of invoices.
 /// Version 8: attempts of campaigns are counted, and stand-by is measured. A reader before it would leave them out of invoices.
 /// Version 8: overflow to a client's centre is an activity. A reader before it does not know it.
-/// Version 9: items are measured again, and a span may have no share of its agent. A reader before it would charge too much.
+/// Version 9: a span may have no share of its agent. A reader before it would charge too much.
 /// Version 9: the files of documents are stored. A reader before it does not know the fact.
 /// Version 9: contacts are exempted. A reader before it would charge them.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
         BillingFact::ContactExempted { .. } => 9,
         BillingFact::DocumentFileStored { .. } => 9,
-        BillingFact::WorkRemeasured { .. } => 9,
         BillingFact::WorkMeasured { spans, .. } if spans.iter().any(|it| it.place >= it.at_once.max(1)) => 9,
         BillingFact::AttemptCounted { .. } => 8,
         BillingFact::WorkMeasured { spans, .. }
@@ -222,7 +217,7 @@ message!(ChargedDay { date, amount_micros });
 repeated!(ChargedDay);
 message!(RatedItem {
     item_id, line_id, contact_id, agent_id, measured_ms, billed_ms, exact_amount
-    | occurred_at as occurred_at_ms, causes as cause_event_ids; breakdown, remeasurement
+    | occurred_at as occurred_at_ms, causes as cause_event_ids; breakdown
 });
 repeated!(RatedItem);
 
@@ -260,15 +255,6 @@ pub fn recorded_cost(
 
 pub fn rated_items(items: &Vec<RatedItem>) -> Vec<wire::RatedItem> {
     items.to_wire()
-}
-
-message!(Remeasurement { rules, earlier_ms, measured_ms | remeasured_at as remeasured_at_ms });
-values!(MeasureRule as wire::MeasureRule [Ringing, Outage, Sharing, Conversation]);
-repeated_values!(MeasureRule);
-
-/// Converts a remeasurement for responses.
-pub fn remeasurement(remeasurement: &Remeasurement) -> Option<wire::Remeasurement> {
-    remeasurement.to_wire()
 }
 
 message!(WorkSpan { activity, place | from as from_ms, to as to_ms, at_once as contact_count });

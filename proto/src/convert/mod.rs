@@ -40,9 +40,7 @@ pub mod workforce;
 
 pub use agents::{release_outcome, release_outcome_number};
 pub use audit::{action_audited, audit_entry, read_audit_entry};
-pub use billing::{
-    counted_span, invoice_lines, rated_items, recorded_cost, remeasurement, vat_sums, work_parts,
-};
+pub use billing::{counted_span, invoice_lines, rated_items, recorded_cost, vat_sums, work_parts};
 pub use channel::{channel, channel_rules, read_channel_rules};
 pub use contacts::{about, flow_out_reason, read_about, read_attempt_mode, read_completion_result};
 pub use directory::oversight::{approval_scope_number, proposal_outcome_number};

@@ -205,12 +205,6 @@ pub(super) fn billing(fact: &BillingFact) -> String {
             let all = spans.iter().map(|it| it.to.since(it.from)).sum();
             format!("work of {} measured for {}", seconds(all), short(company_id))
         }
-        BillingFact::WorkRemeasured { item_id, company_id, remeasurement, .. } => {
-            let rules: Vec<&str> = remeasurement.rules.iter().map(|it| it.as_str()).collect();
-            let (earlier, measured) = (seconds(remeasurement.earlier_ms), seconds(remeasurement.measured_ms));
-            let (item, company, rules) = (short(item_id), short(company_id), rules.join(", "));
-            format!("{item} of {company} measured again: {measured} instead of {earlier} ({rules})")
-        }
         BillingFact::MessageCounted { company_id, author, .. } => {
             format!("{} message counted for {}", author.as_str(), short(company_id))
         }

@@ -148,7 +148,7 @@ async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store)
     let mut terms = Terms::default();
     let directory = read_directory(log, |it| it.outcome.facts.iter().for_each(|it| terms.fold(it))).await?;
     let mut inputs = Inputs::open(log, cell, OpenWork::default()).await?;
-    if fold_inputs(platform, cell, &terms, &mut inputs, &mut ledger, store).await? {
+    if fold_inputs(cell, &terms, &mut inputs, &mut ledger, store).await? {
         let open_work = inputs.open_work(&directory);
         store.run(move |store| store.save_open_work(cell, open_work)).await?;
     }
@@ -157,9 +157,8 @@ async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store)
 }
 
 /// Reads the inputs as far as the owner has, and stores the work that has no price. Returns false at work for which the ledger
-/// lacks a fact, as after an owner of an earlier release: the next owner must then read the inputs from their start.
+/// lacks an item, as when an earlier release missed it: the next owner must then read the inputs from their start.
 async fn fold_inputs(
-    platform: &Platform,
     cell: Cell,
     terms: &Terms,
     inputs: &mut Inputs,
@@ -170,7 +169,7 @@ async fn fold_inputs(
         Ends { contacts: ledger.consumed(LogName::Contacts), agents: ledger.consumed(LogName::Agents) };
     while let Some(work) = inputs.batch_in_step(&mut ends).await? {
         let written = written(store, terms, &work).await?;
-        if work.iter().any(|it| !unwritten(terms, it, &written, platform.clock.now()).is_empty()) {
+        if work.iter().any(|it| !unwritten(terms, it, &written).is_empty()) {
             return Ok(false);
         }
         let waiting = waiting_of(terms, cell, &work, &written, None);

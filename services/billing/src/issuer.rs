@@ -275,7 +275,6 @@ impl Issuer<'_> {
             | BillingFact::UsageRated { item_id, .. }
             | BillingFact::UsageUnrated { item_id, .. }
             | BillingFact::WorkMeasured { item_id, .. }
-            | BillingFact::WorkRemeasured { item_id, .. }
             | BillingFact::MessageCounted { item_id, .. }
             | BillingFact::AttemptCounted { item_id, .. }
             | BillingFact::ContactExempted { item_id, .. }

@@ -3,8 +3,7 @@
 //!
 //! The store holds each log's read position and the work in progress. A tenure therefore resumes where the last one stopped, or
 //! from the start of the logs if there is no store. Item ids are derived from the work, so the ledger recognises work that was
-//! priced before. The price does not depend on which log was read first. Work that an earlier release measured differently is
-//! measured again when the owner comes to it.
+//! priced before. The price does not depend on which log was read first.
 //!
 //! A contract may apply retroactively. The owner then prices the stored work that had no price.
 

@@ -74,10 +74,10 @@ impl Owner<'_> {
     ) -> Result<(), Stopped> {
         let mut written = written(self.store, &self.terms, &work).await?;
         let waiting = waiting_of(&self.terms, self.cell, &work, &written, again);
-        let (now, mut facts, mut spans) = (self.platform.clock.now(), Vec::new(), Vec::new());
+        let (mut facts, mut spans) = (Vec::new(), Vec::new());
         let mut sequences: BTreeMap<CompanyId, u64> = BTreeMap::new();
         for work in &work {
-            for fact in unwritten(&self.terms, work, &written, now) {
+            for fact in unwritten(&self.terms, work, &written) {
                 let company_id = fact.company_id().clone();
                 if !sequences.contains_key(&company_id) {
                     let whose = company_id.clone();
@@ -85,8 +85,7 @@ impl Owner<'_> {
                 }
                 let sequence = sequences.entry(company_id).or_default();
                 *sequence += 1;
-                let kind = if matches!(fact, BillingFact::WorkRemeasured { .. }) { "m" } else { "b" };
-                let (recorded, span) = self.record(kind, work, fact, *sequence);
+                let (recorded, span) = self.record("b", work, fact, *sequence);
                 // The batch may contain the same work twice.
                 written.fold(&recorded);
                 facts.push(recorded);
@@ -142,7 +141,7 @@ impl Owner<'_> {
                 tracing::warn!(%item_id, reason, "work cannot be priced");
                 telemetry.counter(names::ITEMS_UNRATED, &[("reason", reason)]).inc();
             }
-            BillingFact::WorkReleased { .. } | BillingFact::WorkRemeasured { .. } => {}
+            BillingFact::WorkReleased { .. } => {}
             _ => {
                 let unit = work.unit.map_or("none", UsageUnit::as_str);
                 telemetry.counter(names::ITEMS_RATED, &[("unit", unit)]).inc();

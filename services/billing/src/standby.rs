@@ -4,8 +4,7 @@
 //! inputs, in one batch a second. It saves the open work only while the ledger has everything that an owner would write for the
 //! work that has ended. A tenure starts from the store alone, so it can miss nothing.
 //!
-//! An owner of an earlier release measures no item again. Its standby then saves no open work, and reads the logs anew when it
-//! takes over.
+//! An owner of an earlier release may miss work. Its standby then saves no open work, and reads the logs anew when it takes over.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -13,7 +12,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep_until};
 use trunkline_billing_rules::{Terms, Work, unwritten};
-use trunkline_model::facts::{BillingFact, DirectoryFact};
+use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Millis, Position};
 use trunkline_runtime_host::owner::Standby;
 use trunkline_runtime_host::platform::Platform;
@@ -39,8 +38,6 @@ const OWNER_LAG_MAX: Millis = Millis::from_secs(10);
 struct PendingWork {
     work: Work,
     origin: Origin,
-    /// Whether the ledger has its items, and lacks only their new times.
-    priced: bool,
 }
 
 enum Origin {
@@ -166,11 +163,8 @@ impl LedgerStandby {
     }
 
     fn await_items(&mut self, work: Vec<Work>, log: LogName, position: Position) {
-        self.pending.extend(work.into_iter().map(|work| PendingWork {
-            work,
-            origin: Origin::Input(log, position),
-            priced: false,
-        }));
+        self.pending
+            .extend(work.into_iter().map(|work| PendingWork { work, origin: Origin::Input(log, position) }));
     }
 
     /// Makes the unpriced work pending that a retroactive contract may cover.
@@ -183,11 +177,8 @@ impl LedgerStandby {
                 self.store.run(move |store| store.waiting(&whose, &place, true, WAITING_COUNT)).await?;
             self.looking_back = page.last().map(|last| (company_id.clone(), last.place()));
             for it in page.into_iter().filter(|it| it.cell == self.cell) {
-                self.pending.push(PendingWork {
-                    work: it.work,
-                    origin: Origin::Unpriced(company_id.clone()),
-                    priced: false,
-                });
+                self.pending
+                    .push(PendingWork { work: it.work, origin: Origin::Unpriced(company_id.clone()) });
             }
         }
         Ok(())
@@ -200,12 +191,10 @@ impl LedgerStandby {
             return Ok(());
         }
         let written = written(&self.store, &self.terms, self.pending.iter().map(|it| &it.work)).await?;
-        let (now, mut waiting) = (self.platform.clock.now(), Vec::new());
+        let mut waiting = Vec::new();
         for it in std::mem::take(&mut self.pending) {
-            let owed = unwritten(&self.terms, &it.work, &written, now);
-            if !owed.is_empty() {
-                let priced = owed.iter().all(|it| matches!(it, BillingFact::WorkRemeasured { .. }));
-                self.pending.push(PendingWork { priced, ..it });
+            if !unwritten(&self.terms, &it.work, &written).is_empty() {
+                self.pending.push(it);
                 continue;
             }
             let again = match &it.origin {
@@ -224,9 +213,7 @@ impl LedgerStandby {
     fn drop_passed_work(&mut self) {
         let count = self.pending.len();
         self.pending.retain(|it| match it.origin {
-            Origin::Input(log, position) => {
-                self.ledger.consumed(log).map_or(!it.priced, |read| read < position)
-            }
+            Origin::Input(log, position) => self.ledger.consumed(log).is_none_or(|read| read < position),
             Origin::Unpriced(_) => true,
         });
         self.dropped_work |= self.pending.len() < count;
@@ -245,7 +232,7 @@ impl LedgerStandby {
     /// Whether the owner has yet to read the record that ended some work long ago.
     fn owner_lags(&self) -> bool {
         let now = self.platform.clock.now();
-        self.pending.iter().filter(|it| !it.priced).any(|it| match it.origin {
+        self.pending.iter().any(|it| match it.origin {
             Origin::Input(log, position) => {
                 self.ledger.consumed(log) < Some(position) && it.work.ended_at + OWNER_LAG_MAX < now
             }

@@ -4,8 +4,8 @@ mod issuing;
 mod measures;
 mod recovery;
 mod releasing;
-mod remeasuring;
 mod standby;
+mod upgrade;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -7,8 +7,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_billing_rules::unwritten;
-use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, ReleaseOutcome};
+use trunkline_billing_rules::rate;
+use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, ReleaseOutcome, WorkSpan};
 use trunkline_model::vocabulary::{AgentId, ContactId, Millis, OfferId, QueueId, Timestamp};
 use trunkline_reporting_rules::{CountedVisit, stays};
 use trunkline_work::{Finished, Work, WorkActivity};
@@ -113,20 +113,30 @@ fn without_conversation(history: &History, lengths: &BTreeMap<&OfferId, Millis>)
     found
 }
 
-/// Items whose times differ from the slices by so much that billing must measure them again.
+/// Entries under a tariff whose activities or shares are not those of the slices. `billed_as_measured` checks items with one price.
 fn in_ledger(history: &History) -> Vec<Violation> {
     let (terms, ledger) = (history.terms(), history.ledger());
     let work = history.billable_work(|_, _, _| true);
-    let facts = work.iter().flat_map(|it| unwritten(&terms, it, &ledger, it.ended_at));
-    let wrong = facts.filter_map(|fact| {
-        let BillingFact::WorkRemeasured { item_id, remeasurement, .. } = fact else { return None };
-        let rules: Vec<&str> = remeasurement.rules.iter().map(|it| it.as_str()).collect();
-        let (earlier, measured, rules) =
-            (remeasurement.earlier_ms, remeasurement.measured_ms, rules.join(", "));
-        let message = format!("the ledger has {earlier} and the slices {measured}; they differ in: {rules}");
-        Some(Violation::of(INVARIANT.name, item_id, message))
+    let measured = work.iter().filter(|it| it.agent_id.is_some() && !it.presumed);
+    let wrong = measured.flat_map(|it| rate(&terms, it)).filter_map(|fact| {
+        let BillingFact::WorkMeasured { item_id, spans, ended_at, .. } = fact else { return None };
+        // A part with another end was cut under terms that have changed since.
+        let written = ledger.measured(&item_id).filter(|it| it.sliced && it.ended_at == ended_at)?;
+        let nth = (0..=spans.len()).find(|nth| spans.get(*nth) != written.spans.get(*nth))?;
+        let [written, sliced] = [&written.spans, &spans].map(|it| span(it.get(nth)));
+        Some(Violation::of(
+            INVARIANT.name,
+            item_id,
+            format!("the ledger has {written} and the slices {sliced}"),
+        ))
     });
     wrong.collect()
+}
+
+fn span(span: Option<&WorkSpan>) -> String {
+    span.map_or("nothing".to_owned(), |WorkSpan { activity, from, to, at_once, place }| {
+        format!("{} from {from} to {to} in place {place} of {at_once}", activity.as_str())
+    })
 }
 
 /// The length of each conversation that has ended, read from the facts without the fold.

@@ -1,8 +1,7 @@
-//! Billed time is the time of the work's slices, rounded up by the contract's increments. An item of an earlier release may
-//! instead have the time between the facts that it names; `agent_time_agrees` bounds that difference. Work that goes
-//! over a change of price or the end of a month has an item for each part, and together they measure that time. Each piece of work
-//! is billed once, and no two items of one unit overlap for one agent. Items of digital contacts may overlap, because each is billed
-//! by its own time.
+//! Billed time is the time of the work's slices, rounded up by the contract's increments. An item of an earlier release has
+//! the time between the facts that it names instead. Work that goes over a change of price or the end of a month has an item for
+//! each part, and together they measure that time. Each piece of work is billed once, and no two items of one unit overlap for one
+//! agent. Items of digital contacts may overlap, because each is billed by its own time.
 //!
 //! Work that ended before the position that billing has consumed must have an item, if a contract priced it at that
 //! time. Work time is measured from the agents log, so that log must have every answered call.
@@ -53,9 +52,9 @@ pub fn check(history: &History) -> Vec<Violation> {
         match measure(item, &times) {
             Err(message) => found.push(wrong(message)),
             Ok((measured, begin, end)) => {
-                let sliced = sliced.get(&item.item_id).copied().unwrap_or(measured);
-                if ![sliced, measured].contains(&item.measured_ms) {
-                    found.push(wrong(format!("its slices measure {sliced}, it says {}", item.measured_ms)));
+                let expected = sliced.get(&item.item_id).copied().filter(|_| item.sliced).unwrap_or(measured);
+                if item.measured_ms != expected {
+                    found.push(wrong(format!("its work took {expected}, it says {}", item.measured_ms)));
                 }
                 if item.contact_id.as_ref().is_none_or(|contact_id| !written.contains(contact_id)) {
                     let spans = spans.entry((item.agent_id.as_ref(), item.unit)).or_default();

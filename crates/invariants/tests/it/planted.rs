@@ -400,7 +400,9 @@ fn tamper(
 fn an_item_that_bills_other_time_than_was_measured_is_found() {
     for unit in [UsageUnit::TalkTime, UsageUnit::WorkTime] {
         // One millisecond more measured, within the same increment.
-        check(&["billed_as_measured"], |pen| tamper(pen, unit, |measured, _, _| measured.0 -= 1));
+        check(&["billed_as_measured", "statements_reconcile"], |pen| {
+            tamper(pen, unit, |measured, _, _| measured.0 -= 1)
+        });
         check(&["billed_as_measured"], |pen| tamper(pen, unit, |_, billed, _| billed.0 += 6_000));
         check(&["billed_as_measured"], |pen| {
             tamper(pen, unit, |_, _, causes| causes[0] = EventId::from_name("nowhere").unwrap());

@@ -2,8 +2,8 @@
 
 use crate::pen::*;
 use trunkline_billing_rules::RowKind;
-use trunkline_invariants::History;
 use trunkline_invariants::checks::statements_reconcile::{check, statements};
+use trunkline_invariants::{History, check_all};
 use trunkline_model::facts::{Agent, BillingFact, Contract, DirectoryFact, Measure, Price, Tariff};
 use trunkline_model::samples::{self, euros, id, revision, signed_out};
 use trunkline_model::vocabulary::Millis;
@@ -130,4 +130,24 @@ fn a_session_that_is_billed_longer_than_its_timesheet_is_found() {
         found,
         ["cmp_aurora 1970-01 agt_a1: ctr_all/1/team_time charges 1000 ms more than the report explains"]
     );
+}
+
+#[test]
+fn a_wrong_share_is_found_unless_an_earlier_release_measured_it() {
+    let found = |is_sliced: bool| {
+        let mut history = billed(true);
+        for it in history.billing.iter_mut().flat_map(|(_, it)| &mut it.outcome.facts) {
+            if let BillingFact::WorkMeasured { item_id, spans, sliced, .. } = &mut it.fact
+                && item_id.as_str() == "itm_w-o2"
+            {
+                (spans[1].at_once, *sliced) = (2, is_sliced);
+            }
+        }
+        check_all(&history)
+            .into_iter()
+            .map(|it| format!("{} {}", it.invariant, it.subject))
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(found(true), ["agent_time_agrees itm_w-o2"]);
+    assert_eq!(found(false), [""; 0]);
 }

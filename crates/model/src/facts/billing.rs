@@ -29,6 +29,8 @@ facts! {
             billed_ms: Millis,
             /// The outage within the work; no part of `measured_ms`.
             outage_ms: Millis,
+            /// Whether its time is a sum of work slices. Earlier releases measured by other rules, and their items keep that measure.
+            sliced: bool,
             /// Price of one `price_per_ms`.
             price: Money,
             price_per_ms: Millis,
@@ -73,22 +75,8 @@ facts! {
             causes: Vec<EventId>,
             /// The contact's channel; a call unless it is a digital contact.
             channel: Channel,
-        },
-        /// An item that an earlier release wrote was measured again under corrected rules. The new times supersede the item's.
-        WorkRemeasured {
-            item_id: ItemId,
-            company_id: CompanyId,
-            contact_id: Option<ContactId>,
-            remeasurement: Remeasurement,
-            /// Of an item with one price; else zero.
-            billed_ms: Millis,
-            /// Of an item with one price; else zero.
-            outage_ms: Millis,
-            /// Of an item under a tariff; else empty.
-            spans: Vec<WorkSpan>,
-            /// For an item with one price, both are its `occurred_at`.
-            began_at: Timestamp,
-            ended_at: Timestamp,
+            /// As in [`BillingFact::UsageRated`].
+            sliced: bool,
         },
         /// A message was counted for a company whose tariff has a price for it.
         MessageCounted {
@@ -235,7 +223,6 @@ impl BillingFact {
             Self::UsageRated { .. }
             | Self::UsageUnrated { .. }
             | Self::WorkMeasured { .. }
-            | Self::WorkRemeasured { .. }
             | Self::MessageCounted { .. }
             | Self::AttemptCounted { .. }
             | Self::ContactExempted { .. }
@@ -249,43 +236,6 @@ impl BillingFact {
             | Self::DisputeOpened { .. }
             | Self::DisputeAnswered { .. }
             | Self::DisputeWithdrawn { .. } => false,
-        }
-    }
-}
-
-/// When and why an item was measured again.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Remeasurement {
-    pub remeasured_at: Timestamp,
-    /// The corrected rules that change the item; at least one.
-    pub rules: Vec<MeasureRule>,
-    /// The item's time before. Under a tariff it is the agent's share of all activities but ringing and outage.
-    pub earlier_ms: Millis,
-    /// The same time as it is measured now.
-    pub measured_ms: Millis,
-}
-
-/// A rule of measuring that earlier releases did not follow.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MeasureRule {
-    /// The time in which the customer's phone rings is no talk.
-    Ringing,
-    /// An outage is no work.
-    Outage,
-    /// A call takes all of its agent's time, and other simultaneous work shares it equally.
-    Sharing,
-    /// A conversation has the start, end and holds that reports count.
-    Conversation,
-}
-
-impl MeasureRule {
-    /// The word used in exports and on the command line.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Ringing => "ringing",
-            Self::Outage => "outage",
-            Self::Sharing => "sharing",
-            Self::Conversation => "conversation",
         }
     }
 }

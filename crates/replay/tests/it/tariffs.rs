@@ -188,6 +188,7 @@ fn published_calls_cost_what_exact_arithmetic_says() {
             queue_id: None,
             wrap_up_code: String::new(),
             spans: vec![WorkSpan::new(Activity::Talk, from, to)],
+            sliced: true,
         };
         let profiles = plans.profiles(&tenant, &category, &subject);
         let ends = profiles.iter().skip(1).map(|(at, _)| *at).chain([Timestamp(i64::MAX)]);

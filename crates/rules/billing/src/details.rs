@@ -38,7 +38,12 @@ fn price_details(price: &Price, band: usize, factor: i64) -> LineDetails {
 /// Adds to the details of a line what time its price counts.
 pub(super) fn with_counted_time(price: &Price, details: LineDetails) -> LineDetails {
     LineDetails {
-        activities: price.activities.iter().copied().filter(|it| counts(&price.activities, *it)).collect(),
+        activities: price
+            .activities
+            .iter()
+            .copied()
+            .filter(|it| counts(&price.activities, *it, true))
+            .collect(),
         unshared: price.measure == Measure::ContactTime && price.simultaneous == Simultaneous::Each,
         ..details
     }

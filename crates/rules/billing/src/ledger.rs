@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::measured::MeasuredWork;
 use crate::rating::amount;
-use crate::remeasure::Remeasured;
 use crate::term_results::TermResults;
-use trunkline_model::facts::{BillingFact, Recorded, Remeasurement, ReportFact, UsageUnit};
+use trunkline_model::facts::{BillingFact, Recorded, ReportFact, UsageUnit};
 use trunkline_model::kernel::{Canonical, Projection, SetHash, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactId, ContractId, EventId, Exact, ItemId, Millis, Money, SessionId, Timestamp,
@@ -28,6 +27,8 @@ pub struct Item {
     pub billed_ms: Millis,
     /// The outage within the work; no part of `measured_ms`.
     pub outage_ms: Millis,
+    /// False if an earlier release measured it, without work slices.
+    pub sliced: bool,
     pub price: Money,
     pub price_per_ms: Millis,
     pub occurred_at: Timestamp,
@@ -72,7 +73,7 @@ pub struct Released {
 }
 
 /// The fold of the billing log. The first fact that prices or measures an item's id wins. Work that could not be priced holds
-/// its id until the operator releases it. An item that was measured again has its new times.
+/// its id until the operator releases it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Ledger {
     items: BTreeMap<ItemId, Item>,
@@ -83,10 +84,6 @@ pub struct Ledger {
     measured_by_company: BTreeMap<CompanyId, BTreeSet<(Timestamp, ItemId)>>,
     unrated_at: BTreeMap<ItemId, Timestamp>,
     released: BTreeMap<ItemId, Released>,
-    remeasured: BTreeMap<ItemId, Remeasured>,
-    /// The entries of `items` and `measured` that were measured again, as they were written.
-    earlier_items: BTreeMap<ItemId, Item>,
-    earlier_measured: BTreeMap<ItemId, MeasuredWork>,
     /// The exemptions among `measured`, each with its sequence in its company's stream.
     exemptions: BTreeMap<ItemId, u64>,
     /// Results from the reports log, for credits and bonuses. Not part of the digest.
@@ -109,14 +106,10 @@ impl Projection for Ledger {
         {
             self.unrated_at.insert(item_id.clone(), event.meta.occurred_at);
         }
-        if let Some((item_id, remeasured)) = Remeasured::of(event) {
-            self.remeasured.entry(item_id.clone()).or_insert(remeasured);
-        }
         if let BillingFact::ContactExempted { item_id, .. } = &event.fact {
             self.exemptions.entry(item_id.clone()).or_insert(event.meta.sequence);
         }
         self.take(&event.fact);
-        event.fact.item_id().into_iter().for_each(|it| self.supersede(it));
     }
 }
 
@@ -143,6 +136,7 @@ impl Ledger {
                 measured_ms,
                 billed_ms,
                 outage_ms,
+                sliced,
                 price,
                 price_per_ms,
                 occurred_at,
@@ -163,6 +157,7 @@ impl Ledger {
                     measured_ms: *measured_ms,
                     billed_ms: *billed_ms,
                     outage_ms: *outage_ms,
+                    sliced: *sliced,
                     price: *price,
                     price_per_ms: *price_per_ms,
                     occurred_at: *occurred_at,
@@ -183,7 +178,9 @@ impl Ledger {
             {
                 let Some(work) = MeasuredWork::of(fact) else { return };
                 self.forget_unrated(item_id);
-                self.put_measured(work);
+                let of_company = self.measured_by_company.entry(work.company_id.clone()).or_default();
+                of_company.insert((work.ended_at, item_id.clone()));
+                self.measured.insert(item_id.clone(), work);
             }
             BillingFact::WorkReleased {
                 item_id,
@@ -207,7 +204,6 @@ impl Ledger {
             }
             BillingFact::UsageRated { .. }
             | BillingFact::WorkReleased { .. }
-            | BillingFact::WorkRemeasured { .. }
             | BillingFact::WorkMeasured { .. }
             | BillingFact::MessageCounted { .. }
             | BillingFact::AttemptCounted { .. }
@@ -225,41 +221,9 @@ impl Ledger {
         }
     }
 
-    fn put_measured(&mut self, work: MeasuredWork) {
-        let of_company = self.measured_by_company.entry(work.company_id.clone()).or_default();
-        if let Some(before) = self.measured.get(&work.item_id) {
-            of_company.remove(&(before.ended_at, before.item_id.clone()));
-        }
-        of_company.insert((work.ended_at, work.item_id.clone()));
-        self.measured.insert(work.item_id.clone(), work);
-    }
-
-    /// Gives an item its new times, once the ledger has both.
-    fn supersede(&mut self, item_id: &ItemId) {
-        let Some(remeasured) = self.remeasured.get(item_id) else { return };
-        if let Some(item) = self.items.get_mut(item_id) {
-            *item =
-                remeasured.item(self.earlier_items.entry(item_id.clone()).or_insert_with(|| item.clone()));
-        } else if let Some(work) = self.measured.get(item_id) {
-            let work =
-                remeasured.work(self.earlier_measured.entry(item_id.clone()).or_insert_with(|| work.clone()));
-            self.put_measured(work);
-        }
-    }
-
-    /// The ledger without what was measured again or exempted after a sequence of a company's stream.
-    pub(super) fn measured_as_of(&self, company_id: &CompanyId, sequence: u64) -> Cow<'_, Self> {
+    /// The ledger without the exemptions after a sequence of a company's stream.
+    pub(super) fn exempted_until(&self, company_id: &CompanyId, sequence: u64) -> Cow<'_, Self> {
         let mut ledger = Cow::Borrowed(self);
-        let later =
-            self.remeasured.iter().filter(|(_, it)| it.company_id == *company_id && it.sequence > sequence);
-        for (item_id, _) in later {
-            let ledger = ledger.to_mut();
-            ledger.remeasured.remove(item_id);
-            ledger.items.extend(ledger.earlier_items.remove_entry(item_id));
-            if let Some(work) = ledger.earlier_measured.remove(item_id) {
-                ledger.put_measured(work);
-            }
-        }
         for (item_id, _) in self.exemptions.iter().filter(|(_, written)| **written > sequence) {
             if self.measured.get(item_id).is_some_and(|it| it.company_id == *company_id) {
                 ledger.to_mut().measured.remove(item_id);
@@ -268,24 +232,9 @@ impl Ledger {
         ledger
     }
 
-    /// When and why an item was measured again; `None` if it was not.
-    pub fn remeasurement(&self, item_id: &ItemId) -> Option<&Remeasurement> {
-        self.remeasured.get(item_id).map(|it| &it.remeasurement)
-    }
-
     /// An item of a contract with one price.
     pub fn item(&self, item_id: &ItemId) -> Option<&Item> {
         self.items.get(item_id)
-    }
-
-    /// The items with one price as they were written, before any was measured again.
-    fn written_items(&self) -> impl Iterator<Item = &Item> {
-        self.items.iter().map(|(item_id, it)| self.earlier_items.get(item_id).unwrap_or(it))
-    }
-
-    /// Likewise, the work that tariffs price.
-    fn written_measured(&self) -> impl Iterator<Item = &MeasuredWork> {
-        self.measured.iter().map(|(item_id, it)| self.earlier_measured.get(item_id).unwrap_or(it))
     }
 
     pub fn learn(&mut self, fact: &ReportFact) {
@@ -387,13 +336,13 @@ impl Ledger {
 
     /// Gives what each entry adds to the sums by which a ledger on disk is compared with the logs, with its company and time.
     pub fn totals(&self, mut add: impl FnMut(&str, Timestamp, &[(&'static str, u64)])) {
-        for it in self.written_items() {
+        for it in self.items.values() {
             let micros = it.amount().round_half_up(1).map_or(0, i64::unsigned_abs);
             let figures =
                 [("items", 1), ("billed_ms", it.billed_ms.0.unsigned_abs()), ("amount_micros", micros)];
             add(it.company_id.as_str(), it.occurred_at, &figures);
         }
-        for it in self.written_measured() {
+        for it in self.measured.values() {
             let measured_ms = it.spans.iter().map(|span| span.to.since(span.from).0.unsigned_abs()).sum();
             add(it.company_id.as_str(), it.began_at, &[("measured", 1), ("measured_ms", measured_ms)]);
         }
@@ -401,7 +350,6 @@ impl Ledger {
             match it.kind {
                 EntryKind::Unrated => add(it.company_id.as_str(), it.from, &[("unrated", 1)]),
                 EntryKind::Released => add(it.company_id.as_str(), it.from, &[("released", 1)]),
-                EntryKind::Remeasured => add(it.company_id.as_str(), it.from, &[("remeasured", 1)]),
                 EntryKind::Priced | EntryKind::Measured => {}
             }
         }
@@ -429,7 +377,7 @@ impl Ledger {
     }
 
     pub fn entries(&self) -> impl Iterator<Item = Entry<'_>> {
-        let priced = self.written_items().map(|it| Entry {
+        let priced = self.items.values().map(|it| Entry {
             kind: EntryKind::Priced,
             item_id: &it.item_id,
             company_id: &it.company_id,
@@ -437,7 +385,7 @@ impl Ledger {
             to: it.occurred_at,
             says: it,
         });
-        let measured = self.written_measured().map(|it| Entry {
+        let measured = self.measured.values().map(|it| Entry {
             kind: EntryKind::Measured,
             item_id: &it.item_id,
             company_id: &it.company_id,
@@ -464,15 +412,7 @@ impl Ledger {
             to: it.occurred_at,
             says: it,
         });
-        let remeasured = self.remeasured.iter().map(|(item_id, it)| Entry {
-            kind: EntryKind::Remeasured,
-            item_id,
-            company_id: &it.company_id,
-            from: it.began_at,
-            to: it.ended_at,
-            says: it,
-        });
-        priced.chain(measured).chain(unrated).chain(released).chain(remeasured)
+        priced.chain(measured).chain(unrated).chain(released)
     }
 }
 
@@ -485,8 +425,6 @@ pub enum EntryKind {
     Unrated,
     /// A decision about suspended work.
     Released,
-    /// The new times of a priced or measured item, beside its own entry.
-    Remeasured,
 }
 
 /// A ledger entry, with the keys by which a ledger on disk indexes it.
@@ -513,7 +451,7 @@ trunkline_model::canonical! {
     records {
         Item {
             item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms, billed_ms,
-            price, price_per_ms, occurred_at, causes; outage_ms
+            price, price_per_ms, occurred_at, causes; outage_ms, sliced: _
         } + { "outage_ms": (*outage_ms != Millis::ZERO).then_some(outage_ms) }
         UnratedItem { company_id, reason, causes }
         Released { company_id, charged, measured_ms, occurred_at, reason, causes }

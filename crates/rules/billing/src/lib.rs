@@ -19,7 +19,6 @@ mod measured;
 mod parts;
 mod rating;
 mod release;
-mod remeasure;
 mod segments;
 mod staff;
 mod statement;
@@ -29,6 +28,7 @@ mod terms;
 #[cfg(test)]
 mod tests;
 mod unpriced;
+mod unwritten;
 mod versions;
 mod work;
 
@@ -53,7 +53,6 @@ pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};
 pub use measured::{MeasuredItem, MeasuredWork};
 pub use rating::{amount, rate};
 pub use release::{Release, ReleaseRejection, release};
-pub use remeasure::{item_ids, unwritten};
 pub use segments::{invoiced_items, round_per_contact};
 pub use staff::{Pay, Staff};
 pub use statement::{
@@ -74,6 +73,7 @@ pub use term_results::quality_publication;
 pub use terms::Terms;
 pub use trunkline_model::vocabulary::Month;
 pub use unpriced::{Count, Unpriced, UnpricedPart, unpriced_parts};
+pub use unwritten::{item_ids, unwritten};
 pub use versions::contacts_invoiced;
 pub use work::campaign::{CountedAttempt, attempt_work};
 pub use work::message::CountedMessage;

@@ -38,6 +38,9 @@ pub struct MeasuredWork {
     pub ended_at: Timestamp,
     pub causes: Vec<EventId>,
     pub channel: Channel,
+    /// Whether its spans are work slices. The entries of earlier releases are priced as they were: their shares are divided
+    /// span by span, and an outage changes neither what counts as a contact nor what a price may charge.
+    pub sliced: bool,
     /// Set only for a cost.
     pub cost: Option<Box<PassedCost>>,
     /// Set only for a message, an attempt or an exemption.
@@ -61,6 +64,7 @@ impl MeasuredWork {
                 ended_at,
                 causes,
                 channel,
+                sliced,
             } => Some(Self {
                 item_id,
                 company_id,
@@ -74,6 +78,7 @@ impl MeasuredWork {
                 ended_at,
                 causes,
                 channel,
+                sliced,
                 cost: None,
                 piece: None,
             }),
@@ -90,6 +95,7 @@ impl MeasuredWork {
                 ended_at: occurred_at,
                 causes: Vec::new(),
                 channel: Channel::Voice,
+                sliced: false,
                 cost: Some(cost),
                 piece: None,
             }),
@@ -116,6 +122,7 @@ impl MeasuredWork {
                 ended_at: occurred_at,
                 causes,
                 channel,
+                sliced: false,
                 cost: None,
                 piece: Some(Piece::Message(CountedMessage { author, first_reply })),
             }),
@@ -140,6 +147,7 @@ impl MeasuredWork {
                 ended_at,
                 causes,
                 channel: Channel::Voice,
+                sliced: false,
                 cost: None,
                 piece: Some(Piece::Exemption(result)),
             }),
@@ -167,6 +175,7 @@ impl MeasuredWork {
                 ended_at: occurred_at,
                 causes,
                 channel: Channel::Voice,
+                sliced: false,
                 cost: None,
                 piece: Some(Piece::Attempt(CountedAttempt { first_attempt, first_reached, first_result })),
             }),
@@ -179,13 +188,14 @@ impl MeasuredWork {
     pub(super) fn only_rang(&self) -> bool {
         let has = |activity: Activity| self.spans.iter().any(|it| it.activity == activity);
         self.spans.iter().any(|it| it.activity == Activity::Ring && it.to > self.began_at)
-            || has(Activity::Lost)
+            || self.sliced
+                && has(Activity::Lost)
                 && ![Activity::Talk, Activity::Hold, Activity::Consultation].into_iter().any(has)
     }
 
     /// The start of its time. Ringing precedes `began_at`.
     pub(super) fn starts_at(&self) -> Timestamp {
-        self.spans.first().map_or(self.began_at, |it| it.from.min(self.began_at))
+        self.spans.first().filter(|_| self.sliced).map_or(self.began_at, |it| it.from.min(self.began_at))
     }
 
     /// Whether the agent lost the contact in an outage.
@@ -196,7 +206,7 @@ impl MeasuredWork {
             .rev()
             .take_while(|it| matches!(it.activity, Activity::WrapUp | Activity::Lost))
             .last();
-        self.agent_id.is_some() && last.is_some_and(|it| it.activity == Activity::Lost)
+        self.sliced && self.agent_id.is_some() && last.is_some_and(|it| it.activity == Activity::Lost)
     }
 
     fn whole_ms(&self) -> Millis {
@@ -229,6 +239,7 @@ impl MeasuredWork {
             queue_id: self.queue_id.clone(),
             wrap_up_code: self.wrap_up_code.clone(),
             spans: self.spans.clone(),
+            sliced: self.sliced,
         }
     }
 }
@@ -393,8 +404,7 @@ impl Charged<'_> {
                 items.extend(charge.portions.iter().map(|it| self.item(price, work, it)));
                 if price.measure.timed() {
                     let line_ids = items[first..].iter().map(|it| it.line_id.clone());
-                    let breakdown =
-                        Arc::new(Breakdown::new(price, &work.spans, self.period, charge, line_ids));
+                    let breakdown = Arc::new(Breakdown::new(price, work, self.period, charge, line_ids));
                     items[first..].iter_mut().for_each(|it| it.breakdown = Some(breakdown.clone()));
                 }
             }
@@ -452,7 +462,7 @@ trunkline_model::canonical! {
     records {
         MeasuredWork {
             item_id, company_id, contact_id, agent_id, session_id, queue_id, wrap_up_code, spans, began_at, ended_at, causes;
-            channel, cost, piece
+            channel, sliced: _, cost, piece
         } + {
             "channel": (*channel != Channel::Voice).then_some(channel),
             "cost": cost.as_ref(),

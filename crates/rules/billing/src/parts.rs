@@ -27,7 +27,7 @@ pub(super) struct Part<'a> {
 }
 
 /// The window of a whole piece of work.
-pub(super) const ALL_TIME: Window = (Timestamp(i64::MIN), Timestamp(i64::MAX));
+const ALL_TIME: Window = (Timestamp(i64::MIN), Timestamp(i64::MAX));
 
 /// A part before it is known whether another one follows.
 struct Cut<'a> {

@@ -58,7 +58,7 @@ pub fn rate(terms: &Terms, work: &Work) -> Vec<BillingFact> {
 }
 
 /// The billed time of parts that are rounded once. The last one that has any time carries what that adds.
-pub(super) fn billed_parts(contract: &Contract, mut parts: Vec<Millis>) -> Vec<Millis> {
+fn billed_parts(contract: &Contract, mut parts: Vec<Millis>) -> Vec<Millis> {
     let total = parts.iter().copied().sum();
     if let Some(last) = parts.iter_mut().rfind(|it| **it > Millis::ZERO) {
         *last = *last + (billed(total, contract.first_increment_ms, contract.increment_ms) - total);
@@ -79,6 +79,7 @@ fn rated(work: &Work, unit: UsageUnit, part: &Part<'_>, billed_ms: Millis) -> Bi
         measured_ms: part.measured,
         billed_ms,
         outage_ms: work.outage(part.window),
+        sliced: true,
         price: part.contract.price,
         price_per_ms: part.contract.price_per_ms,
         occurred_at: part.occurred_at,
@@ -147,6 +148,7 @@ fn measured(terms: &Terms, work: &Work, part: &Part<'_>) -> Option<BillingFact> 
         ended_at,
         causes: work.causes.clone(),
         channel: work.channel,
+        sliced: true,
     })
 }
 
@@ -154,12 +156,7 @@ fn measured(terms: &Terms, work: &Work, part: &Part<'_>) -> Option<BillingFact> 
 ///
 /// Connected work begins with its conversation. Other work begins before the end of its ringing, which is how the entry shows that
 /// it served no customer.
-pub(super) fn dates(
-    work: &Work,
-    spans: &[WorkSpan],
-    from: Timestamp,
-    to: Timestamp,
-) -> (Timestamp, Timestamp) {
+fn dates(work: &Work, spans: &[WorkSpan], from: Timestamp, to: Timestamp) -> (Timestamp, Timestamp) {
     let to = spans.last().filter(|_| to == work.ended_at).map_or(to, |it| it.to.max(to));
     let began_at = match (work.connected_at, spans.iter().rfind(|it| it.activity == Activity::Ring)) {
         (Some(at), _) if at <= to && (from == work.began_at || from < at) => at,

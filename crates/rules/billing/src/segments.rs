@@ -95,7 +95,9 @@ pub(super) fn usage_by_contact(
 fn continues(work: &MeasuredWork, items: &[&Item], priced_per: PricedPer) -> bool {
     let offer = |item_id: &ItemId| item_id.as_str().split_once('-').map(|(_, name)| name.to_owned());
     let same = |it: &Item| priced_per == PricedPer::Contact || offer(&it.item_id) == offer(&work.item_id);
-    work.agent_id.is_some() && items.iter().any(|it| it.occurred_at <= work.began_at && same(it))
+    work.sliced
+        && work.agent_id.is_some()
+        && items.iter().any(|it| it.occurred_at <= work.began_at && same(it))
 }
 
 /// Each segment alone, except that an agent who takes a contact over after an outage continues the interrupted segment.
@@ -176,9 +178,9 @@ fn agent_segment(work: &MeasuredWork, earlier: &ContactHistory) -> Option<AgentS
         None => AgentRole::FirstHandler,
         Some(_) if !called_in => AgentRole::BlindTransfer,
         Some(handler)
-            if handler
-                .ended_at
-                .is_some_and(|at| Some(at) <= joined_at || at + RELEASE_SKEW_MAX < ended_at) =>
+            if handler.ended_at.is_some_and(|at| {
+                (work.sliced && Some(at) <= joined_at) || at + RELEASE_SKEW_MAX < ended_at
+            }) =>
         {
             AgentRole::WarmTransfer
         }
@@ -222,6 +224,7 @@ pub fn invoiced_items<'a>(
 /// Rounds the time of each contact once. `items` has all items of its contacts, in any order.
 pub fn round_per_contact(terms: &Terms, items: &mut [Cow<'_, Item>]) {
     let contract = |item: &Item| terms.contract(&item.contract_id, item.contract_version);
+    let timed = |item: &Item| item.measured_ms > Millis::ZERO || !item.sliced;
     let mut contacts: BTreeMap<(&ContactId, &ContractId), Vec<usize>> = BTreeMap::new();
     for (index, item) in items.iter().enumerate() {
         let per_contact = contract(item).is_some_and(|it| it.priced_per == PricedPer::Contact);
@@ -233,15 +236,14 @@ pub fn round_per_contact(terms: &Terms, items: &mut [Cow<'_, Item>]) {
     for mut indexes in contacts {
         indexes.sort_by_key(|&index| (items[index].occurred_at, items[index].item_id.clone()));
         let segments = || indexes.iter().map(|&index| &*items[index]);
-        let timed = segments().filter(|it| it.measured_ms > Millis::ZERO);
-        let first = timed.min_by_key(|it| it.occurred_at - it.measured_ms - it.outage_ms);
+        let first =
+            segments().filter(|it| timed(it)).min_by_key(|it| it.occurred_at - it.measured_ms - it.outage_ms);
         let Some(version) = first.and_then(contract) else { continue };
         let total = segments().map(|it| it.measured_ms).sum();
         let mut added = billed(total, version.first_increment_ms, version.increment_ms) - total;
         for &index in indexes.iter().rev() {
             let item = items[index].to_mut();
-            let carried =
-                if item.measured_ms > Millis::ZERO { std::mem::take(&mut added) } else { Millis::ZERO };
+            let carried = if timed(item) { std::mem::take(&mut added) } else { Millis::ZERO };
             item.billed_ms = item.measured_ms + carried;
         }
     }

@@ -19,7 +19,7 @@ use trunkline_model::vocabulary::{
 /// The version of the rules by which a month is added up. Issued invoices pin it, and those of the first rules name none. It
 /// rises with every change that can give the same work another amount: invoiced months are then added up again, and each
 /// difference becomes a correction.
-pub(super) const RULES: &str = "rules/3";
+pub(super) const RULES: &str = "rules/2";
 
 /// A time later than any other.
 const FOR_EVER: Timestamp = Timestamp(i64::MAX);

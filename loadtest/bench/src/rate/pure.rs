@@ -155,6 +155,7 @@ fn usage(count: u64) -> Vec<Usage> {
             queue_id: None,
             wrap_up_code: String::new(),
             spans: vec![WorkSpan::new(Activity::Talk, from, from + Millis(talked))],
+            sliced: true,
         }
     };
     (0..count).map(one).collect()

@@ -1,7 +1,6 @@
 //! The items behind an invoice, in pages.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -11,11 +10,11 @@ use trunkline_billing_api::v1::{
     BilledPart, FreeTime, ItemBreakdown, ListRatedItemsRequest, ListRatedItemsResponse, RatedItem,
 };
 use trunkline_billing_rules::{
-    Breakdown, Document, InvoiceError, Item, Ledger, MeasuredItem, MeasuredWork, Month, Terms,
-    invoiced_items, issued_ledger, issued_terms, measured_items_of, unreproducible_lines,
+    Breakdown, Document, InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items,
+    issued_ledger, issued_terms, measured_items_of, unreproducible_lines,
 };
 use trunkline_model::vocabulary::{CompanyId, ContactId, InvoiceId, ItemId};
-use trunkline_proto::convert::{counted_span, remeasurement};
+use trunkline_proto::convert::counted_span;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
@@ -91,7 +90,6 @@ pub(super) async fn list(
             let items = bills.ask(move |store, terms| {
                 let docs = store.company_documents(&company_id)?;
                 let invoice = match &source {
-                    ItemSource::Month if filter.remeasured => None,
                     ItemSource::Month => docs.documents.invoice_of(&company_id, &present.month.to_string()),
                     ItemSource::Preview => None,
                     ItemSource::Invoice(invoice_id) => docs.documents.get(&company_id, invoice_id),
@@ -103,8 +101,7 @@ pub(super) async fn list(
                 }
                 let ledger = invoice.map_or(Cow::Borrowed(&past), |it| issued_ledger(&past, it));
                 let books = [&*ledger, &present.going_on];
-                let items = all(&terms, &books, &company_id, present.month, &filter, contact_id.as_ref());
-                Ok(items.map(|items| with_remeasurements(items, &past, filter.remeasured)))
+                Ok(all(&terms, &books, &company_id, present.month, &filter, contact_id.as_ref()))
             });
             Arc::new(items.await?)
         }
@@ -199,25 +196,8 @@ fn all(
     let measured = measured_items_of(terms, books, company_id, month).map_err(|error| refused(&error))?;
     let measured = measured.iter().filter(|it| wanted(&it.line_id, &it.work.contact_id, &it.work.item_id));
     let mut items: Vec<RatedItem> = priced.chain(measured.map(|it| measured_answer(it, detailed))).collect();
-    if request.remeasured {
-        let charged: BTreeSet<String> = items.iter().map(|it| it.item_id.clone()).collect();
-        let work = books.iter().flat_map(|it| it.measured_in(company_id, from, to));
-        let free = work
-            .filter(|it| wanted("", &it.contact_id, &it.item_id) && !charged.contains(it.item_id.as_str()));
-        items.extend(free.map(free_answer));
-    }
     items.sort_by(|left, right| key(left).cmp(&key(right)));
     Ok(items)
-}
-
-/// Says of each item whether its work was measured again; with `only`, leaves out the others.
-fn with_remeasurements(mut items: Vec<RatedItem>, ledger: &Ledger, only: bool) -> Vec<RatedItem> {
-    for item in &mut items {
-        let found = ItemId::parse(&item.item_id).ok().and_then(|it| ledger.remeasurement(&it));
-        item.remeasurement = found.and_then(remeasurement);
-    }
-    items.retain(|it| !only || it.remeasurement.is_some());
-    items
 }
 
 fn priced_answer(item: &Item) -> RatedItem {
@@ -233,31 +213,22 @@ fn priced_answer(item: &Item) -> RatedItem {
         cause_event_ids: item.causes.iter().map(ToString::to_string).collect(),
         exact_amount: format!("{}/{}", amount.numerator(), amount.denominator()),
         breakdown: None,
-        remeasurement: None,
-    }
-}
-
-/// The item of work that no price charges.
-fn free_answer(work: &MeasuredWork) -> RatedItem {
-    RatedItem {
-        item_id: work.item_id.to_string(),
-        contact_id: work.contact_id.as_ref().map(ToString::to_string).unwrap_or_default(),
-        agent_id: work.agent_id.as_ref().map(ToString::to_string).unwrap_or_default(),
-        occurred_at_ms: work.ended_at.0,
-        cause_event_ids: work.causes.iter().map(ToString::to_string).collect(),
-        exact_amount: "0/1".to_owned(),
-        ..RatedItem::default()
     }
 }
 
 fn measured_answer(item: &MeasuredItem<'_>, detailed: bool) -> RatedItem {
+    let work = item.work;
     RatedItem {
+        item_id: work.item_id.to_string(),
         line_id: item.line_id.clone(),
+        contact_id: work.contact_id.as_ref().map(ToString::to_string).unwrap_or_default(),
+        agent_id: work.agent_id.as_ref().map(ToString::to_string).unwrap_or_default(),
+        occurred_at_ms: work.ended_at.0,
+        cause_event_ids: work.causes.iter().map(ToString::to_string).collect(),
         measured_ms: item.measured_ms().0,
         billed_ms: item.billed_ms.0,
         exact_amount: format!("{}/{}", item.amount.numerator(), item.amount.denominator()),
         breakdown: item.breakdown.as_deref().filter(|_| detailed).map(breakdown_answer),
-        ..free_answer(item.work)
     }
 }
 

@@ -55,7 +55,6 @@ mod tests {
             cause_event_ids: vec!["evt_1".into(), "evt_2".into()],
             exact_amount: "1000000/3".into(),
             breakdown: None,
-            remeasurement: None,
         };
         expect![[r#"
             itm_t-c2,"ctr_aurora/1/sales, first",ctc_c2,agt_anna,2026-01-01T09:02:11Z,31000,36000,0.333333333,EUR,evt_1 evt_2,"'=Sales, first"

@@ -13,9 +13,7 @@ use super::documents::put_document;
 use super::read::read_position;
 use super::rows::{fact_of, fact_row, state_of, state_row};
 use super::settled::unsettle;
-use super::tables::{
-    COMPANIES, FIGURES, ITEMS, Key, MARKS, META, TOTALS_KEY, index_key, number_of, table_of,
-};
+use super::tables::{COMPANIES, FIGURES, ITEMS, Key, MARKS, META, TOTALS_KEY, number_of, table_of};
 use super::waiting::UnpricedTables;
 use super::{Store, StoreError, Waiting, bad_row, failed};
 
@@ -249,13 +247,12 @@ impl<'t> LedgerTransaction<'t> {
 
     fn put(&mut self, entry: &Entry<'_>, recorded: &Recorded<BillingFact>) -> Result<(), StoreError> {
         let item_id = entry.item_id.as_str();
-        let key = index_key(entry.kind, item_id);
-        let before = self.items.get(&*key).map_err(failed("read"))?.map(|it| it.value());
+        let before = self.items.get(item_id).map_err(failed("read"))?.map(|it| it.value());
         let is = |kind: EntryKind| before.is_some_and(|it| it.0 == number_of(kind));
         let priced = is(EntryKind::Priced) || is(EntryKind::Measured);
         let taken = match entry.kind {
             EntryKind::Priced | EntryKind::Measured => priced,
-            EntryKind::Unrated | EntryKind::Remeasured => before.is_some(),
+            EntryKind::Unrated => before.is_some(),
             EntryKind::Released => priced || is(EntryKind::Released),
         };
         if taken {
@@ -278,12 +275,12 @@ impl<'t> LedgerTransaction<'t> {
             entry_table.insert(place, fact_row(recorded).as_slice()).map_err(failed("write"))?;
         }
         let found = (number_of(entry.kind), number, entry.from.0);
-        self.items.insert(&*key, found).map_err(failed("write"))?;
+        self.items.insert(item_id, found).map_err(failed("write"))?;
         self.totals.entries.add(&entry.hash());
         match entry.kind {
             EntryKind::Priced | EntryKind::Measured => self.totals.item_count += 1,
             EntryKind::Unrated => self.totals.unrated_count += 1,
-            EntryKind::Released | EntryKind::Remeasured => {}
+            EntryKind::Released => {}
         }
         Ok(())
     }

@@ -11,7 +11,7 @@ use trunkline_runtime_host::sources::{Mark, Marks};
 
 use super::enter::{CompanyState, Totals, mark_name, totals_of};
 use super::rows::{RowError, fact_of, state_of};
-use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, index_key, number_of, table_of};
+use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, number_of, table_of};
 use super::{ReadPosition, Store, StoreError, bad_row, failed};
 
 impl Store {
@@ -44,8 +44,7 @@ impl Store {
         let (from, to) = (reach.0.0, reach.1.0);
         for kind in KINDS {
             // Measured work is indexed by its start, and may extend into the range from before it.
-            let by_start = matches!(kind, EntryKind::Measured | EntryKind::Remeasured);
-            let from = if by_start { from.saturating_sub(known.longest) } else { from };
+            let from = if kind == EntryKind::Measured { from.saturating_sub(known.longest) } else { from };
             let entries = read.open_table(table_of(kind)).map_err(failed("read"))?;
             for row in
                 entries.range((known.number, from, "")..(known.number, to, "")).map_err(failed("read"))?
@@ -77,13 +76,11 @@ impl Store {
         }
         let mut ledger = Ledger::default();
         for item_id in item_ids {
-            for kind in [EntryKind::Priced, EntryKind::Remeasured] {
-                let place = items.get(&*index_key(kind, item_id.as_str())).map_err(failed("read"))?;
-                let Some((number, company, at)) = place.map(|it| it.value()) else { break };
-                let Some(table) = tables.get(&number) else { continue };
-                if let Some(row) = table.get((company, at, item_id.as_str())).map_err(failed("read"))? {
-                    ledger.fold(&fact_of::<BillingFact>(row.value()).map_err(bad_row(&item_id))?);
-                }
+            let place = items.get(item_id.as_str()).map_err(failed("read"))?;
+            let Some((number, company, at)) = place.map(|it| it.value()) else { continue };
+            let Some(table) = tables.get(&number) else { continue };
+            if let Some(row) = table.get((company, at, item_id.as_str())).map_err(failed("read"))? {
+                ledger.fold(&fact_of::<BillingFact>(row.value()).map_err(bad_row(&item_id))?);
             }
         }
         Ok(ledger)

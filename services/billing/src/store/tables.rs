@@ -1,7 +1,5 @@
 //! The tables of the store.
 
-use std::borrow::Cow;
-
 use redb::{TableDefinition, TableError, WriteTransaction};
 use trunkline_billing_rules::EntryKind;
 pub use trunkline_runtime_host::store::META;
@@ -26,8 +24,7 @@ const PRICED: BytesTable = TableDefinition::new("priced");
 const MEASURED: BytesTable = TableDefinition::new("measured");
 const UNRATED: BytesTable = TableDefinition::new("unrated");
 const RELEASED: BytesTable = TableDefinition::new("released");
-const REMEASURED: BytesTable = TableDefinition::new("remeasured");
-/// Where the entry of an item is, by [`index_key`]: kind, company, time.
+/// Where the entry of an item is: kind, company, time.
 pub const ITEMS: TableDefinition<&str, (u8, u32, i64)> = TableDefinition::new("items");
 
 /// Work that is suspended, by its end.
@@ -56,13 +53,12 @@ pub const fn table_of(kind: EntryKind) -> BytesTable {
         EntryKind::Measured => MEASURED,
         EntryKind::Unrated => UNRATED,
         EntryKind::Released => RELEASED,
-        EntryKind::Remeasured => REMEASURED,
     }
 }
 
 /// Every kind, in the order in which a ledger takes them.
-pub const KINDS: [EntryKind; 5] =
-    [EntryKind::Released, EntryKind::Unrated, EntryKind::Priced, EntryKind::Measured, EntryKind::Remeasured];
+pub const KINDS: [EntryKind; 4] =
+    [EntryKind::Released, EntryKind::Unrated, EntryKind::Priced, EntryKind::Measured];
 
 /// The number that stands for a kind in [`ITEMS`].
 pub const fn number_of(kind: EntryKind) -> u8 {
@@ -71,13 +67,7 @@ pub const fn number_of(kind: EntryKind) -> u8 {
         EntryKind::Measured => 2,
         EntryKind::Unrated => 3,
         EntryKind::Released => 4,
-        EntryKind::Remeasured => 5,
     }
-}
-
-/// The key of an entry in [`ITEMS`]. The new times of an item are an entry beside the item's own.
-pub fn index_key(kind: EntryKind, item_id: &str) -> Cow<'_, str> {
-    if kind == EntryKind::Remeasured { format!("{item_id}/remeasured").into() } else { item_id.into() }
 }
 
 #[derive(Debug)]
@@ -86,7 +76,7 @@ pub struct LedgerSchema;
 impl Schema for LedgerSchema {
     const NAME: &'static str = "ledger's store";
     /// Version 2: the lines of settled months have their details.
-    /// Version 3: open and unpriced work is measured in work slices, and items can be measured again.
+    /// Version 3: open and unpriced work is measured in work slices, and the files of documents are stored.
     const VERSION: u8 = 3;
     const VERSION_READ_MIN: u8 = 1;
 
@@ -107,7 +97,7 @@ impl Schema for LedgerSchema {
     }
 
     /// Empties what an older program computed by its own rules and saved in another form: the cache of settled months, and open
-    /// and unpriced work. The owner then reads its inputs from their start, and so finds the items to measure again.
+    /// and unpriced work. The owner then reads its inputs from their start.
     fn adapt_outdated(write: &WriteTransaction) -> Result<(), TableError> {
         write.delete_table(SETTLED)?;
         write.delete_table(OPEN_WORK)?;

@@ -43,6 +43,7 @@ fn fact(kind: u8, n: u8, hours: i64) -> (i64, BillingFact) {
             price: euros("1"),
             price_per_ms: Millis(60_000),
             occurred_at: from,
+            sliced: true,
             causes: Vec::new(),
         },
         1 => BillingFact::WorkMeasured {
@@ -56,6 +57,7 @@ fn fact(kind: u8, n: u8, hours: i64) -> (i64, BillingFact) {
             spans: vec![WorkSpan::new(Activity::Talk, from, to)],
             began_at: from,
             ended_at: to,
+            sliced: true,
             causes: Vec::new(),
             channel: Channel::Voice,
         },
@@ -226,7 +228,7 @@ fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months_and_open_
         store.begin_settling(&company(0), "2026-03", (Timestamp(0), Timestamp(at)), &definitions).unwrap();
     store.settle(&settling, Vec::new()).unwrap();
     let as_version_1 = store.write(|write| {
-        write.delete_table(tables::table_of(trunkline_billing_rules::EntryKind::Remeasured)).unwrap();
+        write.delete_table(tables::FILES).unwrap();
         write.open_table(tables::OPEN_WORK).unwrap().insert("0", b"of another form".as_slice()).unwrap();
         write
             .open_table(tables::META)

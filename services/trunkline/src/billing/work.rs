@@ -2,8 +2,8 @@
 
 use clap::{Args, Subcommand};
 use trunkline_billing_api::v1::{
-    GetWorkBalanceRequest, GetWorkBalanceResponse, ListRatedItemsRequest, ListSuspendedWorkRequest,
-    MeasureRule, RatedItem, ReleaseWorkRequest, SuspendedWork, WorkFate,
+    GetWorkBalanceRequest, GetWorkBalanceResponse, ListSuspendedWorkRequest, ReleaseWorkRequest,
+    SuspendedWork, WorkFate,
 };
 
 use crate::Failure;
@@ -34,19 +34,6 @@ enum Action {
     Suspended(Suspended),
     /// Charge a suspended piece of work for the time that it took, or make it free.
     Release(Release),
-    /// List the work of a month that was measured again under corrected rules, with its time before and after.
-    Remeasured(Remeasured),
-}
-
-#[derive(Args)]
-struct Remeasured {
-    /// The company, `cmp_…`.
-    company: String,
-    /// The month, as 2026-12; this one when absent.
-    #[arg(default_value = "")]
-    month: String,
-    #[command(flatten)]
-    server: Server,
 }
 
 #[derive(Args)]
@@ -86,7 +73,6 @@ pub(crate) async fn run(args: WorkArgs) -> Result<(), Failure> {
     match args.action {
         Some(Action::Suspended(it)) => return it.run().await,
         Some(Action::Release(it)) => return it.run().await,
-        Some(Action::Remeasured(it)) => return it.run().await,
         None => {}
     }
     let company = args.company.expect("clap asks for it where there is no action");
@@ -171,63 +157,6 @@ fn suspended(work: &[SuspendedWork]) -> String {
     table::render(&head, &work.iter().map(row).collect::<Vec<_>>())
 }
 
-impl Remeasured {
-    async fn run(self) -> Result<(), Failure> {
-        let mut billing = Billing::find(&self.server)?;
-        let (mut all, mut page_token) = (Vec::new(), String::new());
-        loop {
-            let request = ListRatedItemsRequest {
-                company_id: self.company.clone(),
-                month: self.month.clone(),
-                remeasured: true,
-                page_size: PAGE_SIZE,
-                page_token,
-                ..ListRatedItemsRequest::default()
-            };
-            let answer = billing.client.list_rated_items(request).await;
-            let page = answer.map_err(|status| billing.refused(&status))?.into_inner();
-            all.extend(page.items);
-            page_token = page.next_page_token;
-            if page_token.is_empty() {
-                break;
-            }
-        }
-        print!("{}", remeasured(all));
-        Ok(())
-    }
-}
-
-fn remeasured(mut items: Vec<RatedItem>) -> String {
-    // Work with several prices has an item for each.
-    items.dedup_by(|next, one| next.item_id == one.item_id);
-    let rule = |rule: MeasureRule| match rule {
-        MeasureRule::Ringing => "ringing is no talk",
-        MeasureRule::Outage => "an outage is free",
-        MeasureRule::Sharing => "a call takes all of its agent's time",
-        MeasureRule::Conversation => "the conversation counts as in reports",
-        MeasureRule::Unspecified => "unknown",
-    };
-    let row = |item: &RatedItem| {
-        let it = item.remeasurement.as_ref()?;
-        let at = jiff::Timestamp::from_millisecond(it.remeasured_at_ms).map(|it| it.to_string());
-        let rules = it.rules().map(rule).collect::<Vec<_>>().join("; ");
-        let (item_id, contact_id) = (item.item_id.clone(), item.contact_id.clone());
-        Some(vec![
-            item_id,
-            contact_id,
-            span(it.earlier_ms),
-            span(it.measured_ms),
-            at.unwrap_or_default(),
-            rules,
-        ])
-    };
-    let rows: Vec<Vec<String>> = items.iter().filter_map(row).collect();
-    if rows.is_empty() {
-        return "nothing was measured again\n".to_owned();
-    }
-    table::render(&["item", "contact", "before", "now", "measured again", "because"], &rows)
-}
-
 fn instant(text: Option<&str>) -> Result<i64, Failure> {
     let Some(text) = text else { return Ok(0) };
     let at: jiff::Timestamp = text.parse().map_err(|_| {
@@ -259,7 +188,7 @@ impl Release {
 #[cfg(test)]
 mod tests {
     use expect_test::expect;
-    use trunkline_billing_api::v1::{Remeasurement, WorkPart};
+    use trunkline_billing_api::v1::WorkPart;
 
     use super::*;
 
@@ -293,18 +222,6 @@ mod tests {
             rounding adds 9 s to the charged time
         "#]]
         .assert_eq(&balance(&answer));
-    }
-
-    #[test]
-    fn work_that_was_measured_again_has_one_row_with_its_rules() {
-        let rules = vec![MeasureRule::Ringing.into(), MeasureRule::Outage.into()];
-        let told = Remeasurement { remeasured_at_ms: 0, rules, earlier_ms: 21_000, measured_ms: 4_000 };
-        let item =
-            RatedItem { item_id: "itm_w-1".to_owned(), remeasurement: Some(told), ..RatedItem::default() };
-        let text = remeasured(vec![item; 2]);
-        let rows: Vec<String> =
-            text.lines().skip(1).map(|it| it.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
-        assert_eq!(rows, ["itm_w-1 21 s 4 s 1970-01-01T00:00:00Z ringing is no talk; an outage is free"]);
     }
 
     #[test]

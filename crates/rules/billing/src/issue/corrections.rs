@@ -22,9 +22,6 @@ use trunkline_model::vocabulary::{CalendarId, CompanyId, Currency, Millis, Month
 /// Separates the text of a correction from its cause.
 const CAUSE_LEAD: &str = ". Cause: ";
 
-/// What `rules/3` corrects.
-const WORK_RULES: &str = "ringing is no talk; an outage is free and splits no contact; a call takes all of its agent's time; work that was missed is added";
-
 /// The total that uncancelled invoices charge for one line of a month.
 struct Charged<'a> {
     line: &'a InvoiceLine,
@@ -177,31 +174,26 @@ fn lines_by_now(books: &InvoiceInputs<'_>, invoice: &Document) -> Result<Vec<Inv
 fn cause(documents: &Documents, invoice: &Document, kind: InvoiceLineKind) -> String {
     let issued = format!("{} of {}", invoice.says.printed_number, invoice.says.issued_on);
     // The first invoice under the present rules corrects every earlier month to them.
-    let since = documents.standing(&invoice.company_id).skip_while(|it| it.invoice_id != invoice.invoice_id);
-    let pinned: Vec<&String> = since.flat_map(|it| &it.says.pinned).collect();
-    let present_rules = pinned.iter().any(|it| *it == RULES);
-    let first_rules = !pinned.iter().any(|it| it.starts_with("rules/"));
+    let mut since =
+        documents.standing(&invoice.company_id).skip_while(|it| it.invoice_id != invoice.invoice_id);
+    let present_rules = since.any(|it| it.says.pinned.iter().any(|it| it == RULES));
     let rule = match kind {
-        InvoiceLineKind::Passed => return format!("costs were recorded after {issued}"),
-        InvoiceLineKind::Fee if first_rules => "fees are prorated by contract version".to_owned(),
-        InvoiceLineKind::Fee => return format!("the contract changed after {issued}"),
-        InvoiceLineKind::Credit | InvoiceLineKind::Bonus if first_rules => {
-            "credits follow from the latest figures, unrounded, and from the whole month's charges".to_owned()
-        }
-        InvoiceLineKind::Credit | InvoiceLineKind::Bonus => {
+        InvoiceLineKind::Credit | InvoiceLineKind::Bonus if present_rules => {
             return format!("the service figures or the charges at risk changed after {issued}");
         }
+        InvoiceLineKind::Fee if present_rules => return format!("the contract changed after {issued}"),
+        InvoiceLineKind::Passed => return format!("costs were recorded after {issued}"),
         _ if present_rules => return format!("work or costs were recorded after {issued}"),
-        InvoiceLineKind::Minimum if first_rules => {
-            "the minimum is prorated by contract version and follows the corrected charges".to_owned()
+        InvoiceLineKind::Time | InvoiceLineKind::Pieces | InvoiceLineKind::Flat => {
+            "a contact counts once and at least its first increment; allowances and bands count once a month"
         }
-        InvoiceLineKind::Time | InvoiceLineKind::Pieces | InvoiceLineKind::Flat if first_rules => format!(
-            "a contact counts once and at least its first increment; allowances and bands count once a month; {WORK_RULES}"
-        ),
-        InvoiceLineKind::Time
-        | InvoiceLineKind::Pieces
-        | InvoiceLineKind::Flat
-        | InvoiceLineKind::Minimum => WORK_RULES.to_owned(),
+        InvoiceLineKind::Fee => "fees are prorated by contract version",
+        InvoiceLineKind::Minimum => {
+            "the minimum is prorated by contract version and follows the corrected charges"
+        }
+        InvoiceLineKind::Credit | InvoiceLineKind::Bonus => {
+            "credits follow from the latest figures, unrounded, and from the whole month's charges"
+        }
     };
     format!("{issued} is recomputed, with all work known by now, under a corrected rule: {rule}")
 }

@@ -25,9 +25,9 @@ pub fn issued_terms<'a>(terms: &'a Terms, invoice: &Document) -> Cow<'a, Terms> 
     terms
 }
 
-/// The ledger that gives the items of an invoice: work that was measured again after it has its earlier times.
+/// The ledger that gives the items of an invoice: a contact that became free after it is still charged.
 pub fn issued_ledger<'a>(ledger: &'a Ledger, invoice: &Document) -> Cow<'a, Ledger> {
-    ledger.measured_as_of(&invoice.company_id, invoice.says.items_sequence)
+    ledger.exempted_until(&invoice.company_id, invoice.says.items_sequence)
 }
 
 /// Why the items of an invoice cannot be compared with its lines.

@@ -3,10 +3,6 @@
 use super::rows::{EntryOrigin, EntrySubject, RowKind, RowSums};
 use trunkline_model::vocabulary::{QueueId, Timestamp};
 
-/// An earlier release measured by other facts, which lie less than this apart, in milliseconds. Billing measures an item again
-/// if it differs by more.
-const EARLIER_ITEM_MS: i64 = 1_000;
-
 /// The ledger adds what it has measured, and the report's side takes off what it expects. The rest is the residual.
 #[derive(Debug, Default)]
 pub(super) struct Account {
@@ -14,8 +10,6 @@ pub(super) struct Account {
     /// When the last of its ledger entries ended.
     pub ended_at: Option<Timestamp>,
     pub queue_id: Option<QueueId>,
-    /// How many of its items an earlier release measured.
-    pub earlier_count: i64,
     /// Why report and ledger may differ.
     pub excuse: Option<RowKind>,
     pub billed: i64,
@@ -54,16 +48,22 @@ impl Account {
         self.ended_at = self.ended_at.max(Some(ended_at));
     }
 
-    /// Writes its entries. Work that ended after `settled_until` may still be missing on one side.
-    pub fn close(self, subject: &EntrySubject, settled_until: Timestamp, sums: &mut RowSums<'_>) {
+    /// Writes its entries. Work that ended after `settled_until` may still be missing on one side. `earlier` says that an earlier
+    /// release measured some of the subject's work.
+    pub fn close(
+        self,
+        subject: &EntrySubject,
+        settled_until: Timestamp,
+        earlier: bool,
+        sums: &mut RowSums<'_>,
+    ) {
         let origin = EntryOrigin { subject, queue_id: self.queue_id.as_ref(), began_at: self.began_at };
         self.rows.iter().for_each(|(kind, quantity)| sums.add(*kind, origin, *quantity));
         sums.add(RowKind::Billed, origin, self.billed);
-        let size: i64 = self.residuals.iter().map(|(_, it)| it.abs()).sum();
         let kind = match self.excuse {
             Some(kind) => kind,
             None if self.ended_at > Some(settled_until) => RowKind::InProgress,
-            None if size < self.earlier_count * EARLIER_ITEM_MS => RowKind::EarlierRelease,
+            None if earlier => RowKind::EarlierRelease,
             None => RowKind::Unexplained,
         };
         if kind != RowKind::Unexplained {

@@ -10,7 +10,7 @@ use super::scope::{Period, PriceScope};
 use crate::invoice::{Invoice, InvoiceError, whole_invoice};
 use crate::ledger::{EntryKind, Item, Ledger};
 use crate::measured::{Charged, MeasuredWork};
-use crate::segments::invoiced_items;
+use crate::segments::{invoiced_items, with_margin};
 use crate::tariff::exempt::exempt_items;
 use crate::tariff::quantity::{Charge, Free};
 use crate::terms::Terms;
@@ -55,17 +55,7 @@ impl<'a> MonthCharges<'a> {
     }
 
     /// The accounts of all that a price has measured.
-    /// An earlier release may have measured work that ended before `earlier_until`.
-    pub fn accounts(
-        &self,
-        scope: &PriceScope<'_>,
-        suspensions: &Suspensions<'_>,
-        earlier_until: Timestamp,
-    ) -> Accounts {
-        let earlier = |item_id: &ItemId, ended_at: Timestamp| {
-            let remeasured = self.books.iter().any(|it| it.remeasurement(item_id).is_some());
-            i64::from(scope.price.measure.timed() && ended_at < earlier_until && !remeasured)
-        };
+    pub fn accounts(&self, scope: &PriceScope<'_>, suspensions: &Suspensions<'_>) -> Accounts {
         let mut accounts = Accounts::new();
         let Some(contract) = scope.contract else { return accounts };
         let items = self.items.iter().map(|it| (&**it, None));
@@ -75,7 +65,6 @@ impl<'a> MonthCharges<'a> {
             let account = accounts.entry(subject).or_default();
             account.note(None, item.occurred_at - item.measured_ms, item.occurred_at);
             account.excuse = account.excuse.or(suspensions.of_item(&item.item_id));
-            account.earlier_count += earlier(&item.item_id, item.occurred_at);
             add_item(contract, item, free, account);
         }
         let own = |it: &&Charged<'_>| {
@@ -85,16 +74,31 @@ impl<'a> MonthCharges<'a> {
         for charge in charges.flatten() {
             let find = |item_id: ItemId| self.books.iter().find_map(|it| it.measured(&item_id));
             let Some(work) = charge.usage.parse().ok().and_then(find) else { continue };
-            let agent_id = work.agent_id.as_ref().filter(|_| work.session_id.is_some());
-            let account =
-                accounts.entry(subject(work.contact_id.as_ref(), agent_id, &work.item_id)).or_default();
+            let account = accounts.entry(subject_of(work)).or_default();
             account.note(work.queue_id.as_ref(), work.began_at, work.ended_at);
             account.excuse = account.excuse.or(suspensions.of_item(&work.item_id));
-            account.earlier_count += earlier(&work.item_id, work.ended_at);
             add_charge(scope, work, charge, account);
         }
         accounts
     }
+}
+
+/// The contacts, agents and stand-bys with work in or near a month that an earlier release measured.
+pub(super) fn measured_earlier(
+    books: &[&Ledger],
+    company_id: &CompanyId,
+    month: Period,
+) -> BTreeSet<EntrySubject> {
+    let (from, to) = with_margin(month);
+    let items = books.iter().flat_map(|it| it.items_of(company_id, from, to)).filter(|it| !it.sliced);
+    let work = books.iter().flat_map(|it| it.measured_in(company_id, from, to));
+    let work = work.filter(|it| !it.sliced && it.agent_id.is_some()).map(subject_of);
+    items.map(|it| subject(it.contact_id.as_ref(), it.agent_id.as_ref(), &it.item_id)).chain(work).collect()
+}
+
+fn subject_of(work: &MeasuredWork) -> EntrySubject {
+    let agent_id = work.agent_id.as_ref().filter(|_| work.session_id.is_some());
+    subject(work.contact_id.as_ref(), agent_id, &work.item_id)
 }
 
 fn subject(contact_id: Option<&ContactId>, agent_id: Option<&AgentId>, item_id: &ItemId) -> EntrySubject {
@@ -164,7 +168,7 @@ impl<'a> Suspensions<'a> {
             let kind = match entry.kind {
                 EntryKind::Unrated => RowKind::Suspended,
                 EntryKind::Released => RowKind::Released,
-                EntryKind::Priced | EntryKind::Measured | EntryKind::Remeasured => continue,
+                EntryKind::Priced | EntryKind::Measured => continue,
             };
             all.named.insert(name(entry.item_id.as_str(), '-'), kind);
             if entry.item_id.as_str().starts_with("itm_s-") {

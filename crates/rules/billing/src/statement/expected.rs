@@ -106,6 +106,7 @@ fn pieces(scope: &PriceScope<'_>, contact: &ReportedContact, account: &mut Accou
         queue_id: Some(work.queue_id.clone()),
         wrap_up_code: result_of(scope, contact, work).to_owned(),
         spans: Vec::new(),
+        sliced: true,
     };
     let mut first = None;
     for group in priced_groups(scope, contact) {

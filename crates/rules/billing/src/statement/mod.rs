@@ -17,7 +17,7 @@ mod tests;
 use std::borrow::Cow;
 
 pub use amounts::contact_amounts;
-use charges::{MonthCharges, Suspensions};
+use charges::{MonthCharges, Suspensions, measured_earlier};
 use rows::{EntryOrigin, RowSums};
 pub use rows::{EntrySubject, RowKind, StatementEntry, StatementRow};
 use section::OpenSection;
@@ -111,7 +111,8 @@ pub fn statement(
         then.as_ref().map(|(terms, books)| MonthCharges::of(terms, books, company_id, month)).transpose()?;
 
     let suspensions = Suspensions::of(books, company_id);
-    let open = |scope| OpenSection::new(scope, inputs, (&present, issued.as_ref()), &suspensions);
+    let earlier = measured_earlier(books, company_id, inputs.report.period);
+    let open = |scope| OpenSection::new(scope, inputs, (&present, issued.as_ref()), &suspensions, &earlier);
     let mut sections: Vec<OpenSection<'_>> =
         section::scopes(&terms, inputs, &present)?.into_iter().map(open).collect();
     let (mut report, mut listed) =
@@ -243,13 +244,6 @@ fn quantities(lines: &[InvoiceLine]) -> impl Iterator<Item = (&str, Millis, u64)
 
 fn charges_work(line: &InvoiceLine) -> bool {
     line.corrected_month.is_empty() && matches!(line.kind, InvoiceLineKind::Time | InvoiceLineKind::Pieces)
-}
-
-/// Until when an earlier release may have measured a company's work. An item does not name its release, but the first invoice
-/// under the present rules shows that this one runs.
-fn earlier_release_until(documents: &Documents, company_id: &CompanyId) -> Timestamp {
-    let present = documents.standing(company_id).filter(|it| it.says.pinned.iter().any(|it| it == RULES));
-    present.map(|it| it.issued_at).min().unwrap_or(Timestamp(i64::MAX))
 }
 
 fn bounds(month: Month, zone: &str) -> Result<(Timestamp, Timestamp), InvoiceError> {

@@ -120,7 +120,7 @@ impl RowKind {
             Self::Suspended => ("suspended", "suspended until the operator decides"),
             Self::Released => ("released", "made free or set by the operator"),
             Self::InProgress => ("in_progress", "in progress, or not priced yet"),
-            Self::EarlierRelease => ("earlier_release", "measured by an earlier release, under 1 s an item"),
+            Self::EarlierRelease => ("earlier_release", "measured under earlier rules"),
             Self::Free(_) => ("free", "free"),
             Self::Rounding => ("rounding", "rounding"),
             Self::AfterIssue => ("after_issue", "recorded after the invoice; the next one corrects it"),

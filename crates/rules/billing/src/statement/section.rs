@@ -1,14 +1,12 @@
 //! Builds the section of one price: the ledger's accounts meet what reporting has counted.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::charges::{Accounts, MonthCharges, Suspensions};
 use super::rows::{EntryOrigin, EntrySubject, RowKind, RowSums, StatementEntry};
 use super::scope::{Period, PriceScope};
-use super::{
-    SectionSource, StatementInputs, StatementSection, bounds, charges_work, earlier_release_until, expected,
-};
+use super::{SectionSource, StatementInputs, StatementSection, bounds, charges_work, expected};
 use crate::invoice::InvoiceError;
 use crate::segments::with_margin;
 use crate::tariff::bill::RatingError;
@@ -23,6 +21,8 @@ pub(super) struct OpenSection<'a> {
     accounts: Accounts,
     sums: RowSums<'a>,
     settled_until: Timestamp,
+    /// The subjects with work that an earlier release measured.
+    earlier: &'a BTreeSet<EntrySubject>,
 }
 
 /// The prices that charge work in a month: those of contracts with one price, then those of tariffs.
@@ -85,22 +85,22 @@ impl<'a> OpenSection<'a> {
         inputs: &StatementInputs<'a>,
         (present, issued): (&MonthCharges<'_>, Option<&MonthCharges<'_>>),
         suspensions: &Suspensions<'_>,
+        earlier: &'a BTreeSet<EntrySubject>,
     ) -> Self {
-        let earlier_until = earlier_release_until(inputs.documents, inputs.company_id);
-        let mut accounts = present.accounts(&scope, suspensions, earlier_until);
+        let mut accounts = present.accounts(&scope, suspensions);
         if let Some(issued) = issued {
             for account in accounts.values_mut() {
                 let billed = std::mem::take(&mut account.billed);
                 account.add(RowKind::AfterIssue, -billed);
             }
-            for (subject, then) in issued.accounts(&scope, suspensions, earlier_until) {
+            for (subject, then) in issued.accounts(&scope, suspensions) {
                 let account = accounts.entry(subject).or_default();
                 account.add(RowKind::AfterIssue, then.billed);
                 (account.billed, account.began_at) = (then.billed, account.began_at.or(then.began_at));
             }
         }
         let sums = RowSums::new(scope.id(), scope.price.measure.timed(), inputs.opened);
-        Self { scope, accounts, sums, settled_until: inputs.settled_until }
+        Self { scope, accounts, sums, settled_until: inputs.settled_until, earlier }
     }
 
     /// `excuse` is why the contact may differ from the ledger.
@@ -117,7 +117,12 @@ impl<'a> OpenSection<'a> {
         (account.began_at, account.queue_id) = (origin.began_at, origin.queue_id.cloned());
         account.excuse = account.excuse.or(excuse);
         expected::of_contact(&self.scope, contact, &mut account);
-        account.close(origin.subject, self.settled_until, &mut self.sums);
+        account.close(
+            origin.subject,
+            self.settled_until,
+            self.earlier.contains(origin.subject),
+            &mut self.sums,
+        );
     }
 
     pub fn add_timesheets(
@@ -152,7 +157,7 @@ impl<'a> OpenSection<'a> {
         for (subject, mut account) in std::mem::take(&mut self.accounts) {
             let removed = of_report && account.began_at.is_some() && account.began_at < report.removed_until;
             account.excuse = account.excuse.or(removed.then_some(RowKind::Retention));
-            account.close(&subject, self.settled_until, &mut self.sums);
+            account.close(&subject, self.settled_until, self.earlier.contains(&subject), &mut self.sums);
         }
     }
 

@@ -476,7 +476,7 @@ fn work_that_one_side_lacks_is_unexplained_unless_it_is_recent_or_removed() {
 }
 
 #[test]
-fn an_earlier_release_differs_by_less_than_a_second_and_only_until_the_first_invoice() {
+fn only_work_that_an_earlier_release_measured_may_differ_from_the_report() {
     let shorter = |story: &mut Story, ms: i64| {
         let contact = story.contacts.last_mut().unwrap();
         contact.work[0].slices[3].to.0 -= ms;
@@ -485,15 +485,22 @@ fn an_earlier_release_differs_by_less_than_a_second_and_only_until_the_first_inv
         story.report.total.wrap_up_ms.0 -= ms;
     };
     let mut story = Story::new([tariff([minutes()])]);
-    shorter(story.call(FEBRUARY + 100, &[PLAIN]), 999);
-    shorter(story.call(FEBRUARY + 500, &[PLAIN]), 1_000);
-    story.call(FEBRUARY - 500, &[PLAIN]).issue(month().previous().unwrap(), |_, _| {});
+    shorter(story.call(FEBRUARY + 100, &[PLAIN]), 8_000);
+    for it in &mut story.facts {
+        if let BillingFact::WorkMeasured { sliced, .. } = &mut it.fact {
+            *sliced = false;
+        }
+    }
     shorter(story.call(MIDDLE, &[PLAIN]), 1);
     story.check(expect![[r#"
-        1/minutes: counted 238, earlier_release 0.999, unexplained 1.001, billed 240
-        unexplained: ctc_c2 que_one 1000
-        unexplained: ctc_c4 que_one 1
+        1/minutes: counted 151.999, earlier_release 8, unexplained 0.001, billed 160
+        unexplained: ctc_c2 que_one 1
     "#]]);
+    let earlier = story.statement("ctr_aurora/1/minutes/earlier_release").entries;
+    assert_eq!(
+        earlier.iter().map(|it| &it.subject).collect::<Vec<_>>(),
+        [&EntrySubject::Contact(id("ctc_c1"))]
+    );
 }
 
 #[test]
@@ -516,7 +523,7 @@ fn an_issued_invoice_differs_from_its_month_only_by_what_came_later() {
     "#]]);
     issued(|lines, pinned| {
         lines[0].billed_ms = Millis(83_000);
-        *pinned.last_mut().unwrap() = "rules/2".to_owned();
+        pinned.retain(|it| !it.starts_with("rules/"));
     })
     .check(expect![[r#"
         1/minutes: counted 80, earlier_rules 3, billed 83

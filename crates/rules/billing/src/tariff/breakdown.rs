@@ -1,8 +1,9 @@
 //! How a price turns the counted time of one piece of work into billed time.
 
+use crate::measured::MeasuredWork;
 use crate::tariff::quantity::{Charge, Free};
 use crate::tariff::usage::counts;
-use trunkline_model::facts::{Activity, Boundary, Price, WorkSpan};
+use trunkline_model::facts::{Activity, Boundary, Price};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 /// How one time price billed one piece of work: the counted time plus `rounding_ms` is the sum of `free` and `parts`.
@@ -19,15 +20,15 @@ pub struct Breakdown {
 }
 
 impl Breakdown {
-    /// The breakdown of `charge`, which `price` made of `spans` within `period`. `line_ids` are those of its portions.
+    /// The breakdown of `charge`, which `price` made of `work` within `period`. `line_ids` are those of its portions.
     pub(crate) fn new(
         price: &Price,
-        spans: &[WorkSpan],
+        work: &MeasuredWork,
         period: (Timestamp, Timestamp),
         charge: &Charge,
         line_ids: impl Iterator<Item = String>,
     ) -> Self {
-        let counted = spans.iter().filter(|it| counts(&price.activities, it.activity));
+        let counted = work.spans.iter().filter(|it| counts(&price.activities, it.activity, work.sliced));
         let counted = counted.map(|it| match price.boundary {
             Boundary::Split => (it.activity, it.from.max(period.0), it.to.min(period.1)),
             Boundary::Start => (it.activity, it.from, it.to),

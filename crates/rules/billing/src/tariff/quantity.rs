@@ -140,14 +140,25 @@ impl Charge {
 pub(crate) fn counted(price: &Price, contact: &[Usage]) -> Millis {
     let usual = Measure::ContactTime.activities();
     let activities = if price.activities.is_empty() { &usual } else { &price.activities };
-    let spans = contact.iter().flat_map(|it| &it.spans).filter(|it| counts(activities, it.activity));
-    spans.map(|it| own(price, it, it.from, it.to)).sum()
+    let of_usage = |usage: &Usage| {
+        let spans = usage.spans.iter().filter(|it| counts(activities, it.activity, usage.sliced));
+        spans.map(|it| own(price, usage, it, (it.from, it.to))).sum::<Millis>()
+    };
+    contact.iter().map(of_usage).sum()
 }
 
-/// The contact's own time between two instants of a span.
-fn own(price: &Price, span: &WorkSpan, from: Timestamp, to: Timestamp) -> Millis {
-    let share = if price.simultaneous == Simultaneous::Shared { Share::of_span(span) } else { Share::WHOLE };
-    share.of(from, to)
+/// The contact's own time between two instants of one of its spans.
+fn own(price: &Price, usage: &Usage, span: &WorkSpan, (from, to): (Timestamp, Timestamp)) -> Millis {
+    match price.simultaneous {
+        Simultaneous::Each => Share::WHOLE.of(from, to),
+        Simultaneous::Shared if usage.sliced => Share::of_span(span).of(from, to),
+        // The two divisions differ by a millisecond, which can move an invoiced contact into another increment.
+        Simultaneous::Shared => {
+            let ms = i128::from(to.since(from).0.max(0));
+            let up_to = |place: u32| ms * i128::from(place) / i128::from(span.at_once.max(1));
+            Millis(i64::try_from(up_to(span.place.saturating_add(1)) - up_to(span.place)).unwrap_or_default())
+        }
+    }
 }
 
 /// What `price` charges for the segments of one contact within `period` (from, and to exclusive): a charge for each segment
@@ -190,7 +201,7 @@ pub(crate) fn charge(
     let spans =
         segments.iter().enumerate().flat_map(|(nth, usage)| usage.spans.iter().map(move |it| (nth, it)));
     for (segment, span) in spans.filter(|(_, it)| it.from < it.to) {
-        let counts = counts(&price.activities, span.activity);
+        let counts = counts(&price.activities, span.activity, segments[segment].sliced);
         let mut cuts = match at_start {
             Some(_) => Vec::new(),
             None if counts => surcharges.changes(span.from, span.to),
@@ -214,7 +225,7 @@ pub(crate) fn charge(
                     within,
                     factor,
                     measured,
-                    own: own(price, span, from, to).0,
+                    own: own(price, segments[segment], span, (from, to)).0,
                 });
             } else if within {
                 charges[segment].measured += measured;

@@ -18,6 +18,8 @@ pub struct Usage {
     pub wrap_up_code: String,
     /// Its activity spans, in order of time.
     pub spans: Vec<WorkSpan>,
+    /// False for an entry of an earlier release: see [`MeasuredWork::sliced`](crate::MeasuredWork::sliced).
+    pub sliced: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -67,9 +69,9 @@ pub(crate) fn priced_segments<'a>(
     Some((served_at(contact).unwrap_or(segment.at), vec![segment]))
 }
 
-/// Whether a price that names `activities` counts an activity. None counts an outage, even if it names it.
-pub(crate) fn counts(activities: &[Activity], activity: Activity) -> bool {
-    activity != Activity::Lost && activities.contains(&activity)
+/// Whether a price that names `activities` counts an activity. Of `sliced` work none counts an outage, even if it names it.
+pub(crate) fn counts(activities: &[Activity], activity: Activity, sliced: bool) -> bool {
+    !(sliced && activity == Activity::Lost) && activities.contains(&activity)
 }
 
 impl Usage {
@@ -85,7 +87,7 @@ impl Usage {
             (
                 UsageKind::Contact { .. } | UsageKind::StandBy,
                 Measure::ContactTime | Measure::AutomatedTime | Measure::OverflowCalls,
-            ) => self.spans.iter().any(|it| counts(&price.activities, it.activity)),
+            ) => self.spans.iter().any(|it| counts(&price.activities, it.activity, self.sliced)),
             (UsageKind::Contact { served }, Measure::Contacts | Measure::Results) => *served,
             (UsageKind::Written, Measure::Contacts | Measure::Results | Measure::Messages) => true,
             (UsageKind::Piece(piece), measure) => piece.counts_for(measure),

@@ -35,6 +35,7 @@ fn ledger() -> Ledger {
             price: euros("0.125"),
             price_per_ms: Millis(60_000),
             occurred_at,
+            sliced: false,
             causes: causes(),
         });
     }
@@ -51,6 +52,7 @@ fn ledger() -> Ledger {
             spans: spans.to_vec(),
             began_at: occurred_at,
             ended_at: occurred_at + measured_ms,
+            sliced: false,
             causes: causes(),
             channel,
         });
@@ -229,6 +231,6 @@ fn the_digest_of_the_definitions_of_a_settled_month_is_pinned() {
     );
     assert_eq!(
         terms.digest_for(&company(), Timestamp(DAY)).to_string(),
-        "9a6d4da3d6732130cca18815c054f50a3a34b46a9456340feda8208604101ab7"
+        "22fd4025fe9e7f6b001d5c6744a02fdde885fc1afa68cbee04c175b846f7e6c0"
     );
 }

@@ -2,16 +2,17 @@ mod balance;
 mod campaigns;
 mod costs;
 mod digests;
+mod earlier;
 mod exemptions;
 mod logs;
 mod margin;
 mod messages;
 mod month;
 mod parts;
-mod remeasure;
 mod segments;
 mod slices;
 mod tariff;
+mod unwritten;
 mod versions;
 mod work;
 

@@ -113,6 +113,7 @@ impl LogWriters {
             price: euros("0.48"),
             price_per_ms: Millis(60_000),
             occurred_at: Timestamp(START + at + 35_000),
+            sliced: true,
             causes: vec![],
         };
         self.billing.write(at + 35_000, [rated]).await;

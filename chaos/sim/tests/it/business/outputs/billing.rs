@@ -56,12 +56,7 @@ impl BillingLog {
                 now = now.max(work.ended_at);
                 let consumed = [LogName::Contacts, LogName::Agents].into_iter().zip(read);
                 let consumed = consumed.map(|(log, position)| InputPosition { log, cell: Cell(0), position });
-                log.write(
-                    "billing/0",
-                    now,
-                    consumed.collect(),
-                    unwritten(&log.terms, &work, &log.ledger, now),
-                );
+                log.write("billing/0", now, consumed.collect(), unwritten(&log.terms, &work, &log.ledger));
             }
         }
         log

@@ -220,6 +220,7 @@ fn talk(name: &str, at: i64, minutes: i64) -> BillingFact {
         price: euros("1"),
         price_per_ms: Millis(60_000),
         occurred_at: Timestamp(at),
+        sliced: true,
         causes: Vec::new(),
     }
 }
@@ -237,6 +238,7 @@ fn measured(name: &str, at: i64, minutes: i64) -> BillingFact {
         spans: vec![WorkSpan::new(Activity::Talk, from, to)],
         began_at: from,
         ended_at: to,
+        sliced: true,
         causes: Vec::new(),
         channel: Channel::Voice,
     }
@@ -289,7 +291,7 @@ fn an_issued_invoice_says_everything_and_is_issued_once() {
     "#]],
     );
     let says = &invoice.says;
-    assert_eq!(says.pinned, ["ctr_aurora/1", "tzdb/2026x", "rules/3"]);
+    assert_eq!(says.pinned, ["ctr_aurora/1", "tzdb/2026x", "rules/2"]);
     assert_eq!((invoice.item_count, says.items_sequence, says.time_zone.as_str()), (2, 2, "Europe/Berlin"));
     let days: Vec<_> = says.days.iter().map(|it| (it.date.as_str(), it.amount_micros)).collect();
     assert_eq!(days, [("2026-03-02", 12_000_000), ("2026-03-04", 3_000_000)]);

@@ -35,6 +35,7 @@ fn talks(from: &str, lengths: impl IntoIterator<Item = i64>) -> Vec<Usage> {
             queue_id: None,
             wrap_up_code: String::new(),
             spans,
+            sliced: true,
         };
         from = to;
         usage

@@ -1,6 +1,5 @@
-//! The ledger of an earlier release is measured again, once, whatever becomes of the process or its store.
+//! The ledger of an earlier release keeps its items, and gets those that the release missed.
 
-use trunkline_billing_api::v1::{MeasureRule, RatedItem};
 use trunkline_model::vocabulary::{InputPosition, Position};
 use trunkline_runtime_host::store_host::StoreService;
 
@@ -13,7 +12,7 @@ fn payer() -> CompanyId {
 
 impl World {
     /// Three calls in which the customer's phone rings for 50 s and the conversation takes 30 s, with the items of an owner that
-    /// counted both.
+    /// counted both and missed the third call.
     async fn of_an_earlier_release(dir: &Path) -> Self {
         let mut world = World::new(dir).await;
         world.define(-1_000).await;
@@ -36,12 +35,14 @@ impl World {
                 measured_ms: Millis(80_000),
                 billed_ms: Millis(120_000),
                 outage_ms: Millis::ZERO,
+                sliced: false,
                 price: euros("0.62"),
                 price_per_ms: Millis(60_000),
                 occurred_at: Timestamp(START + at + 80_000),
                 causes: vec![id("evt_accepted"), id("evt_released")],
             });
         }
+        items.pop();
         let mut consumed = Vec::new();
         for log in [LogName::Contacts, LogName::Agents] {
             let position: Position = world.platform.log.end(log, Cell(0)).await.unwrap().unwrap();
@@ -53,16 +54,24 @@ impl World {
         world
     }
 
-    async fn remeasured_count(&self) -> usize {
-        self.billed().await.iter().filter(|it| matches!(it.fact, BillingFact::WorkRemeasured { .. })).count()
+    async fn assert_only_the_missed_call_is_added(&self, owned: Owned) {
+        owned.until_items(3).await;
+        let bills = BillingApi::new(owned.view.clone(), self.platform.clock.clone());
+        let line = bills.get_running_invoice(ask(&payer(), "")).await.unwrap().into_inner().lines.remove(0);
+        assert_eq!((line.item_count, line.measured_ms, line.billed_ms), (3, 190_000, 300_000));
+        assert!(
+            line.explanation.ends_with("Simultaneous contacts are each charged their full time."),
+            "{line:?}"
+        );
+        owned.kill().await;
+        assert_eq!(self.billed().await.len(), 3);
     }
 }
 
 #[tokio::test]
-async fn earlier_items_are_measured_again_once_and_listed_with_their_cause() {
+async fn earlier_items_keep_their_measure_wherever_an_owner_is_killed() {
     let dir = tempfile::tempdir().unwrap();
     let world = World::of_an_earlier_release(dir.path()).await;
-    // Each of these owners is killed at another point.
     for epoch in 2..12 {
         let owned = world.own(epoch);
         for _ in 0..epoch * epoch * 3 {
@@ -70,32 +79,7 @@ async fn earlier_items_are_measured_again_once_and_listed_with_their_cause() {
         }
         owned.kill().await;
     }
-    let owned = world.own(20);
-    owned.until_items(3).await;
-    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
-    let line = bills.get_running_invoice(ask(&payer(), "")).await.unwrap().into_inner().lines.remove(0);
-    assert_eq!((line.item_count, line.measured_ms, line.billed_ms), (3, 90_000, 180_000));
-    assert!(
-        line.explanation.ends_with("Simultaneous contacts are each charged their full time."),
-        "{line:?}"
-    );
-
-    let request =
-        ListRatedItemsRequest { company_id: payer().to_string(), remeasured: true, ..Default::default() };
-    let items = bills.list_rated_items(Request::new(request)).await.unwrap().into_inner().items;
-    let told = |item: RatedItem| {
-        let it = item.remeasurement.unwrap();
-        (it.rules().collect::<Vec<_>>(), it.earlier_ms, it.measured_ms, it.remeasured_at_ms)
-    };
-    let expected = (vec![MeasureRule::Ringing], 80_000, 30_000, START + 3_600_000);
-    assert_eq!(items.into_iter().map(told).collect::<Vec<_>>(), vec![expected; 3]);
-
-    let hash = owned.hash();
-    owned.kill().await;
-    let again = world.own(21);
-    again.until_items(3).await;
-    assert_eq!((again.hash(), world.remeasured_count().await), (hash, 3));
-    again.kill().await;
+    world.assert_only_the_missed_call_is_added(world.own(20)).await;
 }
 
 #[tokio::test]
@@ -106,10 +90,7 @@ async fn a_store_that_is_rebuilt_before_the_first_tenure_skips_no_item() {
     let view = SharedView::new(world.store("old"), health.clone(), 1);
     let path = dir.path().join("rebuilt.redb");
     HostedLedger::new(&world.platform, &view).rebuild(&path, &health).await.unwrap();
-    let owned = world.own_with(2, &Store::open(&path).unwrap());
-    owned.until_items(3).await;
-    assert_eq!(world.remeasured_count().await, 3);
-    owned.kill().await;
+    world.assert_only_the_missed_call_is_added(world.own_with(2, &Store::open(&path).unwrap())).await;
 }
 
 #[tokio::test]
