@@ -209,7 +209,8 @@ impl LoggedState {
                 .insert(agent_id.clone(), Agent { devices, sequence, ..Agent::new(agent_id, cell, at) });
         }
         for (resource, LoggedLease { mut sequence, last_at, holding }) in self.leases {
-            let renewed_at = if holding.is_some() { at.max(last_at) } else { last_at };
+            // The next holder dates the loss of its contacts by the last renewal.
+            let renewed_at = if holding.is_some() { down_since.unwrap_or(at).max(last_at) } else { last_at };
             let (kept, ended) =
                 if resource.starts_with("media/") { (holding, None) } else { (None, holding) };
             let lapsed = ended.map(|Holding { holder, epoch, .. }| AgentFact::LeaseLapsed {
@@ -217,7 +218,7 @@ impl LoggedState {
                 holder,
                 epoch,
             });
-            post(cell_of_resource(&resource), &mut sequence, renewed_at, lapsed.into_iter().collect());
+            post(cell_of_resource(&resource), &mut sequence, at.max(last_at), lapsed.into_iter().collect());
             let lease = state.leases.entry(resource).or_default();
             (lease.sequence, lease.renewed_at) = (sequence, Some(renewed_at));
             lease.holding = kept.map(|it| Holding { expires_at: now + MEDIA_LEASE_GRACE, ..it });

@@ -134,6 +134,9 @@ fn new_voters_end_what_the_log_has_open_and_go_on_above_every_old_index() {
     assert!(!logged.continued_by(new.machine.state()));
 
     let state = logged.clone().into_state(FLOOR, Timestamp(50_000), Timestamp(90_000), FEATURE_LEVEL);
+    // The backup may be hours younger than the crash. Calls that were lost in it must not last until then.
+    let renewals: Vec<_> = state.leases.values().map(|it| it.renewed_at).collect();
+    assert_eq!(renewals, [Some(Timestamp(2_000)); 2], "media's and routing's");
     for _ in 0..2 {
         new.apply(begin_history("his_b", FLOOR, Some(state.clone()))).unwrap();
     }
