@@ -25,6 +25,8 @@ pub struct HandledTotals {
     pub talk_ms: Millis,
     pub hold_ms: Millis,
     pub wrap_up_ms: Millis,
+    /// No part of the handle time.
+    pub outage_ms: Millis,
 }
 
 /// A contact as reports have it.
@@ -81,5 +83,6 @@ impl HandledTotals {
         self.talk_ms = self.talk_ms + other.talk_ms;
         self.hold_ms = self.hold_ms + other.hold_ms;
         self.wrap_up_ms = self.wrap_up_ms + other.wrap_up_ms;
+        self.outage_ms = self.outage_ms + other.outage_ms;
     }
 }

@@ -148,6 +148,7 @@ impl MonthSnapshot {
             talk_ms: work.talk_ms,
             hold_ms: work.hold_ms,
             wrap_up_ms: work.wrap_up_ms,
+            outage_ms: work.outage_ms,
         };
         Ok(api::ReportedMonth {
             from_ms: self.period.0.0,
@@ -194,6 +195,7 @@ fn totals_answer(it: &HandledTotals) -> Option<api::HandledTotals> {
         talk_ms: it.talk_ms.0,
         hold_ms: it.hold_ms.0,
         wrap_up_ms: it.wrap_up_ms.0,
+        outage_ms: it.outage_ms.0,
     })
 }
 

@@ -45,7 +45,7 @@ fn text(slices: &[ReportedSlice]) -> String {
 }
 
 fn handled(handled_count: u64, talk_ms: i64, wrap_up_ms: i64) -> Option<HandledTotals> {
-    Some(HandledTotals { handled_count, talk_ms, hold_ms: 0, wrap_up_ms })
+    Some(HandledTotals { handled_count, talk_ms, hold_ms: 0, wrap_up_ms, outage_ms: 0 })
 }
 
 #[tokio::test(flavor = "multi_thread")]

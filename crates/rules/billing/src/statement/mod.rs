@@ -29,7 +29,7 @@ use crate::segments::with_margin;
 use crate::terms::{RULES, Terms};
 use trunkline_model::facts::{InvoiceLine, InvoiceLineKind, Measure};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContractId, Currency, Millis, Month, Timestamp};
-use trunkline_work::{HandledTotals, ReportedContact, ReportedMonth, WorkActivity};
+use trunkline_work::{HandledTotals, ReportedContact, ReportedMonth};
 
 #[derive(Clone, Copy)]
 pub struct StatementInputs<'a> {
@@ -123,7 +123,6 @@ pub fn statement(
         let origin = EntryOrigin { subject: &subject, queue_id, began_at: Some(contact.arrived_at) };
         listed.merge(&contact.counted);
         add_totals(&mut report, origin, totals(&contact.counted));
-        report.add(RowKind::Outage, origin, outage_ms(&contact, inputs.report.period));
         let excuse = excuse(&contact, &suspensions, inputs.settled_until);
         sections.iter_mut().for_each(|it| it.add_contact(&contact, origin, excuse));
     }
@@ -141,7 +140,8 @@ pub fn statement(
         section.finish(&mut lines, differences, &mut entries)
     };
     let sections = sections.into_iter().map(finish).collect();
-    let report = report.finish(&TOTALS, &mut entries);
+    // An outage is shown only if there was one.
+    let report = report.finish(&TOTALS[..4], &mut entries);
     // Not by subject: the order of agents' ids would tell something about agents that the operator hides.
     entries.sort_by_key(|it| (it.began_at, it.quantity));
     Ok(Statement {
@@ -190,21 +190,22 @@ impl SectionSource {
     }
 }
 
-const TOTALS: [RowKind; 4] = [RowKind::Handled, RowKind::Talk, RowKind::Hold, RowKind::WrapUp];
+const TOTALS: [RowKind; 5] =
+    [RowKind::Handled, RowKind::Talk, RowKind::Hold, RowKind::WrapUp, RowKind::Outage];
 
 /// In the order of [`TOTALS`].
-fn totals(it: &HandledTotals) -> [i64; 4] {
-    [i64::try_from(it.handled_count).unwrap_or(i64::MAX), it.talk_ms.0, it.hold_ms.0, it.wrap_up_ms.0]
+fn totals(it: &HandledTotals) -> [i64; 5] {
+    [
+        i64::try_from(it.handled_count).unwrap_or(i64::MAX),
+        it.talk_ms.0,
+        it.hold_ms.0,
+        it.wrap_up_ms.0,
+        it.outage_ms.0,
+    ]
 }
 
-fn add_totals(report: &mut RowSums<'_>, origin: EntryOrigin<'_>, totals: [i64; 4]) {
+fn add_totals(report: &mut RowSums<'_>, origin: EntryOrigin<'_>, totals: [i64; 5]) {
     TOTALS.into_iter().zip(totals).for_each(|(kind, quantity)| report.add(kind, origin, quantity));
-}
-
-fn outage_ms(contact: &ReportedContact, (from, to): (Timestamp, Timestamp)) -> i64 {
-    let outages =
-        contact.work.iter().flat_map(|it| &it.slices).filter(|it| it.activity == WorkActivity::Outage);
-    outages.filter_map(|it| it.within(from, to)).map(|it| it.contact_ms().0).sum()
 }
 
 /// Why report and ledger may differ about a contact.

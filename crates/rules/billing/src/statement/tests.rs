@@ -127,7 +127,8 @@ impl Story {
             let heard = i64::from(!part.lost);
             let [talk_ms, hold_ms, wrap_up_ms] =
                 [part.talk * heard, part.hold * heard, part.wrap_up].map(Millis::from_secs);
-            totals.merge(&HandledTotals { handled_count: 0, talk_ms, hold_ms, wrap_up_ms });
+            let outage_ms = Millis::from_secs((part.talk + part.hold) * (1 - heard));
+            totals.merge(&HandledTotals { handled_count: 0, talk_ms, hold_ms, wrap_up_ms, outage_ms });
             rings = leaves;
         }
         logs.contacts(at(rings).0, [first.ended(ContactEndCause::Completed)]);
@@ -426,6 +427,14 @@ fn signed_in_time_starts_from_the_timesheets() {
     Story::new([tariff([team])]).session(MIDDLE, MIDDLE + 900).check(expect![[r#"
         1/team: counted 900, not_counted/paused -900, billed 0
     "#]]);
+}
+
+#[test]
+fn an_outage_over_the_end_of_a_month_stands_beside_the_report_that_counts_its_contact() {
+    let (mut story, lost) = (Story::new([tariff([minutes()])]), [Part { lost: true, ..PLAIN }]);
+    let statement = story.call(FEBRUARY - 30, &lost).call(MARCH - 10, &lost).statement("");
+    let outage = statement.report.iter().find(|it| it.kind == RowKind::Outage).unwrap();
+    assert_eq!((outage.quantity, outage.entry_count), (70_000, 1));
 }
 
 #[test]

@@ -23,9 +23,9 @@ pub fn handled_totals(
 ) -> (HandledTotals, HandledTotals) {
     let (mut counted, mut elsewhere) = (HandledTotals::default(), HandledTotals::default());
     for it in Scope::COMPANY.count(stays) {
-        let WorkTotals { handled_count, talk_ms, hold_ms, wrap_up_ms, .. } = it.work;
+        let WorkTotals { handled_count, talk_ms, hold_ms, wrap_up_ms, outage_ms, .. } = it.work;
         let totals = if (from..to).contains(&it.wait.entered_at) { &mut counted } else { &mut elsewhere };
-        totals.merge(&HandledTotals { handled_count, talk_ms, hold_ms, wrap_up_ms });
+        totals.merge(&HandledTotals { handled_count, talk_ms, hold_ms, wrap_up_ms, outage_ms });
     }
     (counted, elsewhere)
 }

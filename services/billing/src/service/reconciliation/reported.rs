@@ -133,6 +133,7 @@ fn totals(it: Option<api::HandledTotals>) -> HandledTotals {
         talk_ms: Millis(it.talk_ms),
         hold_ms: Millis(it.hold_ms),
         wrap_up_ms: Millis(it.wrap_up_ms),
+        outage_ms: Millis(it.outage_ms),
     }
 }
 
