@@ -51,15 +51,18 @@ pub fn check(history: &History) -> Vec<Violation> {
 fn rounded_once<'a>(terms: &Terms, items: impl Iterator<Item = &'a Item>) -> Vec<Violation> {
     let contract = |item: &Item| terms.contract(&item.contract_id, item.contract_version);
     let mut contacts: BTreeMap<_, Vec<&Item>> = BTreeMap::new();
-    for item in items.filter(|it| contract(it).is_some_and(|it| it.priced_per == PricedPer::Contact)) {
+    let per_contact = |item: &Item| contract(item).is_some_and(|it| it.priced_per == PricedPer::Contact);
+    // The version under which a contact began decides. Earlier releases let each item's own version decide.
+    for item in items.filter(|it| it.sliced || per_contact(it)) {
         if let Some(contact_id) = &item.contact_id {
             contacts.entry((contact_id, &item.contract_id)).or_default().push(item);
         }
     }
     let wrong =
         contacts.into_iter().filter(|(_, items)| items.len() > 1).filter_map(|((contact_id, _), items)| {
-            let timed = items.iter().filter(|it| it.measured_ms > Millis::ZERO);
-            let version = contract(timed.min_by_key(|it| it.occurred_at - it.measured_ms - it.outage_ms)?)?;
+            let timed = items.iter().filter(|it| it.measured_ms > Millis::ZERO || !it.sliced);
+            let began = timed.min_by_key(|it| it.occurred_at - it.measured_ms - it.outage_ms);
+            let version = contract(began.filter(|it| per_contact(it))?)?;
             let measured: Millis = items.iter().map(|it| it.measured_ms).sum();
             let charged: Millis = items.iter().map(|it| it.billed_ms).sum();
             let (first, next) = (version.first_increment_ms.0, version.increment_ms.0.max(1));

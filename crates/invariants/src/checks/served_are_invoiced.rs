@@ -14,7 +14,7 @@ use trunkline_model::facts::{
     Activity, BillingFact, ContactFact, Contract, FlowOutReason, Measure, Price, PricedPer, UsageUnit,
 };
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{CompanyId, ContactId, OfferId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, OfferId, Timestamp};
 use trunkline_reporting_rules::{Figures, Scope, stays};
 use trunkline_work::{Finished, WorkActivity};
 
@@ -39,6 +39,13 @@ pub fn check(history: &History) -> Vec<Violation> {
             served.entry(contact_id).or_default().push(offer_id);
         }
     }
+    let mut engaged = served.clone();
+    for seen in history.contact_facts() {
+        if let ContactFact::ConsultationBegan { contact_id, offer_id, .. } = seen.fact {
+            let offers = engaged.entry(contact_id).or_default();
+            offers.extend(Some(offer_id).filter(|it| !offers.contains(it)));
+        }
+    }
     let (invoiced, entries) = (invoice_counts(history), entries(history));
     let mut found = Vec::new();
     for record in reporting.contacts.records() {
@@ -60,7 +67,15 @@ pub fn check(history: &History) -> Vec<Violation> {
             .find(|it| !lost.contains(**it))
             .is_some_and(|it| entries.offers.contains(name(it.as_str(), '_')));
         let at_least = usize::from(first_priced && contracts.iter().all(|it| counts_every_contact(it)));
-        let at_most: usize = contracts.iter().map(|it| count_max(it, offers.len())).sum();
+        let agent_counts = (offers.len(), engaged.get(contact_id).map_or(0, Vec::len));
+        // The version under which a contact began decides, and may have been replaced since.
+        let first = |it: &Contract| {
+            let at_start = terms.contracts_in(company_id, entries.from, entries.from + Millis(1));
+            at_start.into_iter().find(|first| first.contract_id == it.contract_id)
+        };
+        let of_contract =
+            |it: &&Contract| first(it).into_iter().chain([*it]).map(|it| count_max(it, agent_counts)).max();
+        let at_most: usize = contracts.iter().filter_map(of_contract).sum();
         let count = invoiced.get(contact_id).copied().unwrap_or_default();
         let at_most = at_most.max(usize::from(entries.predate_the_rule(&record.history)));
         if !contracts.is_empty() && !(at_least..=at_most).contains(&count) {
@@ -173,11 +188,15 @@ fn counts_every_contact(contract: &Contract) -> bool {
     prices.is_empty() || prices.iter().any(|it| it.queues.is_empty() && it.wrap_up_codes.is_empty())
 }
 
-/// How often a contract may count a contact that so many agents were connected to.
-fn count_max(contract: &Contract, agent_count: usize) -> usize {
+/// How often a contract may count a contact that `agent_count` agents were connected to. `engaged_count` has the consulted
+/// colleagues too.
+fn count_max(contract: &Contract, (agent_count, engaged_count): (usize, usize)) -> usize {
     let per_price = match contract.priced_per {
         // One price for work time counts no contacts: it has an item for each answer of an agent, also if the customer did not answer.
-        _ if contract.tariff.is_none() && contract.unit == UsageUnit::WorkTime => agent_count.max(1),
+        _ if contract.tariff.is_none() && contract.unit == UsageUnit::WorkTime => match contract.priced_per {
+            PricedPer::Contact => agent_count.max(1),
+            PricedPer::Segment => engaged_count.max(1),
+        },
         PricedPer::Contact => agent_count.min(1),
         PricedPer::Segment => agent_count,
     };

@@ -9,5 +9,6 @@ mod planted_campaigns;
 mod planted_oversight;
 mod planted_statements;
 mod priced_as_modelled;
+mod segments;
 mod transfers;
 mod work_seconds;

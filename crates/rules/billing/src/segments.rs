@@ -203,7 +203,7 @@ fn agent_segment(work: &MeasuredWork, earlier: &ContactHistory) -> Option<AgentS
 /// The items of a company's one-price contracts that end in `from..to`, as they are invoiced. Those of exempt contacts are left out.
 ///
 /// The ledger rounds each segment alone. Here the time of a contact is rounded once, by the increments of the version under
-/// which it began, and its last item with any time carries what that adds. Items of a version with `priced_per: segment` stay as they are.
+/// which it began, and its last item with any time carries what that adds. If that version has `priced_per: segment`, the items stay as they are.
 pub fn invoiced_items<'a>(
     terms: &Terms,
     books: &[&'a Ledger],
@@ -228,7 +228,7 @@ pub fn round_per_contact(terms: &Terms, items: &mut [Cow<'_, Item>]) {
     let mut contacts: BTreeMap<(&ContactId, &ContractId), Vec<usize>> = BTreeMap::new();
     for (index, item) in items.iter().enumerate() {
         let per_contact = contract(item).is_some_and(|it| it.priced_per == PricedPer::Contact);
-        if let Some(contact_id) = item.contact_id.as_ref().filter(|_| per_contact) {
+        if let Some(contact_id) = item.contact_id.as_ref().filter(|_| per_contact || item.sliced) {
             contacts.entry((contact_id, &item.contract_id)).or_default().push(index);
         }
     }
@@ -238,7 +238,9 @@ pub fn round_per_contact(terms: &Terms, items: &mut [Cow<'_, Item>]) {
         let segments = || indexes.iter().map(|&index| &*items[index]);
         let first =
             segments().filter(|it| timed(it)).min_by_key(|it| it.occurred_at - it.measured_ms - it.outage_ms);
-        let Some(version) = first.and_then(contract) else { continue };
+        let Some(version) = first.and_then(contract).filter(|it| it.priced_per == PricedPer::Contact) else {
+            continue;
+        };
         let total = segments().map(|it| it.measured_ms).sum();
         let mut added = billed(total, version.first_increment_ms, version.increment_ms) - total;
         for &index in indexes.iter().rev() {

@@ -64,6 +64,7 @@ pub fn contacts_invoiced(
         let first = work.contact_id.as_ref().map(|it| under_tariffs.entry(it).or_insert(work.began_at));
         first.into_iter().for_each(|at| *at = work.began_at.min(*at));
     }
+    let mut began_per_segment = BTreeMap::new();
     for item in ledger.items_of(company_id, since, to) {
         let Some(contact_id) = &item.contact_id else { continue };
         let timed = item.measured_ms > Millis::ZERO;
@@ -74,6 +75,7 @@ pub fn contacts_invoiced(
         }
         let version = terms.contract(&item.contract_id, item.contract_version);
         let per_segment = version.is_some_and(|it| it.priced_per == PricedPer::Segment);
+        let per_segment = *began_per_segment.entry(contact_id).or_insert(per_segment);
         if seen.insert((contact_id, item.agent_id.as_ref().filter(|_| per_segment)))
             && from <= item.occurred_at
         {

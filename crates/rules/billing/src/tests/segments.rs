@@ -120,6 +120,19 @@ fn a_contract_may_price_each_segment_but_a_consulted_colleague_is_never_a_contac
 }
 
 #[test]
+fn one_price_rounds_a_contact_as_the_version_does_under_which_it_began() {
+    let version = |version, priced_per| {
+        let effective_at = Timestamp(i64::from(version - 1) * FEBRUARY);
+        Contract { version, effective_at, priced_per, ..one_price() }
+    };
+    let (parts, at) = ([talks(0, 45, ""), talks(50, 95, "")], FEBRUARY - 20_000);
+    let versions = [version(1, PricedPer::Segment), version(2, PricedPer::Contact)];
+    check(&versions, at, &parts, ["1/work_time 20", "2/work_time 100"], 2);
+    let versions = [version(1, PricedPer::Contact), version(2, PricedPer::Segment)];
+    check(&versions, at, &parts, ["1/work_time 20", "2/work_time 70"], 1);
+}
+
+#[test]
 fn the_final_result_is_that_of_the_last_handler_that_chose_one() {
     let called_in = |leaves, code| Part { joins: 20, ..talks(10, leaves, code) };
     let slow = |code| Part { wrap_up: 300, ..talks(0, 30, code) };
