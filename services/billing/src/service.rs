@@ -35,7 +35,9 @@ use trunkline_billing_api::v1::{
     PreviewInvoiceRequest, PreviewInvoiceResponse, RecordCostsRequest, RecordCostsResponse,
     ReleaseWorkRequest, ReleaseWorkResponse, UnpricedWork, WithdrawDisputeRequest, WithdrawDisputeResponse,
 };
-use trunkline_billing_rules::{Invoice, InvoiceError, Ledger, Month, Terms, invoice_of, month_at};
+use trunkline_billing_rules::{
+    Invoice, InvoiceError, Ledger, Month, Terms, invoice_of, month_at, running_month,
+};
 use trunkline_invoices::Language;
 use trunkline_model::vocabulary::{CompanyId, IdError};
 use trunkline_runtime::clock::Clock;
@@ -118,12 +120,20 @@ impl BillingApi {
     fn present(&self, company_id: &CompanyId, month: &str) -> Result<Present, Status> {
         let view = self.view.lock();
         caught_up(&view)?;
-        let month = self.month(&view, month)?;
+        let month = self.charged_month(&view, company_id, month)?;
         let going_on = view.going_on(company_id, self.clock.now());
         Ok(Present { company_id: company_id.clone(), month, going_on })
     }
 
-    /// The month asked for, or the current one.
+    /// The month asked for, or the one to which a company's work is charged now.
+    fn charged_month(&self, view: &View, company_id: &CompanyId, text: &str) -> Result<Month, Status> {
+        match text {
+            "" => running_month(&view.terms, company_id, self.clock.now()).map_err(|error| refused(&error)),
+            text => self.month(view, text),
+        }
+    }
+
+    /// The month asked for, or the operator's current one.
     fn month(&self, view: &View, text: &str) -> Result<Month, Status> {
         if text.is_empty() {
             return month_at(&view.terms, self.clock.now()).map_err(|error| refused(&error));

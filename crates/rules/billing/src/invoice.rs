@@ -284,3 +284,18 @@ fn minimum_line(
 pub fn month_at(terms: &Terms, now: Timestamp) -> Result<Month, InvoiceError> {
     Month::of(now, terms.time_zone()).ok_or_else(|| InvoiceError::UnknownZone(terms.time_zone().to_owned()))
 }
+
+/// The month to which a company's work at `now` is charged. Near the turn of a month, a tariff's zone decides.
+///
+/// # Errors
+/// When a zone is unknown.
+pub fn running_month(terms: &Terms, company_id: &CompanyId, now: Timestamp) -> Result<Month, InvoiceError> {
+    let month = month_at(terms, now)?;
+    for month in [month.previous(), Some(month), month.next()].into_iter().flatten() {
+        let zone = terms.charging_zone(company_id, month);
+        if now < month.bounds(zone).ok_or_else(|| InvoiceError::UnknownZone(zone.to_owned()))?.1 {
+            return Ok(month);
+        }
+    }
+    Err(InvoiceError::OutOfRange)
+}

@@ -41,6 +41,7 @@ pub use dispute::{
 pub use in_progress::going_on;
 pub use invoice::{
     Invoice, InvoiceError, invoice, invoice_of, measured_items, measured_items_of, month_at, running_invoice,
+    running_month,
 };
 pub use issue::{
     ALREADY_CREDITED, CARRIED_SUFFIX, Decision, Document, Documents, Draft, InvoiceInputs,

@@ -456,6 +456,28 @@ impl Terms {
         versions.filter(move |it| it.company_id == *company_id)
     }
 
+    /// The zone in which a company's month is charged: that of its tariff, or else the operator's.
+    pub(super) fn charging_zone(&self, company_id: &CompanyId, month: Month) -> &str {
+        let (from, to) = month.bounds(self.time_zone()).unwrap_or_default();
+        let contracts = self.contracts_in(company_id, from, to).into_iter();
+        let versions = contracts.flat_map(|it| self.versions_in(&it.contract_id, from, to));
+        let zone =
+            versions.filter_map(|(.., it)| it.tariff.as_deref()).next_back().map(|it| it.time_zone.as_str());
+        zone.filter(|it| !it.is_empty()).unwrap_or(self.time_zone())
+    }
+
+    /// From the first start of a company's month to its last end, in the zones of the operator and of the tariff. Reports and
+    /// contracts with one price follow the first. `None` when a zone is unknown.
+    pub(super) fn month_in_any_zone(
+        &self,
+        company_id: &CompanyId,
+        month: Month,
+    ) -> Option<(Timestamp, Timestamp)> {
+        let (reported, charged) =
+            (month.bounds(self.time_zone())?, month.bounds(self.charging_zone(company_id, month))?);
+        Some((reported.0.min(charged.0), reported.1.max(charged.1)))
+    }
+
     /// The time range (end exclusive) whose facts determine a company's charges for a month. A contract may have its own zone
     /// and a quarterly minimum, and a contact may have segments in the next or previous month. `None` when a zone is unknown.
     pub fn reach(&self, company_id: &CompanyId, month: Month) -> Option<(Timestamp, Timestamp)> {

@@ -132,7 +132,7 @@ async fn running(bills: &BillingApi, company_id: &CompanyId, month: &str) -> Res
     let month = {
         let view = bills.view.lock();
         super::caught_up(&view)?;
-        bills.month(&view, month)?
+        bills.charged_month(&view, company_id, month)?
     };
     let draft = bills.draft(company_id, month).await?;
     let currency = draft.currency;

@@ -220,7 +220,7 @@ pub(super) async fn preview(
         let view = bills.view.lock();
         let month = match request.month.as_str() {
             "" => {
-                let current = bills.month(&view, "")?;
+                let current = bills.charged_month(&view, &company_id, "")?;
                 current.previous().ok_or_else(|| not_billable(&InvoiceError::OutOfRange))?
             }
             text => bills.month(&view, text)?,

@@ -150,7 +150,7 @@ pub fn object(
     let DisputeClaim { line_id, contact_id, claim, claimed_micros, .. } = objection;
     let (month, issued) = disputed_month(documents, company_id, objection)?;
     let bounds = month.bounds(terms.time_zone()).unwrap_or_default();
-    if issued.is_none() && now < bounds.0 {
+    if issued.is_none() && now < terms.month_in_any_zone(company_id, month).unwrap_or(bounds).0 {
         return Err(Refused::MonthNotBegun(month));
     }
     check_text("claim", claim, TEXT_LEN_MAX)?;

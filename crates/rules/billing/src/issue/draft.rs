@@ -146,8 +146,9 @@ pub fn draft(
     let zone = terms.time_zone().to_owned();
     let period = month.bounds(&zone).ok_or_else(|| InvoiceError::UnknownZone(zone.clone()))?;
     let mut problems = Vec::new();
-    if now < period.1 {
-        problems.push(Problem::NotOver { month, end: period.1 });
+    let (_, end) = terms.month_in_any_zone(company_id, month).unwrap_or(period);
+    if now < end {
+        problems.push(Problem::NotOver { month, end });
     }
     if let Some(standing) = documents.invoice_of(company_id, &month.to_string()) {
         problems.push(Problem::Issued { month, number: standing.says.printed_number.clone() });
@@ -176,7 +177,7 @@ pub fn draft(
                 invoice.awaited.clear();
                 invoice.lines.retain(|it| it.kind != InvoiceLineKind::Credit || it.amount_micros != 0);
             }
-            if !invoice.awaited.is_empty() && now >= period.1 && !books.without_figures {
+            if !invoice.awaited.is_empty() && now >= end && !books.without_figures {
                 problems.push(Problem::NoFigures { month, terms: invoice.awaited });
             }
             let time = balance_of(terms, &[ledger], &charged, [unpriced], company_id, month)?;

@@ -73,7 +73,7 @@ impl ReconciliationApi {
             let view = bills.view.lock();
             caught_up(&view)?;
             view.terms.company_name(company_id).ok_or_else(|| refused(&InvoiceError::UnknownCompany))?;
-            let month = bills.month(&view, month)?;
+            let month = bills.charged_month(&view, company_id, month)?;
             (month, team_agents(&view.terms, company_id, month))
         };
         let reporting = bills.reporting.as_ref().ok_or_else(|| {

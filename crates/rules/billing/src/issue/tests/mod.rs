@@ -5,6 +5,7 @@ mod figures;
 mod payments;
 mod properties;
 mod running_disputes;
+mod zones;
 
 use expect_test::{Expect, expect};
 
