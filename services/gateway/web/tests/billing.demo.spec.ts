@@ -55,6 +55,9 @@ test('an invoice is marked as paid, credited, cancelled, previewed and issued ag
 
   await row.getByRole('button', { name: 'Cancel invoice' }).click();
   await submit(page, 'Cancel invoice', { 'Reason, shown on the credit note': 'Wrong address' });
+  const listed = await signIn('administrator', `/${company_id}/invoices`);
+  await expect(listed.getByRole('complementary').getByText('not issued yet, before VAT')).toBeVisible();
+  await listed.close();
   await page.getByRole('button', { name: 'Issue invoice: Cygnus' }).click();
   const total = await page.getByRole('dialog').getByRole('definition').last().innerText();
   await submit(page, 'Issue invoice');

@@ -14,9 +14,10 @@ import { Late } from '../../../parts/Late';
 import { isCredit } from '../../../report/billing/bill';
 import { useDocumentText } from '../../../report/billing/useDocumentText';
 import { Downloads } from './Downloads';
+import { LastMonth } from './LastMonth';
 import { InvoiceSoFar } from '../overview/InvoiceSoFar';
 
-/** What was issued, and beside it what the running month costs so far. */
+/** What was issued, and beside it what the months without an invoice cost so far. */
 export function Invoices(): ReactNode {
   const t = useText();
   const { company } = useParams({ from: '/$company/invoices' });
@@ -38,6 +39,7 @@ export function Invoices(): ReactNode {
       </main>
       <aside className="now" aria-label={t('invoices.running')}>
         <InvoiceSoFar company={company} />
+        {read.data && <LastMonth company={company} documents={read.data} />}
       </aside>
     </div>
   );
