@@ -84,8 +84,8 @@ pub struct Ledger {
     measured_by_company: BTreeMap<CompanyId, BTreeSet<(Timestamp, ItemId)>>,
     unrated_at: BTreeMap<ItemId, Timestamp>,
     released: BTreeMap<ItemId, Released>,
-    /// The exemptions among `measured`, each with its sequence in its company's stream.
-    exemptions: BTreeMap<ItemId, u64>,
+    /// For each of `items` and `measured` but costs, the sequence of its fact in its company's stream.
+    written_at: BTreeMap<ItemId, u64>,
     /// Results from the reports log, for credits and bonuses. Not part of the digest.
     reached: TermResults,
 }
@@ -98,7 +98,8 @@ impl Projection for Ledger {
             return;
         }
         // A recorded cost has a stream of its own.
-        if event.meta.stream == event.fact.company_id().as_str() {
+        let of_company = event.meta.stream == event.fact.company_id().as_str();
+        if of_company {
             self.reach(&event.meta.stream, event.meta.sequence);
         }
         if let BillingFact::UsageUnrated { item_id, .. } = &event.fact
@@ -106,10 +107,11 @@ impl Projection for Ledger {
         {
             self.unrated_at.insert(item_id.clone(), event.meta.occurred_at);
         }
-        if let BillingFact::ContactExempted { item_id, .. } = &event.fact {
-            self.exemptions.entry(item_id.clone()).or_insert(event.meta.sequence);
-        }
+        let new = event.fact.item_id().filter(|it| of_company && !self.priced(it));
         self.take(&event.fact);
+        if let Some(item_id) = new.filter(|it| self.priced(it)) {
+            self.written_at.insert(item_id.clone(), event.meta.sequence);
+        }
     }
 }
 
@@ -221,11 +223,23 @@ impl Ledger {
         }
     }
 
-    /// The ledger without the exemptions after a sequence of a company's stream.
-    pub(super) fn exempted_until(&self, company_id: &CompanyId, sequence: u64) -> Cow<'_, Self> {
+    /// Whether an item was written after a sequence of its company's stream. False for a cost.
+    pub(super) fn written_after(&self, item_id: &ItemId, sequence: u64) -> bool {
+        self.written_at.get(item_id).is_some_and(|it| *it > sequence)
+    }
+
+    /// The ledger without the `chosen` ones of a company's items that were written after a sequence of its stream.
+    pub(super) fn without_later(
+        &self,
+        company_id: &CompanyId,
+        sequence: u64,
+        chosen: impl Fn(&ItemId) -> bool,
+    ) -> Cow<'_, Self> {
         let mut ledger = Cow::Borrowed(self);
-        for (item_id, _) in self.exemptions.iter().filter(|(_, written)| **written > sequence) {
-            if self.measured.get(item_id).is_some_and(|it| it.company_id == *company_id) {
+        let of_company = [&self.by_company, &self.measured_by_company].map(|it| it.get(company_id));
+        for (_, item_id) in of_company.into_iter().flatten().flatten() {
+            if self.written_after(item_id, sequence) && chosen(item_id) {
+                ledger.to_mut().items.remove(item_id);
                 ledger.to_mut().measured.remove(item_id);
             }
         }

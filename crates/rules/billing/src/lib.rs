@@ -36,7 +36,7 @@ pub use balance::{WorkBalance, work_balance};
 pub use costs::{CostEntry, CostError, cost_item, name_costs, record_costs};
 pub use dispute::{
     Dispute, DisputeClaim, DisputeInputs, DisputeState, DisputeTarget, Disputes, answer, credit_granted,
-    disputed_month, evidence, object, withdraw,
+    disputed_month, evidence, late_items, object, withdraw,
 };
 pub use in_progress::going_on;
 pub use invoice::{
@@ -46,8 +46,8 @@ pub use invoice::{
 pub use issue::{
     ALREADY_CREDITED, CARRIED_SUFFIX, Decision, Document, Documents, Draft, InvoiceInputs,
     ItemComparisonError, LineCredit, Payment, Problem, Refused, Settled, cancel, correction_cause, credit,
-    credit_request_key, draft, issue, issued_ledger, issued_terms, mark_paid, month_again, pinned_terms,
-    tariff_items_of_contact, unreproducible_lines,
+    credit_request_key, draft, issue, issued_ledger, issued_terms, ledger_with_late_work, mark_paid,
+    month_again, pinned_terms, tariff_items_of_contact, unreproducible_lines,
 };
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
 pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};

@@ -158,7 +158,7 @@ fn line_names(lines: &[InvoiceLine], currency: Option<Currency>) -> BTreeMap<Str
 }
 
 impl FileContent {
-    /// Empty for the line of work that became known after the invoice was issued.
+    /// Empty for the line of a cost that became known after the invoice was issued.
     fn line_name(&self, line_id: &str) -> &str {
         self.line_names.get(line_id).map_or("", String::as_str)
     }

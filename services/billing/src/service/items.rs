@@ -1,6 +1,7 @@
 //! The items behind an invoice, in pages.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -10,15 +11,16 @@ use trunkline_billing_api::v1::{
     BilledPart, FreeTime, ItemBreakdown, ListRatedItemsRequest, ListRatedItemsResponse, RatedItem,
 };
 use trunkline_billing_rules::{
-    Breakdown, Document, InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items,
-    issued_ledger, issued_terms, measured_items_of, unreproducible_lines,
+    Breakdown, Document, Documents, InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items,
+    issued_ledger, issued_terms, late_items, ledger_with_late_work, measured_items_of, unreproducible_lines,
 };
 use trunkline_model::vocabulary::{CompanyId, ContactId, InvoiceId, ItemId};
-use trunkline_proto::convert::counted_span;
+use trunkline_proto::convert::{counted_span, rated_items};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::{BillingApi, bad_id, refused};
+use crate::store::{Store, StoreError};
 
 const PAGE_SIZE_MAX: usize = 10_000;
 /// How long a list is cached for its next page.
@@ -27,11 +29,11 @@ const LIST_KEPT: Duration = Duration::from_secs(60);
 /// The document whose terms and rules price the items of a month.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum ItemSource {
-    /// The month's invoice that is not cancelled; without one, the preview.
+    /// The month's invoice that is not cancelled, with the work that was recorded later; without one, the preview.
     Month,
     /// The preview, under the present rules.
     Preview,
-    /// This invoice, cancelled or not.
+    /// This invoice, cancelled or not: what it charged, and the work behind its corrections.
     Invoice(InvoiceId),
 }
 
@@ -94,14 +96,27 @@ pub(super) async fn list(
                     ItemSource::Preview => None,
                     ItemSource::Invoice(invoice_id) => docs.documents.get(&company_id, invoice_id),
                 };
-                let terms = invoice.map_or(Cow::Borrowed(terms), |it| issued_terms(terms, it));
-                let past = present.past(store, &terms)?;
-                if let Some(status) = invoice.and_then(|it| unreproducible(&terms, &past, it, &filter)) {
+                let issued = invoice.map_or(Cow::Borrowed(terms), |it| issued_terms(terms, it));
+                let past = present.past(store, &issued)?;
+                if let Some(status) = invoice.and_then(|it| unreproducible(&issued, &past, it, &filter)) {
                     return Ok(Err(status));
                 }
-                let ledger = invoice.map_or(Cow::Borrowed(&past), |it| issued_ledger(&past, it));
+                let document = invoice.filter(|_| source != ItemSource::Month);
+                let ledger = match (document, invoice) {
+                    (Some(it), _) => issued_ledger(&past, it),
+                    (None, Some(it)) => ledger_with_late_work(&past, it),
+                    (None, None) => Cow::Borrowed(&past),
+                };
                 let books = [&*ledger, &present.going_on];
-                Ok(all(&terms, &books, &company_id, present.month, &filter, contact_id.as_ref()))
+                let books = if document.is_some() { &books[..1] } else { &books };
+                let items = all(&issued, books, &company_id, present.month, &filter, contact_id.as_ref());
+                let late =
+                    document.map_or(Ok(Ok(Vec::new())), |it| corrected(store, terms, &docs.documents, it))?;
+                Ok(items.and_then(|mut items| {
+                    items.extend(late?);
+                    items.sort_by(|left, right| key(left).cmp(&key(right)));
+                    Ok(items)
+                }))
             });
             Arc::new(items.await?)
         }
@@ -110,6 +125,27 @@ pub(super) async fn list(
     let more = !answer.next_page_token.is_empty();
     bills.pages.keep(more.then(|| Listed { of, source, at: Instant::now(), items }));
     Ok(answer)
+}
+
+/// The items behind the corrections on an invoice.
+fn corrected(
+    store: &Store,
+    terms: &Terms,
+    documents: &Documents,
+    invoice: &Document,
+) -> Result<Result<Vec<RatedItem>, Status>, StoreError> {
+    let months: BTreeSet<Month> =
+        invoice.says.lines.iter().filter_map(|it| Month::parse(&it.corrected_month)).collect();
+    let mut items = Vec::new();
+    for month in months {
+        let reach = issued_terms(terms, invoice).reach(&invoice.company_id, month).unwrap_or_default();
+        match late_items(terms, &store.ledger(&invoice.company_id, month, reach)?, documents, invoice, month)
+        {
+            Ok(late) => items.extend(rated_items(&late)),
+            Err(error) => return Ok(Err(refused(&error))),
+        }
+    }
+    Ok(Ok(items))
 }
 
 /// The refusal of a request for whole lines of an invoice to which the items would not add up.
@@ -122,7 +158,7 @@ fn unreproducible(
     if !request.contact_id.is_empty() || !request.item_id.is_empty() {
         return None;
     }
-    // The items of a month with late work are listed all the same: the next invoice has the difference as a correction.
+    // The items of a month with late costs are listed all the same: the next invoice has the difference as a correction.
     let mut line_ids = unreproducible_lines(terms, ledger, invoice).unwrap_or_else(|error| {
         let (company_id, invoice) = (&invoice.company_id, &invoice.says.printed_number);
         tracing::warn!(%company_id, %invoice, %error, "could not compare the items of an invoice with its lines");
@@ -166,7 +202,7 @@ fn page(
     Ok(ListRatedItemsResponse { items, next_page_token, total_count: total as u64 })
 }
 
-/// The items of a month, by time, then by id; of the line, contact and piece of work that the request names.
+/// The items of a month; of the line, contact and piece of work that the request names.
 fn all(
     terms: &Terms,
     books: &[&Ledger],
@@ -195,9 +231,7 @@ fn all(
         .map(|it| priced_answer(it));
     let measured = measured_items_of(terms, books, company_id, month).map_err(|error| refused(&error))?;
     let measured = measured.iter().filter(|it| wanted(&it.line_id, &it.work.contact_id, &it.work.item_id));
-    let mut items: Vec<RatedItem> = priced.chain(measured.map(|it| measured_answer(it, detailed))).collect();
-    items.sort_by(|left, right| key(left).cmp(&key(right)));
-    Ok(items)
+    Ok(priced.chain(measured.map(|it| measured_answer(it, detailed))).collect())
 }
 
 fn priced_answer(item: &Item) -> RatedItem {

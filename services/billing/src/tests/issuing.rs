@@ -1,11 +1,12 @@
 //! Issuing over a log: no gaps in the numbers and no duplicates, however issuers stop or compete.
 
 use futures::TryStreamExt as _;
+use trunkline_billing_api::v1::reconciliation_service_server::ReconciliationService as _;
 use trunkline_billing_api::v1::{
     AnswerDisputeRequest, CancelInvoiceRequest, CreditInvoiceRequest, DisputeState, DownloadInvoiceRequest,
     GetBillingOverviewRequest, GetDisputeRequest, GetInvoiceRequest, Invoice, InvoiceFormat, InvoiceState,
-    IssueInvoiceRequest, LineCredit, ListDisputesRequest, ListInvoicesRequest, MarkInvoicePaidRequest,
-    OpenDisputeRequest, PreviewInvoiceRequest,
+    IssueInvoiceRequest, LineCredit, ListContactAmountsRequest, ListDisputesRequest, ListInvoicesRequest,
+    MarkInvoicePaidRequest, OpenDisputeRequest, PreviewInvoiceRequest,
 };
 use trunkline_billing_rules::Month;
 use trunkline_model::facts::{
@@ -449,4 +450,43 @@ async fn stored_files_are_served_and_a_document_without_files_gets_them_once() {
         stored.collect::<Vec<_>>(),
         [(1, FileFormat::Pdf), (2, FileFormat::Ubl), (3, FileFormat::Csv)]
     );
+}
+
+#[tokio::test]
+async fn late_work_is_among_the_items_of_the_invoice_that_corrects_its_month() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::to_invoice(dir.path()).await;
+    let issuing = world.issuing(1).await.ready().await;
+    let (bills, company_id) = (&issuing.bills, company(UsageUnit::TalkTime).to_string());
+    let january = issuing.issue(UsageUnit::TalkTime).await.unwrap();
+    world.call(3, 200_000, UsageUnit::TalkTime).await;
+    issuing.owned.until_items(3).await;
+    let charged_contacts = async || {
+        let api = crate::service::ReconciliationApi::new(Arc::new(BillingApi::new(
+            issuing.owned.view.clone(),
+            world.platform.clock.clone(),
+        )));
+        let request = ListContactAmountsRequest { company_id: company_id.clone(), month: JANUARY.into() };
+        let parts = api.list_contact_amounts(Request::new(request)).await.unwrap().into_inner();
+        let parts: Vec<_> = parts.try_collect().await.unwrap();
+        parts.into_iter().flat_map(|it| it.amounts).map(|it| it.contact_id).collect::<Vec<_>>()
+    };
+    assert_eq!(charged_contacts().await, ["ctc_c1"]);
+
+    let request = IssueInvoiceRequest {
+        company_id: company_id.clone(),
+        month: "2025-12".into(),
+        without_figures: false,
+    };
+    let next = bills.issue_invoice(Request::new(request)).await.unwrap().into_inner().invoice.unwrap();
+    for (invoice, row) in [
+        (january, "itm_t-c1,ctr_talk-time/1/talk_time,ctc_c1"),
+        (next, "itm_t-c3,2026-01/ctr_talk-time/1/talk_time,ctc_c3"),
+    ] {
+        let file = String::from_utf8(issuing.download(&invoice, InvoiceFormat::Items, "").await.1).unwrap();
+        let rows = file.lines().skip(1).map(|it| it.split(',').take(3).collect::<Vec<_>>().join(","));
+        assert_eq!(rows.collect::<Vec<_>>(), [row]);
+    }
+    assert_eq!(charged_contacts().await, ["ctc_c1", "ctc_c3"]);
+    issuing.kill().await;
 }

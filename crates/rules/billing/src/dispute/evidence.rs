@@ -1,7 +1,7 @@
-//! The items that a dispute is about.
+//! The items that a dispute or a correction is about.
 
 use crate::invoice::{InvoiceError, measured_items};
-use crate::issue::{Document, issued_ledger, issued_terms};
+use crate::issue::{Document, Documents, issued_ledger, issued_terms};
 use crate::ledger::Ledger;
 use crate::segments::invoiced_items;
 use crate::terms::Terms;
@@ -30,6 +30,36 @@ pub fn evidence(
     let bounds = month.bounds(&says.time_zone).unwrap_or_default();
     let ledger = issued_ledger(ledger, invoice);
     items_of_line(&terms, &ledger, &invoice.company_id, (month, bounds), (line_id, of_month), contact_id)
+}
+
+/// The items behind an invoice's corrections of `month`: those that were recorded since the company's invoice before it.
+///
+/// # Errors
+/// When the month cannot be added up.
+pub fn late_items(
+    terms: &Terms,
+    ledger: &Ledger,
+    documents: &Documents,
+    invoice: &Document,
+    month: Month,
+) -> Result<Vec<RatedItem>, InvoiceError> {
+    // Only the documents before it count, so that a later cancellation does not change its items.
+    let mut standing: Vec<&Document> = Vec::new();
+    for earlier in
+        documents.of_company(&invoice.company_id).take_while(|it| it.invoice_id != invoice.invoice_id)
+    {
+        match &earlier.corrects {
+            None => standing.push(earlier),
+            Some(corrected) => standing.retain(|it| !earlier.says.cancelling || it.invoice_id != *corrected),
+        }
+    }
+    let since = standing.last().map_or(0, |it| it.says.items_sequence);
+    let mut items = Vec::new();
+    for line in invoice.says.lines.iter().filter(|it| Month::parse(&it.corrected_month) == Some(month)) {
+        items.extend(evidence(terms, ledger, invoice, &line.line_id, None)?);
+    }
+    items.retain(|it| ledger.written_after(&it.item_id, since));
+    Ok(items)
 }
 
 /// `of_month` is the id that the line `line_id` has on the invoice of `month` itself.

@@ -8,7 +8,7 @@ mod decisions;
 mod evidence;
 
 pub use decisions::{DisputeInputs, answer, credit_granted, disputed_month, object, withdraw};
-pub use evidence::evidence;
+pub use evidence::{evidence, late_items};
 
 use std::collections::BTreeMap;
 

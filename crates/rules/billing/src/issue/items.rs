@@ -11,7 +11,7 @@ use crate::ledger::Ledger;
 use crate::measured::MeasuredItem;
 use crate::terms::{RULES, Terms};
 use trunkline_model::facts::{InvoiceLine, InvoiceLineKind};
-use trunkline_model::vocabulary::{CompanyId, ContactId, Currency, Millis, Month, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Currency, ItemId, Millis, Month, Timestamp};
 
 /// A tariff's own time zone moves the bounds of a month by no more than this.
 const ZONE_OFFSET_MAX: Millis = Millis::from_secs(26 * 3_600);
@@ -25,9 +25,15 @@ pub fn issued_terms<'a>(terms: &'a Terms, invoice: &Document) -> Cow<'a, Terms> 
     terms
 }
 
-/// The ledger that gives the items of an invoice: a contact that became free after it is still charged.
+/// The ledger that gives the items of an invoice: without the work that was recorded after it.
 pub fn issued_ledger<'a>(ledger: &'a Ledger, invoice: &Document) -> Cow<'a, Ledger> {
-    ledger.exempted_until(&invoice.company_id, invoice.says.items_sequence)
+    ledger.without_later(&invoice.company_id, invoice.says.items_sequence, |_| true)
+}
+
+/// The [`issued_ledger`] with the work that was recorded later. A contact that has become free since keeps its items.
+pub fn ledger_with_late_work<'a>(ledger: &'a Ledger, invoice: &Document) -> Cow<'a, Ledger> {
+    let exemption = |item_id: &ItemId| ledger.measured(item_id).is_some_and(|it| it.exemption().is_some());
+    ledger.without_later(&invoice.company_id, invoice.says.items_sequence, exemption)
 }
 
 /// Why the items of an invoice cannot be compared with its lines.
@@ -37,7 +43,7 @@ pub enum ItemComparisonError {
     Month(String),
     #[error(transparent)]
     Invoice(#[from] InvoiceError),
-    /// Late work has this effect, and changes the sums too.
+    /// A late cost has this effect, and changes the sums too.
     #[error("the month's items are not the invoiced ones: their hash is {found}, the invoice has {invoiced}")]
     OtherItems { invoiced: String, found: String },
 }

@@ -21,7 +21,8 @@ pub use credited::{ALREADY_CREDITED, CARRIED_SUFFIX};
 pub use documents::{Document, Documents};
 pub use draft::{Draft, InvoiceInputs, Problem, Settled, draft};
 pub use items::{
-    ItemComparisonError, issued_ledger, issued_terms, tariff_items_of_contact, unreproducible_lines,
+    ItemComparisonError, issued_ledger, issued_terms, ledger_with_late_work, tariff_items_of_contact,
+    unreproducible_lines,
 };
 pub(crate) use limits::{ContactCharges, CreditLimits};
 pub use payment::{Payment, mark_paid};
@@ -78,7 +79,7 @@ pub enum Refused {
     LineTwice(String),
     #[error("credits must name at least one line")]
     NoCredits,
-    #[error("line `{line_id}`: {amount} is not a whole number of {smallest}, or not more than nothing")]
+    #[error("line `{line_id}`: {amount} cannot be credited: expected a multiple of {smallest} above zero")]
     Amount {
         line_id: String,
         amount: Money,

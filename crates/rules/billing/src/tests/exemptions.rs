@@ -122,7 +122,7 @@ fn an_exemption_weeks_after_the_month_frees_that_month_and_leaves_the_items_of_i
         let issued = charge(&terms, work.iter().filter(|it| it.ended_at < Timestamp(31 * DAY)).cloned());
         let (ledger, sequence) = (charge(&terms, work), issued.next_sequence("cmp_aurora") - 1);
         assert_eq!((cents(&terms, &issued), cents(&terms, &ledger)), (100, 0));
-        assert_eq!(cents(&terms, &ledger.exempted_until(&company(), sequence)), 100);
+        assert_eq!(cents(&terms, &ledger.without_later(&company(), sequence, |_| true)), 100);
     }
 }
 

@@ -191,9 +191,14 @@ impl ReconciliationService for ReconciliationApi {
         let amounts = self.bills.ask(move |store, terms| {
             let docs = store.company_documents(&company_id)?;
             let invoice = docs.documents.invoice_of(&company_id, &present.month.to_string());
-            let terms = invoice.map_or(Cow::Borrowed(terms), |it| issued_terms(terms, it));
-            // An invoiced month has the items of its invoice, whatever was recorded later.
-            let sequence = invoice.map_or(u64::MAX, |it| it.says.items_sequence);
+            // Each later invoice corrects the month, under the present rules, for the work that was recorded by then.
+            let last = invoice.and(docs.documents.standing(&company_id).next_back());
+            let terms = match invoice.zip(last) {
+                None => Cow::Borrowed(terms),
+                Some((own, last)) if own.invoice_id == last.invoice_id => issued_terms(terms, own),
+                Some((own, _)) => pinned_terms(terms, own),
+            };
+            let sequence = last.map_or(u64::MAX, |it| it.says.items_sequence);
             let reach = terms.reach(&company_id, present.month).unwrap_or_default();
             let ledger = store.ledger_until(&company_id, present.month, reach, sequence)?;
             Ok(contact_amounts(&terms, &[&ledger], &company_id, present.month)

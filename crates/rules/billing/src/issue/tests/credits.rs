@@ -84,6 +84,27 @@ fn a_call_is_credited_once_before_its_invoice_on_it_and_after_a_reissue() {
 }
 
 #[test]
+fn a_late_call_is_disputed_on_the_correction_that_charges_it() {
+    let mut desk = three_calls();
+    desk.issue("2026-03", APRIL).unwrap();
+    desk.record(APRIL, measured("late", MARCH + 4 * DAY, 1));
+    assert_eq!(desk.dispute("2026-03", TALK, "ctc_late"), Err(Refused::UnknownContact));
+    desk.record(APRIL, measured("april", APRIL + DAY, 2));
+    let april = desk.issue("2026-04", MAY).unwrap();
+    let correction = format!("2026-03/{TALK}");
+    for (of, line_id, contact) in [("2026-04", correction.as_str(), "ctc_late"), ("2026-03", TALK, "")] {
+        let dispute_id = desk.dispute(of, line_id, contact).unwrap();
+        desk.grant(&dispute_id, desk.disputed(&dispute_id).claimed.micros / 10_000).unwrap();
+    }
+    assert_eq!(desk.owed(), 200, "April's own call");
+
+    desk.record(MAY, measured("later", MARCH + 5 * DAY, 1));
+    let late = late_items(&desk.terms, &desk.ledger, &desk.documents, &april, month("2026-03")).unwrap();
+    let late: Vec<_> = late.into_iter().map(|it| (it.line_id, it.contact_id)).collect();
+    assert_eq!(late, [(correction, Some(id("ctc_late")))]);
+}
+
+#[test]
 fn an_answer_gives_no_more_than_is_left_by_then() {
     let mut desk = three_calls();
     let (call, line) = (desk.dispute("2026-03", TALK, "ctc_a"), desk.dispute("2026-03", TALK, ""));

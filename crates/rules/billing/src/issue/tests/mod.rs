@@ -457,7 +457,7 @@ fn a_part_of_a_line_is_given_back_and_no_more_than_is_left() {
     );
     refused(
         desk.credit(&invoice, 0, 0, "two"),
-        &format!("{line}: 0.00 EUR is not a whole number of 0.01 EUR, or not more than nothing"),
+        &format!("{line}: 0.00 EUR cannot be credited: expected a multiple of 0.01 EUR above zero"),
     );
     refused(desk.credit(&invoice, 9, 1, "two"), "the invoice has no line `none`");
     refused(desk.credit(&invoice, 0, 1, ""), "request_key needs 1 to 100 characters");
