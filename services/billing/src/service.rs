@@ -12,6 +12,7 @@ mod margin;
 mod overview;
 mod reconciliation;
 mod rows;
+mod session_clock;
 mod suspended;
 mod workbook;
 
@@ -19,6 +20,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use futures::stream::BoxStream;
+use parking_lot::Mutex;
 use tonic::{Request, Response, Status};
 use trunkline_billing_api::v1::billing_service_server::BillingService;
 use trunkline_billing_api::v1::{
@@ -51,6 +53,7 @@ use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
 pub(crate) use self::reconciliation::ReconciliationApi;
+use self::session_clock::SessionClock;
 use crate::service::items::Pages;
 use crate::service::lines::{explained_lines, requested_language};
 use crate::store::{Store, StoreError};
@@ -60,6 +63,7 @@ use crate::view::{SharedView, View};
 pub(crate) struct BillingApi {
     view: SharedView,
     clock: Clock,
+    session_clock: Mutex<SessionClock>,
     pages: Pages,
     /// The processes of reporting; `None` when no address is configured.
     reporting: Option<Owners>,
@@ -76,6 +80,7 @@ impl BillingApi {
     pub fn new(view: SharedView, clock: Clock) -> Self {
         Self {
             view,
+            session_clock: Mutex::new(SessionClock::new(&clock)),
             clock,
             pages: Pages::default(),
             reporting: None,
@@ -121,8 +126,12 @@ impl BillingApi {
         let view = self.view.lock();
         caught_up(&view)?;
         let month = self.charged_month(&view, company_id, month)?;
-        let going_on = view.going_on(company_id, self.clock.now());
+        let going_on = self.going_on(&view, company_id);
         Ok(Present { company_id: company_id.clone(), month, going_on })
+    }
+
+    fn going_on(&self, view: &View, company_id: &CompanyId) -> Ledger {
+        view.going_on(company_id, self.session_clock.lock().now(&self.clock))
     }
 
     /// The month asked for, or the one to which a company's work is charged now.
