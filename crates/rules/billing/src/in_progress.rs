@@ -1,10 +1,11 @@
 //! Work in progress: a running invoice counts it up to now. It becomes a final item when it ends.
 
+use crate::invoice::{InvoiceError, invoice_of};
 use crate::ledger::Ledger;
 use crate::rating::rate;
 use crate::terms::Terms;
 use crate::work::meter::Meter;
-use trunkline_model::vocabulary::{CompanyId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Month, Timestamp};
 
 /// The open sessions that a company pays for, priced as if they ended now. Their items already have their final ids, unless they
 /// are split later, such as at the end of the month.
@@ -21,4 +22,19 @@ pub fn going_on<'a>(
         book.take(&fact);
     }
     book
+}
+
+/// What the sessions that go on add to a month, before VAT. An invoice lacks it, because a session has no item until it ends.
+///
+/// # Errors
+/// When the month cannot be added up.
+pub fn going_on_micros(
+    terms: &Terms,
+    ledger: &Ledger,
+    going_on: &Ledger,
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<i64, InvoiceError> {
+    let total = |books: &[&Ledger]| invoice_of(terms, books, company_id, month).map(|it| it.total_micros);
+    Ok(total(&[ledger, going_on])?.saturating_sub(total(&[ledger])?))
 }

@@ -38,7 +38,7 @@ pub use dispute::{
     Dispute, DisputeClaim, DisputeInputs, DisputeState, DisputeTarget, Disputes, answer, credit_granted,
     disputed_month, evidence, late_items, object, withdraw,
 };
-pub use in_progress::going_on;
+pub use in_progress::{going_on, going_on_micros};
 pub use invoice::{
     Invoice, InvoiceError, invoice, invoice_of, measured_items, measured_items_of, month_at, running_invoice,
     running_month,

@@ -9,7 +9,7 @@ use trunkline_billing_api::v1::{
     MarkInvoicePaidResponse, PreviewInvoiceRequest, PreviewInvoiceResponse,
 };
 use trunkline_billing_rules::{
-    Document, Draft, InvoiceError, LineCredit, Month, Payment, Problem, Refused, draft,
+    Document, Draft, InvoiceError, LineCredit, Month, Payment, Problem, Refused, draft, going_on_micros,
 };
 use trunkline_invoices::Language;
 use trunkline_model::vocabulary::{CompanyId, InvoiceId, Timestamp};
@@ -18,7 +18,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::lines::{explained_lines, requested_language};
-use super::{BillingApi, bad_id, caught_up, refused as not_billable};
+use super::{BillingApi, Present, bad_id, caught_up, refused as not_billable};
 use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
 use crate::store::CompanyDocuments;
 use crate::view::View;
@@ -238,7 +238,20 @@ pub(super) async fn preview(
     let draft = bills.draft(&company_id, month).await?;
     let missing = missing.map(|it| it.message().to_owned());
     let problems = missing.into_iter().chain(draft.problems.iter().map(Problem::to_string)).collect();
-    Ok(PreviewInvoiceResponse { invoice: Some(preview_of(draft, language)), problems })
+    let going_on = bills.going_on(&bills.view.lock(), &company_id);
+    let present = Present { company_id, month, going_on };
+    let open_sessions_micros = bills
+        .ask(move |store, terms| {
+            if present.going_on.item_count() == 0 {
+                return Ok(Ok(0));
+            }
+            // A month that cannot be added up is among the problems.
+            let past = present.past(store, terms)?;
+            Ok(Ok(going_on_micros(terms, &past, &present.going_on, &present.company_id, month)
+                .unwrap_or_default()))
+        })
+        .await?;
+    Ok(PreviewInvoiceResponse { invoice: Some(preview_of(draft, language)), problems, open_sessions_micros })
 }
 
 pub(super) async fn issue(

@@ -453,6 +453,22 @@ async fn stored_files_are_served_and_a_document_without_files_gets_them_once() {
 }
 
 #[tokio::test]
+async fn a_preview_says_what_open_sessions_add_to_the_month() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::to_invoice(dir.path()).await;
+    let (_, end) = Month::parse(JANUARY).unwrap().bounds("Europe/Berlin").unwrap();
+    world.agents.write(end.0 - START - 7_200_000, [signed_in(&id("agt_anna"))]).await;
+    let issuing = world.issuing(1).await.ready().await;
+    for (unit, micros) in [(UsageUnit::SignedInTime, 43_000_000), (UsageUnit::TalkTime, 0)] {
+        let (company_id, month) = (company(unit).to_string(), JANUARY.to_owned());
+        let request = PreviewInvoiceRequest { company_id, month, language: String::new() };
+        let preview = issuing.bills.preview_invoice(Request::new(request)).await.unwrap().into_inner();
+        assert_eq!(preview.open_sessions_micros, micros);
+    }
+    issuing.kill().await;
+}
+
+#[tokio::test]
 async fn late_work_is_among_the_items_of_the_invoice_that_corrects_its_month() {
     let dir = tempfile::tempdir().unwrap();
     let mut world = World::to_invoice(dir.path()).await;

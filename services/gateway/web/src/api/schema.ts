@@ -6859,6 +6859,8 @@ export interface components {
         };
         "trunkline.billing.v1.PreviewInvoiceResponse": {
             invoice?: components["schemas"]["trunkline.billing.v1.Invoice"];
+            /** Format: int64 */
+            openSessionsMicros: string;
             problems: string[];
         };
         "trunkline.billing.v1.QueueCharge": {
@@ -6881,7 +6883,6 @@ export interface components {
             measuredMs: string;
             /** Format: int64 */
             occurredAtMs: string;
-            remeasurement?: components["schemas"]["trunkline.billing.v1.Remeasurement"];
         };
         /** @description Asks for a rebuild. */
         "trunkline.billing.v1.RebuildLedgerRequest": Record<string, never>;
@@ -7000,15 +7001,6 @@ export interface components {
             /** Format: int64 */
             measuredMs: string;
             reason: string;
-        };
-        "trunkline.billing.v1.Remeasurement": {
-            /** Format: int64 */
-            earlierMs: string;
-            /** Format: int64 */
-            measuredMs: string;
-            /** Format: int64 */
-            remeasuredAtMs: string;
-            rules: ("MEASURE_RULE_UNSPECIFIED" | "MEASURE_RULE_RINGING" | "MEASURE_RULE_OUTAGE" | "MEASURE_RULE_SHARING" | "MEASURE_RULE_CONVERSATION")[];
         };
         "trunkline.billing.v1.ServiceCredit": {
             /** Format: int64 */
@@ -20771,8 +20763,6 @@ export interface operations {
                 pageSize?: number;
                 /** @description `next_page_token` of the previous page; empty for the first page. */
                 pageToken?: string;
-                /** @description Only the work that was measured again, with its present times. Work that costs nothing now has one item without a line. */
-                remeasured?: boolean;
             };
             header?: never;
             path: {

@@ -3,9 +3,10 @@
 use clap::Args;
 use trunkline_billing_api::v1::{
     CancelInvoiceRequest, CreditInvoiceRequest, Invoice, IssueInvoiceRequest, LineCredit,
+    PreviewInvoiceRequest,
 };
 use trunkline_billing_rules::credit_request_key;
-use trunkline_model::vocabulary::Currency;
+use trunkline_model::vocabulary::{Currency, Money};
 use trunkline_tables::amount::money;
 
 use super::{Billing, Server, show};
@@ -74,6 +75,22 @@ fn print(invoice: Option<Invoice>) -> Result<(), Failure> {
 impl Issue {
     pub async fn run(self) -> Result<(), Failure> {
         let mut billing = Billing::find(&self.server)?;
+        let (company_id, month) = (self.company.clone(), self.month.clone());
+        let preview = billing
+            .client
+            .preview_invoice(PreviewInvoiceRequest { company_id, month, language: String::new() })
+            .await;
+        // If the preview is refused, so is the invoice, with its own reason.
+        let preview = preview.map(tonic::Response::into_inner).unwrap_or_default();
+        let currency = preview.invoice.and_then(|it| Currency::parse(&it.currency).ok());
+        if preview.open_sessions_micros != 0 {
+            let money = currency.map(|currency| Money { currency, micros: preview.open_sessions_micros });
+            let amount = money.map(|it| format!(" ({it})")).unwrap_or_default();
+            eprintln!(
+                "agents are still signed in: their time in {}{amount} goes on the next invoice",
+                self.month
+            );
+        }
         let request = IssueInvoiceRequest {
             company_id: self.company,
             month: self.month,

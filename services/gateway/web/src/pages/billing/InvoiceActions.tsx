@@ -50,7 +50,7 @@ function Preview({ company, month }: { company: string; month: string }): ReactN
   const t = useText();
   const { money } = useFormats();
   const read = useQuery(previewQuery(company, month, useLanguage().language));
-  const { invoice, problems = [] } = read.data ?? {};
+  const { invoice, problems = [], openSessionsMicros = '0' } = read.data ?? {};
   if (read.error) return <Late of={read} />;
   if (!invoice || !read.isFetchedAfterMount) return <p className="quiet">{t('billing.loading')}</p>;
   const row = (key: string, title: string, micros: string, className = '') => (
@@ -68,6 +68,11 @@ function Preview({ company, month }: { company: string; month: string }): ReactN
         {row('tax', t('billing.tax'), invoice.taxMicros)}
         {row('total', t('billing.total'), invoice.totalMicros, 'total')}
       </dl>
+      {openSessionsMicros !== '0' && (
+        <p className="missed">
+          {t('billing.openSessions', { amount: invoice.currency ? money(openSessionsMicros, invoice.currency) : '–' })}
+        </p>
+      )}
       {problems.length > 0 && (
         <>
           <ul className="missed" lang="en">

@@ -1,1 +1,0 @@
-import"./store-DbMKRgQO.js";export{n as PhoneDock}from"./phone-CSlupNnZ.js";
