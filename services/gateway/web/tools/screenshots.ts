@@ -29,6 +29,14 @@ test('the client’s pages', async ({ cluster, signIn }) => {
   await save(page, 'agreement');
 });
 
+test('the reconciliation', async ({ cluster, signIn }) => {
+  const { from, to } = await lastInvoice(cluster);
+  const page = await signIn('manager', `/cmp_aurora/reports?from=${from}&to=${to}`);
+  await page.getByRole('link', { name: 'From report to invoice' }).click();
+  await page.getByText('Report and invoice agree').waitFor();
+  await save(page, 'reconciliation');
+});
+
 test('the set-up', async ({ signIn }) => {
   await save(await signIn('administrator', '/setup/queues?id=que_aurora-bookings'), 'admin');
 });
