@@ -168,6 +168,7 @@ async fn fold_inputs(
     let mut ends =
         Ends { contacts: ledger.consumed(LogName::Contacts), agents: ledger.consumed(LogName::Agents) };
     while let Some(work) = inputs.batch_in_step(&mut ends).await? {
+        inputs.meter.forget_ended(|_| false);
         let written = written(store, terms, &work).await?;
         if work.iter().any(|it| !unwritten(terms, it, &written).is_empty()) {
             return Ok(false);

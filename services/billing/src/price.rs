@@ -61,7 +61,9 @@ impl Owner<'_> {
             return Ok(());
         }
         self.read_directory().await?;
-        self.append(inputs, work, None).await
+        self.append(inputs, work, None).await?;
+        inputs.meter.forget_ended(|_| false);
+        Ok(())
     }
 
     /// Writes what the ledger lacks of the work, and stores the unpriced work. `again` is the company under which it

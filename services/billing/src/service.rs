@@ -18,6 +18,7 @@ mod workbook;
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::stream::BoxStream;
 use parking_lot::Mutex;
@@ -43,10 +44,10 @@ use trunkline_billing_rules::{
 use trunkline_invoices::Language;
 use trunkline_model::vocabulary::{CompanyId, IdError};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime::{deadline, error_chain};
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owners::{Owners, addresses};
 use trunkline_runtime_host::platform::Platform;
@@ -58,6 +59,9 @@ use crate::service::items::Pages;
 use crate::service::lines::{explained_lines, requested_language};
 use crate::store::{Store, StoreError};
 use crate::view::{SharedView, View};
+
+/// How long a standby may take to read to the ends of its logs. Then the gateway asks another process.
+const REFRESH_WITHIN: Duration = Duration::from_secs(3);
 
 /// Answers from the view and the store.
 pub(crate) struct BillingApi {
@@ -128,6 +132,19 @@ impl BillingApi {
         let month = self.charged_month(&view, company_id, month)?;
         let going_on = self.going_on(&view, company_id);
         Ok(Present { company_id: company_id.clone(), month, going_on })
+    }
+
+    /// Lets a standby read what the owner has written. The owner may have answered with more than its last batch has.
+    async fn refresh(&self, company_id: &CompanyId) -> Result<(), Status> {
+        let Some(refreshed) = self.view.lock().refresh(company_id) else { return Ok(()) };
+        match deadline::timeout(REFRESH_WITHIN, refreshed).await {
+            Ok(Ok(())) => Ok(()),
+            _ => Err(status_of(
+                RejectionKind::Unavailable,
+                "NOT_CAUGHT_UP",
+                "this standby of billing has not caught up",
+            )),
+        }
     }
 
     fn going_on(&self, view: &View, company_id: &CompanyId) -> Ledger {
@@ -215,6 +232,7 @@ impl BillingService for BillingApi {
         let request = request.into_inner();
         let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
         let language = requested_language(&request.language)?;
+        self.refresh(&company_id).await?;
         let present = self.present(&company_id, &request.month)?;
         let invoice = self.ask(move |store, terms| {
             let past = present.past(store, terms)?;

@@ -1,15 +1,17 @@
 //! The standby of a cell: keeps this process's store as the owner keeps its own, without writing to the log.
 //!
 //! The billing log has the priced items, but neither the work in progress nor the work without a price. So the standby also folds the
-//! inputs, in one batch a second. It saves the open work only while the ledger has everything that an owner would write for the
-//! work that has ended. A tenure starts from the store alone, so it can miss nothing.
+//! inputs, in one batch a second, and before it gives a running invoice. It saves the open work only while the ledger has
+//! everything that an owner would write for the work that has ended. A tenure starts from the store alone, so it can miss nothing.
 //!
 //! An owner of an earlier release may miss work. Its standby then saves no open work, and reads the logs anew when it takes over.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
 use trunkline_billing_rules::{Terms, Work, unwritten};
 use trunkline_model::facts::DirectoryFact;
@@ -68,6 +70,7 @@ pub(crate) struct LedgerStandby {
     dropped_work: bool,
     saved_at: Instant,
     due_at: Instant,
+    refreshes: mpsc::UnboundedReceiver<oneshot::Sender<()>>,
 }
 
 impl LedgerStandby {
@@ -79,6 +82,7 @@ impl LedgerStandby {
         owned_elsewhere: Arc<AtomicBool>,
     ) -> Result<Box<Self>, Stopped> {
         let store = view.lock().store.session();
+        let (refresh, refreshes) = mpsc::unbounded_channel();
         let begun = Box::pin(async {
             let log = &platform.log;
             let ledger = LedgerLog::open(log, cell, &store, "ledger").await?;
@@ -104,6 +108,7 @@ impl LedgerStandby {
                 dropped_work: false,
                 saved_at: Instant::now(),
                 due_at: Instant::now(),
+                refreshes,
             });
             standby.catch_up().await?;
             Ok::<_, Stopped>(standby)
@@ -114,6 +119,7 @@ impl LedgerStandby {
         standby.ledger.reader.pace(Pace::Background);
         standby.directory.pace(Pace::Background);
         view.lock().meters.insert(cell, standby.inputs.meter.clone());
+        view.lock().refreshes.insert(cell, refresh);
         Ok(standby)
     }
 
@@ -206,6 +212,8 @@ impl LedgerStandby {
         if !waiting.is_empty() {
             self.ledger.enter(Vec::new(), waiting).await?;
         }
+        let pending: BTreeSet<_> = self.pending.iter().map(|it| &it.work.item_id).collect();
+        self.inputs.meter.forget_ended(|it| pending.contains(it));
         Ok(())
     }
 
@@ -261,8 +269,10 @@ impl Standby for Box<LedgerStandby> {
 
     /// A cancelled step leaves the store consistent, and the standby is dropped with it.
     async fn step(&mut self) -> Result<(), Stopped> {
+        let mut asking = Vec::new();
         let published = tokio::select! {
             biased;
+            1.. = self.refreshes.recv_many(&mut asking, usize::MAX) => None,
             () = sleep_until(self.due_at) => None,
             published = self.figures.next() => Some(published),
         };
@@ -273,6 +283,7 @@ impl Standby for Box<LedgerStandby> {
                 let done = Box::pin(self.batch()).await;
                 reopen_after(&self.store, done).await?;
                 self.due_at = Instant::now() + BATCH_EVERY;
+                asking.into_iter().for_each(|done| _ = done.send(()));
             }
         }
         Ok(())

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use parking_lot::{Mutex, MutexGuard};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, oneshot};
 use trunkline_billing_rules::{Ledger, Terms, going_on};
 use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
 use trunkline_runtime::health::Component;
@@ -27,6 +27,8 @@ pub(crate) struct View {
     pub issuer_elsewhere: bool,
     /// Channels for decisions about suspended work, one for each cell whose owner is running.
     pub releases: BTreeMap<Cell, mpsc::Sender<Releasing>>,
+    /// Channels that make the standby of a cell read to the ends of its logs, and then answer.
+    pub refreshes: BTreeMap<Cell, mpsc::UnboundedSender<oneshot::Sender<()>>>,
     /// Why a cell is not caught up; absent when it is.
     behind: BTreeMap<Cell, String>,
     /// The cells that have caught up with an owner in another process.
@@ -50,6 +52,7 @@ impl SharedView {
             issuer_elsewhere: false,
             standing_by: BTreeSet::new(),
             releases: BTreeMap::new(),
+            refreshes: BTreeMap::new(),
             behind,
             component,
         };
@@ -65,8 +68,7 @@ impl SharedView {
 impl View {
     /// A company's work in progress at `now`, as a separate book that follows the ledger.
     pub fn going_on(&self, company_id: &CompanyId, now: Timestamp) -> Ledger {
-        let meters: Vec<_> = self.meters.values().map(SharedMeter::lock).collect();
-        going_on(&self.terms, meters.iter().map(|it| &**it), company_id, now)
+        going_on(&self.terms, self.meters.values().flat_map(|it| it.sessions(now)), company_id)
     }
 
     /// Takes a cell's terms, unless another cell has read further.
@@ -94,6 +96,16 @@ impl View {
         self.standing_by.insert(cell);
         self.behind.remove(&cell);
         self.tell();
+    }
+
+    /// Asks the standby of a company's cell to read on. `None` unless this process stands by for that cell.
+    pub fn refresh(&self, company_id: &CompanyId) -> Option<oneshot::Receiver<()>> {
+        let (_, cell) = self.terms.companies().find(|(it, _)| *it == company_id)?;
+        let standby = self.refreshes.get(&cell).filter(|_| self.standing_by.contains(&cell))?;
+        let (done, refreshed) = oneshot::channel();
+        // A standby that has stopped drops `done`, which the receiver sees.
+        let _ = standby.send(done);
+        Some(refreshed)
     }
 
     /// The first cell that is behind, with the reason.

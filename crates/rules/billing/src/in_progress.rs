@@ -4,19 +4,13 @@ use crate::invoice::{InvoiceError, invoice_of};
 use crate::ledger::Ledger;
 use crate::rating::rate;
 use crate::terms::Terms;
-use crate::work::meter::Meter;
-use trunkline_model::vocabulary::{CompanyId, Month, Timestamp};
+use crate::work::Work;
+use trunkline_model::vocabulary::{CompanyId, Month};
 
-/// The open sessions that a company pays for, priced as if they ended now. Their items already have their final ids, unless they
-/// are split later, such as at the end of the month.
-pub fn going_on<'a>(
-    terms: &Terms,
-    meters: impl IntoIterator<Item = &'a Meter>,
-    company_id: &CompanyId,
-    now: Timestamp,
-) -> Ledger {
+/// The items of those `sessions` that a company pays for: the [open ones](crate::Meter::sessions), and those whose items are not in
+/// the ledger yet. They already have their final ids, unless they are split later, such as at the end of the month.
+pub fn going_on(terms: &Terms, sessions: impl Iterator<Item = Work>, company_id: &CompanyId) -> Ledger {
     let mut book = Ledger::default();
-    let sessions = meters.into_iter().flat_map(|it| it.sessions(now));
     let sessions = sessions.filter(|it| terms.was_in_team(it, company_id));
     for fact in sessions.flat_map(|work| rate(terms, &work)).filter(|it| it.company_id() == company_id) {
         book.take(&fact);

@@ -212,7 +212,12 @@ pub fn invoiced_items<'a>(
     to: Timestamp,
 ) -> Vec<Cow<'a, Item>> {
     let (wide_from, wide_to) = with_margin((from, to));
-    let items = books.iter().flat_map(|&it| it.items_of(company_id, wide_from, wide_to));
+    // A session that has just ended can be in the ledger and still in the work in progress.
+    let of_book = |nth: usize| {
+        let items = books[nth].items_of(company_id, wide_from, wide_to);
+        items.filter(move |it| !books[..nth].iter().any(|earlier| earlier.contains(&it.item_id)))
+    };
+    let items = (0..books.len()).flat_map(of_book);
     let exempt = exempt_contacts(books, company_id, from, to);
     let items = items.filter(|it| it.contact_id.as_ref().is_none_or(|it| !exempt.contains_key(it)));
     let mut items: Vec<Cow<'a, Item>> = items.map(Cow::Borrowed).collect();

@@ -61,3 +61,49 @@ async fn a_standby_has_the_owners_ledger_and_bills_a_call_that_spans_the_hand_ov
     assert_eq!(world.items_once().await.len(), 3);
     successor.kill().await;
 }
+
+#[tokio::test]
+async fn a_running_invoice_does_not_fall_while_a_standby_waits_for_a_lost_owner() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::new(dir.path()).await;
+    world.define(-1_000).await;
+    let (anna, now) = (id("agt_anna"), world.platform.clock.now().0 - START);
+    world.agents.write(now - 3_600_000, [signed_in(&anna)]).await;
+    let owner = world.own(1);
+    owner.until_items(0).await;
+    let store = world.store("standby");
+    let view = SharedView::new(store.clone(), world.platform.health.component("standby"), 1);
+    let bills = BillingApi::new(view.clone(), world.platform.clock.clone());
+    let elsewhere = Arc::new(AtomicBool::new(true));
+    let mut standby = LedgerStandby::begin(&world.platform, Cell(0), &view, elsewhere).await.unwrap();
+    follow(&mut standby, (&view, &bills), 0, 0).await;
+
+    // The owner prices a call after the standby's last batch, and is lost before the session ends.
+    world.call(1, now - 100_000, UsageUnit::TalkTime).await;
+    owner.until_items(1).await;
+    owner.kill().await;
+    world.agents.write(now, [signed_out(&anna)]).await;
+    for (unit, micros) in [(UsageUnit::TalkTime, 290_000), (UsageUnit::SignedInTime, 21_500_000)] {
+        let total = async {
+            bills.get_running_invoice(ask(&company(unit), "")).await.unwrap().into_inner().total_micros
+        };
+        // The request comes first, so only its own batch can have brought the call.
+        let (total, stepped) = tokio::join!(biased; total, standby.step());
+        assert_eq!((total, stepped.is_ok()), (micros, true), "{unit:?}");
+    }
+
+    // The session counts once while both the store and the meter have it.
+    let successor = world.own(2);
+    successor.until_items(2).await;
+    successor.kill().await;
+    let asked = ask(&company(UsageUnit::SignedInTime), "");
+    let open = view.lock().going_on(&company(UsageUnit::SignedInTime), world.platform.clock.now());
+    let (invoice, _) = tokio::join!(biased; bills.get_running_invoice(asked), standby.step());
+    assert_eq!(invoice.unwrap().into_inner().total_micros, 21_500_000);
+    let (company_id, terms) = (company(UsageUnit::SignedInTime), view.lock().terms.clone());
+    let month = trunkline_billing_rules::Month::parse("2026-01").unwrap();
+    let ledger = store.ledger(&company_id, month, terms.reach(&company_id, month).unwrap()).unwrap();
+    let both = trunkline_billing_rules::invoice_of(&terms, &[&ledger, &open], &company_id, month).unwrap();
+    assert_eq!((open.item_count(), both.total_micros), (1, 21_500_000));
+    assert_eq!(view.lock().going_on(&company_id, world.platform.clock.now()).item_count(), 0);
+}
