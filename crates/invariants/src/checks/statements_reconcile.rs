@@ -7,10 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_billing_rules::{
-    Documents, EntrySubject, InvoiceError, InvoiceLine, Ledger, Month, Statement, StatementEntry,
-    StatementInputs, Terms, WHOLE, statement, team_agents,
+    Documents, EntrySubject, InvoiceError, InvoiceLine, Month, Statement, StatementEntry, StatementInputs,
+    Terms, WHOLE, statement, team_agents,
 };
-use trunkline_model::facts::{BillingFact, Delivered, DirectoryFact, LogFact, Recorded};
+use trunkline_model::facts::{Delivered, DirectoryFact, LogFact, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, Exact, LogName, Millis, Position, Timestamp,
@@ -55,12 +55,7 @@ pub fn statements(history: &History) -> Vec<(CompanyId, Month, Result<Statement,
     let (mut terms, mut documents) = (Terms::default(), Documents::default());
     all(&history.directory).for_each(|it| terms.fold(it));
     all(&history.billing).for_each(|it| documents.fold(it));
-    let ledger_of = |wanted: &dyn Fn(&Recorded<BillingFact>) -> bool| {
-        let mut ledger = Ledger::default();
-        all(&history.billing).filter(|it| wanted(it)).for_each(|it| ledger.fold(it));
-        ledger
-    };
-    let (ledger, read) = (ledger_of(&|_| true), ReadLogs::of(history));
+    let (ledger, read) = (history.ledger(), ReadLogs::of(history));
 
     let entries = ledger.entries().flat_map(|it| [(it.company_id, it.from), (it.company_id, it.to)]);
     let visits = read.reporting.contacts.records().flat_map(|it| &it.history.queues);
@@ -81,13 +76,6 @@ pub fn statements(history: &History) -> Vec<(CompanyId, Month, Result<Statement,
             company_id,
             month,
             documents: &documents,
-            ledger_until: &|last| {
-                // A recorded cost has a stream of its own.
-                ledger_of(&|it| {
-                    it.fact.company_id() == company_id
-                        && (it.meta.stream != company_id.as_str() || it.meta.sequence <= last)
-                })
-            },
             report: &report,
             settled_until: read.settled_until(company_id, *cells.get(company_id)?, &agents),
             opened: "",

@@ -22,17 +22,6 @@ impl Store {
         month: Month,
         reach: (Timestamp, Timestamp),
     ) -> Result<Ledger, StoreError> {
-        self.ledger_until(company_id, month, reach, u64::MAX)
-    }
-
-    /// As [`Store::ledger`], without the facts after a sequence of the company's stream.
-    pub fn ledger_until(
-        &self,
-        company_id: &CompanyId,
-        month: Month,
-        reach: (Timestamp, Timestamp),
-        sequence: u64,
-    ) -> Result<Ledger, StoreError> {
         let read = self.reading()?;
         let mut ledger = Ledger::default();
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
@@ -50,10 +39,7 @@ impl Store {
                 entries.range((known.number, from, "")..(known.number, to, "")).map_err(failed("read"))?
             {
                 let (key, row) = row.map_err(failed("read"))?;
-                let recorded = fact_of::<BillingFact>(row.value()).map_err(bad_row(key.value().2))?;
-                if recorded.meta.stream != company_id.as_str() || recorded.meta.sequence <= sequence {
-                    ledger.fold(&recorded);
-                }
+                ledger.fold(&fact_of::<BillingFact>(row.value()).map_err(bad_row(key.value().2))?);
             }
         }
         let (first, last) = (month.quarter().0.to_string(), format!("{month}~"));

@@ -23,7 +23,7 @@ pub use rows::{EntrySubject, RowKind, StatementEntry, StatementRow};
 use section::OpenSection;
 
 use crate::invoice::{Invoice, InvoiceError};
-use crate::issue::{Document, Documents, issued_terms, pinned_terms};
+use crate::issue::{Document, Documents, issued_ledger, issued_terms, pinned_terms};
 use crate::ledger::Ledger;
 use crate::segments::with_margin;
 use crate::terms::{RULES, Terms};
@@ -40,8 +40,6 @@ pub struct StatementInputs<'a> {
     pub month: Month,
     /// The statement leads to the month's invoice among them, or else to the running one.
     pub documents: &'a Documents,
-    /// Gives the ledger up to a sequence of the company's stream. Called only if the month has changed since its invoice.
-    pub ledger_until: &'a dyn Fn(u64) -> Ledger,
     pub report: &'a ReportedMonth,
     /// Work that ended after this time may still be missing from the report or the ledger.
     pub settled_until: Timestamp,
@@ -104,9 +102,10 @@ pub fn statement(
         cause(it, &present.invoice) != RowKind::Unexplained
             || !quantities(&it.says.lines).eq(quantities(&present.invoice.lines))
     });
-    let then =
-        changed.map(|it| (issued_terms(inputs.terms, it), (inputs.ledger_until)(it.says.items_sequence)));
-    let then = then.as_ref().map(|(terms, ledger)| (terms, [ledger]));
+    let then = changed
+        .zip(books.first())
+        .map(|(it, ledger)| (issued_terms(inputs.terms, it), issued_ledger(ledger, it)));
+    let then = then.as_ref().map(|(terms, ledger)| (terms, [&**ledger]));
     let issued =
         then.as_ref().map(|(terms, books)| MonthCharges::of(terms, books, company_id, month)).transpose()?;
 

@@ -170,9 +170,9 @@ impl Story {
         }
     }
 
-    fn ledger_until(&self, sequence: u64) -> Ledger {
+    fn ledger(&self) -> Ledger {
         let mut ledger = Ledger::default();
-        self.facts.iter().filter(|it| it.meta.sequence <= sequence).for_each(|it| ledger.fold(it));
+        self.facts.iter().for_each(|it| ledger.fold(it));
         ledger
     }
 
@@ -212,7 +212,7 @@ impl Story {
         }
         let inputs = InvoiceInputs {
             terms: &self.terms,
-            ledger: &self.ledger_until(u64::MAX),
+            ledger: &self.ledger(),
             settled: &Settled::new(),
             documents: &self.documents,
             unpriced: &Unpriced::default(),
@@ -233,11 +233,10 @@ impl Story {
     fn statement(&self, opened: &str) -> Statement {
         let inputs = StatementInputs {
             terms: &self.terms,
-            books: &[&self.ledger_until(u64::MAX)],
+            books: &[&self.ledger()],
             company_id: &company(),
             month: month(),
             documents: &self.documents,
-            ledger_until: &|sequence| self.ledger_until(sequence),
             report: &self.report,
             settled_until: self.settled_until,
             opened,
@@ -358,8 +357,7 @@ fn a_tariff_names_what_each_price_leaves_out_and_adds() {
     assert_eq!(ids(&made.sections[0].lines), ["minutes", "minutes/2", "minutes/2/125%"]);
     assert_eq!(ids(&made.other_lines), ["minutes/2/flat"]);
 
-    let (_, amounts) =
-        contact_amounts(&story.terms, &[&story.ledger_until(u64::MAX)], &company(), month()).unwrap();
+    let (_, amounts) = contact_amounts(&story.terms, &[&story.ledger()], &company(), month()).unwrap();
     let cents = |it: &Exact| it.round_half_up(1).unwrap() / 10_000;
     assert_eq!(amounts.values().map(cents).collect::<Vec<_>>(), [1_845, 75]);
     assert_eq!(made.net_micros, (1_845 + 75 + 500) * 10_000);

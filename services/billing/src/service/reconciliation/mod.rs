@@ -4,7 +4,6 @@ mod answers;
 mod reported;
 
 use std::borrow::Cow;
-use std::cell::Cell;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -19,8 +18,8 @@ use trunkline_billing_api::v1::{
     ListContactAmountsResponse, ListReconciliationContactsRequest, ListReconciliationContactsResponse,
 };
 use trunkline_billing_rules::{
-    InvoiceError, Ledger, Month, Statement, StatementEntry, StatementInputs, contact_amounts, issued_terms,
-    pinned_terms, statement, team_agents,
+    InvoiceError, Month, Statement, StatementEntry, StatementInputs, contact_amounts, issued_ledger,
+    issued_terms, pinned_terms, statement, team_agents,
 };
 use trunkline_model::vocabulary::{CompanyId, Exact, InvoiceId, Millis};
 use trunkline_reporting_api::v1::ListReportedWorkRequest;
@@ -94,27 +93,18 @@ impl ReconciliationApi {
             let docs = store.company_documents(company_id)?;
             let invoice = docs.documents.invoice_of(company_id, &month.to_string());
             let pinned = invoice.map_or(Cow::Borrowed(terms), |it| pinned_terms(terms, it));
-            let (past, unreadable) = (present.past(store, &pinned)?, Cell::new(None));
-            let ledger_until = |sequence| {
-                let reach = pinned.reach(company_id, month).unwrap_or_default();
-                store.ledger_until(company_id, month, reach, sequence).unwrap_or_else(|error| {
-                    unreadable.set(Some(error));
-                    Ledger::default()
-                })
-            };
+            let past = present.past(store, &pinned)?;
             let inputs = StatementInputs {
                 terms,
                 books: &[&past, &present.going_on],
                 company_id,
                 month,
                 documents: &docs.documents,
-                ledger_until: &ledger_until,
                 report: &report,
                 settled_until,
                 opened: &opened,
             };
             let made = statement(&inputs, &mut contacts).map_err(|error| refused(&error));
-            unreadable.take().map_or(Ok(()), Err)?;
             Ok(contacts.finish().and(made).map(|it| (it, month, invoice.map(|it| it.invoice_id.clone()))))
         });
         answer.await
@@ -198,9 +188,8 @@ impl ReconciliationService for ReconciliationApi {
                 Some((own, last)) if own.invoice_id == last.invoice_id => issued_terms(terms, own),
                 Some((own, _)) => pinned_terms(terms, own),
             };
-            let sequence = last.map_or(u64::MAX, |it| it.says.items_sequence);
-            let reach = terms.reach(&company_id, present.month).unwrap_or_default();
-            let ledger = store.ledger_until(&company_id, present.month, reach, sequence)?;
+            let past = present.past(store, &terms)?;
+            let ledger = last.map_or(Cow::Borrowed(&past), |it| issued_ledger(&past, it));
             Ok(contact_amounts(&terms, &[&ledger], &company_id, present.month)
                 .map_err(|error| refused(&error)))
         });
