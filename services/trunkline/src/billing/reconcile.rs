@@ -220,11 +220,13 @@ fn entries_text(entries: &[ReconciliationEntry], json: bool, csv: bool) -> Strin
         let at = jiff::Timestamp::from_millisecond(it.began_at_ms).ok().filter(|_| it.began_at_ms != 0);
         at.map(|at| at.to_string()).unwrap_or_default()
     };
+    let amount = |it: &ReconciliationEntry| (!it.currency.is_empty()).then_some(it.amount_micros);
     if json {
         let line = |it: &ReconciliationEntry| {
             let value = json!({
                 "row": it.row, "contact_id": it.contact_id, "agent_id": it.agent_id, "item_id": it.item_id, "line_id": it.line_id,
                 "queue_id": it.queue_id, "began_at_ms": it.began_at_ms, "duration_ms": it.duration_ms, "piece_count": it.piece_count,
+                "currency": it.currency, "amount_micros": amount(it),
             });
             format!("{value}\n")
         };
@@ -233,11 +235,15 @@ fn entries_text(entries: &[ReconciliationEntry], json: bool, csv: bool) -> Strin
     if csv {
         let line = |it: &ReconciliationEntry| {
             csv_line(
-                &[&it.row, &subject(it), &it.queue_id, &began(it)],
-                &[it.duration_ms.to_string(), it.piece_count.to_string()],
+                &[&it.row, &subject(it), &it.queue_id, &began(it), &it.currency],
+                &[
+                    it.duration_ms.to_string(),
+                    it.piece_count.to_string(),
+                    amount(it).map(|it| it.to_string()).unwrap_or_default(),
+                ],
             )
         };
-        return "row,subject,queue_id,began_at,duration_ms,piece_count\n".to_owned()
+        return "row,subject,queue_id,began_at,currency,duration_ms,piece_count,amount_micros\n".to_owned()
             + &entries.iter().map(line).collect::<String>();
     }
     let row = |it: &ReconciliationEntry| {
@@ -256,6 +262,20 @@ mod tests {
     use trunkline_billing_api::v1::{LineUnit, ReconciliationSection};
 
     use super::*;
+
+    #[test]
+    fn the_file_of_a_row_has_an_amount_for_each_contact() {
+        let entry =
+            ReconciliationEntry { row: "report/talk".to_owned(), duration_ms: 9, ..Default::default() };
+        let (contact_id, currency) = ("ctc_1".to_owned(), "EUR".to_owned());
+        let contact = ReconciliationEntry { contact_id, currency, amount_micros: 240_000, ..entry.clone() };
+        expect![[r#"
+            row,subject,queue_id,began_at,currency,duration_ms,piece_count,amount_micros
+            report/talk,ctc_1,,,EUR,9,0,240000
+            report/talk,month,,,,9,0,
+        "#]]
+        .assert_eq(&entries_text(&[contact, entry], false, true));
+    }
 
     #[test]
     fn a_statement_is_a_table_and_a_file() {

@@ -15,6 +15,7 @@ mod section;
 mod tests;
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 pub use amounts::contact_amounts;
 use charges::{MonthCharges, Suspensions, measured_earlier};
@@ -28,7 +29,9 @@ use crate::ledger::Ledger;
 use crate::segments::with_margin;
 use crate::terms::{RULES, Terms};
 use trunkline_model::facts::{InvoiceLine, InvoiceLineKind, Measure};
-use trunkline_model::vocabulary::{AgentId, CompanyId, ContractId, Currency, Millis, Month, Timestamp};
+use trunkline_model::vocabulary::{
+    AgentId, CompanyId, ContactId, ContractId, Currency, Exact, Millis, Money, Month, Timestamp,
+};
 use trunkline_work::{HandledTotals, ReportedContact, ReportedMonth};
 
 #[derive(Clone, Copy)]
@@ -141,6 +144,10 @@ pub fn statement(
     let sections = sections.into_iter().map(finish).collect();
     // An outage is shown only if there was one.
     let report = report.finish(&TOTALS[..4], &mut entries);
+    if !entries.is_empty() {
+        let (terms, books) = then.as_ref().map_or((&*terms, books), |(terms, books)| (&***terms, &books[..]));
+        add_amounts(&mut entries, contact_amounts(terms, books, company_id, month)?)?;
+    }
     // Not by subject: the order of agents' ids would tell something about agents that the operator hides.
     entries.sort_by_key(|it| (it.began_at, it.quantity));
     Ok(Statement {
@@ -205,6 +212,20 @@ fn totals(it: &HandledTotals) -> [i64; 5] {
 
 fn add_totals(report: &mut RowSums<'_>, origin: EntryOrigin<'_>, totals: [i64; 5]) {
     TOTALS.into_iter().zip(totals).for_each(|(kind, quantity)| report.add(kind, origin, quantity));
+}
+
+fn add_amounts(
+    entries: &mut [StatementEntry],
+    (currency, amounts): (Option<Currency>, BTreeMap<ContactId, Exact>),
+) -> Result<(), InvoiceError> {
+    for entry in entries {
+        let (EntrySubject::Contact(contact_id), Some(currency)) = (&entry.subject, currency) else {
+            continue;
+        };
+        let micros = amounts.get(contact_id).map_or(Some(0), |it| it.round_half_up(1));
+        entry.amount = Some(Money { currency, micros: micros.ok_or(InvoiceError::OutOfRange)? });
+    }
+    Ok(())
 }
 
 /// Why report and ledger may differ about a contact.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::tariff::quantity::Free;
 use trunkline_model::facts::Activity;
-use trunkline_model::vocabulary::{AgentId, ContactId, ItemId, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, ContactId, ItemId, Money, QueueId, Timestamp};
 
 /// A quantity, or the reason for a difference between two.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,6 +62,8 @@ pub struct StatementEntry {
     pub queue_id: Option<QueueId>,
     pub began_at: Option<Timestamp>,
     pub quantity: i64,
+    /// What the invoice charges for a contact, under all prices; `None` for other subjects, and without a currency.
+    pub amount: Option<Money>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -184,6 +186,7 @@ impl<'a> RowSums<'a> {
                 queue_id: origin.queue_id.cloned(),
                 began_at: origin.began_at,
                 quantity,
+                amount: None,
             });
         }
     }

@@ -361,6 +361,9 @@ fn a_tariff_names_what_each_price_leaves_out_and_adds() {
     let cents = |it: &Exact| it.round_half_up(1).unwrap() / 10_000;
     assert_eq!(amounts.values().map(cents).collect::<Vec<_>>(), [1_845, 75]);
     assert_eq!(made.net_micros, (1_845 + 75 + 500) * 10_000);
+    let handled = story.statement("report/handled").entries;
+    let of_entries: Vec<_> = handled.iter().map(|it| it.amount).collect();
+    assert_eq!(of_entries, ["18.45", "0", "0.75"].map(|it| Some(euros(it))), "the short call is free");
 }
 
 #[test]
@@ -523,6 +526,7 @@ fn an_issued_invoice_differs_from_its_month_only_by_what_came_later() {
     "#]]);
     let late = story.statement("ctr_aurora/1/minutes/after_issue").entries;
     assert_eq!(late.iter().map(|it| &it.subject).collect::<Vec<_>>(), [&EntrySubject::Contact(id("ctc_c2"))]);
+    assert_eq!(late[0].amount, Some(euros("0")), "this invoice does not charge it");
 
     issued(|lines, _| lines[0].billed_ms = Millis(83_000)).check(expect![[r#"
         1/minutes: counted 80, unexplained 3, billed 83

@@ -55,6 +55,8 @@ pub(super) fn entry(it: &StatementEntry) -> ReconciliationEntry {
         row: it.row.clone(),
         queue_id: it.queue_id.as_ref().map(ToString::to_string).unwrap_or_default(),
         began_at_ms: it.began_at.map_or(0, |at| at.0),
+        amount_micros: it.amount.map_or(0, |it| it.micros),
+        currency: it.amount.map(|it| it.currency.to_string()).unwrap_or_default(),
         duration_ms,
         piece_count,
         ..ReconciliationEntry::default()

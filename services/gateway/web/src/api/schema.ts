@@ -6901,11 +6901,18 @@ export interface components {
             agentId: string;
             /**
              * Format: int64
+             * @description What the month's invoice charges for the contact under all prices, before VAT, in micro-units.
+             */
+            amountMicros: string;
+            /**
+             * Format: int64
              * @description Unix time at which the contact or work began; zero if there is none.
              */
             beganAtMs: string;
             /** @description The contact, `ctc_…`. */
             contactId: string;
+            /** @description The currency of the amount; empty if the entry is no contact's, or the month has no contract. */
+            currency: string;
             /**
              * Format: int64
              * @description Its time in milliseconds.
