@@ -456,13 +456,13 @@ impl Terms {
         versions.filter(move |it| it.company_id == *company_id)
     }
 
-    /// The zone in which a company's month is charged: that of its tariff, or else the operator's.
+    /// The zone in which a company's month is charged: that of its last tariff, or else the operator's.
     pub(super) fn charging_zone(&self, company_id: &CompanyId, month: Month) -> &str {
         let (from, to) = month.bounds(self.time_zone()).unwrap_or_default();
         let contracts = self.contracts_in(company_id, from, to).into_iter();
         let versions = contracts.flat_map(|it| self.versions_in(&it.contract_id, from, to));
-        let zone =
-            versions.filter_map(|(.., it)| it.tariff.as_deref()).next_back().map(|it| it.time_zone.as_str());
+        let tariffs = versions.filter_map(|(_, until, it)| Some((until, it.tariff.as_deref()?)));
+        let zone = tariffs.max_by_key(|(until, _)| *until).map(|(_, it)| it.time_zone.as_str());
         zone.filter(|it| !it.is_empty()).unwrap_or(self.time_zone())
     }
 

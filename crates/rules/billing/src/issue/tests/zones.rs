@@ -1,6 +1,7 @@
-//! A tariff may count its months in another time zone than the operator, who is in Berlin.
+//! A tariff may count its months in another time zone than the operator's, which is Berlin's.
 
 use super::*;
+use trunkline_model::facts::DefinitionKind;
 
 const HOUR: i64 = 3_600_000;
 
@@ -29,5 +30,22 @@ fn the_running_month_is_that_of_the_tariff() {
         let desk = in_zone(zone);
         let running = |now| crate::running_month(&desk.terms, &company(), Timestamp(now)).unwrap();
         assert_eq!([turn - 1, turn].map(running), ["2026-03", "2026-04"].map(month), "{zone}");
+    }
+}
+
+#[test]
+fn the_last_contract_of_a_month_decides_its_zone_under_any_id() {
+    for next in ["ctr_a", "ctr_z"] {
+        let (mut desk, at) = (in_zone("Asia/Tokyo"), MARCH + 10 * DAY);
+        let tariff = Tariff { time_zone: "America/New_York".to_owned(), ..banded().as_tariff() };
+        let (contract_id, effective_at, tariff) = (id(next), Timestamp(at), Some(Box::new(tariff)));
+        let (kind, key) = (DefinitionKind::Contract, "ctr_aurora".to_owned());
+        desk.define(at, DirectoryFact::DefinitionRetired { kind, key });
+        desk.define(
+            at,
+            DirectoryFact::ContractDefined(Contract { contract_id, effective_at, tariff, ..banded() }),
+        );
+        let end = Timestamp(APRIL + 6 * HOUR);
+        refused(desk.issue("2026-03", APRIL), &format!("2026-03 is not over: it ends at {end}"));
     }
 }
