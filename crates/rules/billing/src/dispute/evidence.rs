@@ -43,6 +43,10 @@ pub fn late_items(
     invoice: &Document,
     month: Month,
 ) -> Result<Vec<RatedItem>, InvoiceError> {
+    // On a reissue, such a line takes off what another invoice has charged already. The month's own lines have its items.
+    if Month::parse(&invoice.says.month) == Some(month) {
+        return Ok(Vec::new());
+    }
     // Only the documents before it count, so that a later cancellation does not change its items.
     let mut standing: Vec<&Document> = Vec::new();
     for earlier in

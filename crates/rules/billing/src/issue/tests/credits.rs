@@ -105,6 +105,22 @@ fn a_late_call_is_disputed_on_the_correction_that_charges_it() {
 }
 
 #[test]
+fn a_reissue_lists_no_item_under_a_correction_of_its_own_month() {
+    let mut desk = Desk::new(by_volume());
+    desk.record(MARCH, measured("a", MARCH + DAY, 3));
+    let march = desk.issue("2026-03", APRIL).unwrap();
+    desk.record(APRIL, measured("late", MARCH + 4 * DAY, 1));
+    desk.issue("2026-04", MAY).unwrap();
+    desk.record(MAY, measured("later", MARCH + 5 * DAY, 1));
+    let again = desk.reissue(&march);
+    assert!(again.says.lines.iter().any(|it| it.corrected_month == "2026-03"));
+    assert_eq!(
+        late_items(&desk.terms, &desk.ledger, &desk.documents, &again, month("2026-03")),
+        Ok(Vec::new())
+    );
+}
+
+#[test]
 fn an_answer_gives_no_more_than_is_left_by_then() {
     let mut desk = three_calls();
     let (call, line) = (desk.dispute("2026-03", TALK, "ctc_a"), desk.dispute("2026-03", TALK, ""));
