@@ -158,7 +158,7 @@ lint_scripts() {
     local linters
     linters=$(target)/python-linters
     shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready \
-        crates/connectors/tests/peers/ready crates/host/tests/peers/ready services/quality/tests/peers/ready || return
+        crates/connectors/tests/peers/ready crates/keys/tests/peers/ready services/quality/tests/peers/ready || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
     "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
     "$linters/bin/ruff" check --no-cache chaos/rounds/peers services/quality/tests/peers || return
@@ -208,7 +208,7 @@ start_peers() {
     fi
     if has_micromamba; then
         TRUNKLINE_WHISPER=$(services/quality/tests/peers/ready) || stop "no speech-to-text server for the test of transcripts"
-        TRUNKLINE_VAULT=$(crates/host/tests/peers/ready) || stop "no Vault for the test of the transit engine"
+        TRUNKLINE_VAULT=$(crates/keys/tests/peers/ready) || stop "no Vault for the test of the transit engine"
         export TRUNKLINE_WHISPER TRUNKLINE_VAULT
     fi
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"

@@ -34,7 +34,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::tls::{ConnectionInfo, Identity, Mode, Tls};
 
 use crate::callers;
-use crate::keys::{Caller, Keys};
+use crate::credentials::{Caller, Credentials};
 use crate::platform::Platform;
 use crate::projection::{ProjectionHost, Shared};
 use crate::sources::Sources;
@@ -77,7 +77,7 @@ struct Guard {
     rpcs: BTreeMap<String, Kind>,
     secured: Option<Secured>,
     keyless: Vec<Network>,
-    keys: Shared<Keys>,
+    keys: Shared<Credentials>,
     /// Ready while `keys` follows the directory.
     following: Component,
     clock: Clock,
@@ -176,7 +176,7 @@ impl Guard {
                 if !Backoff::fixed(AGAIN_AFTER).wait(stop.begun()).await {
                     return;
                 }
-                keys.change(|keys| *keys = Keys::default());
+                keys.change(|keys| *keys = Credentials::default());
             }
         });
         guard
@@ -404,7 +404,7 @@ mod tests {
     /// Knows the key `ours` of the operator and the key `theirs` of a company.
     fn guard() -> Guard {
         let (at, author) = (Timestamp(0), "ada".to_owned());
-        let mut known = Keys::default();
+        let mut known = Credentials::default();
         let key = |name: &str, company_id| {
             let key_sha256 = hex::encode(Sha256::digest(name));
             DirectoryFact::ApiKeyDefined(ApiKey {
@@ -424,7 +424,7 @@ mod tests {
         ] {
             known.take(&fact);
         }
-        let keys = Shared::<Keys>::default();
+        let keys = Shared::<Credentials>::default();
         keys.change(|keys| *keys = known);
         let following = Health::new().component("keys");
         following.ready();

@@ -13,12 +13,12 @@ use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::archive::Journal;
+use trunkline_runtime_stores::Stores;
 
-use crate::key_store::KeyStore;
 use crate::lease::Standalone;
-use crate::store_identity::Stores;
 
 /// The name of the file that keeps the node's identity, under the data directory.
 const NODE_ID_FILE: &str = "node_id";

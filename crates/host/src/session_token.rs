@@ -8,8 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ring::hmac;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{Millis, Timestamp};
-
-use crate::key_store::DataKey;
+use trunkline_runtime_keys::DataKey;
 
 /// The prefix of every session token.
 const PREFIX: &str = "pass-";

@@ -15,7 +15,10 @@ pub mod facts;
 mod fence;
 pub mod history;
 pub mod kafka;
+#[cfg(feature = "testing")]
+mod memory;
 mod metered;
+mod open_log;
 mod retrying;
 pub mod settings;
 pub mod spool;
@@ -26,7 +29,10 @@ pub use archive::WholeLog;
 pub use embedded::{EmbeddedLog, EmbeddedOptions, OpenError, OpenReport};
 pub use fence::{FenceState, LaneState, Verdict};
 pub use kafka::{KafkaLog, KafkaOpenError, KafkaOptions};
+#[cfg(feature = "testing")]
+pub use memory::MemoryLog;
 pub use metered::MeteredLog;
+pub use open_log::OpenLog;
 pub use retrying::retrying;
 pub use ticket::{AppendTicket, Completion};
 

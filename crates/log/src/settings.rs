@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde::Deserialize;
-use trunkline_buckets::BucketSettings;
 use trunkline_model::vocabulary::Millis;
+use trunkline_runtime::command::Failure;
 use trunkline_runtime::config::{ConfigError, Secret, Settings, within};
-use trunkline_runtime::error_chain;
+use trunkline_runtime_places::{BucketKey, Place, place};
 
-use super::archive::{Archive, ArchiveStore, Bucket, Folder};
+use super::archive::Archive;
 use super::{
     EmbeddedLog, EmbeddedOptions, KafkaLog, KafkaOpenError, KafkaOptions, OpenError, SharedLog, WholeLog,
 };
@@ -155,7 +155,7 @@ impl LogSettings {
     }
 
     /// Where the archive is; `None` when none is named.
-    fn place(&self) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
+    fn place(&self) -> Result<Option<Arc<dyn Place>>, String> {
         place(&self.archive, self.bucket_key()).map_err(|reason| format!("archive: {reason}"))
     }
 
@@ -211,6 +211,14 @@ impl LogSettings {
         }
     }
 
+    /// The cluster of a log that exists; empty for an embedded one that has no record of it.
+    pub async fn cluster_of_log(&self, data: &Path) -> Result<String, ReadError> {
+        Ok(match self.kind {
+            LogKind::Embedded => EmbeddedLog::cluster_of(&data.join(LOG_DIR))?.unwrap_or_default(),
+            LogKind::Kafka => KafkaLog::cluster_of(&self.kafka()).await?,
+        })
+    }
+
     /// Opens the log for reading; processes may be writing it. Makes nothing. `data` is the data directory that holds an
     /// embedded log.
     ///
@@ -239,46 +247,6 @@ impl LogSettings {
     }
 }
 
-/// How a bucket is reached.
-#[derive(Clone, Copy)]
-pub struct BucketKey<'a> {
-    /// The address of the storage service; empty for Amazon.
-    pub endpoint: &'a str,
-    /// The region of the bucket.
-    pub region: &'a str,
-    /// The access key id.
-    pub access_key_id: &'a str,
-    /// The key.
-    pub secret_access_key: &'a Secret,
-}
-
-/// The folder or bucket that a setting names; `None` when it names none. No request is made.
-///
-/// # Errors
-/// One sentence that begins with the setting's text.
-pub fn place(named: &str, key: BucketKey<'_>) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
-    let wrong = |reason: &str| format!("`{named}`: {reason}");
-    if named.is_empty() {
-        return Ok(None);
-    }
-    if let Some(folder) = named.strip_prefix("file://").filter(|path| path.starts_with('/')) {
-        return Ok(Some(Arc::new(Folder::new(folder))));
-    }
-    let Some(path) = named.strip_prefix("s3://") else {
-        return Err(wrong("expected a folder, as file:///srv/archive, or a bucket, as s3://bucket/folder"));
-    };
-    let (name, folder) = path.split_once('/').unwrap_or((path, ""));
-    let bucket = Bucket::new(BucketSettings {
-        name,
-        folder,
-        endpoint: key.endpoint,
-        region: key.region,
-        access_key_id: key.access_key_id,
-        secret_access_key: key.secret_access_key.reveal(),
-    });
-    Ok(Some(Arc::new(bucket.map_err(|error| wrong(&error_chain(&error)))?)))
-}
-
 /// Why the logs cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
@@ -294,6 +262,15 @@ pub enum ReadError {
     /// The log on Kafka cannot be opened.
     #[error(transparent)]
     Kafka(#[from] KafkaOpenError),
+}
+
+impl From<ReadError> for Failure {
+    fn from(error: ReadError) -> Self {
+        match error {
+            ReadError::NoLogs { .. } => Self::usage(error.to_string()),
+            ReadError::Embedded(_) | ReadError::Kafka(_) => Self::world(error.to_string()),
+        }
+    }
 }
 
 /// The settings for a data directory of a process or cluster: the given file, or else the directory's own, overridden by the

@@ -1,6 +1,7 @@
 //! What every process needs, without logs or business rules: settings, clock, ids, telemetry, TLS, gRPC, health and shutdown.
 
 pub mod clock;
+pub mod command;
 pub mod config;
 pub mod deadline;
 mod error_chain;
@@ -14,6 +15,7 @@ pub mod password;
 pub mod pause;
 pub mod retry;
 pub mod shutdown;
+pub mod table;
 pub mod telemetry;
 pub mod tls;
 

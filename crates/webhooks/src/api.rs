@@ -11,7 +11,7 @@ use trunkline_proto::convert;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{self, PageSizes, Pager};
-use trunkline_runtime_host::owners::not_owned;
+use trunkline_runtime_host::owner_client::not_owned;
 use trunkline_webhooks_rules::{Delivery, DeliveryState, Event};
 
 use crate::Webhooks;

@@ -31,7 +31,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime_host::lease::Tenure;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::LogError;
-use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
+use trunkline_runtime_places::{Place, PlaceError};
 
 use self::cell::CellHost;
 pub use self::lookup::ContactLookup;
@@ -66,7 +66,7 @@ pub struct Context {
     pub platform: Platform,
     pub sender: Sender,
     /// A store that all processes share. Webhooks use its folder `webhooks`.
-    pub store: Arc<dyn ArchiveStore>,
+    pub store: Arc<dyn Place>,
     /// The directory with the files `<webhook id>.secret`.
     pub secret_dir: PathBuf,
     pub personal_data: Arc<dyn PersonalData>,

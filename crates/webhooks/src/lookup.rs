@@ -8,19 +8,19 @@ use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClien
 use trunkline_reporting_api::v1::{ContactRecord, LookUpContactRequest};
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owners::{Owners, addresses};
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
 
 const TIME_MAX: Duration = Duration::from_secs(5);
 
 /// The client of reporting, for [`PersonalData::contact`](crate::PersonalData::contact).
-pub struct ContactLookup(Owners);
+pub struct ContactLookup(OwnerClient);
 
 impl ContactLookup {
     pub fn new(platform: &Platform) -> Self {
         let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
         let configured = addresses(&platform.endpoints.reporting);
-        Self(Owners::new(Identity::Reporting, "reports", configured, Some(agent_state), TIME_MAX))
+        Self(OwnerClient::new(Identity::Reporting, "reports", configured, Some(agent_state), TIME_MAX))
     }
 
     /// The record of a contact; `None` when reporting does not know it.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use trunkline_model::kernel::{Saved, restored, saved};
 use trunkline_runtime_host::lease::Tenure;
-use trunkline_runtime_log::archive::PlaceError;
+use trunkline_runtime_places::PlaceError;
 
 use crate::{Context, TaskError};
 

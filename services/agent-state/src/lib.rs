@@ -43,7 +43,7 @@ pub use crate::history::{LOG_MISMATCH, VOTERS_MISMATCH};
 use crate::lead::Leading;
 use crate::raft::{ANSWER_TIME_MAX, Consensus, ConsensusError, Leader, identify};
 use crate::service::Service;
-use crate::store::{Store, StoreError};
+use crate::store::{RaftStoreError, Store};
 
 /// How many entries of its log a follower may have left to apply and still be ready.
 const LAG_MAX: u64 = 1_000;
@@ -59,12 +59,12 @@ pub enum AgentStateError {
     #[error("configuration of agent-state is wrong: {0}")]
     Config(String),
     #[error("could not open the data of agent-state")]
-    Store(#[from] StoreError),
+    Store(#[from] RaftStoreError),
     #[error("could not open the data of agent-state")]
     Open(#[from] tokio::task::JoinError),
     /// The disk failed, or this replica cannot read what the others wrote.
     #[error(transparent)]
-    Failed(Arc<StoreError>),
+    Failed(Arc<RaftStoreError>),
     #[error("agent-state replica failed")]
     Consensus(#[from] ConsensusError),
     #[error("agent-state replica has stopped: {0}")]

@@ -5,7 +5,7 @@ use std::time::Duration;
 use trunkline_agent_state_rules::{Slot, State};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, OfferId, Timestamp};
 use trunkline_runtime::deadline;
-use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_keys::KeyStore;
 
 /// How long a note waits for each of its two steps with the key store. It is sealed regardless.
 const KEY_STORE_TIME_MAX: Duration = Duration::from_millis(300);

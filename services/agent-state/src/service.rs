@@ -18,7 +18,7 @@ use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, extract, names};
 use trunkline_runtime_host::agent_state_client::{AGAIN_AFTER_KEY, LEADER_KEY, OVERLOADED};
-use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::SharedLog;
 
 use crate::codes::Codes;

@@ -16,7 +16,7 @@ use trunkline_runtime_log::{LogError, Pace, SharedLog};
 
 use crate::inputs::{mark_of, reader};
 use crate::ledger_log::Stopped;
-use crate::store::{Store, StoreError};
+use crate::store::{DatabaseError, Store};
 use crate::view::SharedView;
 
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
@@ -155,7 +155,7 @@ async fn learn<F: FigureFact>(
     store: &Store,
     mark: Option<Mark>,
     records: Vec<Delivered<F>>,
-) -> Result<(), StoreError> {
+) -> Result<(), DatabaseError> {
     let Some(mark) = mark else { return Ok(()) };
     let zone = view.lock().terms.time_zone().to_owned();
     let facts = records.into_iter().flat_map(|it| it.outcome.facts);

@@ -1,4 +1,4 @@
-//! Billing's part in the hosting of its store ([`StoreHost`]).
+//! Billing's part in the hosting of its store ([`DatabaseHost`]).
 //!
 //! The old store keeps answering and pricing during a rebuild. The logs are the source of truth: nothing is copied from the old
 //! store.
@@ -14,19 +14,19 @@ use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::database::DatabaseFile;
+use trunkline_runtime_host::database::admin::{
+    DatabaseFailure, DatabaseSummary, ServedDatabase, is_rebuilding, request_rebuild,
+};
+use trunkline_runtime_host::database::host::{DatabaseHost, DatabaseService, DatabaseSpec};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::snapshots::read_directory;
-use trunkline_runtime_host::store::StoreFile;
-use trunkline_runtime_host::store_admin::{
-    ServedStore, StoreFailure, StoreSummary, is_rebuilding, request_rebuild,
-};
-use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
 
 use crate::figures::Figures;
 use crate::inputs::{Ends, Inputs};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::price::{waiting_of, written};
-use crate::store::{LedgerSchema, OpenWork, Store, StoreError};
+use crate::store::{DatabaseError, LedgerSchema, OpenWork, Store};
 use crate::view::SharedView;
 
 pub(crate) const COPY_NAME: &str = "billing";
@@ -34,9 +34,9 @@ pub(crate) const COPY_NAME: &str = "billing";
 const COPY_EVERY_COUNT: u64 = 100_000;
 
 /// Prepares the host of the store at `path`.
-pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf) -> StoreHost {
+pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf) -> DatabaseHost {
     let health = platform.health.component("billing/store");
-    let spec = StoreSpec {
+    let spec = DatabaseSpec {
         path,
         cell: None,
         copy_name: COPY_NAME.to_owned(),
@@ -45,7 +45,7 @@ pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf
         health: health.clone(),
         rebuild_health: health,
     };
-    StoreHost::prepare::<LedgerSchema>(platform, shutdown, spec).await
+    DatabaseHost::prepare::<LedgerSchema>(platform, shutdown, spec).await
 }
 
 pub(crate) struct HostedLedger {
@@ -75,8 +75,8 @@ impl HostedLedger {
     }
 }
 
-impl ServedStore for HostedLedger {
-    fn summary(&self) -> Result<StoreSummary, StoreFailure> {
+impl ServedDatabase for HostedLedger {
+    fn summary(&self) -> Result<DatabaseSummary, DatabaseFailure> {
         let store = self.store();
         Ok(store.rebuild().watch(store.summary(self.platform.log.cell_count()))?)
     }
@@ -86,13 +86,13 @@ impl ServedStore for HostedLedger {
     }
 }
 
-impl StoreService for HostedLedger {
+impl DatabaseService for HostedLedger {
     type Schema = LedgerSchema;
     type RebuildError = Stopped;
     const WHILE_UNWRITABLE: &'static str = "billing waits";
 
-    fn file(&self) -> StoreFile<LedgerSchema> {
-        StoreFile::clone(&self.store())
+    fn file(&self) -> DatabaseFile<LedgerSchema> {
+        DatabaseFile::clone(&self.store())
     }
 
     fn record_count(&self) -> Option<u64> {
@@ -103,7 +103,7 @@ impl StoreService for HostedLedger {
         Some(self.replaced_count.load(Ordering::Relaxed) + self.input_count()?)
     }
 
-    async fn checkpoint(&self) -> Result<(), StoreError> {
+    async fn checkpoint(&self) -> Result<(), DatabaseError> {
         let store = self.store();
         let synced = store.run(|store| store.sync()).await;
         if synced.is_err() {
@@ -117,7 +117,7 @@ impl StoreService for HostedLedger {
         let path = path.to_owned();
         let empty = move |_: &Store| {
             // Emptied and not removed, because the file says that a rebuild is under way.
-            write_atomically(&path, b"").map_err(|error| StoreError::file(&path, error))?;
+            write_atomically(&path, b"").map_err(|error| DatabaseError::file(&path, error))?;
             Store::open_or_quarantine(&path)
         };
         let new = self.store().run(empty).await?;
@@ -131,7 +131,7 @@ impl StoreService for HostedLedger {
     }
 
     /// Ends the owners' store sessions; their next tenures resume from the new store.
-    async fn switch(&self, rebuilt: &Path) -> Result<(), StoreError> {
+    async fn switch(&self, rebuilt: &Path) -> Result<(), DatabaseError> {
         let rebuilt = rebuilt.to_owned();
         self.replaced_count.fetch_add(self.input_count().unwrap_or(COPY_EVERY_COUNT), Ordering::Relaxed);
         self.store().run(move |store| store.replace_with(&rebuilt)).await

@@ -8,7 +8,7 @@ use trunkline_billing_rules::{
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
-use crate::store::{CompanyDocuments, Settling, Store, StoreError};
+use crate::store::{CompanyDocuments, DatabaseError, Settling, Store};
 
 #[derive(Debug, Clone)]
 pub(crate) enum IssuerCommand {
@@ -89,7 +89,7 @@ impl InvoiceMonth {
         company_id: &CompanyId,
         month: Month,
         purpose: Purpose,
-    ) -> Result<Self, StoreError> {
+    ) -> Result<Self, DatabaseError> {
         let docs = store.company_documents(company_id)?;
         let mut settled = Settled::new();
         let own = month.to_string();
@@ -131,7 +131,7 @@ fn add_up(
     documents: &Documents,
     invoice: &Document,
     month: Month,
-) -> Result<Result<Vec<InvoiceLine>, InvoiceError>, StoreError> {
+) -> Result<Result<Vec<InvoiceLine>, InvoiceError>, DatabaseError> {
     let (company_id, name) = (&invoice.company_id, &invoice.says.month);
     let terms = pinned_terms(terms, invoice);
     let Some(reach) = terms.reach(company_id, month) else {

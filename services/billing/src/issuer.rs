@@ -37,7 +37,7 @@ use trunkline_runtime_log::{LogError, Pace};
 use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::print::{Fonts, Printable};
-use crate::store::{CompanyDocuments, Settling, Store, StoreError};
+use crate::store::{CompanyDocuments, DatabaseError, Settling, Store};
 use crate::view::SharedView;
 
 /// The lease and the lane of the issuer.
@@ -351,7 +351,7 @@ fn decide(
     company_id: &CompanyId,
     order: &IssuerCommand,
     now: Timestamp,
-) -> Result<Decided, StoreError> {
+) -> Result<Decided, DatabaseError> {
     let skip = |docs: &mut CompanyDocuments| {
         skipped.iter().for_each(|(seller_id, last)| docs.documents.reach(seller_id, *last))
     };
@@ -426,7 +426,7 @@ fn disputed_work(
     docs: &CompanyDocuments,
     company_id: &CompanyId,
     claim: &DisputeClaim,
-) -> Result<Result<Ledger, Refused>, StoreError> {
+) -> Result<Result<Ledger, Refused>, DatabaseError> {
     let (month, invoice) = match disputed_month(&docs.documents, company_id, claim) {
         Ok(found) => found,
         Err(refused) => return Ok(Err(refused)),

@@ -11,7 +11,7 @@ use trunkline_runtime_log::history::recoveries;
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
 use crate::inputs::{mark_of, reader};
-use crate::store::{ReadPosition, Store, StoreError, Waiting};
+use crate::store::{DatabaseError, ReadPosition, Store, Waiting};
 
 /// Facts written to the store in one batch.
 const FACT_COUNT: usize = 4_096;
@@ -22,7 +22,7 @@ pub(crate) enum Stopped {
     #[error(transparent)]
     Log(#[from] LogError),
     #[error(transparent)]
-    Store(#[from] StoreError),
+    Store(#[from] DatabaseError),
 }
 
 /// A reader of the billing log, and what it has read into the store.
@@ -67,7 +67,7 @@ impl LedgerLog {
         {
             tracing::warn!(%cell, "the ledger's store has records that the logs lack; it is set aside and rebuilt");
             store.run(|store| store.reset()).await?;
-            return Err(StoreError::Replaced.into());
+            return Err(DatabaseError::Replaced.into());
         }
         let (mark, proof) = known.map_or((None, None), |it| (Some(it.mark), it.proof));
         let reader = reader(log, cell, mark.as_ref()).await?;
@@ -132,7 +132,7 @@ impl LedgerLog {
         &mut self,
         records: Vec<Delivered<BillingFact>>,
         waiting: Vec<Waiting>,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         let Some(mark) = mark_of(&self.reader) else { return Ok(()) };
         let (fold, cell, read) = (self.fold, self.cell, ReadPosition { mark, proof: self.proof.clone() });
         self.store.run(move |store| store.enter(fold, cell, &records, &waiting, &read)).await

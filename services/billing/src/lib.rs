@@ -37,15 +37,15 @@ use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::cells::each_cell;
+use trunkline_runtime_host::database::admin::{DatabaseAdmin, is_rebuilding};
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
-use trunkline_runtime_host::store_admin::{StoreAdmin, is_rebuilding};
 use trunkline_runtime_log::LogError;
 
 pub use crate::config::BillingConfig;
 use crate::hosting::{COPY_NAME, HostedLedger};
 use crate::service::BillingApi;
-use crate::store::{LedgerSchema, Store, StoreError};
+use crate::store::{DatabaseError, LedgerSchema, Store};
 use crate::view::SharedView;
 
 /// The ledger, in a data directory.
@@ -59,7 +59,7 @@ pub enum BillingError {
     #[error("could not serve bills")]
     Serve(#[from] ServeError),
     #[error("could not keep the ledger")]
-    Store(#[from] StoreError),
+    Store(#[from] DatabaseError),
     #[error("could not look at a log")]
     Log(#[from] LogError),
     #[error("could not price: {0}")]
@@ -94,8 +94,12 @@ pub fn run(
         }
         let view = SharedView::new(store, component, cell_count);
         let ledger = HostedLedger::new(&platform, &view);
-        let admin =
-            StoreAdmin::new::<LedgerSchema>(&platform, &path, COPY_NAME, HostedLedger::new(&platform, &view));
+        let admin = DatabaseAdmin::new::<LedgerSchema>(
+            &platform,
+            &path,
+            COPY_NAME,
+            HostedLedger::new(&platform, &view),
+        );
         let placement = Placement::join(&platform, "billing", &address, config.lease_ttl(), &shutdown);
         each_cell(&platform.log, &shutdown, {
             let (platform, view, group) = (platform.clone(), view.clone(), shutdown.clone());
@@ -125,7 +129,7 @@ pub fn run(
     })
 }
 
-struct RebuildApi(StoreAdmin);
+struct RebuildApi(DatabaseAdmin);
 
 #[tonic::async_trait]
 impl LedgerService for RebuildApi {

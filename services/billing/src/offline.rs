@@ -4,14 +4,14 @@ use std::path::Path;
 use std::time::Duration;
 
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
+use trunkline_runtime_host::database::admin::DatabaseSummary;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_host::store_admin::StoreSummary;
 use trunkline_runtime_log::SharedLog;
 
 use crate::BillingError;
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::owner::own;
-use crate::store::{Store, StoreError};
+use crate::store::{DatabaseError, Store};
 use crate::view::SharedView;
 
 /// The ledger's totals once all priceable work is priced.
@@ -60,7 +60,7 @@ pub struct Series {
 /// # Errors
 /// When the file is missing, damaged or in use.
 pub fn read_series(path: &Path) -> Result<Series, BillingError> {
-    std::fs::metadata(path).map_err(|error| StoreError::file(path, error))?;
+    std::fs::metadata(path).map_err(|error| DatabaseError::file(path, error))?;
     let store = Store::open(path)?;
     let mut record_count = 0;
     for fold in ["ledger", "documents"] {
@@ -72,13 +72,13 @@ pub fn read_series(path: &Path) -> Result<Series, BillingError> {
 
 /// Reads a copy of a stopped process's ledger, and may change or move it. `None` when it has records that `log` lacks, so that the next
 /// start sets it aside.
-pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<StoreSummary>, BillingError> {
+pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<DatabaseSummary>, BillingError> {
     let (path, cell_count) = (path.to_owned(), log.cell_count());
     let store = tokio::task::spawn_blocking(move || Store::open(&path)).await??;
     for cell in (0..cell_count).map(Cell) {
         match LedgerLog::open(log, cell, &store, "ledger").await {
             Ok(_) => {}
-            Err(Stopped::Store(StoreError::Replaced)) => return Ok(None),
+            Err(Stopped::Store(DatabaseError::Replaced)) => return Ok(None),
             Err(Stopped::Store(error)) => return Err(error.into()),
             Err(Stopped::Log(error)) => return Err(error.into()),
         }

@@ -29,7 +29,7 @@ use crate::figures::Figures;
 use crate::inputs::{DIRECTORY, Ends, Inputs, reader};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::standby::LedgerStandby;
-use crate::store::{OpenWork, Place, Store, StoreError};
+use crate::store::{DatabaseError, OpenWork, Place, Store};
 use crate::view::SharedView;
 
 /// How often the open work is saved. A killed process rereads this much of the logs.
@@ -69,7 +69,7 @@ pub(crate) async fn run(platform: &Platform, cell: Cell, placement: &Placement, 
 
 /// Passes a result on. redb must be reopened after a failure; if reopening fails, the next attempt reports it.
 pub(crate) async fn reopen_after<T>(store: &Store, result: Result<T, Stopped>) -> Result<T, Stopped> {
-    if matches!(&result, Err(Stopped::Store(error)) if !matches!(error, StoreError::Replaced)) {
+    if matches!(&result, Err(Stopped::Store(error)) if !matches!(error, DatabaseError::Replaced)) {
         let _ = store.run(|store| store.reopen()).await;
     }
     result
@@ -264,7 +264,7 @@ impl Owner<'_> {
         Ok(())
     }
 
-    async fn keep(&mut self, inputs: &mut Inputs) -> Result<(), StoreError> {
+    async fn keep(&mut self, inputs: &mut Inputs) -> Result<(), DatabaseError> {
         let (cell, open_work) = (self.cell, inputs.open_work(&self.directory));
         self.store.run(move |store| store.save_open_work(cell, open_work)).await
     }

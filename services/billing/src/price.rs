@@ -13,14 +13,14 @@ use trunkline_runtime_log::LogError;
 use crate::inputs::Inputs;
 use crate::ledger_log::Stopped;
 use crate::owner::Owner;
-use crate::store::{Store, StoreError, Waiting};
+use crate::store::{DatabaseError, Store, Waiting};
 
 /// The entries that a store has of some pieces of work.
 pub(crate) async fn written<'a>(
     store: &Store,
     terms: &Terms,
     work: impl IntoIterator<Item = &'a Work>,
-) -> Result<Ledger, StoreError> {
+) -> Result<Ledger, DatabaseError> {
     let item_ids: BTreeSet<ItemId> = work.into_iter().flat_map(|it| item_ids(terms, it)).collect();
     store.run(move |store| store.entries(item_ids)).await
 }

@@ -49,7 +49,7 @@ use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime::{deadline, error_chain};
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owners::{Owners, addresses};
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
@@ -57,7 +57,7 @@ pub(crate) use self::reconciliation::ReconciliationApi;
 use self::session_clock::SessionClock;
 use crate::service::items::Pages;
 use crate::service::lines::{explained_lines, requested_language};
-use crate::store::{Store, StoreError};
+use crate::store::{DatabaseError, Store};
 use crate::view::{SharedView, View};
 
 /// How long a standby may take to read to the ends of its logs. Then the gateway asks another process.
@@ -70,9 +70,9 @@ pub(crate) struct BillingApi {
     session_clock: Mutex<SessionClock>,
     pages: Pages,
     /// The processes of reporting; `None` when no address is configured.
-    reporting: Option<Owners>,
+    reporting: Option<OwnerClient>,
     /// Quality, which has the agents' bonuses, and the log that tells whether it runs.
-    quality: Option<(Owners, SharedLog)>,
+    quality: Option<(OwnerClient, SharedLog)>,
     /// The folder in which files are generated for sending.
     folder: PathBuf,
     /// The operator's fonts for scripts that the built-in ones of PDFs lack.
@@ -98,13 +98,13 @@ impl BillingApi {
     pub fn beside(self, platform: &Platform) -> Self {
         let folder = platform.data_dir.join("billing");
         let quality = Some((
-            Owners::by_lease(platform, Identity::Quality, "quality", DEADLINE_DEFAULT),
+            OwnerClient::by_lease(platform, Identity::Quality, "quality", DEADLINE_DEFAULT),
             platform.log.clone(),
         ));
         let configured = addresses(&platform.endpoints.reporting);
         let reporting = (!configured.is_empty()).then(|| {
             let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
-            Owners::new(Identity::Reporting, "reports", configured, Some(agent_state), DEADLINE_DEFAULT)
+            OwnerClient::new(Identity::Reporting, "reports", configured, Some(agent_state), DEADLINE_DEFAULT)
         });
         Self { reporting, quality, folder, ..self }
     }
@@ -116,7 +116,7 @@ impl BillingApi {
     /// Runs a store query on a blocking thread, with the current terms.
     async fn ask<T: Send + 'static>(
         &self,
-        answer: impl FnOnce(&Store, &Terms) -> Result<Result<T, Status>, StoreError> + Send + 'static,
+        answer: impl FnOnce(&Store, &Terms) -> Result<Result<T, Status>, DatabaseError> + Send + 'static,
     ) -> Result<T, Status> {
         let (store, terms) = {
             let view = self.view.lock();
@@ -179,7 +179,7 @@ struct Present {
 
 impl Present {
     /// The month's stored ledger.
-    fn past(&self, store: &Store, terms: &Terms) -> Result<Ledger, StoreError> {
+    fn past(&self, store: &Store, terms: &Terms) -> Result<Ledger, DatabaseError> {
         match terms.reach(&self.company_id, self.month) {
             Some(reach) => store.ledger(&self.company_id, self.month, reach),
             // The zone is unknown, and the answer says so.
@@ -188,10 +188,10 @@ impl Present {
     }
 }
 
-fn unreadable(error: &StoreError) -> Status {
+fn unreadable(error: &DatabaseError) -> Status {
     let reason = error_chain(error);
     // These errors are expected while the store is replaced or the process stops.
-    if !matches!(error, StoreError::Closed | StoreError::Replaced) {
+    if !matches!(error, DatabaseError::Closed | DatabaseError::Replaced) {
         tracing::warn!(reason, "the ledger cannot be read");
     }
     status_of(RejectionKind::Unavailable, "LEDGER_UNREADABLE", reason)

@@ -7,8 +7,8 @@ use serde::Deserialize;
 use trunkline_runtime::config::Secret;
 use trunkline_runtime::network::Network;
 use trunkline_runtime_host::cell_host::HostSettings;
-use trunkline_runtime_log::archive::{ArchiveStore, Folder};
-use trunkline_runtime_log::settings::{BucketKey, place};
+use trunkline_runtime_places::{BucketKey, place};
+use trunkline_runtime_places::{Folder, Place};
 
 /// The folder of the messages in the data directory of an embedded log.
 pub const OBJECTS_DIR: &str = "channels/objects";
@@ -79,7 +79,7 @@ impl ChannelsConfig {
     ///
     /// # Errors
     /// One sentence that names the wrong setting or the folder.
-    pub fn place(&self, data_dir: &Path, embedded: bool) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
+    pub fn place(&self, data_dir: &Path, embedded: bool) -> Result<Option<Arc<dyn Place>>, String> {
         let named = self.named_place()?;
         if named.is_some() || !embedded {
             return Ok(named);
@@ -90,7 +90,7 @@ impl ChannelsConfig {
         Ok(Some(Arc::new(Folder::new(folder))))
     }
 
-    fn named_place(&self) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
+    fn named_place(&self) -> Result<Option<Arc<dyn Place>>, String> {
         let key = BucketKey {
             endpoint: &self.s3_endpoint,
             region: &self.s3_region,

@@ -14,9 +14,9 @@ use trunkline_model::facts::Inbox;
 use trunkline_model::stores::{ADDRESSES, CUSTOMERS, INBOXES, MessagePath, THREADS, message_of, sharded};
 use trunkline_model::vocabulary::{CompanyId, CustomerId, InboxId, MessageId, ThreadId};
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::key_store::{DataKey, DigestKey, KeyStore, KeyStoreError};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
+use trunkline_runtime_keys::{DataKey, DigestKey, KeyStore, KeyStoreError};
+use trunkline_runtime_places::{Place, PlaceError};
 
 /// The entries of one generation of a cache.
 const CACHE_LEN: usize = 8_192;
@@ -87,7 +87,7 @@ impl<K: Eq + Hash + Clone, V: Clone> Cache<K, V> {
 }
 
 pub(crate) struct ContentStore {
-    place: Option<Arc<dyn ArchiveStore>>,
+    place: Option<Arc<dyn Place>>,
     key_store: KeyStore,
     mint: IdGenerator,
     keys: Cache<String, DataKey>,
@@ -99,7 +99,7 @@ pub(crate) struct ContentStore {
 }
 
 impl ContentStore {
-    pub fn new(place: Option<Arc<dyn ArchiveStore>>, platform: &Platform) -> Self {
+    pub fn new(place: Option<Arc<dyn Place>>, platform: &Platform) -> Self {
         Self {
             place,
             key_store: platform.keys.clone(),
@@ -113,7 +113,7 @@ impl ContentStore {
         }
     }
 
-    fn place(&self) -> Result<&Arc<dyn ArchiveStore>, ContentError> {
+    fn place(&self) -> Result<&Arc<dyn Place>, ContentError> {
         self.place.as_ref().ok_or(ContentError::NoPlace)
     }
 

@@ -14,9 +14,9 @@ use trunkline_reporting_api::v1::{ContactRecord, ListContactsRequest, LookUpCont
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::cell_host::ServiceContext;
-use trunkline_runtime_host::owners::{Owners, addresses};
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_log::archive::ArchiveStore;
+use trunkline_runtime_places::Place;
 use trunkline_webhooks::{PersonalData, Sender, Webhooks};
 
 use crate::config::ChannelsConfig;
@@ -29,11 +29,11 @@ const CALLS_TIME_MAX: Duration = Duration::from_secs(2);
 pub(crate) struct Context {
     host: ServiceContext,
     pub config: ChannelsConfig,
-    pub place: Option<Arc<dyn ArchiveStore>>,
+    pub place: Option<Arc<dyn Place>>,
     pub inboxes: Inboxes,
     /// `None` without a place.
     pub webhooks: Option<Webhooks>,
-    reporting: Owners,
+    reporting: OwnerClient,
 }
 
 impl Deref for Context {
@@ -47,7 +47,7 @@ impl Deref for Context {
 impl Context {
     pub fn new(
         mut config: ChannelsConfig,
-        place: Option<Arc<dyn ArchiveStore>>,
+        place: Option<Arc<dyn Place>>,
         platform: &Platform,
     ) -> io::Result<Self> {
         if config.secret_dir.as_os_str().is_empty() {
@@ -101,7 +101,7 @@ impl Context {
 /// The personal values that webhooks add at delivery.
 struct WebhookValues {
     content: ContentStore,
-    reporting: Owners,
+    reporting: OwnerClient,
     host: ServiceContext,
 }
 

@@ -9,7 +9,7 @@ use futures::future::try_join_all;
 use trunkline_channels_rules::{Index, ThreadRecord};
 use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, ThreadId, Timestamp};
 use trunkline_runtime::telemetry::names;
-use trunkline_runtime_host::key_store::Erasure;
+use trunkline_runtime_keys::Erasure;
 
 use crate::content::ContentError;
 use crate::lost_threads;

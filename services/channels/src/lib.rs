@@ -36,7 +36,7 @@ use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::cell_host::Cells;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
-use trunkline_runtime_log::archive::ArchiveStore;
+use trunkline_runtime_places::Place;
 
 pub use crate::config::{ChannelsConfig, OBJECTS_DIR};
 use crate::context::Context;
@@ -53,7 +53,7 @@ pub enum ChannelsError {
 /// the messages are stored; without it, only contacts whose text is in another system are served.
 pub fn run(
     config: ChannelsConfig,
-    place: Option<Arc<dyn ArchiveStore>>,
+    place: Option<Arc<dyn Place>>,
     listener: TcpListener,
     platform: Platform,
     shutdown: Shutdown,

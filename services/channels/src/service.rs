@@ -12,8 +12,8 @@ use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_runtime_host::cell_host::{
     CellPort, CellService, Command, Records, RequestError, ServiceSpec, Turn,
 };
-use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime_host::sources::Input;
+use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::Pace;
 
 use crate::context::Context;

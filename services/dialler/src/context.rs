@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::NodeId;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, channel_to};
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::cell_host::ServiceContext;
-use trunkline_runtime_host::owners::Owners;
+use trunkline_runtime_host::owner_client::OwnerClient;
 use trunkline_runtime_host::platform::Platform;
 
 /// How long a tick waits for the leases.
@@ -22,8 +22,8 @@ pub(crate) type MediaClient = CampaignCallServiceClient<Channel>;
 
 pub(crate) struct Context {
     host: ServiceContext,
-    pub routing: Owners,
-    pub channels: Owners,
+    pub routing: OwnerClient,
+    pub channels: OwnerClient,
     /// The media nodes that have a lease, with their addresses.
     nodes: Mutex<BTreeMap<NodeId, (String, MediaClient)>>,
 }

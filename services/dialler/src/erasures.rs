@@ -2,7 +2,7 @@
 
 use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
-use trunkline_runtime_host::key_store::Erasure;
+use trunkline_runtime_keys::Erasure;
 
 use crate::port::Port;
 

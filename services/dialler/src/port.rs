@@ -12,7 +12,7 @@ use trunkline_dialler_rules::{
 use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, ListId, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::cell_host::CellPort;
-use trunkline_runtime_host::key_store::{DigestKey, KeyStore};
+use trunkline_runtime_keys::{DigestKey, KeyStore};
 
 use crate::context::Context;
 

@@ -11,7 +11,7 @@ use trunkline_proto::convert::{role, role_number};
 use trunkline_runtime::grpc::{Refusal, RejectionKind, refuse, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 use trunkline_runtime::telemetry;
-use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::credentials::Credentials;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::session_token::{LIFE_MAX, PassKind, SessionToken};
 
@@ -49,7 +49,7 @@ pub(crate) struct Access {
 impl Access {
     async fn read<T: Send + 'static>(
         &self,
-        read: impl FnOnce(&Keys, Timestamp) -> T + Send + 'static,
+        read: impl FnOnce(&Credentials, Timestamp) -> T + Send + 'static,
     ) -> Result<T, Status> {
         let now = self.platform.clock.now();
         self.gate.inspect(move |state| read(&state.keys, now)).await
@@ -83,7 +83,7 @@ impl Access {
 
     async fn key(&self, name: String) -> Result<Option<pb::ApiKeyView>, Status> {
         let named =
-            move |keys: &Keys, now| keys.directory().api_keys(now).find(|it| it.name == name).cloned();
+            move |keys: &Credentials, now| keys.directory().api_keys(now).find(|it| it.name == name).cloned();
         let key = self.read(named).await?;
         Ok(key.as_ref().map(|it| self.key_view(it)))
     }

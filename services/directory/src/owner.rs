@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::{Cell, Epoch, EventId, Millis, Position, Timest
 use trunkline_runtime::grpc::{self, Refusal, RejectionKind};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::credentials::Credentials;
 use trunkline_runtime_host::owner::{Grant, IdleReason, OwnerSpec, Standby, hold};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::session_token::PassKind;
@@ -155,7 +155,7 @@ fn kept<T>(result: Result<Result<T, Status>, LogError>, answer: Answer<T>) -> Re
 
 #[derive(Default)]
 pub(crate) struct State {
-    pub keys: Keys,
+    pub keys: Credentials,
     pub history: History,
     /// The parts of uploads, by digest.
     pub audio: BTreeMap<String, AudioSamples>,

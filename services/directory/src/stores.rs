@@ -4,8 +4,8 @@ use tonic::{Request, Response, Status};
 use trunkline_directory_api::v1::store_identity_service_server::StoreIdentityService;
 use trunkline_directory_api::v1::{RecordStoreRequest, RecordStoreResponse};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::store_identity::{Marker, StoreKind, StoreRecord};
 use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_stores::{Marker, StoreKind, StoreRecord};
 
 use crate::service::OwnerHandle;
 

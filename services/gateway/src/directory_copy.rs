@@ -7,20 +7,20 @@ use trunkline_directory_rules::Directory;
 use trunkline_gateway_rules::Acknowledgements;
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::credentials::Credentials;
 use trunkline_runtime_host::sources::Input;
 
 /// The configuration with its keys and people, and the acknowledgements of alerts.
 #[derive(Default)]
 pub(crate) struct DirectoryCopy {
-    keys: Keys,
+    keys: Credentials,
     pub(crate) acknowledgements: Acknowledgements,
 }
 
 impl Deref for DirectoryCopy {
-    type Target = Keys;
+    type Target = Credentials;
 
-    fn deref(&self) -> &Keys {
+    fn deref(&self) -> &Credentials {
         &self.keys
     }
 }

@@ -6,7 +6,7 @@ use http::{HeaderValue, StatusCode};
 use serde_json::json;
 use tonic::{Code, Status};
 use trunkline_runtime::grpc;
-use trunkline_runtime_host::owners::{away_service, not_installed};
+use trunkline_runtime_host::owner_client::{away_service, not_installed};
 
 /// The reasons of UNAVAILABLE whose messages are written for clients. Other messages may name paths and addresses.
 const TOLD_REASONS: [&str; 5] = [

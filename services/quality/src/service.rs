@@ -12,7 +12,7 @@ use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::cell_host::{
     self, CellPort, CellService, Records, ServiceContext, ServiceSpec, Turn,
 };
-use trunkline_runtime_host::owners::{Owners, addresses};
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::sources::Input;
 
@@ -25,9 +25,9 @@ pub(crate) type Cells = cell_host::Cells<Context>;
 pub(crate) struct Context {
     host: ServiceContext,
     pub config: QualityConfig,
-    pub directory_owner: Owners,
-    pub reporting: Owners,
-    pub workforce: Owners,
+    pub directory_owner: OwnerClient,
+    pub reporting: OwnerClient,
+    pub workforce: OwnerClient,
     pub speech: Speech,
 }
 

@@ -21,7 +21,7 @@ pub use self::folded::Folded;
 use crate::desks::Desks;
 use crate::rows::{RecordRef, SheetRow, StoredContact, Story, WatermarkRow};
 use crate::store::{
-    Applied, AudioQuarters, Checkpoint, Recalled, RetentionDays, Store, StoreError, StoreSnapshot, day_of,
+    Applied, AudioQuarters, Checkpoint, DatabaseError, Recalled, RetentionDays, Store, StoreSnapshot, day_of,
 };
 
 pub type Partition = (LogName, Cell);
@@ -463,7 +463,9 @@ impl ReportState {
     }
 
     /// What the store holds now, and the contacts in memory that it does not hold.
-    pub fn whole(&self) -> Result<(Option<StoreSnapshot>, impl Iterator<Item = &ContactRecord>), StoreError> {
+    pub fn whole(
+        &self,
+    ) -> Result<(Option<StoreSnapshot>, impl Iterator<Item = &ContactRecord>), DatabaseError> {
         let past = self.store.as_ref().map(Store::past).transpose()?;
         let unwritten = self.unwritten(past.as_ref());
         let here = move |it: &&ContactRecord| unwritten.is_some() || !self.closing.contains(&it.contact_id);

@@ -5,12 +5,15 @@ use std::path::Path;
 use trunkline_reporting_rules::ContactRecord;
 
 use crate::rows::{StoredContact, talk_only};
-use crate::store::{Checkpoint, Store, StoreError};
+use crate::store::{Checkpoint, DatabaseError, Store};
 
 const BATCH_LEN: usize = 20_000;
 
 /// Writes contacts into a new store in a data directory; gives how many. Blocks.
-pub fn write(data_dir: &Path, contacts: impl IntoIterator<Item = ContactRecord>) -> Result<u64, StoreError> {
+pub fn write(
+    data_dir: &Path,
+    contacts: impl IntoIterator<Item = ContactRecord>,
+) -> Result<u64, DatabaseError> {
     let (store, _) = Store::open(&data_dir.join(crate::STORE_FILE))?;
     let (mut batch, mut count) = (Checkpoint::default(), 0);
     let mut contacts = contacts.into_iter().peekable();

@@ -1,4 +1,4 @@
-//! Reporting's part in the hosting of its store ([`StoreHost`]).
+//! Reporting's part in the hosting of its store ([`DatabaseHost`]).
 //!
 //! If the store cannot be written, for example on a full disk, reports still come from the book and from what was stored before.
 //! The book keeps the changes until the store takes them.
@@ -12,15 +12,15 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::files::rename_into_place;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::database::DatabaseFile;
+use trunkline_runtime_host::database::admin::is_rebuilding;
+use trunkline_runtime_host::database::host::{DatabaseHost, DatabaseService, DatabaseSpec};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_host::store::StoreFile;
-use trunkline_runtime_host::store_admin::is_rebuilding;
-use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
 
 use crate::catch_up::CatchUp;
 use crate::folds::{Folds, partitions};
 use crate::follow::SharedBook;
-use crate::store::{ReportSchema, RetentionDays, Store, StoreError, day_of};
+use crate::store::{DatabaseError, ReportSchema, RetentionDays, Store, day_of};
 use crate::{ReportingConfig, ReportingError, rebuild};
 
 /// How often the companies' retention is applied.
@@ -37,8 +37,8 @@ pub(crate) async fn host(
     config: &ReportingConfig,
     shutdown: &Shutdown,
     path: PathBuf,
-) -> StoreHost {
-    let spec = StoreSpec {
+) -> DatabaseHost {
+    let spec = DatabaseSpec {
         path,
         cell: None,
         copy_name: copy_name(config),
@@ -47,7 +47,7 @@ pub(crate) async fn host(
         health: platform.health.component("reporting/store"),
         rebuild_health: platform.health.component("reporting/rebuild"),
     };
-    StoreHost::prepare::<ReportSchema>(platform, shutdown, spec).await
+    DatabaseHost::prepare::<ReportSchema>(platform, shutdown, spec).await
 }
 
 pub(crate) struct HostedReports {
@@ -87,7 +87,7 @@ impl HostedReports {
         self.active.lock().catch_up.clone()
     }
 
-    async fn apply_retention(&self) -> Result<(), StoreError> {
+    async fn apply_retention(&self) -> Result<(), DatabaseError> {
         let (book, now) = (self.book.clone(), self.platform.clock.now());
         let mut companies = blocking(move || Ok(book.lock().kept(now))).await?;
         for erasure in self.platform.keys.erasures() {
@@ -109,12 +109,12 @@ impl HostedReports {
     }
 }
 
-impl StoreService for HostedReports {
+impl DatabaseService for HostedReports {
     type Schema = ReportSchema;
     type RebuildError = ReportingError;
     const WHILE_UNWRITABLE: &'static str = "what is new is kept in memory";
 
-    fn file(&self) -> StoreFile<ReportSchema> {
+    fn file(&self) -> DatabaseFile<ReportSchema> {
         self.store().file
     }
 
@@ -126,7 +126,7 @@ impl StoreService for HostedReports {
         sound.then(|| replaced_count + self.book.lock().record_count())
     }
 
-    async fn checkpoint(&self) -> Result<(), StoreError> {
+    async fn checkpoint(&self) -> Result<(), DatabaseError> {
         store_now(&self.book).await
     }
 
@@ -160,7 +160,7 @@ impl StoreService for HostedReports {
         rebuild::build(&self.platform, &self.config, &self.shutdown, path, progress).await
     }
 
-    async fn switch(&self, rebuilt: &Path) -> Result<(), StoreError> {
+    async fn switch(&self, rebuilt: &Path) -> Result<(), DatabaseError> {
         let folds = self.active.lock().folds.take();
         if let Some(folds) = folds {
             folds.stop().await;
@@ -172,7 +172,7 @@ impl StoreService for HostedReports {
         let (shared, followed, cells) = (self.book.clone(), partitions.clone(), self.config.cells.clone());
         let store = blocking(move || {
             let _writer = shared.writer();
-            rename_into_place(&rebuilt, &path).map_err(|error| StoreError::file(&path, error))?;
+            rename_into_place(&rebuilt, &path).map_err(|error| DatabaseError::file(&path, error))?;
             let (store, mut book) = Store::open_or_quarantine(&path)?;
             book.follow(followed);
             book.report_cells(&cells);
@@ -193,23 +193,23 @@ impl StoreService for HostedReports {
 }
 
 pub(crate) async fn blocking<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
-) -> Result<T, StoreError> {
-    tokio::task::spawn_blocking(work).await.unwrap_or(Err(StoreError::Panicked))
+    work: impl FnOnce() -> Result<T, DatabaseError> + Send + 'static,
+) -> Result<T, DatabaseError> {
+    tokio::task::spawn_blocking(work).await.unwrap_or(Err(DatabaseError::Panicked))
 }
 
 /// Writes a checkpoint of the book's changes, and wakes the folds that wait for it.
 ///
 /// # Errors
 /// When the store cannot be written; the book keeps the changes.
-pub(crate) async fn store_now(book: &SharedBook) -> Result<(), StoreError> {
+pub(crate) async fn store_now(book: &SharedBook) -> Result<(), DatabaseError> {
     let changed = book.clone();
     let written = blocking(move || write_changes(&changed)).await;
     book.checkpoint_over();
     written
 }
 
-fn write_changes(book: &SharedBook) -> Result<(), StoreError> {
+fn write_changes(book: &SharedBook) -> Result<(), DatabaseError> {
     let _writer = book.writer();
     let Some(store) = book.lock().store().cloned() else { return Ok(()) };
     loop {

@@ -44,9 +44,9 @@ use trunkline_reporting_api::v1::script_service_server::ScriptServiceServer;
 use trunkline_reporting_api::v1::{RebuildReportStoreRequest, RebuildReportStoreResponse};
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::database::admin::DatabaseAdmin;
+use trunkline_runtime_host::database::rebuild_path;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
-use trunkline_runtime_host::store::rebuild_path;
-use trunkline_runtime_host::store_admin::StoreAdmin;
 use trunkline_runtime_log::history::recoveries;
 use trunkline_runtime_log::{LogError, SharedLog};
 
@@ -60,7 +60,7 @@ use crate::hosting::{ActiveStore, HostedReports};
 use crate::privacy::PrivacyApi;
 use crate::publisher::Revisions;
 use crate::service::{ReportingApi, ScriptApi};
-use crate::store::{ReportSchema, Store, StoreError};
+use crate::store::{DatabaseError, ReportSchema, Store};
 pub use crate::summary::summary_of_file;
 
 /// The report store, in a data directory.
@@ -70,7 +70,7 @@ pub const STORE_FILE: &str = "reporting/store.redb";
 #[derive(Debug, thiserror::Error)]
 pub enum ReportingError {
     #[error("could not keep the report store")]
-    Store(#[from] StoreError),
+    Store(#[from] DatabaseError),
     /// A log's end position cannot be read.
     #[error("could not look at a log")]
     Log(#[from] LogError),
@@ -102,7 +102,7 @@ pub fn run(
             // The store of releases before redb; the logs have everything that was in it.
             let _ = std::fs::remove_dir_all(dir.join("state"));
             let published = Revisions::open(&dir.join("published.redb"))?;
-            Ok::<_, StoreError>((published, Store::open_or_quarantine(&opened)?))
+            Ok::<_, DatabaseError>((published, Store::open_or_quarantine(&opened)?))
         })
         .await??;
         let published = publisher::up_to_date(&platform.log, &config, published).await?;
@@ -144,7 +144,7 @@ pub fn run(
             });
         }
         let admin =
-            StoreAdmin::new::<ReportSchema>(&platform, &path, &hosting::copy_name(&config), book.clone());
+            DatabaseAdmin::new::<ReportSchema>(&platform, &path, &hosting::copy_name(&config), book.clone());
         let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
             .add_service(ScriptServiceServer::new(ScriptApi::new(reports.clone(), &platform)))
             .add_service(ActivitySpanServiceServer::new(reports.clone()))
@@ -208,7 +208,7 @@ async fn is_ahead(log: &SharedLog, book: &ReportState) -> Result<bool, LogError>
     Ok(false)
 }
 
-struct RebuildApi(StoreAdmin);
+struct RebuildApi(DatabaseAdmin);
 
 #[tonic::async_trait]
 impl ReportStoreService for RebuildApi {

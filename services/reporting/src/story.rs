@@ -7,7 +7,7 @@ use trunkline_proto::convert::decode_any;
 use trunkline_proto::prose::prose;
 use trunkline_reporting_api::v1::{FactLine, MeasuredLeg, Note};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::{LogError, ReadFrom, Record, RecordStream, SharedLog};
 
 use crate::call_state::CallState;

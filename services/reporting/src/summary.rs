@@ -4,17 +4,22 @@ use std::path::Path;
 
 use trunkline_model::vocabulary::LogName;
 use trunkline_reporting_rules::{LISTED, contact_totals, stays};
-use trunkline_runtime_host::store_admin::{ServedStore, StoreFailure, StoreSummary, request_rebuild};
+use trunkline_runtime_host::database::admin::{
+    DatabaseFailure, DatabaseSummary, ServedDatabase, request_rebuild,
+};
 use trunkline_runtime_log::SharedLog;
 
 use crate::book::ReportState;
 use crate::follow::SharedBook;
-use crate::store::{Store, StoreError, StoreSnapshot};
+use crate::store::{DatabaseError, Store, StoreSnapshot};
 use crate::{ReportingError, is_ahead};
 
 /// Reads a copy of a stopped process's store, and may change it. `None` when it has records that `log` lacks, so that the next start
 /// sets it aside.
-pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<StoreSummary>, ReportingError> {
+pub async fn summary_of_file(
+    log: &SharedLog,
+    path: &Path,
+) -> Result<Option<DatabaseSummary>, ReportingError> {
     let path = path.to_owned();
     let (_, book) = tokio::task::spawn_blocking(move || Store::open(&path)).await??;
     if is_ahead(log, &book).await? {
@@ -23,8 +28,8 @@ pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<Stor
     Ok(Some(tokio::task::spawn_blocking(move || summary(&SharedBook::new(book))).await??))
 }
 
-impl ServedStore for SharedBook {
-    fn summary(&self) -> Result<StoreSummary, StoreFailure> {
+impl ServedDatabase for SharedBook {
+    fn summary(&self) -> Result<DatabaseSummary, DatabaseFailure> {
         Ok(summary(self)?)
     }
 
@@ -35,7 +40,7 @@ impl ServedStore for SharedBook {
     }
 }
 
-fn summary(book: &SharedBook) -> Result<StoreSummary, StoreError> {
+fn summary(book: &SharedBook) -> Result<DatabaseSummary, DatabaseError> {
     let (mut summary, past) = {
         // During a checkpoint, a contact that it evicts may be counted without its newest facts.
         let _writer = book.writer();
@@ -48,8 +53,10 @@ fn summary(book: &SharedBook) -> Result<StoreSummary, StoreError> {
 }
 
 /// The totals of what is in memory, and the snapshot that has the rest.
-pub(crate) fn in_memory(book: &ReportState) -> Result<(StoreSummary, Option<StoreSnapshot>), StoreError> {
-    let mut summary = StoreSummary::default();
+pub(crate) fn in_memory(
+    book: &ReportState,
+) -> Result<(DatabaseSummary, Option<StoreSnapshot>), DatabaseError> {
+    let mut summary = DatabaseSummary::default();
     for (partition, mark) in &book.watermarks {
         if [LogName::Contacts, LogName::Agents].contains(&partition.0) {
             let end = mark.position.0 + 1;

@@ -21,7 +21,7 @@ use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime_host::cells;
-use trunkline_runtime_host::owners::{OTHER_CELL, not_owned, queues, selected_cell, with_cell_count};
+use trunkline_runtime_host::owner_client::{OTHER_CELL, not_owned, queues, selected_cell, with_cell_count};
 use trunkline_runtime_log::SharedLog;
 
 use crate::watch::Watched;

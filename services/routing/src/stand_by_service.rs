@@ -6,7 +6,7 @@ use trunkline_routing_api::v1 as pb;
 use trunkline_routing_api::v1::stand_by_service_server::StandByService;
 use trunkline_routing_rules::StandByDemand;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::owners::not_owned;
+use trunkline_runtime_host::owner_client::not_owned;
 use trunkline_runtime_log::SharedLog;
 
 use crate::service::{OwnerHandles, QueueQuery, id};

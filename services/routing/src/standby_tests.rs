@@ -13,12 +13,13 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_host::owner::Standby;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::snapshots::{Fold, extend};
-use trunkline_runtime_log::archive::{Archive, Folder};
+use trunkline_runtime_log::archive::Archive;
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::{
     AppendTicket, EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom, Record, RecordStream,
     SharedLog, WholeLog,
 };
+use trunkline_runtime_places::Folder;
 use trunkline_schemas::DESCRIPTOR;
 
 use crate::owner::lane_of;

@@ -19,7 +19,7 @@ use trunkline_model::vocabulary::{Epoch, QueueId};
 use trunkline_routing_api::v1 as pb;
 use trunkline_routing_rules::Router;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::owners::not_owned;
+use trunkline_runtime_host::owner_client::not_owned;
 
 use crate::views;
 

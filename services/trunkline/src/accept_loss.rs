@@ -5,18 +5,17 @@ use std::sync::Arc;
 use clap::{Args, ValueEnum};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
+use trunkline_backup::BackupConfig;
 use trunkline_channels::ChannelsConfig;
 use trunkline_media::RecordingsConfig;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::config::ConfigError;
-use trunkline_runtime_host::key_store::{Erasure, KeyStoreConfig};
-use trunkline_runtime_host::store_identity::{
-    Marker, NamedStores, StoreError, StoreKind, check, check_pieces,
-};
-use trunkline_runtime_log::archive::{Archive, ArchiveStore, Journal, JournalError, JournalKind};
+use trunkline_runtime_keys::{Erasure, KeyStoreConfig};
+use trunkline_runtime_log::archive::{Archive, Journal, JournalError, JournalKind};
 use trunkline_runtime_log::settings::{LogKind, LogSettings, settings};
+use trunkline_runtime_places::Place;
+use trunkline_runtime_stores::{Marker, NamedStores, StoreError, StoreKind, check, check_pieces};
 
-use crate::recovery::config::BackupConfig;
 use crate::{Failure, history};
 
 #[derive(Clone, Copy, ValueEnum)]
@@ -54,7 +53,7 @@ struct StoreSettings {
     log: LogSettings,
     /// The name of the setting that names the store's place.
     setting: &'static str,
-    place: Option<Arc<dyn ArchiveStore>>,
+    place: Option<Arc<dyn Place>>,
 }
 
 impl AcceptLossArgs {
@@ -144,7 +143,7 @@ pub(crate) async fn run(args: AcceptLossArgs) -> Result<(), Failure> {
         ),
     };
     let StoreSettings { log: section, setting, place } = args.read()?;
-    let cluster = history::cluster_of(&section, &args.source.data).await?;
+    let cluster = section.cluster_of_log(&args.source.data).await?;
     if kind == StoreKind::Journal {
         let archives = [place.clone().map(|it| Archive::new(it, &cluster)), section.archive(&cluster)];
         let journals: Vec<_> = archives.iter().flatten().map(Archive::journal).collect();
@@ -162,7 +161,7 @@ pub(crate) async fn run(args: AcceptLossArgs) -> Result<(), Failure> {
         }
     }
     let place = place.ok_or_else(|| Failure::usage(format!("{setting} is not set")))?;
-    let log = history::open_to_read(&section, &args.source.data).await?;
+    let log = section.open_to_read(&args.source.data).await?;
     if kind == StoreKind::Archive {
         // No process could go on without the deleted records.
         check_pieces(&log).await.map_err(|error| Failure::world(error.to_string()))?;

@@ -6,12 +6,13 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use trunkline_runtime::clock::Clock;
+pub(crate) use trunkline_runtime::command::DATA_DIR;
 use trunkline_runtime::config::ConfigError;
 use trunkline_runtime::grpc::{address_error, channel_to, channel_with_deadline};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::tls::{Identity, TlsConfig};
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owners::{OwnerChannel, Owners, addresses};
+use trunkline_runtime_host::owner_client::{OwnerChannel, OwnerClient, addresses};
 use trunkline_runtime_log::settings::settings;
 
 use crate::Failure;
@@ -19,9 +20,6 @@ use crate::settings::{EndpointsSection, identify};
 
 /// The file's name under the data directory.
 const FILE: &str = "endpoints.json";
-
-/// The data directory used when none is named.
-pub(crate) const DATA_DIR: &str = "data/dev";
 
 /// Addresses of a running process; printed as its first line.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -86,7 +84,7 @@ impl Addresses {
 pub(crate) struct Target {
     /// The addresses that are asked first, for messages.
     pub address: String,
-    pub owners: Owners,
+    pub owners: OwnerClient,
     time_max: Duration,
 }
 
@@ -158,7 +156,7 @@ impl Target {
         let kind = if service == Identity::Reporting { "reports" } else { service.name() };
         Ok(Self {
             address,
-            owners: Owners::connecting(service, kind, configured, agent_state, connect),
+            owners: OwnerClient::connecting(service, kind, configured, agent_state, connect),
             time_max,
         })
     }

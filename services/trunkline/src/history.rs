@@ -7,11 +7,11 @@ use trunkline_invariants::History;
 use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime_host::key_store::{KEYS_DIR, KeyStore, KeyStoreConfig};
-use trunkline_runtime_host::store_identity::{COMPANIES, NamedStores, StoreKind, check};
+use trunkline_runtime_keys::{KEYS_DIR, KeyStore, KeyStoreConfig};
 use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings, ReadError, log_settings};
-use trunkline_runtime_log::{EmbeddedLog, KafkaLog, LogError, ReadFrom, SharedLog};
+use trunkline_runtime_log::settings::log_settings;
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
+use trunkline_runtime_stores::{COMPANIES, NamedStores, StoreKind, check};
 
 use crate::Failure;
 use crate::endpoints::DATA_DIR;
@@ -47,27 +47,8 @@ impl Source {
     pub(crate) async fn open(&self) -> Result<SharedLog, Failure> {
         let settings = log_settings(&self.data, self.config.as_deref(), &[])
             .map_err(|error| Failure::usage(error.to_string()))?;
-        open_to_read(&settings, &self.data).await
+        Ok(settings.open_to_read(&self.data).await?)
     }
-}
-
-/// Opens the logs that these settings name.
-pub(crate) async fn open_to_read(settings: &LogSettings, data: &Path) -> Result<SharedLog, Failure> {
-    settings.open_to_read(data).await.map_err(|error| match error {
-        ReadError::NoLogs { .. } => Failure::usage(error.to_string()),
-        ReadError::Embedded(_) | ReadError::Kafka(_) => Failure::world(error.to_string()),
-    })
-}
-
-/// The cluster that the logs belong to.
-pub(crate) async fn cluster_of(settings: &LogSettings, data: &Path) -> Result<String, Failure> {
-    let cluster = match settings.kind {
-        LogKind::Embedded => EmbeddedLog::cluster_of(&data.join(LOG_DIR)).map_err(|it| it.to_string()),
-        LogKind::Kafka => {
-            KafkaLog::cluster_of(&settings.kafka()).await.map(Some).map_err(|it| it.to_string())
-        }
-    };
-    Ok(cluster.map_err(Failure::world)?.unwrap_or_default())
 }
 
 /// The key store for a command that writes keys. Fails unless it is the one that the log names, and the master key opens it.

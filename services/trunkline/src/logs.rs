@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
-use trunkline_runtime_log::{EmbeddedLog, EventLog, KafkaLog, KafkaOpenError, OpenError};
+use trunkline_runtime_log::{EmbeddedLog, KafkaLog, KafkaOpenError, OpenError, OpenLog};
 
 use crate::Failure;
 
@@ -20,72 +20,45 @@ const CELLS_EVERY: Duration = Duration::from_secs(2);
 /// A record may wait for its acknowledgement this long before the log counts as stalled.
 const STALLED_AFTER: Duration = Duration::from_millis(1_500);
 
-#[derive(Clone)]
-pub(crate) enum OpenLog {
-    Embedded(Arc<EmbeddedLog>),
-    Kafka(Arc<KafkaLog>),
-}
-
-impl OpenLog {
-    pub(crate) fn shared(&self) -> Arc<dyn EventLog> {
-        match self {
-            Self::Embedded(log) => log.clone(),
-            Self::Kafka(log) => log.clone(),
+/// Reports whether the log is reachable and accepts appends, for as long as the process runs.
+///
+/// `goes_on` is whether every service here can answer its clients without the log. An unavailable log is then only a health
+/// remark, not an outage.
+pub(crate) async fn watch(log: OpenLog, component: Component, goes_on: bool) {
+    let log = match log {
+        OpenLog::Kafka(log) => log,
+        OpenLog::Embedded(log) => {
+            component.ready();
+            return add_requested_cells(log).await;
         }
-    }
-
-    /// Stops accepting appends, and waits for the accepted ones.
-    pub(crate) async fn close(self) {
-        // Either may wait for a disk or a broker.
-        let closed = tokio::task::spawn_blocking(move || match self {
-            Self::Embedded(log) => log.close(),
-            Self::Kafka(log) => log.close(),
-        });
-        if let Err(error) = closed.await {
-            tracing::error!(%error, "could not close the event log");
+    };
+    let mut counted_at = Instant::now();
+    let mut since: Option<Instant> = None;
+    loop {
+        let trouble = log.trouble(STALLED_AFTER).await;
+        if trouble.is_none() && counted_at.elapsed() >= CELLS_EVERY {
+            counted_at = Instant::now();
+            // If the brokers have just gone away, the next check reports it.
+            drop(log.add_new_cells().await);
         }
-    }
-
-    /// Reports whether the log is reachable and accepts appends, for as long as the process runs.
-    ///
-    /// `goes_on` is whether every service here can answer its clients without the log. An unavailable log is then only a health
-    /// remark, not an outage.
-    pub(crate) async fn watch(self, component: Component, goes_on: bool) {
-        let log = match self {
-            Self::Kafka(log) => log,
-            Self::Embedded(log) => {
-                component.ready();
-                return add_requested_cells(log).await;
+        match (&trouble, since) {
+            (Some(reason), None) => {
+                tracing::warn!(reason, "the event log is away");
+                since = Some(Instant::now());
             }
-        };
-        let mut counted_at = Instant::now();
-        let mut since: Option<Instant> = None;
-        loop {
-            let trouble = log.trouble(STALLED_AFTER).await;
-            if trouble.is_none() && counted_at.elapsed() >= CELLS_EVERY {
-                counted_at = Instant::now();
-                // If the brokers have just gone away, the next check reports it.
-                drop(log.add_new_cells().await);
+            (None, Some(began)) => {
+                let away_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
+                tracing::info!(away_ms, "the event log is back");
+                since = None;
             }
-            match (&trouble, since) {
-                (Some(reason), None) => {
-                    tracing::warn!(reason, "the event log is away");
-                    since = Some(Instant::now());
-                }
-                (None, Some(began)) => {
-                    let away_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
-                    tracing::info!(away_ms, "the event log is back");
-                    since = None;
-                }
-                (Some(_), Some(_)) | (None, None) => {}
-            }
-            match trouble {
-                None => component.ready(),
-                Some(trouble) if goes_on => component.ready_with(trouble),
-                Some(trouble) => component.not_ready(trouble),
-            }
-            tokio::time::sleep(LOOK).await;
+            (Some(_), Some(_)) | (None, None) => {}
         }
+        match trouble {
+            None => component.ready(),
+            Some(trouble) if goes_on => component.ready_with(trouble),
+            Some(trouble) => component.not_ready(trouble),
+        }
+        tokio::time::sleep(LOOK).await;
     }
 }
 

@@ -4,6 +4,7 @@ mod accept_loss;
 mod billing;
 mod campaigns;
 mod config;
+mod databases;
 mod endpoints;
 mod history;
 mod input;
@@ -19,23 +20,20 @@ mod reference;
 mod reports;
 mod server;
 mod settings;
-mod stores;
-mod table;
 mod voters;
 
 use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{CommandFactory, Parser, Subcommand};
+use trunkline_runtime::command::{EXIT_USAGE, Failure};
+use trunkline_runtime::table;
 
 use crate::server::runtimes::Runtimes;
 
 /// A message of a few hundred bytes is allocated, copied and freed a hundred times, on many threads.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
-/// Wrong usage or configuration, as BSD's sysexits has it.
-const EXIT_USAGE: u8 = 64;
 
 /// How long the program waits for its clients of Kafka to end: they encrypt with a library that ends with the program. A broker that is
 /// silent may keep one for longer.
@@ -84,9 +82,9 @@ enum Command {
     /// Take snapshots of the states of the services, from which this version of the program starts fast.
     Snapshot(server::snapshots::SnapshotArgs),
     /// Copy the logs, the key store, the messages and the recordings while the cluster runs; list and verify the copies.
-    Backup(recovery::backup::BackupArgs),
+    Backup(trunkline_backup::BackupArgs),
     /// Bring a cluster back from what is left of its voters, log, archive and backup, and say what was lost; or restore one store.
-    Recover(recovery::recover::RecoverArgs),
+    Recover(trunkline_backup::RecoverArgs),
     /// Go on without the key store, the messages, the recordings, the archive or the journal, when no copy of it is left.
     AcceptLoss(accept_loss::AcceptLossArgs),
     /// Copy the logs into an embedded log that can be read anywhere.
@@ -96,7 +94,7 @@ enum Command {
     /// Check the invariants of the cluster over its logs, and compare the stores of reporting and billing with them.
     Verify(inspect::verify::VerifyArgs),
     /// Rebuild the stores of reporting or billing from the logs, while the old ones answer.
-    Rebuild(stores::rebuild::RebuildArgs),
+    Rebuild(databases::rebuild::RebuildArgs),
     /// Show the audit log (access, playback, changes), or verify that it is unaltered.
     Audit(inspect::audit::AuditArgs),
     /// Show, export or erase the personal data of one customer, or erase that of all customers of a company.
@@ -141,31 +139,6 @@ enum Command {
     },
 }
 
-/// Why a command failed, in one sentence, and with which exit code.
-pub(crate) struct Failure {
-    code: u8,
-    /// One sentence, lower case, without a full stop.
-    message: String,
-}
-
-impl Failure {
-    /// Wrong usage or configuration: exit code 64.
-    pub(crate) fn usage(message: impl Into<String>) -> Self {
-        Self { code: EXIT_USAGE, message: message.into() }
-    }
-
-    /// The world failed: exit code 1.
-    pub(crate) fn world(message: impl Into<String>) -> Self {
-        Self { code: 1, message: message.into() }
-    }
-}
-
-impl From<std::io::Error> for Failure {
-    fn from(error: std::io::Error) -> Self {
-        Self::world(error.to_string())
-    }
-}
-
 fn main() -> ExitCode {
     let cli = match Cli::try_parse() {
         Ok(cli) => cli,
@@ -202,12 +175,14 @@ fn main() -> ExitCode {
             Command::Rate(args) => billing::rate::run(&args),
             Command::Topics(args) => inspect::topics::run(args).await,
             Command::Snapshot(args) => server::snapshots::run(args).await,
-            Command::Backup(args) => Box::pin(recovery::backup::run(args)).await,
-            Command::Recover(args) => Box::pin(recovery::recover::run(args)).await,
+            Command::Backup(args) => {
+                Box::pin(trunkline_backup::backup(args, recovery::check_invariants)).await
+            }
+            Command::Recover(args) => Box::pin(trunkline_backup::recover(args, recovery::ask_voters)).await,
             Command::AcceptLoss(args) => Box::pin(accept_loss::run(args)).await,
             Command::Export(args) => inspect::export::run(args).await,
             Command::Verify(args) => Box::pin(inspect::verify::run(args)).await,
-            Command::Rebuild(args) => stores::rebuild::run(args).await,
+            Command::Rebuild(args) => databases::rebuild::run(args).await,
             Command::Audit(args) => inspect::audit::run(args).await,
             Command::Erase(args) => privacy::erase::run(args).await,
             Command::RotateKey(args) => Box::pin(privacy::rotate_key::run(args)).await,

@@ -32,9 +32,9 @@ fn sections() -> impl IntoIterator<Item = Section> {
     sections! {
         "log" "LogSettings" in "../../../crates/log/src/settings.rs"
             = trunkline_runtime_log::settings::LogSettings;
-        "backup" "BackupConfig" in "recovery/config.rs" = crate::recovery::config::BackupConfig;
-        "key_store" "KeyStoreConfig" in "../../../crates/host/src/key_store/config.rs"
-            = trunkline_runtime_host::key_store::KeyStoreConfig;
+        "backup" "BackupConfig" in "../../../crates/backup/src/config.rs" = trunkline_backup::BackupConfig;
+        "key_store" "KeyStoreConfig" in "../../../crates/keys/src/config.rs"
+            = trunkline_runtime_keys::KeyStoreConfig;
         "process" "ProcessSection" in "settings.rs" = ProcessSection;
         "listen" "ListenSection" in "settings.rs" = ListenSection;
         "endpoints" "EndpointsSection" in "settings.rs" = EndpointsSection;

@@ -5,6 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 use clap::ValueEnum;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use trunkline_backup::BackupConfig;
 use trunkline_runtime::config::{ConfigError, Settings};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::address_error;
@@ -12,11 +13,10 @@ use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::TelemetryConfig;
 use trunkline_runtime::tls::expiry::CertificateFile;
 use trunkline_runtime::tls::{Tls, TlsConfig};
-use trunkline_runtime_host::key_store::KeyStoreConfig;
+use trunkline_runtime_keys::KeyStoreConfig;
 use trunkline_runtime_log::settings::LogSettings;
 
 use crate::Failure;
-use crate::recovery::config::BackupConfig;
 
 /// A service that a process may run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]

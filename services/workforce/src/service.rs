@@ -14,14 +14,14 @@ use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::cell_host::{
     CellPort, CellService, Cells, Records, RequestError, ServiceContext, ServiceSpec, Turn,
 };
-use trunkline_runtime_host::owners::{Owners, addresses};
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::sources::Input;
 use trunkline_workforce_rules::{fold, last_sequence};
 
 pub(crate) struct Workforce {
     host: ServiceContext,
-    pub reporting: Owners,
+    pub reporting: OwnerClient,
 }
 
 impl Workforce {

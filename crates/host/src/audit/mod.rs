@@ -28,7 +28,7 @@ use trunkline_runtime::tls::Identity;
 pub use self::entry::{describe_call, describe_changes};
 use self::notes::Notes;
 use crate::agent_state_client::AgentStateClient;
-use crate::owners::{self, Owners};
+use crate::owner_client::{self, OwnerClient};
 use crate::platform::Platform;
 
 /// The metadata key that marks a request as audited by its gateway, so that the service does not audit it again.
@@ -112,8 +112,10 @@ impl AuditTrail {
 
     /// Sends entries to directory until shutdown begins, and then once more.
     pub async fn carry(self, directory: String, shutdown: Shutdown) {
-        let (configured, agent_state) = (owners::addresses(&directory), Some(self.0.agent_state.clone()));
-        let client = Owners::new(Identity::Directory, "directory", configured, agent_state, SEND_TIME_MAX);
+        let (configured, agent_state) =
+            (owner_client::addresses(&directory), Some(self.0.agent_state.clone()));
+        let client =
+            OwnerClient::new(Identity::Directory, "directory", configured, agent_state, SEND_TIME_MAX);
         let mut failed_count = 0;
         loop {
             let sent = tokio::select! {
@@ -144,7 +146,7 @@ impl AuditTrail {
     }
 
     /// Sends the next batch and returns its size.
-    async fn send(&self, client: &Owners, time_max: Duration) -> Result<usize, String> {
+    async fn send(&self, client: &OwnerClient, time_max: Duration) -> Result<usize, String> {
         let entries = self.with_notes(|notes| notes.next(BATCH));
         if entries.is_empty() {
             return Ok(0);

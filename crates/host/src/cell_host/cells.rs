@@ -16,14 +16,14 @@ use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 
 use super::follower::Follower;
-use super::rows::{RowSchema, RowStore};
+use super::rows::{RowDatabase, RowSchema};
 use super::{CellError, CellService, HostSettings, ServiceSpec, owner};
 use crate::cells::each_cell;
+use crate::database::host::{DatabaseHost, DatabaseSpec};
 use crate::owner::{IdleReason, OwnerSpec, hold};
-use crate::owners::not_owned;
+use crate::owner_client::not_owned;
 use crate::placement::Placement;
 use crate::projection::ProjectionHost;
-use crate::store_host::{StoreHost, StoreSpec};
 
 const REOPEN_AFTER: Duration = Duration::from_secs(2);
 
@@ -201,7 +201,7 @@ impl<S: CellService> Cells<S> {
         let path_of =
             |version: u32| platform.data_dir.join(name).join(format!("{file}-{cell}.v{version}.redb"));
         let store_name = format!("{name}-{cell}-rows{version}");
-        let spec = StoreSpec {
+        let spec = DatabaseSpec {
             path: path_of(version),
             cell: Some(cell),
             copy_name: store_name.clone(),
@@ -210,8 +210,8 @@ impl<S: CellService> Cells<S> {
             health: store_health.clone(),
             rebuild_health: store_health.clone(),
         };
-        let host = StoreHost::prepare::<RowSchema>(platform, shutdown, spec).await;
-        let rows = RowStore::open(path_of(version), &store_name, settings.cache_bytes).await?;
+        let host = DatabaseHost::prepare::<RowSchema>(platform, shutdown, spec).await;
+        let rows = RowDatabase::open(path_of(version), &store_name, settings.cache_bytes).await?;
         let store = host.host(rows.clone());
         let idle = |reason| match reason {
             IdleReason::NotReady(reason) => self.set(cell, CellState::NotReady(reason)),

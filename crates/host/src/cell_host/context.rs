@@ -8,7 +8,7 @@ use trunkline_runtime::health::Component;
 use trunkline_runtime::tls::Identity;
 
 use crate::agent_state_client::AgentStateClient;
-use crate::owners::Owners;
+use crate::owner_client::OwnerClient;
 use crate::platform::Platform;
 use crate::projection::{DirectoryFold, Shared};
 
@@ -37,15 +37,15 @@ impl ServiceContext {
         read(&self.directory.read().0, self.platform.clock.now())
     }
 
-    /// The client of another service, as [`Owners::new`].
+    /// The client of another service, as [`OwnerClient::new`].
     pub fn owners(
         &self,
         service: Identity,
         kind: &'static str,
         configured: Vec<String>,
         deadline: Duration,
-    ) -> Owners {
-        Owners::new(service, kind, configured, Some(self.agent_state.clone()), deadline)
+    ) -> OwnerClient {
+        OwnerClient::new(service, kind, configured, Some(self.agent_state.clone()), deadline)
             .with_log(&self.platform.log)
     }
 }

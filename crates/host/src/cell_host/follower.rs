@@ -9,7 +9,7 @@ use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_runtime_log::history::{RECOVERY_LANE, Recovery, recoveries};
 use trunkline_runtime_log::{LogError, Pace, SharedLog};
 
-use super::rows::{MARKS, RowStore, RowWrite};
+use super::rows::{MARKS, RowDatabase, RowWrite};
 use super::{CellError, ServiceSpec};
 use crate::owner::Standby;
 use crate::sources::{Input, Sources};
@@ -20,7 +20,7 @@ const DECIDED: &str = "decided";
 
 /// A cell's rows, and the readers that feed them.
 pub(super) struct Follower {
-    pub store: RowStore,
+    pub store: RowDatabase,
     /// The lane of the cell's owners.
     pub lane: String,
     log: SharedLog,
@@ -40,7 +40,7 @@ impl Follower {
         log: &SharedLog,
         spec: &ServiceSpec,
         cell: Cell,
-        store: RowStore,
+        store: RowDatabase,
         fold: fn(&mut dyn RowsMut, &Input),
     ) -> Result<Self, CellError> {
         let partitions: Vec<_> = spec.writes.iter().chain(spec.reads).map(|name| (*name, cell)).collect();

@@ -9,11 +9,11 @@
 //! | decide a batch of commands, append, commit, perform and reply | `owner.rs` |
 //! | fence the lane, and confirm that appended records count | `lane.rs` |
 //! | fold each record once | `follower.rs` |
-//! | the file of rows, which [`crate::store_host`] checkpoints and copies | `rows.rs` |
+//! | the file of rows, which [`crate::database::host`] checkpoints and copies | `rows.rs` |
 //! | a tenure's handle for requests and workers | `port.rs` |
 //! | keep suppressions in the journal, and apply them after a recovery | `journal.rs` |
 //! | what the request handlers of the services share | `request.rs` |
-//! | run a service in its own tests | `testing/` |
+//! | run a service in its own tests | `testing.rs` |
 
 mod cells;
 mod context;
@@ -44,8 +44,8 @@ pub use self::cells::Cells;
 pub use self::context::ServiceContext;
 pub use self::port::{CellGauge, CellPort, Command, RequestError};
 use self::rows::RowSchema;
+use crate::database::DatabaseError;
 use crate::sources::Input;
-use crate::store::StoreError;
 
 /// The rules and the effects of a service. The value holds what the cells of a process share.
 pub trait CellService: Deref<Target = ServiceContext> + Send + Sync + Sized + 'static {
@@ -204,7 +204,7 @@ enum CellError {
     #[error("could not use the logs")]
     Log(#[from] LogError),
     #[error(transparent)]
-    Store(#[from] StoreError<RowSchema>),
+    Store(#[from] DatabaseError<RowSchema>),
     #[error("a task of the owner ended")]
     Task(#[from] tokio::task::JoinError),
     #[error("could not take over from the owner before")]

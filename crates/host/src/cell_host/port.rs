@@ -14,9 +14,9 @@ use trunkline_runtime_log::history::Recovery;
 
 use super::CellService;
 use super::journal::JournalProgress;
-use super::rows::RowStore;
+use super::rows::RowDatabase;
 use crate::owner::Grant;
-use crate::owners::not_owned;
+use crate::owner_client::not_owned;
 
 #[derive(Debug, thiserror::Error)]
 pub enum RequestError {
@@ -98,7 +98,7 @@ pub(super) struct PortTenure<S: CellService> {
     pub context: Arc<S>,
     pub cell: Cell,
     pub grant: Grant,
-    pub store: RowStore,
+    pub store: RowDatabase,
     pub commands: mpsc::Sender<Command<S>>,
     pub lossy_recovery: Option<Recovery>,
     pub journal: JournalProgress,

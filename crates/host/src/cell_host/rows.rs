@@ -15,16 +15,16 @@ use tokio::sync::{Mutex, OwnedMutexGuard, watch};
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut};
 use trunkline_runtime::health::Component;
 
+use crate::database::host::DatabaseService;
+use crate::database::{DatabaseError, DatabaseFile, Schema, is_downloading, open_database};
 use crate::sources::Marks;
-use crate::store::{Schema, StoreError, StoreFile, is_downloading, open_database};
-use crate::store_host::StoreService;
 
 const ROWS: TableDefinition<&str, &[u8]> = TableDefinition::new("rows");
 /// The row with the positions up to which the logs are read and folded.
 pub(super) const MARKS: &str = "marks";
 const CHECK_CACHE_BYTES: usize = 1 << 20;
 
-type Result<T> = std::result::Result<T, StoreError<RowSchema>>;
+type Result<T> = std::result::Result<T, DatabaseError<RowSchema>>;
 
 /// One table of keys and bytes. The version of what the rows hold is the service's.
 #[derive(Debug)]
@@ -42,8 +42,8 @@ impl Schema for RowSchema {
 
 /// The rows of one cell. Cheap to clone.
 #[derive(Clone)]
-pub(super) struct RowStore {
-    file: StoreFile<RowSchema>,
+pub(super) struct RowDatabase {
+    file: DatabaseFile<RowSchema>,
     /// The CRC-32C of the store's name.
     seed: u32,
     /// Held by each writer. Redb's own lock would block a thread of the runtime for as long as a checkpoint takes.
@@ -52,7 +52,7 @@ pub(super) struct RowStore {
     replaced: watch::Sender<()>,
 }
 
-impl RowStore {
+impl RowDatabase {
     /// Opens or makes a cell's file. One that is damaged, or was written under another `name`, is quarantined.
     pub async fn open(path: PathBuf, name: &str, cache_bytes: usize) -> Result<Self> {
         let seed = crc32c::crc32c(name.as_bytes());
@@ -61,24 +61,24 @@ impl RowStore {
             if path.exists() && !is_downloading(path) {
                 check_pages(path)?;
             }
-            let store = Self::over(StoreFile::open_with_cache(path, cache_bytes)?, seed);
+            let store = Self::over(DatabaseFile::open_with_cache(path, cache_bytes)?, seed);
             // Any lookup checks a row, and with it the name.
             store.marks().map(|_| store)
         };
-        blocking(move || StoreFile::open_or_quarantine(&path, open)).await
+        blocking(move || DatabaseFile::open_or_quarantine(&path, open)).await
     }
 
-    fn over(file: StoreFile<RowSchema>, seed: u32) -> Self {
+    fn over(file: DatabaseFile<RowSchema>, seed: u32) -> Self {
         Self { file, seed, writing: Arc::default(), replaced: watch::Sender::new(()) }
     }
 
-    /// As [`StoreFile::session`].
+    /// As [`DatabaseFile::session`].
     pub fn session(&self) -> Self {
         Self { file: self.file.session(), ..self.clone() }
     }
 
     /// Resolves when this session is over. Cancel-safe.
-    pub async fn replaced(&self) -> StoreError<RowSchema> {
+    pub async fn replaced(&self) -> DatabaseError<RowSchema> {
         let mut replaced = self.replaced.subscribe();
         loop {
             if let Err(error) = self.file.db() {
@@ -115,7 +115,7 @@ impl RowStore {
 
     /// Quarantines the file, and goes on with an empty one.
     pub async fn reset(&self) -> Result<()> {
-        self.alone(StoreFile::reset).await
+        self.alone(DatabaseFile::reset).await
     }
 
     /// After a failure the next checkpoint reopens the file, and damage has it replaced.
@@ -133,7 +133,7 @@ impl RowStore {
     /// Works on the file between two transactions.
     async fn alone(
         &self,
-        work: impl FnOnce(&StoreFile<RowSchema>) -> Result<()> + Send + 'static,
+        work: impl FnOnce(&DatabaseFile<RowSchema>) -> Result<()> + Send + 'static,
     ) -> Result<()> {
         let (writing, store) = (Arc::clone(&self.writing).lock_owned().await, self.clone());
         blocking(move || {
@@ -148,12 +148,12 @@ impl RowStore {
     }
 }
 
-impl StoreService for RowStore {
+impl DatabaseService for RowDatabase {
     type Schema = RowSchema;
-    type RebuildError = StoreError<RowSchema>;
+    type RebuildError = DatabaseError<RowSchema>;
     const WHILE_UNWRITABLE: &'static str = "its cell waits";
 
-    fn file(&self) -> StoreFile<RowSchema> {
+    fn file(&self) -> DatabaseFile<RowSchema> {
         self.file.clone()
     }
 
@@ -172,7 +172,7 @@ impl StoreService for RowStore {
         self.checkpoint().await?;
         let file = self.file.clone();
         blocking(move || {
-            std::fs::copy(file.path(), &path).map_err(|it| StoreError::file(&path, it))?;
+            std::fs::copy(file.path(), &path).map_err(|it| DatabaseError::file(&path, it))?;
             // Damage that no request has met must not replace a good copy.
             file.rebuild().watch(check_pages(&path))
         })
@@ -194,7 +194,7 @@ pub(super) struct RowWrite {
     write: WriteTransaction,
     _db: Arc<Database>,
     _writing: OwnedMutexGuard<()>,
-    store: RowStore,
+    store: RowDatabase,
     changed: bool,
 }
 
@@ -219,7 +219,7 @@ impl RowWrite {
 }
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
-    tokio::task::spawn_blocking(work).await.unwrap_or(Err(StoreError::Panicked))
+    tokio::task::spawn_blocking(work).await.unwrap_or(Err(DatabaseError::Panicked))
 }
 
 /// Checks each page of a closed file against the checksum that its parent has for it. Only this finds a page that is whole, but stale
@@ -231,8 +231,8 @@ fn check_pages(path: &Path) -> Result<()> {
 /// Redb may panic on a damaged page. A panic of the rules is a bug, and is not caught.
 fn guarded<T, E: Into<redb::Error>>(work: impl FnOnce() -> std::result::Result<T, E>) -> Result<T> {
     match catch_unwind(AssertUnwindSafe(work)) {
-        Ok(done) => done.map_err(|error| StoreError::database("use", error)),
-        Err(_) => Err(StoreError::Panicked),
+        Ok(done) => done.map_err(|error| DatabaseError::database("use", error)),
+        Err(_) => Err(DatabaseError::Panicked),
     }
 }
 
@@ -248,7 +248,7 @@ fn unseal<'a>(store_seed: u32, key: &str, row: &'a [u8]) -> std::result::Result<
 struct RowTable<T> {
     table: T,
     seed: u32,
-    error: RefCell<Option<StoreError<RowSchema>>>,
+    error: RefCell<Option<DatabaseError<RowSchema>>>,
     changed: bool,
 }
 
@@ -320,7 +320,7 @@ mod tests {
 
     /// Writes the rows `key-001` and up, and closes the file.
     async fn write(path: &Path, row_count: u32) {
-        let store = RowStore::open(path.to_owned(), NAME, 1 << 20).await.unwrap();
+        let store = RowDatabase::open(path.to_owned(), NAME, 1 << 20).await.unwrap();
         let mut write = store.write().await.unwrap();
         for nth in 1..=row_count {
             write.change(|rows| rows.put(&format!("key-{nth:03}"), format!("row-{nth}").into())).unwrap();
@@ -330,7 +330,7 @@ mod tests {
     }
 
     async fn second_row(path: &Path, name: &str) -> Option<Vec<u8>> {
-        let store = RowStore::open(path.to_owned(), name, 1 << 20).await.unwrap();
+        let store = RowDatabase::open(path.to_owned(), name, 1 << 20).await.unwrap();
         store.read(|rows| rows.get("key-002")).unwrap()
     }
 
@@ -341,7 +341,8 @@ mod tests {
             let (path, copy) = (dir.path().join(new), dir.path().join("copy"));
             write(&path, 3).await;
             damage(&path, old, new);
-            let store = RowStore::over(StoreFile::open(&path).unwrap(), crc32c::crc32c(NAME.as_bytes()));
+            let store =
+                RowDatabase::over(DatabaseFile::open(&path).unwrap(), crc32c::crc32c(NAME.as_bytes()));
             let listed = |order| store.read(|rows| rows.range("key-002", "key-003", order, 9)).map(drop);
             let got = store.read(|rows| rows.get("key-002")).map(drop);
             for read in [got, listed(Order::Ascending), listed(Order::Descending), store.copy_to(copy).await]

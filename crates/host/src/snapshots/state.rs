@@ -11,8 +11,9 @@ use sha2::{Digest, Sha256};
 use trunkline_model::kernel::{Saved, restored, saved};
 use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
-use trunkline_runtime_log::archive::{Mirror, PlaceError, Snapshots};
+use trunkline_runtime_log::archive::{Mirror, Snapshots};
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
+use trunkline_runtime_places::PlaceError;
 
 use super::{Fold, ReadLimit};
 use crate::sources::{Marks, Sources};

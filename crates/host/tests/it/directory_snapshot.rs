@@ -6,9 +6,10 @@ use trunkline_model::facts::{AudioSamples, DirectoryFact, Outcome};
 use trunkline_model::samples::{self, FactRecorder};
 use trunkline_model::vocabulary::{Cell, Epoch, Timestamp};
 use trunkline_runtime_host::snapshots::{DirectoryRecords, extend, read_directory};
-use trunkline_runtime_log::archive::{Archive, Folder};
+use trunkline_runtime_log::archive::Archive;
 use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::{SharedLog, WholeLog};
+use trunkline_runtime_places::Folder;
 
 const HOUR_MS: i64 = 3_600_000;
 

@@ -2,10 +2,10 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
 mod cell_host;
+mod database_host;
 mod directory_snapshot;
 mod host;
 mod lease;
-mod owners;
+mod owner_client;
 mod placement;
-mod store_host;
 mod support;

@@ -9,8 +9,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use trunkline_runtime_places::PlaceError;
 
-use super::{Archive, PlaceError, checksum};
+use super::{Archive, checksum};
 
 /// A person waits for the answer, so a place that is away is reported soon.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
@@ -160,7 +161,7 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::archive::Folder;
+    use trunkline_runtime_places::Folder;
 
     #[tokio::test]
     async fn an_entry_is_written_once_and_a_place_that_is_away_refuses_it() {

@@ -10,8 +10,9 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::deadline;
+use trunkline_runtime_places::{Folder, Place, PlaceError};
 
-use super::{Archive, ArchiveStore, Folder, PlaceError};
+use super::Archive;
 
 /// How long the archive may take to answer before a local copy is used.
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
@@ -110,7 +111,7 @@ impl Mirror {
 }
 
 #[async_trait]
-impl ArchiveStore for Mirror {
+impl Place for Mirror {
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
         let path = format!("{folder}/{LISTING}");
         if let Some(answer) = self.ask(&path, self.0.remote.place.list(folder)).await {

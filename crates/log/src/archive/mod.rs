@@ -17,9 +17,7 @@
 //! Two concurrent archivers therefore cannot fork the history. Only [`Archive::repair`] writes the same records again.
 
 mod archiver;
-mod bucket;
 pub mod checksum;
-mod folder;
 mod journal;
 mod mirror;
 mod piece;
@@ -29,19 +27,15 @@ mod restore;
 mod snapshots;
 mod whole;
 
-use std::collections::BTreeMap;
-use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use bytes::Bytes;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::retry::Backoff;
+use trunkline_runtime_places::{Place, PlaceError};
 
 pub use archiver::{Archiver, round_pause};
-pub use bucket::Bucket;
-pub use folder::Folder;
 pub use journal::{Journal, JournalError, JournalKind};
 pub use mirror::Mirror;
 pub use recovery_point::{PartitionEnd, RecoveryPoint, record_at, record_count};
@@ -56,73 +50,16 @@ use super::LogError;
 const TRIES: u32 = 6;
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(100), Duration::MAX);
 
-/// The storage backend of the archive's pieces. Paths are relative, with `/` between their parts.
-#[async_trait]
-pub trait ArchiveStore: Send + Sync + 'static {
-    /// The names of everything in a folder; none when there is no such folder.
-    async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError>;
-
-    /// At most `count_max` of the names in a folder that are within `range`, in no order. For folders too large to list whole.
-    async fn list_range(
-        &self,
-        folder: &str,
-        range: Range<String>,
-        count_max: usize,
-    ) -> Result<Vec<String>, PlaceError> {
-        Ok(self.list(folder).await?.into_iter().filter(|it| range.contains(it)).take(count_max).collect())
-    }
-
-    /// Every file below a folder, by its path there, with a text that changes when the file does.
-    ///
-    /// # Errors
-    /// When the place cannot be read, or is of a kind that cannot be walked.
-    async fn walk(&self, _folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
-        Err(PlaceError::Failed { action: "walk", reason: "it is neither a folder nor a bucket".to_owned() })
-    }
-
-    /// A whole file.
-    ///
-    /// # Errors
-    /// [`PlaceError::Missing`], or when the store cannot be read.
-    async fn get(&self, path: &str) -> Result<Bytes, PlaceError>;
-
-    /// Creates a file, durably and atomically. Returns `false` and changes nothing when the name exists.
-    ///
-    /// # Errors
-    /// When the write fails. The file may still exist, if only the response was lost.
-    async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError>;
-
-    /// Writes a file atomically, replacing one of that name. For data that can be made again.
-    async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError>;
-
-    /// Deletes a file. Does nothing when there is none. A piece is deleted only when a recovery has moved it.
-    async fn remove(&self, path: &str) -> Result<(), PlaceError>;
-}
-
-/// Why a request to an [`ArchiveStore`] failed.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum PlaceError {
-    /// There is no such file.
-    #[error("it is missing")]
-    Missing,
-    #[error("could not {action} it: {reason}")]
-    Failed {
-        action: &'static str,
-        /// The error of the system or the storage service.
-        reason: String,
-    },
-}
-
 /// The archive of a cluster. Cheap to clone.
 #[derive(Clone)]
 pub struct Archive {
-    place: Arc<dyn ArchiveStore>,
+    place: Arc<dyn Place>,
     cluster: Arc<str>,
 }
 
 impl Archive {
     /// The archive of `cluster` in a store that other clusters may share.
-    pub fn new(place: Arc<dyn ArchiveStore>, cluster: &str) -> Self {
+    pub fn new(place: Arc<dyn Place>, cluster: &str) -> Self {
         Self { place, cluster: cluster.into() }
     }
 
@@ -130,7 +67,7 @@ impl Archive {
         Snapshots(self.clone())
     }
 
-    pub fn place(&self) -> Arc<dyn ArchiveStore> {
+    pub fn place(&self) -> Arc<dyn Place> {
         self.place.clone()
     }
 

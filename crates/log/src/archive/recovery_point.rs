@@ -5,8 +5,9 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
 use trunkline_runtime::deadline;
+use trunkline_runtime_places::PlaceError;
 
-use super::{Archive, PlaceError};
+use super::Archive;
 use crate::{LogError, ReadFrom, Record, SharedLog};
 
 /// How long the comparison waits for a record. A process without the right to read the agents log never gets one.

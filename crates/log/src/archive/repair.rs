@@ -2,10 +2,11 @@
 
 use bytes::Bytes;
 use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
+use trunkline_runtime_places::PlaceError;
 
 use super::piece::{Draft, head_of};
 use super::recovery_point::digest;
-use super::{Archive, PlaceError, archive_error, patiently, record_at, record_count};
+use super::{Archive, archive_error, patiently, record_at, record_count};
 use crate::{LogError, ReadFrom, SharedLog};
 
 impl Archive {

@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_runtime_places::PlaceError;
 
 use super::piece::Piece;
-use super::{Archive, PlaceError, archive_error, patiently};
+use super::{Archive, archive_error, patiently};
 use crate::{LogError, Stored};
 
 /// Reads the pieces of a partition and then its recent records, and checks their chain.

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use trunkline_runtime_places::PlaceError;
 
-use super::{Archive, PlaceError, patiently};
+use super::{Archive, patiently};
 
 /// The snapshots of a cluster, in `<place>/<cluster>/snapshots`. Cheap to clone.
 #[derive(Clone)]

@@ -4,7 +4,7 @@ use crate::{code, named, none};
 
 const HOSTED: [&str; 4] = ["channels", "dialler", "quality", "workforce"];
 const OF_THE_HOST: [&str; 7] =
-    ["FactWriter", "LaneWriter", "host::owner::hold", "Placement", "Sources", "StoreHost", "redb::"];
+    ["FactWriter", "LaneWriter", "host::owner::hold", "Placement", "Sources", "DatabaseHost", "redb::"];
 
 #[test]
 fn a_hosted_service_does_not_go_around_the_host() {

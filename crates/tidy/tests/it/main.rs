@@ -23,6 +23,10 @@ const CORE_DEPENDENCIES: &[&str] = &["jiff", "phonelib", "sha2", "thiserror"];
 /// own rules, and what is in [`BELOW_SERVICES`]. `api` stands for the API crate of every service.
 const LAYERS: &[(&str, &str)] = &[
     ("crates/audio", "model media-rules runtime"),
+    (
+        "crates/backup",
+        "model directory-rules agent-state-rules proto api runtime runtime-log runtime-places runtime-stores runtime-keys billing channels media",
+    ),
     ("crates/buckets", "https"),
     ("crates/connectors", "https"),
     ("crates/document", BELOW_RULES),
@@ -30,12 +34,14 @@ const LAYERS: &[(&str, &str)] = &[
     // An API that the host named would rebuild every service when it changes.
     (
         "crates/host",
-        "https model directory-rules proto schemas agent-state-api routing-api runtime runtime-log",
+        "model directory-rules proto schemas agent-state-api routing-api runtime runtime-log runtime-places runtime-stores runtime-keys",
     ),
     ("crates/https", ""),
     ("crates/invoices", "model"),
-    ("crates/log", "buckets model proto runtime"),
+    ("crates/keys", "https model proto schemas runtime runtime-log runtime-places runtime-stores"),
+    ("crates/log", "buckets model proto runtime runtime-places"),
     ("crates/model", ""),
+    ("crates/places", "buckets runtime"),
     ("crates/replay", "model tables billing-rules routing-rules work"),
     ("crates/rig", ""),
     ("crates/rules/agent-state", BELOW_RULES),
@@ -56,11 +62,12 @@ const LAYERS: &[(&str, &str)] = &[
     ("crates/rules/workforce", "model directory-rules reporting-rules solver work"),
     ("crates/runtime", "model"),
     ("crates/sip", "model media-api runtime"),
+    ("crates/stores", "model runtime runtime-log runtime-places"),
     ("crates/tables", "model"),
     ("crates/tidy", ""),
     (
         "crates/webhooks",
-        "model directory-rules webhooks-rules https proto schemas api runtime runtime-log runtime-host",
+        "model directory-rules webhooks-rules https proto schemas api runtime runtime-log runtime-places runtime-host",
     ),
     ("loadtest/load", "https model replay"),
     ("proto", "model proto-build schemas"),
@@ -83,7 +90,7 @@ const LAYERS: &[(&str, &str)] = &[
 ];
 /// Every service keeps the fold of the directory.
 const BELOW_RULES: &str = "model directory-rules";
-const BELOW_SERVICES: &str = "model directory-rules proto schemas api runtime runtime-log runtime-host";
+const BELOW_SERVICES: &str = "model directory-rules proto schemas api runtime runtime-log runtime-places runtime-stores runtime-keys runtime-host";
 
 /// The end of the line, and the tools beside it: these may name any crate.
 const TOP: &[&str] = &[

@@ -23,9 +23,9 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
 use trunkline_runtime_host::lease::{ExpiryPolicy, Tenure};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_log::archive::Folder;
 use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
+use trunkline_runtime_places::Folder;
 use trunkline_schemas::DESCRIPTOR;
 use trunkline_webhooks::{Context, PersonalData, Sender, Webhooks};
 

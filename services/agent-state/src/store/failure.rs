@@ -8,11 +8,11 @@ use std::sync::Arc;
 
 use tokio::sync::watch;
 
-use super::StoreError;
+use super::RaftStoreError;
 
 /// Holds the first failure. Cheap to clone; clones share their state.
 #[derive(Clone)]
-pub struct Failure(Arc<watch::Sender<Option<Arc<StoreError>>>>);
+pub struct Failure(Arc<watch::Sender<Option<Arc<RaftStoreError>>>>);
 
 impl Default for Failure {
     fn default() -> Self {
@@ -22,7 +22,7 @@ impl Default for Failure {
 
 impl Failure {
     /// Stores an error, unless one is already stored.
-    pub fn note(&self, error: StoreError) {
+    pub fn note(&self, error: RaftStoreError) {
         self.0.send_if_modified(|first| {
             let fresh = first.is_none();
             first.get_or_insert_with(|| Arc::new(error));
@@ -30,12 +30,12 @@ impl Failure {
         });
     }
 
-    pub fn seen(&self) -> Option<Arc<StoreError>> {
+    pub fn seen(&self) -> Option<Arc<RaftStoreError>> {
         self.0.borrow().clone()
     }
 
     /// Resolves at the first failure. Cancel-safe.
-    pub async fn failed(&self) -> Arc<StoreError> {
+    pub async fn failed(&self) -> Arc<RaftStoreError> {
         let mut seen = self.0.subscribe();
         loop {
             if let Some(error) = seen.borrow_and_update().clone() {

@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 
 use super::disk::Disk;
-use super::{StoreError, io_error};
+use super::{RaftStoreError, io_error};
 
 /// An id as stored on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,7 +30,7 @@ fn line(id: u64) -> String {
 ///
 /// # Errors
 /// When the file cannot be read or holds no valid id. The replica must not run under a different id.
-pub fn read(disk: &dyn Disk, dir: &Path) -> Result<Option<Identity>, StoreError> {
+pub fn read(disk: &dyn Disk, dir: &Path) -> Result<Option<Identity>, RaftStoreError> {
     let path = path(dir);
     if !disk.exists(&path).map_err(io_error("look for", &path))? {
         return Ok(None);
@@ -46,10 +46,10 @@ pub fn read(disk: &dyn Disk, dir: &Path) -> Result<Option<Identity>, StoreError>
         let id = id_of(text.split(' ').nth(1)?)?;
         (line(id) == text).then_some(Identity::Checked(id))
     };
-    found().map(Some).ok_or_else(|| StoreError::NotANodeId { path })
+    found().map(Some).ok_or_else(|| RaftStoreError::NotANodeId { path })
 }
 
-pub fn write(disk: &dyn Disk, dir: &Path, id: u64) -> Result<(), StoreError> {
+pub fn write(disk: &dyn Disk, dir: &Path, id: u64) -> Result<(), RaftStoreError> {
     let path = path(dir);
     let partial = dir.join("node_id.partial");
     let mut file = disk.create(&partial).map_err(io_error("make", &partial))?;

@@ -24,7 +24,7 @@ use super::feed::Feed;
 use super::snapshot;
 use super::state_db::{Meta, StateDb};
 use super::wal::Progress;
-use super::{StoreError, io_error, rows};
+use super::{RaftStoreError, io_error, rows};
 use crate::convert;
 use crate::store::raft_types::{
     Applied, BareSnapshotMeta, Entry, LogId, Proposed, Snapshot, SnapshotData, SnapshotMeta,
@@ -77,7 +77,7 @@ impl MachineStore {
         quarantine: PathBuf,
         log: Progress,
         failure: Failure,
-    ) -> Result<Self, StoreError> {
+    ) -> Result<Self, RaftStoreError> {
         let (applied, _) = watch::channel(view.last_applied.map_or(0, |log_id| log_id.index));
         let state_bytes = AtomicU64::new(db.size_on_disk());
         let (view, db) = (Mutex::new(view), Mutex::new(db));
@@ -122,7 +122,7 @@ impl MachineStore {
     }
 
     /// Writes the present state as a snapshot file, durable when this returns.
-    pub(super) fn write_snapshot(&self) -> Result<(SnapshotMeta, Vec<u8>), StoreError> {
+    pub(super) fn write_snapshot(&self) -> Result<(SnapshotMeta, Vec<u8>), RaftStoreError> {
         let began = Instant::now();
         let (last_log_id, last_membership, state) = {
             let view = self.view();
@@ -155,7 +155,7 @@ impl MachineStore {
     }
 
     /// Stores an error for the task that ends the process, and returns the error to give to openraft.
-    fn fail(&self, error: StoreError) -> io::Error {
+    fn fail(&self, error: RaftStoreError) -> io::Error {
         let told = io::Error::other(error_chain(&error));
         self.0.failure.note(error);
         told
@@ -172,7 +172,7 @@ impl Shared {
     }
 
     /// Brings the database up to the applied state.
-    fn keep(&self) -> Result<(), StoreError> {
+    fn keep(&self) -> Result<(), RaftStoreError> {
         let mut db = self.db();
         let (changes, meta) = {
             let mut view = self.view();
@@ -218,8 +218,9 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
                     EntryPayload::Blank => {}
                     EntryPayload::Normal(Proposed(batch)) => {
                         // An unreadable entry must stop this replica: skipping it would make the replicas diverge.
-                        let commands = convert::commands(&batch)
-                            .map_err(|source| self.fail(StoreError::Entry { index: log_id.index, source }))?;
+                        let commands = convert::commands(&batch).map_err(|source| {
+                            self.fail(RaftStoreError::Entry { index: log_id.index, source })
+                        })?;
                         for command in commands {
                             replies.push(view.machine.apply(log_id.index, log_id.leader_id.term, command));
                         }
@@ -261,7 +262,7 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
     ) -> Result<(), io::Error> {
         let (meta, bytes) = SnapshotMeta::of(Snapshot { meta: meta.clone(), snapshot });
         if !snapshot::fits(&meta, &bytes) {
-            return Err(self.fail(StoreError::SnapshotChanged { snapshot_id: meta.snapshot_id }));
+            return Err(self.fail(RaftStoreError::SnapshotChanged { snapshot_id: meta.snapshot_id }));
         }
         let state = snapshot::decode_state(&bytes).map_err(|error| self.fail(error.into()))?;
         snapshot::write(&*self.0.disk, &self.0.snapshots, &meta, &bytes).map_err(|error| self.fail(error))?;

@@ -41,7 +41,7 @@ use crate::store::raft_types::LogId;
 use trunkline_agent_state_rules::{DirtyKeys, Machine, State};
 
 #[derive(Debug, thiserror::Error)]
-pub enum StoreError {
+pub enum RaftStoreError {
     #[error("could not {action} {}", path.display())]
     Io {
         action: &'static str,
@@ -97,8 +97,8 @@ pub enum StoreError {
     LogLost { applied: u64, last: u64 },
 }
 
-fn io_error<'a>(action: &'static str, path: &'a Path) -> impl Fn(std::io::Error) -> StoreError + 'a {
-    move |source| StoreError::Io { action, path: path.to_owned(), source }
+fn io_error<'a>(action: &'static str, path: &'a Path) -> impl Fn(std::io::Error) -> RaftStoreError + 'a {
+    move |source| RaftStoreError::Io { action, path: path.to_owned(), source }
 }
 
 pub struct Store {
@@ -118,7 +118,7 @@ impl Store {
     ///
     /// # Errors
     /// When something that cannot be rebuilt is damaged or lost.
-    pub fn open(dir: &Path, wal_segment_bytes: u64, minted: u64) -> Result<Self, StoreError> {
+    pub fn open(dir: &Path, wal_segment_bytes: u64, minted: u64) -> Result<Self, RaftStoreError> {
         // Before the log is read: one that is being written looks damaged, and would be quarantined or cut off.
         let lock = lock(dir)?;
         let store = Self::open_on(Arc::new(RealDisk), dir, wal_segment_bytes, minted)?;
@@ -132,11 +132,11 @@ impl Store {
         dir: &Path,
         wal_segment_bytes: u64,
         minted: u64,
-    ) -> Result<Self, StoreError> {
+    ) -> Result<Self, RaftStoreError> {
         let (snapshots, state_dir) = (dir.join("snapshots"), dir.join("state"));
         let (node_id, wal) = promises(&disk, dir, wal_segment_bytes, minted)?;
         let (mut db, found) = match StateDb::open(&state_dir) {
-            Err(StoreError::StateDamaged { path, reason }) => {
+            Err(RaftStoreError::StateDamaged { path, reason }) => {
                 tracing::warn!(path = %path.display(), reason, "state database is set aside and rebuilt");
                 set_aside(&RealDisk, &path, dir, "state")?;
                 StateDb::open(&state_dir)?
@@ -154,7 +154,7 @@ impl Store {
         let known = last.max(snapshot_at);
         if found_at > known {
             let index = |log_id: Option<LogId>| log_id.map_or(0, |it| it.index);
-            return Err(StoreError::LogLost { applied: index(found_at), last: index(known) });
+            return Err(RaftStoreError::LogLost { applied: index(found_at), last: index(known) });
         }
         let mut unkept = DirtyKeys::default();
         let (meta, state) = match (found, snapshot) {
@@ -172,7 +172,7 @@ impl Store {
             (found, None) => found.unwrap_or_else(|| (Meta::default(), State::default())),
         };
         if meta.last_applied < purged {
-            return Err(StoreError::StateLost { purged: purged.map_or(0, |it| it.index) });
+            return Err(RaftStoreError::StateLost { purged: purged.map_or(0, |it| it.index) });
         }
         // Do not recreate the database if it is the only copy of the purged entries' state.
         let spare = snapshot_at >= purged;
@@ -202,7 +202,7 @@ impl Store {
 }
 
 /// Locks the directory. A replica that is stopping may still hold it for a moment.
-fn lock(dir: &Path) -> Result<File, StoreError> {
+fn lock(dir: &Path) -> Result<File, RaftStoreError> {
     make_durably(&RealDisk, dir).map_err(io_error("make", dir))?;
     let (file, began) = (File::open(dir).map_err(io_error("open", dir))?, Instant::now());
     loop {
@@ -212,7 +212,7 @@ fn lock(dir: &Path) -> Result<File, StoreError> {
             Err(TryLockError::WouldBlock) if began.elapsed() < UNLOCKED_WITHIN => {
                 std::thread::sleep(Duration::from_millis(20));
             }
-            Err(TryLockError::WouldBlock) => return Err(StoreError::InUse { path: dir.to_owned() }),
+            Err(TryLockError::WouldBlock) => return Err(RaftStoreError::InUse { path: dir.to_owned() }),
         }
     }
 }
@@ -225,12 +225,12 @@ pub fn promises(
     dir: &Path,
     wal_segment_bytes: u64,
     minted: u64,
-) -> Result<(u64, Wal), StoreError> {
+) -> Result<(u64, Wal), RaftStoreError> {
     let (wal_dir, snapshots) = (dir.join("wal"), dir.join("snapshots"));
     let identity = identity::read(&**disk, dir)?;
     match identity {
         Some(Identity::Checked(_)) if !wal::begun(&**disk, &wal_dir)? => {
-            return Err(StoreError::WalLost { path: wal_dir });
+            return Err(RaftStoreError::WalLost { path: wal_dir });
         }
         Some(_) => {}
         None => make_durably(&**disk, dir).map_err(io_error("make", dir))?,
@@ -241,7 +241,7 @@ pub fn promises(
         Some(Identity::Checked(id) | Identity::Bare(id)) => id,
         // On the wire, zero means no node.
         None if *wal.memory() == Memory::default() => minted.max(1),
-        None => return Err(StoreError::NotANodeId { path: dir.join("node_id") }),
+        None => return Err(RaftStoreError::NotANodeId { path: dir.join("node_id") }),
     };
     if identity != Some(Identity::Checked(node_id)) {
         identity::write(&**disk, dir, node_id)?;
@@ -250,7 +250,7 @@ pub fn promises(
 }
 
 /// Moves a damaged file or directory to quarantine, under a unique name.
-fn set_aside(disk: &dyn Disk, path: &Path, dir: &Path, what: &str) -> Result<(), StoreError> {
+fn set_aside(disk: &dyn Disk, path: &Path, dir: &Path, what: &str) -> Result<(), RaftStoreError> {
     for number in 1..u32::MAX {
         let target = dir.join(format!("quarantine-{what}-{number}"));
         if !disk.exists(&target).map_err(io_error("look for", &target))? {
@@ -273,7 +273,7 @@ mod tests {
         State { feature_level: FEATURE_LEVEL + 1, last_index: 7, ..State::default() }
     }
 
-    fn open(dir: &Path) -> StoreError {
+    fn open(dir: &Path) -> RaftStoreError {
         match Store::open(dir, 1 << 20, 1) {
             Ok(_) => panic!("opened"),
             Err(error) => error,
@@ -281,8 +281,8 @@ mod tests {
     }
 
     #[track_caller]
-    fn refused(error: &StoreError, path: &Path, why: &str) {
-        let StoreError::Newer { path: found, source } = error else { panic!("{error:?}") };
+    fn refused(error: &RaftStoreError, path: &Path, why: &str) {
+        let RaftStoreError::Newer { path: found, source } = error else { panic!("{error:?}") };
         assert_eq!((found.as_path(), source.to_string().as_str()), (path, why));
         assert!(
             error.to_string().ends_with("was written by a newer version of this program; start that one")
@@ -293,7 +293,7 @@ mod tests {
     fn a_second_replica_is_refused_before_it_reads_the_log_of_the_first() {
         let dir = tempfile::tempdir().unwrap();
         let wal = Store::open(dir.path(), 1 << 20, 1).unwrap().wal;
-        assert!(matches!(open(dir.path()), StoreError::InUse { .. }));
+        assert!(matches!(open(dir.path()), RaftStoreError::InUse { .. }));
         drop(wal);
         assert_eq!(Store::open(dir.path(), 1 << 20, 2).unwrap().node_id, 1);
     }

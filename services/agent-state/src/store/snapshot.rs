@@ -12,7 +12,7 @@ use trunkline_agent_state_rules::State;
 
 use super::codec::{self, Wire};
 use super::disk::Disk;
-use super::{StoreError, io_error, rows};
+use super::{RaftStoreError, io_error, rows};
 use crate::store::raft_types::{LogId, SnapshotMeta, to_json};
 
 const MAGIC: &[u8; 8] = b"TKSNAP\x01\n";
@@ -56,7 +56,7 @@ pub fn fits(meta: &SnapshotMeta, state: &[u8]) -> bool {
 }
 
 /// Writes a snapshot, durable when this returns, and removes older ones.
-pub fn write(disk: &dyn Disk, dir: &Path, meta: &SnapshotMeta, state: &[u8]) -> Result<(), StoreError> {
+pub fn write(disk: &dyn Disk, dir: &Path, meta: &SnapshotMeta, state: &[u8]) -> Result<(), RaftStoreError> {
     let index = meta.last_log_id.map_or(0, |log_id| log_id.index);
     let mut head = Vec::with_capacity(1024);
     codec::put_bytes(&to_json(meta), &mut head);
@@ -84,12 +84,12 @@ pub fn write(disk: &dyn Disk, dir: &Path, meta: &SnapshotMeta, state: &[u8]) -> 
 /// version stays in place, because its data may exist nowhere else.
 ///
 /// # Errors
-/// When the directory cannot be read or a damaged file cannot be moved; [`StoreError::Newer`].
+/// When the directory cannot be read or a damaged file cannot be moved; [`RaftStoreError::Newer`].
 pub fn newest(
     disk: &dyn Disk,
     dir: &Path,
     quarantine: &Path,
-) -> Result<Option<(SnapshotMeta, Vec<u8>)>, StoreError> {
+) -> Result<Option<(SnapshotMeta, Vec<u8>)>, RaftStoreError> {
     let mut looks = 0;
     'look: loop {
         looks += 1;
@@ -101,7 +101,7 @@ pub fn newest(
             };
             match parse(&bytes) {
                 Ok(found) => return Ok(Some(found)),
-                Err(Some(source)) if source.newer() => return Err(StoreError::Newer { path, source }),
+                Err(Some(source)) if source.newer() => return Err(RaftStoreError::Newer { path, source }),
                 Err(_) => super::set_aside(disk, &path, quarantine, "snapshot")?,
             }
         }
@@ -129,7 +129,7 @@ fn parse(bytes: &[u8]) -> Result<(SnapshotMeta, Vec<u8>), Option<codec::CodecErr
 /// Removes files that a crash left half-written, and syncs the directory: the previous process may have ended between a rename
 /// and its sync, and the log must not be purged on the basis of a snapshot that can vanish. Call it before any write: one
 /// snapshot may be written while another is read.
-pub fn tidy(disk: &dyn Disk, dir: &Path) -> Result<(), StoreError> {
+pub fn tidy(disk: &dyn Disk, dir: &Path) -> Result<(), RaftStoreError> {
     for path in paths(disk, dir, "partial")? {
         disk.remove(&path).map_err(io_error("remove", &path))?;
     }
@@ -137,7 +137,7 @@ pub fn tidy(disk: &dyn Disk, dir: &Path) -> Result<(), StoreError> {
 }
 
 /// The files of one kind, in order.
-fn paths(disk: &dyn Disk, dir: &Path, kind: &str) -> Result<Vec<PathBuf>, StoreError> {
+fn paths(disk: &dyn Disk, dir: &Path, kind: &str) -> Result<Vec<PathBuf>, RaftStoreError> {
     let mut paths = disk.list(dir).map_err(io_error("list", dir))?;
     paths.retain(|path| path.extension().is_some_and(|extension| extension == kind));
     Ok(paths)

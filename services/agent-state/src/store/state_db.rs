@@ -13,7 +13,7 @@ use trunkline_agent_state_rules::State;
 
 use super::codec::{self, CodecError, Wire};
 use super::rows::{self, Row};
-use super::{StoreError, io_error};
+use super::{RaftStoreError, io_error};
 use crate::store::raft_types::{LogId, StoredMembership, to_json};
 
 const META: &[u8] = b"meta";
@@ -49,10 +49,10 @@ impl StateDb {
     /// Opens the database and reads everything in it. `None` for the state when there is nothing in it yet.
     ///
     /// # Errors
-    /// [`StoreError::StateDamaged`] when the database is corrupt; the caller quarantines it. Other errors when the disk is full
+    /// [`RaftStoreError::StateDamaged`] when the database is corrupt; the caller quarantines it. Other errors when the disk is full
     /// or fails, another process has it open, or a newer version wrote it; these are no reason to quarantine it.
-    pub fn open(dir: &Path) -> Result<(Self, Option<(Meta, State)>), StoreError> {
-        let damaged = |reason: String| StoreError::StateDamaged { path: dir.to_owned(), reason };
+    pub fn open(dir: &Path) -> Result<(Self, Option<(Meta, State)>), RaftStoreError> {
+        let damaged = |reason: String| RaftStoreError::StateDamaged { path: dir.to_owned(), reason };
         // Opening runs sled's own recovery, which has been seen to panic on damaged files.
         let opened = std::panic::catch_unwind(|| open_unlocked(dir));
         let db = match opened {
@@ -72,7 +72,7 @@ impl StateDb {
             })?);
         }
         let found = state_db.load(rows).map_err(|error| match error {
-            Unloaded::Newer(source) => StoreError::Newer { path: dir.to_owned(), source },
+            Unloaded::Newer(source) => RaftStoreError::Newer { path: dir.to_owned(), source },
             Unloaded::Damaged(reason) => damaged(reason),
         })?;
         Ok((state_db, found))
@@ -94,7 +94,7 @@ impl StateDb {
     ///
     /// # Errors
     /// When the old one cannot be removed or the new one not be written.
-    pub fn made_anew(self, state: &State, meta: &Meta) -> Result<Self, StoreError> {
+    pub fn made_anew(self, state: &State, meta: &Meta) -> Result<Self, RaftStoreError> {
         let dir = self.dir.clone();
         drop(self);
         std::fs::remove_dir_all(&dir).map_err(io_error("remove", &dir))?;
@@ -136,13 +136,17 @@ impl StateDb {
     ///
     /// # Errors
     /// When sled fails. The caller stops; the next start rebuilds.
-    pub fn write(&mut self, changes: Vec<(Vec<u8>, Option<Vec<u8>>)>, meta: &Meta) -> Result<(), StoreError> {
+    pub fn write(
+        &mut self,
+        changes: Vec<(Vec<u8>, Option<Vec<u8>>)>,
+        meta: &Meta,
+    ) -> Result<(), RaftStoreError> {
         self.try_write(changes, meta).map_err(|error| self.failed(error))
     }
 
-    fn failed(&self, source: sled::Error) -> StoreError {
+    fn failed(&self, source: sled::Error) -> RaftStoreError {
         let path = self.dir.clone();
-        refusal("write state database", &path, &source).unwrap_or(StoreError::State { path, source })
+        refusal("write state database", &path, &source).unwrap_or(RaftStoreError::State { path, source })
     }
 
     fn try_write(&mut self, changes: Vec<(Vec<u8>, Option<Vec<u8>>)>, meta: &Meta) -> sled::Result<()> {
@@ -180,7 +184,7 @@ impl StateDb {
     }
 
     /// Replaces everything, in one batch.
-    pub fn replace(&mut self, state: &State, meta: &Meta) -> Result<(), StoreError> {
+    pub fn replace(&mut self, state: &State, meta: &Meta) -> Result<(), RaftStoreError> {
         let fresh: BTreeMap<_, _> = rows::rows(state).into_iter().collect();
         let mut changes = Vec::new();
         for key in self.db.iter().keys() {
@@ -235,7 +239,7 @@ fn locked(error: &io::Error) -> bool {
 /// The operating system's error behind a sled error; `None` if sled itself rejected the data that it read.
 ///
 /// sled clones its errors and keeps only the debug text of the operating system's error: `Os { code: 28, … }`.
-fn refusal(action: &'static str, path: &Path, error: &sled::Error) -> Option<StoreError> {
+fn refusal(action: &'static str, path: &Path, error: &sled::Error) -> Option<RaftStoreError> {
     let sled::Error::Io(error) = error else { return None };
     let text = error.to_string();
     let printed = || text.split_once("Os { code: ")?.1.split(',').next()?.parse().ok();
@@ -244,7 +248,7 @@ fn refusal(action: &'static str, path: &Path, error: &sled::Error) -> Option<Sto
         None if text.contains("could not acquire lock") => io::Error::other("another process has it open"),
         None => return None,
     };
-    Some(StoreError::Io { action, path: path.to_owned(), source })
+    Some(RaftStoreError::Io { action, path: path.to_owned(), source })
 }
 
 struct MetaRow {

@@ -6,9 +6,9 @@ use std::sync::mpsc;
 use tempfile::TempDir;
 use trunkline_agent_state::store::raft_types::Vote;
 use trunkline_agent_state::store::wal::frame::Record;
-use trunkline_agent_state::store::{Store, StoreError};
+use trunkline_agent_state::store::{RaftStoreError, Store};
 
-fn open(dir: &Path) -> Result<u64, StoreError> {
+fn open(dir: &Path) -> Result<u64, RaftStoreError> {
     Store::open(dir, 4_096, 41).map(|store| store.node_id)
 }
 
@@ -34,7 +34,7 @@ fn an_id_with_a_flipped_bit_is_not_an_id() {
         let mut flipped = whole.clone();
         flipped[at / 8] ^= 1 << (at % 8);
         fs::write(&path, flipped).unwrap();
-        assert!(matches!(open(dir.path()), Err(StoreError::NotANodeId { .. })), "bit {at}");
+        assert!(matches!(open(dir.path()), Err(RaftStoreError::NotANodeId { .. })), "bit {at}");
     }
 }
 
@@ -52,12 +52,12 @@ fn an_id_as_older_programs_wrote_it_is_taken_and_gets_its_checksum() {
 fn an_id_without_a_log_has_forgotten_its_votes_and_does_not_start() {
     let dir = replica();
     fs::remove_dir_all(dir.path().join("wal")).unwrap();
-    assert!(matches!(open(dir.path()), Err(StoreError::WalLost { .. })));
+    assert!(matches!(open(dir.path()), Err(RaftStoreError::WalLost { .. })));
 }
 
 #[test]
 fn a_log_without_an_id_is_not_given_another_one() {
     let dir = replica();
     fs::remove_file(dir.path().join("node_id")).unwrap();
-    assert!(matches!(open(dir.path()), Err(StoreError::NotANodeId { .. })));
+    assert!(matches!(open(dir.path()), Err(RaftStoreError::NotANodeId { .. })));
 }

@@ -20,7 +20,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::{BillingApi, bad_id, refused};
-use crate::store::{Store, StoreError};
+use crate::store::{DatabaseError, Store};
 
 const PAGE_SIZE_MAX: usize = 10_000;
 /// How long a list is cached for its next page.
@@ -133,7 +133,7 @@ fn corrected(
     terms: &Terms,
     documents: &Documents,
     invoice: &Document,
-) -> Result<Result<Vec<RatedItem>, Status>, StoreError> {
+) -> Result<Result<Vec<RatedItem>, Status>, DatabaseError> {
     let months: BTreeSet<Month> =
         invoice.says.lines.iter().filter_map(|it| Month::parse(&it.corrected_month)).collect();
     let mut items = Vec::new();

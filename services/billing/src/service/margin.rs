@@ -9,7 +9,7 @@ use trunkline_quality_api::v1::kpi_service_client::KpiServiceClient;
 use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_reporting_api::v1::{ListTimesheetsRequest, TimesheetLine};
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
-use trunkline_runtime_host::owners::{Owners, ever_owned, select_cell};
+use trunkline_runtime_host::owner_client::{OwnerClient, ever_owned, select_cell};
 
 use super::issued::company;
 use super::{BillingApi, caught_up, refused};
@@ -98,7 +98,11 @@ fn not_known(error: &MarginError) -> Status {
 }
 
 /// What all agents did between two instants, by quarter-hour.
-async fn time(reporting: Option<&Owners>, from: Timestamp, to: Timestamp) -> Result<Vec<AgentTime>, Status> {
+async fn time(
+    reporting: Option<&OwnerClient>,
+    from: Timestamp,
+    to: Timestamp,
+) -> Result<Vec<AgentTime>, Status> {
     let message = "billing does not know where reporting answers, which has the agents' time: see `endpoints.reporting`";
     let reporting =
         reporting.ok_or_else(|| status_of(RejectionKind::FailedPrecondition, "NO_REPORTING", message))?;

@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::{CompanyId, InvoiceId, Position, SellerId};
 use super::enter::Companies;
 use super::rows::{fact_of, fact_row};
 use super::tables::{COMPANIES, DOCUMENTS, FILES, SERIES};
-use super::{Store, StoreError, bad_row, failed};
+use super::{DatabaseError, Store, bad_row, failed};
 
 /// What was issued to a company, and what it disputes.
 #[derive(Debug, Clone, Default)]
@@ -65,7 +65,7 @@ pub(super) fn put_document(
     position: Position,
     nth: usize,
     recorded: &Recorded<BillingFact>,
-) -> Result<(), StoreError> {
+) -> Result<(), DatabaseError> {
     if let BillingFact::DocumentFileStored { invoice_id, number, .. } = &recorded.fact {
         let mut files = write.open_table(FILES).map_err(failed("write"))?;
         files
@@ -90,7 +90,7 @@ pub(super) fn put_document(
 
 impl Store {
     /// The last number of each seller.
-    pub fn last_numbers(&self) -> Result<Vec<(String, u64)>, StoreError> {
+    pub fn last_numbers(&self) -> Result<Vec<(String, u64)>, DatabaseError> {
         let series = self.reading()?.open_table(SERIES).map_err(failed("read"))?;
         let rows = series.iter().map_err(failed("read"))?;
         rows.map(|row| {
@@ -100,7 +100,7 @@ impl Store {
     }
 
     /// Everything that was issued to a company.
-    pub fn company_documents(&self, company_id: &CompanyId) -> Result<CompanyDocuments, StoreError> {
+    pub fn company_documents(&self, company_id: &CompanyId) -> Result<CompanyDocuments, DatabaseError> {
         let read = self.reading()?;
         let mut docs = CompanyDocuments::default();
         let series = read.open_table(SERIES).map_err(failed("read"))?;
@@ -122,7 +122,7 @@ impl Store {
         Ok(docs)
     }
 
-    pub fn files(&self, invoice_id: &InvoiceId) -> Result<DocumentFiles, StoreError> {
+    pub fn files(&self, invoice_id: &InvoiceId) -> Result<DocumentFiles, DatabaseError> {
         let table = self.reading()?.open_table(FILES).map_err(failed("read"))?;
         let (mut files, id) = (DocumentFiles::default(), invoice_id.as_str());
         for row in table.range((id, 0)..=(id, u64::MAX)).map_err(failed("read"))? {
@@ -136,7 +136,7 @@ impl Store {
     }
 
     /// The documents of all companies that have no stored file.
-    pub fn documents_without_files(&self) -> Result<Vec<(CompanyId, InvoiceId)>, StoreError> {
+    pub fn documents_without_files(&self) -> Result<Vec<(CompanyId, InvoiceId)>, DatabaseError> {
         let read = self.reading()?;
         let documents = read.open_table(DOCUMENTS).map_err(failed("read"))?;
         let files = read.open_table(FILES).map_err(failed("read"))?;

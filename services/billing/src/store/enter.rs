@@ -15,7 +15,7 @@ use super::rows::{fact_of, fact_row, state_of, state_row};
 use super::settled::unsettle;
 use super::tables::{COMPANIES, FIGURES, ITEMS, Key, MARKS, META, TOTALS_KEY, number_of, table_of};
 use super::waiting::UnpricedTables;
-use super::{Store, StoreError, Waiting, bad_row, failed};
+use super::{DatabaseError, Store, Waiting, bad_row, failed};
 
 /// How far a fold has read a partition of the billing log.
 #[derive(Debug, Clone)]
@@ -57,12 +57,12 @@ pub(super) struct Companies<'t> {
 }
 
 impl<'t> Companies<'t> {
-    pub fn open(write: &'t WriteTransaction) -> Result<Self, StoreError> {
+    pub fn open(write: &'t WriteTransaction) -> Result<Self, DatabaseError> {
         Ok(Self { table: write.open_table(COMPANIES).map_err(failed("write"))?, known: BTreeMap::new() })
     }
 
     /// The state of a company; a new one gets the next number.
-    pub fn get(&mut self, company_id: &CompanyId) -> Result<&mut CompanyState, StoreError> {
+    pub fn get(&mut self, company_id: &CompanyId) -> Result<&mut CompanyState, DatabaseError> {
         if !self.known.contains_key(company_id) {
             let row = self.table.get(company_id.as_str()).map_err(failed("read"))?.map(|it| it.value());
             let known = match row {
@@ -77,10 +77,10 @@ impl<'t> Companies<'t> {
             };
             self.known.insert(company_id.clone(), known);
         }
-        self.known.get_mut(company_id).ok_or(StoreError::Closed)
+        self.known.get_mut(company_id).ok_or(DatabaseError::Closed)
     }
 
-    pub fn save(mut self) -> Result<(), StoreError> {
+    pub fn save(mut self) -> Result<(), DatabaseError> {
         for (company_id, it) in &self.known {
             let row = (it.number, it.sequence, it.longest, it.settled_until);
             self.table.insert(company_id.as_str(), row).map_err(failed("write"))?;
@@ -91,7 +91,7 @@ impl<'t> Companies<'t> {
 
 pub(super) fn totals_of(
     meta: &impl ReadableTable<&'static str, &'static [u8]>,
-) -> Result<Totals, StoreError> {
+) -> Result<Totals, DatabaseError> {
     let Some(row) = meta.get(TOTALS_KEY).map_err(failed("read"))? else { return Ok(Totals::default()) };
     let numbers: Vec<u64> = state_of(row.value()).map_err(bad_row("the totals"))?;
     let [a, b, c, d, item_count, unrated_count] = numbers[..] else { return Ok(Totals::default()) };
@@ -116,7 +116,7 @@ impl Store {
         records: &[Delivered<BillingFact>],
         waiting: &[Waiting],
         read: &ReadPosition,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         self.write(|write| {
             let mut entering = LedgerTransaction::open(write)?;
             for record in records {
@@ -143,7 +143,7 @@ impl Store {
         publications: &[Recorded<ReportFact>],
         time_zone: &str,
         mark: &Mark,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         self.write(|write| {
             let mut companies = Companies::open(write)?;
             let mut figures = write.open_table(FIGURES).map_err(failed("write"))?;
@@ -187,7 +187,7 @@ fn advance(
     fold: &str,
     (log, cell): (LogName, Cell),
     read: &ReadPosition,
-) -> Result<(), StoreError> {
+) -> Result<(), DatabaseError> {
     let mut table = write.open_table(MARKS).map_err(failed("write"))?;
     if read_position(&table, fold, log, cell)?.is_some_and(|it| it.mark.position > read.mark.position) {
         return Ok(());
@@ -198,7 +198,7 @@ fn advance(
     Ok(())
 }
 
-fn revision_of(row: &[u8]) -> Result<u32, StoreError> {
+fn revision_of(row: &[u8]) -> Result<u32, DatabaseError> {
     let recorded = fact_of::<ReportFact>(row).map_err(bad_row("published figures"))?;
     let ReportFact::FiguresPublished(published) = recorded.fact;
     Ok(published.revision)
@@ -214,7 +214,7 @@ struct LedgerTransaction<'t> {
 }
 
 impl<'t> LedgerTransaction<'t> {
-    fn open(write: &'t WriteTransaction) -> Result<Self, StoreError> {
+    fn open(write: &'t WriteTransaction) -> Result<Self, DatabaseError> {
         let totals = totals_of(&write.open_table(META).map_err(failed("read"))?)?;
         let mut entry_tables = BTreeMap::new();
         for kind in super::tables::KINDS {
@@ -231,7 +231,7 @@ impl<'t> LedgerTransaction<'t> {
     }
 
     /// Enters a fact as a [`Ledger`] would, by folding it into an empty one and storing the result.
-    fn enter(&mut self, recorded: &Recorded<BillingFact>) -> Result<(), StoreError> {
+    fn enter(&mut self, recorded: &Recorded<BillingFact>) -> Result<(), DatabaseError> {
         let mut alone = Ledger::default();
         alone.fold(recorded);
         for entry in alone.entries() {
@@ -245,7 +245,7 @@ impl<'t> LedgerTransaction<'t> {
         Ok(())
     }
 
-    fn put(&mut self, entry: &Entry<'_>, recorded: &Recorded<BillingFact>) -> Result<(), StoreError> {
+    fn put(&mut self, entry: &Entry<'_>, recorded: &Recorded<BillingFact>) -> Result<(), DatabaseError> {
         let item_id = entry.item_id.as_str();
         let before = self.items.get(item_id).map_err(failed("read"))?.map(|it| it.value());
         let is = |kind: EntryKind| before.is_some_and(|it| it.0 == number_of(kind));
@@ -285,7 +285,7 @@ impl<'t> LedgerTransaction<'t> {
         Ok(())
     }
 
-    fn forget_unrated(&mut self, place: (u32, i64, &str)) -> Result<(), StoreError> {
+    fn forget_unrated(&mut self, place: (u32, i64, &str)) -> Result<(), DatabaseError> {
         let Some(entry_table) = self.entry_tables.get_mut(&EntryKind::Unrated) else { return Ok(()) };
         let row = entry_table.remove(place).map_err(failed("write"))?.map(|it| it.value().to_vec());
         let Some(row) = row else { return Ok(()) };
@@ -296,7 +296,7 @@ impl<'t> LedgerTransaction<'t> {
         Ok(())
     }
 
-    fn save(self, write: &WriteTransaction) -> Result<(), StoreError> {
+    fn save(self, write: &WriteTransaction) -> Result<(), DatabaseError> {
         self.companies.save()?;
         let [a, b, c, d] = self.totals.entries.to_numbers();
         let numbers = vec![a, b, c, d, self.totals.item_count, self.totals.unrated_count];

@@ -6,7 +6,7 @@
 //! memory does not grow with history (docs/adr/0021-ledger-on-disk.md).
 //!
 //! Every change is a transaction that also records the logs' read positions. It is visible at once, and durable with the next
-//! [`StoreFile::sync`]; a killed process resumes from there.
+//! [`DatabaseFile::sync`]; a killed process resumes from there.
 
 mod documents;
 mod enter;
@@ -23,7 +23,7 @@ mod waiting;
 use std::ops::Deref;
 use std::path::Path;
 
-use trunkline_runtime_host::store::{RowError, StoreFile};
+use trunkline_runtime_host::database::{DatabaseFile, RowError};
 
 pub(crate) use self::documents::CompanyDocuments;
 pub(crate) use self::enter::ReadPosition;
@@ -32,23 +32,23 @@ pub(crate) use self::settled::Settling;
 pub use self::tables::LedgerSchema;
 pub(crate) use self::waiting::{Place, Waiting};
 
-pub type StoreError = trunkline_runtime_host::store::StoreError<LedgerSchema>;
+pub type DatabaseError = trunkline_runtime_host::database::DatabaseError<LedgerSchema>;
 
 /// The error of an attempt: `.map_err(failed("read"))`.
-fn failed<E: Into<redb::Error>>(action: &'static str) -> impl FnOnce(E) -> StoreError {
-    move |source| StoreError::database(action, source)
+fn failed<E: Into<redb::Error>>(action: &'static str) -> impl FnOnce(E) -> DatabaseError {
+    move |source| DatabaseError::database(action, source)
 }
 
-fn bad_row(what: impl ToString) -> impl FnOnce(RowError) -> StoreError {
-    move |source| StoreError::Row { what: what.to_string(), source }
+fn bad_row(what: impl ToString) -> impl FnOnce(RowError) -> DatabaseError {
+    move |source| DatabaseError::Row { what: what.to_string(), source }
 }
 
 /// The store, shared by its writers and readers. Its methods block; [`Store::run`] calls them from a task.
 #[derive(Clone)]
-pub(crate) struct Store(StoreFile<LedgerSchema>);
+pub(crate) struct Store(DatabaseFile<LedgerSchema>);
 
 impl Deref for Store {
-    type Target = StoreFile<LedgerSchema>;
+    type Target = DatabaseFile<LedgerSchema>;
 
     fn deref(&self) -> &Self::Target {
         &self.0
@@ -57,12 +57,12 @@ impl Deref for Store {
 
 impl Store {
     /// Opens the store at `path`, or an empty one in place of a damaged one.
-    pub fn open_or_quarantine(path: &Path) -> Result<Self, StoreError> {
-        StoreFile::<LedgerSchema>::open_or_quarantine(path, Self::open)
+    pub fn open_or_quarantine(path: &Path) -> Result<Self, DatabaseError> {
+        DatabaseFile::<LedgerSchema>::open_or_quarantine(path, Self::open)
     }
 
-    pub fn open(path: &Path) -> Result<Self, StoreError> {
-        let store = Self(StoreFile::open(path)?);
+    pub fn open(path: &Path) -> Result<Self, DatabaseError> {
+        let store = Self(DatabaseFile::open(path)?);
         // Detect a damaged file now rather than in the middle of the work.
         store.totals()?;
         Ok(store)
@@ -75,10 +75,10 @@ impl Store {
     /// Runs `work` on a blocking thread. Damage or a panic triggers a rebuild.
     pub async fn run<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&Self) -> Result<T, StoreError> + Send + 'static,
-    ) -> Result<T, StoreError> {
+        work: impl FnOnce(&Self) -> Result<T, DatabaseError> + Send + 'static,
+    ) -> Result<T, DatabaseError> {
         let store = self.clone();
         let done = tokio::task::spawn_blocking(move || work(&store)).await;
-        self.rebuild().watch(done.unwrap_or(Err(StoreError::Panicked)))
+        self.rebuild().watch(done.unwrap_or(Err(DatabaseError::Panicked)))
     }
 }

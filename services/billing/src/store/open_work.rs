@@ -7,7 +7,7 @@ use trunkline_runtime_host::sources::Marks;
 
 use super::rows::{RowError, state_of, state_row};
 use super::tables::OPEN_WORK;
-use super::{Store, StoreError, bad_row, failed};
+use super::{DatabaseError, Store, bad_row, failed};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct OpenWork {
@@ -18,7 +18,7 @@ pub(crate) struct OpenWork {
 
 impl Store {
     /// Saves the open work.
-    pub fn save_open_work(&self, cell: Cell, open_work: OpenWork) -> Result<(), StoreError> {
+    pub fn save_open_work(&self, cell: Cell, open_work: OpenWork) -> Result<(), DatabaseError> {
         let row = state_row(&(open_work.meter, open_work.marks.to_bytes()));
         self.write(|write| {
             let mut table = write.open_table(OPEN_WORK).map_err(failed("write"))?;
@@ -28,7 +28,7 @@ impl Store {
     }
 
     /// The open work as last saved; `None` before the first time.
-    pub fn open_work(&self, cell: Cell) -> Result<Option<OpenWork>, StoreError> {
+    pub fn open_work(&self, cell: Cell) -> Result<Option<OpenWork>, DatabaseError> {
         let read = self.reading()?;
         let table = read.open_table(OPEN_WORK).map_err(failed("read"))?;
         let Some(row) = table.get(cell.to_string().as_str()).map_err(failed("read"))? else {

@@ -12,7 +12,7 @@ use trunkline_runtime_host::sources::{Mark, Marks};
 use super::enter::{CompanyState, Totals, mark_name, totals_of};
 use super::rows::{RowError, fact_of, state_of};
 use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, number_of, table_of};
-use super::{ReadPosition, Store, StoreError, bad_row, failed};
+use super::{DatabaseError, ReadPosition, Store, bad_row, failed};
 
 impl Store {
     /// The ledger of a company with everything that happened within `reach` and all that was published of `month` and its quarter.
@@ -21,7 +21,7 @@ impl Store {
         company_id: &CompanyId,
         month: Month,
         reach: (Timestamp, Timestamp),
-    ) -> Result<Ledger, StoreError> {
+    ) -> Result<Ledger, DatabaseError> {
         let read = self.reading()?;
         let mut ledger = Ledger::default();
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
@@ -53,7 +53,7 @@ impl Store {
     }
 
     /// A ledger with the entries of these items.
-    pub fn entries(&self, item_ids: impl IntoIterator<Item = ItemId>) -> Result<Ledger, StoreError> {
+    pub fn entries(&self, item_ids: impl IntoIterator<Item = ItemId>) -> Result<Ledger, DatabaseError> {
         let read = self.reading()?;
         let items = read.open_table(ITEMS).map_err(failed("read"))?;
         let mut tables = BTreeMap::new();
@@ -76,7 +76,7 @@ impl Store {
     pub fn measured(
         &self,
         item_ids: impl IntoIterator<Item = ItemId>,
-    ) -> Result<BTreeMap<ItemId, MeasuredWork>, StoreError> {
+    ) -> Result<BTreeMap<ItemId, MeasuredWork>, DatabaseError> {
         let read = self.reading()?;
         let items = read.open_table(ITEMS).map_err(failed("read"))?;
         let entries = read.open_table(table_of(EntryKind::Measured)).map_err(failed("read"))?;
@@ -99,7 +99,7 @@ impl Store {
         &self,
         company_id: &CompanyId,
         item_id: &ItemId,
-    ) -> Result<Option<BillingFact>, StoreError> {
+    ) -> Result<Option<BillingFact>, DatabaseError> {
         let read = self.reading()?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
         let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else { return Ok(None) };
@@ -120,7 +120,7 @@ impl Store {
     pub fn sequences(
         &self,
         company_ids: impl IntoIterator<Item = CompanyId>,
-    ) -> Result<BTreeMap<CompanyId, u64>, StoreError> {
+    ) -> Result<BTreeMap<CompanyId, u64>, DatabaseError> {
         let read = self.reading()?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
         let mut found = BTreeMap::new();
@@ -132,12 +132,12 @@ impl Store {
     }
 
     /// The totals of the whole ledger.
-    pub fn totals(&self) -> Result<Totals, StoreError> {
+    pub fn totals(&self) -> Result<Totals, DatabaseError> {
         totals_of(&self.reading()?.open_table(META).map_err(failed("read"))?)
     }
 
     /// The digest of the whole ledger, as [`Ledger::state_hash`] computes it.
-    pub fn state_hash(&self) -> Result<StateHash, StoreError> {
+    pub fn state_hash(&self) -> Result<StateHash, DatabaseError> {
         let read = self.reading()?;
         let totals = totals_of(&read.open_table(META).map_err(failed("read"))?)?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
@@ -152,7 +152,12 @@ impl Store {
     }
 
     /// How far a fold has read a partition; `None` before its first record.
-    pub fn read_to(&self, fold: &str, log: LogName, cell: Cell) -> Result<Option<ReadPosition>, StoreError> {
+    pub fn read_to(
+        &self,
+        fold: &str,
+        log: LogName,
+        cell: Cell,
+    ) -> Result<Option<ReadPosition>, DatabaseError> {
         read_position(&self.reading()?.open_table(MARKS).map_err(failed("read"))?, fold, log, cell)
     }
 }
@@ -162,7 +167,7 @@ pub(super) fn read_position(
     fold: &str,
     log: LogName,
     cell: Cell,
-) -> Result<Option<ReadPosition>, StoreError> {
+) -> Result<Option<ReadPosition>, DatabaseError> {
     let name = mark_name(fold, cell);
     let Some(row) = marks.get(name.as_str()).map_err(failed("read"))? else { return Ok(None) };
     let (marks, proof): (Vec<u8>, Option<(Option<Position>, EventId)>) =

@@ -4,8 +4,8 @@ use trunkline_model::facts::{Meta, Outcome, Recorded};
 use trunkline_model::kernel::{Saved, restored, saved};
 use trunkline_model::vocabulary::Epoch;
 use trunkline_proto::convert::WireFact;
-pub use trunkline_runtime_host::store::RowError;
-use trunkline_runtime_host::store::Schema;
+pub use trunkline_runtime_host::database::RowError;
+use trunkline_runtime_host::database::Schema;
 
 use super::LedgerSchema;
 

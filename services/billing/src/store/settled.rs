@@ -11,7 +11,7 @@ use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use super::enter::{Companies, CompanyState};
 use super::rows::{state_of, state_row};
 use super::tables::{COMPANIES, META, SETTLED, SETTLINGS_KEY};
-use super::{Store, StoreError, bad_row, failed};
+use super::{DatabaseError, Store, bad_row, failed};
 
 /// Number, from and to; the digest of the definitions, and the lines once they are there.
 type Row = ((u64, Timestamp, Timestamp), (String, Option<Vec<InvoiceLine>>));
@@ -33,7 +33,7 @@ impl Store {
         company_id: &CompanyId,
         month: &str,
         definitions: &StateHash,
-    ) -> Result<Option<Vec<InvoiceLine>>, StoreError> {
+    ) -> Result<Option<Vec<InvoiceLine>>, DatabaseError> {
         let read = self.reading()?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
         let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else { return Ok(None) };
@@ -50,7 +50,7 @@ impl Store {
         month: &str,
         reach: (Timestamp, Timestamp),
         definitions: &StateHash,
-    ) -> Result<Settling, StoreError> {
+    ) -> Result<Settling, DatabaseError> {
         self.write(|write| {
             let mut meta = write.open_table(META).map_err(failed("write"))?;
             let before = meta.get(SETTLINGS_KEY).map_err(failed("read"))?.map(|it| state_of(it.value()));
@@ -73,7 +73,7 @@ impl Store {
     }
 
     /// Stores the lines of a month, unless a fact has removed its placeholder.
-    pub fn settle(&self, settling: &Settling, lines: Vec<InvoiceLine>) -> Result<(), StoreError> {
+    pub fn settle(&self, settling: &Settling, lines: Vec<InvoiceLine>) -> Result<(), DatabaseError> {
         self.write(|write| {
             let mut companies = Companies::open(write)?;
             let known = companies.get(&settling.company_id)?;
@@ -96,7 +96,7 @@ fn put(
     known: &CompanyState,
     it: &Settling,
     lines: Option<Vec<InvoiceLine>>,
-) -> Result<(), StoreError> {
+) -> Result<(), DatabaseError> {
     let row: Row = ((it.number, it.reach.0, it.reach.1), (it.definitions.clone(), lines));
     let mut table = write.open_table(SETTLED).map_err(failed("write"))?;
     table.insert((known.number, it.month.as_str()), state_row(&row).as_slice()).map_err(failed("write"))?;
@@ -109,7 +109,7 @@ pub(super) fn unsettle(
     known: &CompanyState,
     from: Timestamp,
     to: Timestamp,
-) -> Result<(), StoreError> {
+) -> Result<(), DatabaseError> {
     if from.0 >= known.settled_until {
         return Ok(());
     }

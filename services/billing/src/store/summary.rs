@@ -5,17 +5,17 @@ use trunkline_billing_rules::Ledger;
 use trunkline_model::facts::{BillingFact, ReportFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime_host::store_admin::StoreSummary;
+use trunkline_runtime_host::database::admin::DatabaseSummary;
 
 use super::read::read_position;
 use super::rows::fact_of;
 use super::tables::{FIGURES, KINDS, MARKS, table_of};
-use super::{Store, StoreError, bad_row, failed};
+use super::{DatabaseError, Store, bad_row, failed};
 
 impl Store {
     /// The totals of the whole store, and how far it has read the logs of so many cells.
-    pub fn summary(&self, cell_count: u32) -> Result<StoreSummary, StoreError> {
-        let (read, mut summary) = (self.reading()?, StoreSummary::default());
+    pub fn summary(&self, cell_count: u32) -> Result<DatabaseSummary, DatabaseError> {
+        let (read, mut summary) = (self.reading()?, DatabaseSummary::default());
         let marks = read.open_table(MARKS).map_err(failed("read"))?;
         for cell in (0..cell_count).map(Cell) {
             let end = |fold: &str, log: LogName| {

@@ -2,8 +2,8 @@
 
 use redb::{TableDefinition, TableError, WriteTransaction};
 use trunkline_billing_rules::EntryKind;
-pub use trunkline_runtime_host::store::META;
-use trunkline_runtime_host::store::Schema;
+pub use trunkline_runtime_host::database::META;
+use trunkline_runtime_host::database::Schema;
 
 /// The digest of all entries, and how many there are.
 pub const TOTALS_KEY: &str = "totals";

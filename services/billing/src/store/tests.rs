@@ -7,8 +7,8 @@ use trunkline_model::facts::{Activity, BillingFact, Delivered, Outcome, Recorded
 use trunkline_model::kernel::{Projection, StateHasher};
 use trunkline_model::samples::{FactRecorder, euros, id};
 use trunkline_model::vocabulary::{Cell, Channel, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
+use trunkline_runtime_host::database::admin::{DatabaseSummary, DayDifference};
 use trunkline_runtime_host::sources::Mark;
-use trunkline_runtime_host::store_admin::{DayDifference, StoreSummary};
 use trunkline_runtime_log::FenceState;
 
 use super::enter::Totals;
@@ -85,7 +85,7 @@ fn read(position: u64) -> ReadPosition {
 }
 
 fn differences(store: &Store, history: &History) -> Vec<DayDifference> {
-    let (stored, mut logged) = (store.summary(1).unwrap(), StoreSummary::default());
+    let (stored, mut logged) = (store.summary(1).unwrap(), DatabaseSummary::default());
     recount::ledger(history, &stored.read, |company, at, sums| logged.add(company, at, sums));
     stored.differences(&logged)
 }
@@ -233,7 +233,7 @@ fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months_and_open_
         write
             .open_table(tables::META)
             .unwrap()
-            .insert(trunkline_runtime_host::store::VERSION_KEY, [1].as_slice())
+            .insert(trunkline_runtime_host::database::VERSION_KEY, [1].as_slice())
             .unwrap();
         Ok(())
     });

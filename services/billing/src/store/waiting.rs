@@ -9,7 +9,7 @@ use trunkline_model::vocabulary::{Cell, CompanyId, ItemId, Millis, Timestamp};
 use super::enter::Companies;
 use super::rows::{state_of, state_row};
 use super::tables::{COMPANIES, ITEMS, Key, OUTAGE_UNIT, SUSPENDED, UNCHARGED, UNPRICED, number_of};
-use super::{Store, StoreError, bad_row, failed};
+use super::{DatabaseError, Store, bad_row, failed};
 
 /// The unpriced part of a piece of work, for one company.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -41,7 +41,7 @@ fn counted(part: &UnpricedPart) -> impl Iterator<Item = (Month, &'static str, Mi
 }
 
 impl<'t> UnpricedTables<'t> {
-    pub fn open(write: &'t WriteTransaction) -> Result<Self, StoreError> {
+    pub fn open(write: &'t WriteTransaction) -> Result<Self, DatabaseError> {
         Ok(Self {
             suspended: write.open_table(SUSPENDED).map_err(failed("write"))?,
             uncharged: write.open_table(UNCHARGED).map_err(failed("write"))?,
@@ -55,7 +55,7 @@ impl<'t> UnpricedTables<'t> {
         companies: &mut Companies<'t>,
         items: &Table<'t, &'static str, (u8, u32, i64)>,
         it: &Waiting,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         let number = companies.get(&it.company_id)?.number;
         let key = (number, it.work.ended_at.0, it.work.item_id.as_str());
         self.remove(key)?;
@@ -72,7 +72,7 @@ impl<'t> UnpricedTables<'t> {
         self.count(number, &it.parts, Count::merge)
     }
 
-    pub fn remove(&mut self, key: (u32, i64, &str)) -> Result<(), StoreError> {
+    pub fn remove(&mut self, key: (u32, i64, &str)) -> Result<(), DatabaseError> {
         let mut parts = Vec::new();
         for entry_table in [&mut self.suspended, &mut self.uncharged] {
             let row = entry_table.remove(key).map_err(failed("write"))?;
@@ -87,7 +87,7 @@ impl<'t> UnpricedTables<'t> {
         company: u32,
         parts: &[UnpricedPart],
         change: fn(&mut Count, Count),
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         for (month, unit, measured_ms) in parts.iter().flat_map(counted) {
             let month = month.to_string();
             let key = (company, month.as_str(), unit);
@@ -111,7 +111,7 @@ fn count_of((work_count, measured_ms): (u64, i64)) -> Count {
 
 impl Store {
     /// The time without a price: of all companies, or of one.
-    pub fn unpriced(&self, only: Option<&CompanyId>) -> Result<Unpriced, StoreError> {
+    pub fn unpriced(&self, only: Option<&CompanyId>) -> Result<Unpriced, DatabaseError> {
         let read = self.reading()?;
         let counts = read.open_table(UNPRICED).map_err(failed("read"))?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
@@ -129,7 +129,7 @@ impl Store {
                 let unit = UsageUnit::ALL.into_iter().find(|it| it.as_str() == unit);
                 unpriced.put(company_id.clone(), month, unit, count_of(count.value()));
             }
-            Ok::<_, StoreError>(())
+            Ok::<_, DatabaseError>(())
         };
         if let Some(company_id) = only {
             let row = companies.get(company_id.as_str()).map_err(failed("read"))?;
@@ -150,7 +150,7 @@ impl Store {
         after: &Place,
         all: bool,
         count_max: usize,
-    ) -> Result<Vec<Waiting>, StoreError> {
+    ) -> Result<Vec<Waiting>, DatabaseError> {
         let read = self.reading()?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
         let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else {
@@ -175,7 +175,11 @@ impl Store {
     }
 
     /// A suspended piece of work by its item.
-    pub fn suspended(&self, company_id: &CompanyId, item_id: &ItemId) -> Result<Option<Waiting>, StoreError> {
+    pub fn suspended(
+        &self,
+        company_id: &CompanyId,
+        item_id: &ItemId,
+    ) -> Result<Option<Waiting>, DatabaseError> {
         let read = self.reading()?;
         let items = read.open_table(ITEMS).map_err(failed("read"))?;
         let unrated = items.get(item_id.as_str()).map_err(failed("read"))?.map(|it| it.value());

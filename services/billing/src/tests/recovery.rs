@@ -7,7 +7,7 @@ use trunkline_runtime::shutdown::Shutdown;
 
 use super::*;
 use crate::hosting::{self, HostedLedger};
-use crate::store::StoreError;
+use crate::store::DatabaseError;
 
 impl World {
     /// A copy of the store as a process killed now would leave it: without the non-durable changes.
@@ -155,7 +155,7 @@ async fn a_store_with_a_flaw_answers_until_a_new_one_is_there() {
         world.call(10 + call_count, i64::from(call_count) * 100_000, UsageUnit::TalkTime).await;
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
-    assert!(matches!(owned.task.await.unwrap(), Stopped::Store(StoreError::Replaced)));
+    assert!(matches!(owned.task.await.unwrap(), Stopped::Store(DatabaseError::Replaced)));
     let again = world.own_with(2, &store);
     again.until_items(call_count as usize).await;
     assert_eq!(suspended(), before);

@@ -1,7 +1,7 @@
 //! The ledger of an earlier release keeps its items, and gets those that the release missed.
 
 use trunkline_model::vocabulary::{InputPosition, Position};
-use trunkline_runtime_host::store_host::StoreService;
+use trunkline_runtime_host::database::host::DatabaseService;
 
 use super::*;
 use crate::hosting::HostedLedger;

@@ -15,8 +15,8 @@ use trunkline_channels_rules::{PartyRole, Rejection};
 use trunkline_model::facts::InboxKind;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::stored_fields::StoredFields;
-use trunkline_runtime_host::key_store::Erasure;
 use trunkline_runtime_host::platform::stored_fields;
+use trunkline_runtime_keys::Erasure;
 
 use super::person::{self, Person, PersonalMessage, PersonalThread};
 use super::{ChannelsApi, id, invalid, views};

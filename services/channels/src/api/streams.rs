@@ -11,7 +11,7 @@ use trunkline_channels_rules::{LiveContact, Phase, ThreadRecord};
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{AgentId, CustomerId, Millis, Party, ThreadId};
 use trunkline_proto::convert::message_kind_number;
-use trunkline_runtime_host::owners::not_owned;
+use trunkline_runtime_host::owner_client::not_owned;
 
 use super::identity::{self, VisitorIdentity};
 use super::views::{self, Audience};

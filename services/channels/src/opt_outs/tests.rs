@@ -6,8 +6,8 @@ use trunkline_model::facts::{DeliveryStatus, DirectoryFact, InboxTransport, Queu
 use trunkline_model::samples::{self, id};
 use trunkline_model::vocabulary::{Channel, QueuePlan};
 use trunkline_runtime_host::cell_host::testing::{TestCluster, until};
-use trunkline_runtime_host::key_store::Erasure;
-use trunkline_runtime_log::archive::ArchiveStore;
+use trunkline_runtime_keys::Erasure;
+use trunkline_runtime_places::Place;
 
 use super::*;
 use crate::intake::IncomingMessage;
@@ -23,7 +23,7 @@ fn inbox() -> Inbox {
 
 struct Centre {
     cluster: TestCluster,
-    place: Arc<dyn ArchiveStore>,
+    place: Arc<dyn Place>,
     port: Port,
 }
 
@@ -40,7 +40,7 @@ impl Centre {
         Box::pin(Self::start(cluster, place)).await
     }
 
-    async fn start(mut cluster: TestCluster, place: Arc<dyn ArchiveStore>) -> Self {
+    async fn start(mut cluster: TestCluster, place: Arc<dyn Place>) -> Self {
         let service =
             |platform: &_| Context::new(ChannelsConfig::default(), Some(place.clone()), platform).unwrap();
         let port = Box::pin(cluster.start(service)).await.ports().remove(0);

@@ -9,7 +9,7 @@ use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::convert::campaigns as convert;
 use trunkline_runtime::paging::{PageSizes, Pager};
-use trunkline_runtime_host::owners::{not_owned, selected_cell};
+use trunkline_runtime_host::owner_client::{not_owned, selected_cell};
 
 use super::DiallerApi;
 use crate::port::Port;

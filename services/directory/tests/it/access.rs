@@ -8,7 +8,7 @@ use trunkline_directory_api::v1::access_service_client::AccessServiceClient;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
 use trunkline_runtime::grpc;
-use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::credentials::Credentials;
 use trunkline_runtime_host::session_token::PassKind;
 use trunkline_runtime_log::ReadFrom;
 use trunkline_runtime_log::facts::FactReader;
@@ -34,15 +34,15 @@ fn ines() -> pb::AddPersonRequest {
     }
 }
 
-async fn keys(process: &Process) -> Keys {
-    let mut keys = Keys::default();
+async fn keys(process: &Process) -> Credentials {
+    let mut keys = Credentials::default();
     let mut reader =
         FactReader::<DirectoryFact>::open(&process.platform.log, Cell(0), ReadFrom::Start).await.unwrap();
     reader.fold_to_end(|it| it.outcome.facts.iter().for_each(|it| keys.take_recorded(it))).await.unwrap();
     keys
 }
 
-fn opens(keys: &Keys, secret: &str, at: Timestamp) -> bool {
+fn opens(keys: &Credentials, secret: &str, at: Timestamp) -> bool {
     let shown = HeaderValue::try_from(format!("Bearer {secret}")).unwrap();
     keys.caller(&HeaderMap::from_iter([(AUTHORIZATION, shown)]), at).is_some()
 }
@@ -173,8 +173,9 @@ async fn a_key_is_made_once_rotated_with_an_overlap_and_revoked() {
         pb::RotateApiKeyRequest { name: "reports".to_owned(), overlap_ms: 50_000, author: "ada".to_owned() };
     let second = access.rotate_api_key(rotate).await.unwrap().into_inner();
     assert_eq!(second.key.unwrap().previous_until_ms, NOW.0 + 50_000);
-    let opened =
-        |keys: &Keys, after: i64| [&first, &second.secret].map(|it| opens(keys, it, NOW + Millis(after)));
+    let opened = |keys: &Credentials, after: i64| {
+        [&first, &second.secret].map(|it| opens(keys, it, NOW + Millis(after)))
+    };
     let known = keys(&process).await;
     assert_eq!(opened(&known, 0), [true, true]);
     assert_eq!(opened(&known, 50_000), [false, true]);

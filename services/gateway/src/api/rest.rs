@@ -11,7 +11,7 @@ use http::header::CONTENT_TYPE;
 use http::{HeaderMap, Method, Request, StatusCode};
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 use trunkline_runtime::telemetry::{Span, TRACEPARENT, Traceparent};
-use trunkline_runtime_host::keys::Caller;
+use trunkline_runtime_host::credentials::Caller;
 
 use crate::Gateway;
 use crate::api::{etag, events, files, passthrough, recording_masking, transcode};

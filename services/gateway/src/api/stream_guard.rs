@@ -6,7 +6,7 @@ use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use prost_reflect::DynamicMessage;
 use tonic::Status;
-use trunkline_runtime_host::keys::Caller;
+use trunkline_runtime_host::credentials::Caller;
 use trunkline_runtime_host::session_token::PassKind;
 
 use crate::Gateway;

@@ -7,14 +7,14 @@ use std::collections::BTreeSet;
 
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::credentials::Credentials;
 
 const AGENT: &str = "agt_";
 /// The fact whose text names the agent who serves the contact.
 const SERVED: &str = "ContactConnected";
 
 /// Replaces agents by their numbers in a response to a company.
-pub(crate) fn cover(answer: &mut DynamicMessage, keys: &Keys, at: Timestamp) {
+pub(crate) fn cover(answer: &mut DynamicMessage, keys: &Credentials, at: Timestamp) {
     let mut served = BTreeSet::new();
     if !keys.agents_unnamed(at) {
         learn(answer, &mut served);
@@ -27,7 +27,7 @@ pub(crate) fn cover(answer: &mut DynamicMessage, keys: &Keys, at: Timestamp) {
 }
 
 /// Replaces numbers by their agents in a company's request. The page token of a list of agents was covered like any other text.
-pub(crate) fn uncover(request: &mut DynamicMessage, keys: &Keys) {
+pub(crate) fn uncover(request: &mut DynamicMessage, keys: &Credentials) {
     each_text(request, &mut |field, text| {
         if matches!(field, "agent_id" | "page_token")
             && let Some(agent_id) = keys.agent_numbers().uncover(text)
@@ -93,7 +93,7 @@ fn agent(part: &str) -> Option<&str> {
     part.strip_prefix(AGENT).filter(|name| !name.is_empty()).map(|_| part)
 }
 
-fn covered(text: &str, served: &BTreeSet<String>, keys: &Keys) -> String {
+fn covered(text: &str, served: &BTreeSet<String>, keys: &Credentials) -> String {
     let cover = |part: &str| match agent(part).filter(|it| !served.contains(*it)) {
         None => part.to_owned(),
         Some(agent_id) => keys.agent_numbers().cover(agent_id),
@@ -109,18 +109,18 @@ mod tests {
 
     use super::*;
 
-    fn keys(agents_unnamed: bool) -> Keys {
+    fn keys(agents_unnamed: bool) -> Credentials {
         let mut facts = vec![samples::revision(1, 0)];
         let operator = Operator { agents_unnamed, ..samples::operator() };
         facts.push(DirectoryFact::OperatorDefined(operator));
         facts.extend(["zoe", "anna", "bert"].map(|name| DirectoryFact::AgentDefined(samples::agent(name))));
-        let mut keys = Keys::default();
+        let mut keys = Credentials::default();
         facts.iter().for_each(|fact| keys.take(fact));
         keys
     }
 
     /// What a company reads of a contact that agt_anna served.
-    fn read(keys: &Keys) -> serde_json::Value {
+    fn read(keys: &Credentials) -> serde_json::Value {
         let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
         let answer = pool.get_message_by_name("trunkline.reporting.v1.GetContactResponse").unwrap();
         let told = serde_json::json!({

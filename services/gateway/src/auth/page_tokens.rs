@@ -4,14 +4,14 @@
 use prost_reflect::{DynamicMessage, Value};
 use tonic::Status;
 use trunkline_runtime::paging::malformed_token;
-use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::credentials::Credentials;
 
 use crate::surface::Route;
 
 const PREFIX: &str = "sealed-";
 const PURPOSE: &str = "page tokens";
 
-pub(crate) fn seal(keys: &Keys, route: &Route, answer: &mut DynamicMessage) -> Result<(), Status> {
+pub(crate) fn seal(keys: &Credentials, route: &Route, answer: &mut DynamicMessage) -> Result<(), Status> {
     let Some(token) = token(answer, "next_page_token") else { return Ok(()) };
     let key =
         keys.derived_keys(PURPOSE).next().ok_or_else(|| Status::unavailable("no session key is known"))?;
@@ -19,7 +19,7 @@ pub(crate) fn seal(keys: &Keys, route: &Route, answer: &mut DynamicMessage) -> R
     Ok(())
 }
 
-pub(crate) fn open(keys: &Keys, route: &Route, request: &mut DynamicMessage) -> Result<(), Status> {
+pub(crate) fn open(keys: &Credentials, route: &Route, request: &mut DynamicMessage) -> Result<(), Status> {
     let Some(token) = token(request, "page_token") else { return Ok(()) };
     let Some(sealed) = token.strip_prefix(PREFIX) else { return Ok(()) };
     let sealed = hex::decode(sealed).map_err(|_| malformed_token())?;

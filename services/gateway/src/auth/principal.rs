@@ -9,7 +9,7 @@ use prost_reflect::DynamicMessage;
 use trunkline_gateway_rules::SupervisorScope;
 use trunkline_model::facts::Role;
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_runtime_host::keys::{Caller, Keys};
+use trunkline_runtime_host::credentials::{Caller, Credentials};
 use trunkline_runtime_host::session_token::{PassKind, SessionToken};
 
 use crate::Gateway;
@@ -166,7 +166,7 @@ fn forwarded_address(entry: &str) -> Option<IpAddr> {
 }
 
 /// Whether a client sees the last digits of telephone numbers alone.
-pub(crate) fn masked(caller: &Caller, keys: &Keys, at: Timestamp) -> bool {
+pub(crate) fn masked(caller: &Caller, keys: &Credentials, at: Timestamp) -> bool {
     let shown = || keys.directory().operator(at).is_some_and(|operator| operator.callers_shown);
     matches!(caller, Caller::Person(person) if person.role == Role::Reader) && !shown()
 }

@@ -1,7 +1,7 @@
 //! Decides whether a client may use a route: by the route's permission, and by the scope of the client's grant.
 
 use trunkline_directory_rules::GrantScope;
-use trunkline_runtime_host::keys::Caller;
+use trunkline_runtime_host::credentials::Caller;
 
 use crate::surface::Route;
 

@@ -19,7 +19,7 @@ use trunkline_model::facts::{Person, Role};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::deadline;
 use trunkline_runtime::password;
-use trunkline_runtime_host::keys::Caller;
+use trunkline_runtime_host::credentials::Caller;
 use trunkline_runtime_host::session_token::{PassKind, SessionToken};
 
 use crate::Gateway;

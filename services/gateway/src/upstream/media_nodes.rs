@@ -12,7 +12,7 @@ use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{self, reason_of};
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owners::NOT_OWNED;
+use trunkline_runtime_host::owner_client::NOT_OWNED;
 
 /// How long the list of nodes is cached. An empty list is not, because a node may be starting.
 const KNOWN_FOR: Duration = Duration::from_secs(2);

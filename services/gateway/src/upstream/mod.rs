@@ -38,8 +38,8 @@ use trunkline_runtime::telemetry;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::audit::AUDITED;
-use trunkline_runtime_host::owners::queues::QueueClient;
-use trunkline_runtime_host::owners::{Owners, addresses, select_cell};
+use trunkline_runtime_host::owner_client::queues::QueueClient;
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses, select_cell};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::projection::Shared;
 use trunkline_runtime_host::session_token::SessionToken;
@@ -71,7 +71,7 @@ impl Messages {
 }
 
 pub(crate) struct Upstreams {
-    services: BTreeMap<Service, Owners>,
+    services: BTreeMap<Service, OwnerClient>,
     media: MediaNodes,
     channels: MediaNodes,
     agent_state: AgentStateClient,
@@ -98,7 +98,7 @@ impl Upstreams {
         let agent_state =
             AgentStateClient::new(&endpoints.agent_state, platform.mint.clone()).with_time_max(time_max);
         let services = services.map(|(service, identity, kind, configured)| {
-            let owners = Owners::new(identity, kind, configured, Some(agent_state.clone()), deadline);
+            let owners = OwnerClient::new(identity, kind, configured, Some(agent_state.clone()), deadline);
             (service, owners.with_log(&platform.log))
         });
         Self {
@@ -112,7 +112,7 @@ impl Upstreams {
         }
     }
 
-    fn owners(&self, service: Service) -> Result<&Owners, Status> {
+    fn owners(&self, service: Service) -> Result<&OwnerClient, Status> {
         let owners =
             self.services.get(&service).ok_or_else(|| Status::internal("the service has no owners"))?;
         owners.expect_cells(self.platform.log.cell_count());

@@ -6,7 +6,7 @@ use support::directory::definitions;
 use support::{AURORA, Scene};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::credentials::Credentials;
 use trunkline_runtime_host::session_token::{PassKind, SessionToken};
 
 use crate::session::{PASSWORD, cookie, head, portal, sign_in};
@@ -61,7 +61,7 @@ async fn requests_go_on_while_the_audit_log_is_away() {
 #[tokio::test]
 async fn a_link_sets_a_password_and_signs_its_person_in() {
     let scene = Scene::new().await;
-    let mut keys = Keys::default();
+    let mut keys = Credentials::default();
     definitions().iter().for_each(|fact| keys.take(fact));
     let now = Clock::system().now();
     let link = |login: &str, expires_at: Timestamp| {

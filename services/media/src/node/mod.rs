@@ -36,7 +36,7 @@ use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owners::Owners;
+use trunkline_runtime_host::owner_client::OwnerClient;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::spool::{Spool, SpoolOptions};
 
@@ -103,7 +103,7 @@ pub(crate) struct Node {
     pub sites: Mutex<Sites>,
     pub recordings: RecordingStore,
     pub customers: CrmLookup,
-    pub routing: Owners,
+    pub routing: OwnerClient,
     /// A call holds a permit from its INVITE until its first facts are durable.
     pub arrivals: Arc<Semaphore>,
     pub refusals: Mutex<RefusedCalls<RefusedInvite>>,

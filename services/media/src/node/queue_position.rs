@@ -10,7 +10,7 @@ use trunkline_routing_api::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::deadline;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owners::{Owners, select_cell};
+use trunkline_runtime_host::owner_client::{OwnerClient, select_cell};
 use trunkline_runtime_host::platform::Platform;
 
 use crate::node::Node;
@@ -27,9 +27,9 @@ pub(crate) struct Waiting {
 }
 
 /// The processes of routing. Connections are made when they are first needed.
-pub(crate) fn routing(platform: &Platform, agent_state: &AgentStateClient) -> Owners {
+pub(crate) fn routing(platform: &Platform, agent_state: &AgentStateClient) -> OwnerClient {
     let (configured, agent_state) = (platform.endpoints.routing.clone(), Some(agent_state.clone()));
-    Owners::new(Identity::Routing, "routing", configured, agent_state, ASK_TIME_MAX)
+    OwnerClient::new(Identity::Routing, "routing", configured, agent_state, ASK_TIME_MAX)
 }
 
 impl Node {

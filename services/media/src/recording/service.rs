@@ -14,7 +14,7 @@ use trunkline_media_api::v1::{
 use trunkline_model::vocabulary::{CompanyId, ContactId, IdError};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::time_of;
-use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_keys::KeyStore;
 
 use super::encryption::DecryptingReader;
 use super::store::{RecordingName, RecordingStore};

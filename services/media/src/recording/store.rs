@@ -19,10 +19,10 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 use trunkline_runtime::config::Secret;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::{CAMPAIGN_CONTACT, contact_prefixes, time_of};
-use trunkline_runtime_host::key_store::Erasure;
-use trunkline_runtime_host::store_identity::{StoreKind, Stores};
-use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
-use trunkline_runtime_log::settings::{BucketKey, place};
+use trunkline_runtime_keys::Erasure;
+use trunkline_runtime_places::{BucketKey, place};
+use trunkline_runtime_places::{Folder, Place, PlaceError};
+use trunkline_runtime_stores::{StoreKind, Stores};
 
 use super::encryption::{EncryptingWriter, MasterKey, RecordingKey};
 use super::on_disk;
@@ -61,7 +61,7 @@ pub struct RecordingsConfig {
 
 impl RecordingsConfig {
     /// The folder or bucket that `place` names; `None` when it is empty.
-    pub fn place(&self) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
+    pub fn place(&self) -> Result<Option<Arc<dyn Place>>, String> {
         let region = if self.s3_region.is_empty() { "us-east-1" } else { &self.s3_region };
         let key = BucketKey {
             endpoint: &self.s3_endpoint,
@@ -141,7 +141,7 @@ pub(crate) struct RecordingStore(Arc<Inner>);
 struct Inner {
     master: MasterKey,
     spool: PathBuf,
-    place: Arc<dyn ArchiveStore>,
+    place: Arc<dyn Place>,
     in_progress: Mutex<BTreeSet<RecordingName>>,
     finished: Notify,
     /// Held while files leave the spool.
@@ -240,7 +240,7 @@ impl RecordingStore {
         }
     }
 
-    pub(super) fn place(&self) -> &dyn ArchiveStore {
+    pub(super) fn place(&self) -> &dyn Place {
         &*self.0.place
     }
 

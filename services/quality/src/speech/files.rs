@@ -13,18 +13,18 @@ use trunkline_quality_rules::speech::RecordingKey;
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owners::{Owners, addresses};
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
 
 /// How long a node may take to read or rewrite a recording, which has up to 230 MB.
 const AUDIO_TIME_MAX: Duration = Duration::from_secs(120);
 
-pub(super) struct RecordingFiles(Owners);
+pub(super) struct RecordingFiles(OwnerClient);
 
 impl RecordingFiles {
     pub fn new(platform: &Platform) -> Self {
         let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
-        let nodes = Owners::new(
+        let nodes = OwnerClient::new(
             Identity::Media,
             "media",
             addresses(&platform.endpoints.media),

@@ -17,7 +17,7 @@ use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechResult, each_result, transcripts};
 use trunkline_runtime::id_generator::{contact_prefixes, time_of};
-use trunkline_runtime_host::key_store::Erasure;
+use trunkline_runtime_keys::Erasure;
 use trunkline_speech::search::entry;
 
 use super::worker::POLL_INTERVAL;

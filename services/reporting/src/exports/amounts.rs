@@ -14,7 +14,7 @@ use trunkline_runtime::grpc::REQUEST_TIME_MAX;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owners::{Owners, addresses};
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
 
 /// A contract's month begins within this time of the month in UTC.
@@ -24,7 +24,7 @@ const ZONE_OFFSET_MAX: Millis = Millis::from_secs(14 * 3_600);
 #[derive(Clone)]
 pub(super) struct BillingClient {
     /// `None` when no address is configured.
-    owners: Option<Owners>,
+    owners: Option<OwnerClient>,
     clock: Clock,
     runtime: Handle,
     shutdown: Shutdown,
@@ -51,7 +51,7 @@ impl BillingClient {
         let configured = addresses(&platform.endpoints.billing);
         let owners = (!configured.is_empty()).then(|| {
             let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
-            Owners::new(Identity::Billing, "billing", configured, Some(agent_state), REQUEST_TIME_MAX)
+            OwnerClient::new(Identity::Billing, "billing", configured, Some(agent_state), REQUEST_TIME_MAX)
         });
         Self { owners, clock: platform.clock.clone(), runtime: Handle::current(), shutdown: shutdown.clone() }
     }

@@ -28,8 +28,8 @@ use std::sync::Arc;
 use trunkline_reporting_api::v1::export_service_server::ExportServiceServer;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::key_store::Erasure;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_keys::Erasure;
 
 use amounts::BillingClient;
 pub use config::ExportsConfig;

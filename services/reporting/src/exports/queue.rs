@@ -13,7 +13,7 @@ use trunkline_exports::{Failure, Written};
 use trunkline_model::vocabulary::{ExportId, ScheduleId, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::key_store::Erasure;
+use trunkline_runtime_keys::Erasure;
 
 use super::record::{Delivery, Destination, ExportRecord, ExportRequest, Outcome, ScheduleRecord};
 use super::store::{ExportStore, ExportStoreError};

@@ -8,7 +8,7 @@ use tonic::Status;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::key_store::{Erasure, KeyStore};
+use trunkline_runtime_keys::{Erasure, KeyStore};
 use trunkline_runtime_log::archive::{Journal, JournalKind};
 
 const INTERVAL: Duration = Duration::from_secs(60);
@@ -79,7 +79,8 @@ async fn reconcile(
 mod tests {
     use std::sync::Arc;
 
-    use trunkline_runtime_log::archive::{Archive, Folder};
+    use trunkline_runtime_log::archive::Archive;
+    use trunkline_runtime_places::Folder;
 
     use super::*;
 

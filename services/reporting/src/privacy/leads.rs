@@ -10,7 +10,7 @@ use trunkline_dialler_api::v1::{EraseLeadsRequest, ExportLeadsRequest, ExportLea
 use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::LogName;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::{Owners, ever_owned};
+use trunkline_runtime_host::owner_client::{OwnerClient, ever_owned};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
@@ -25,13 +25,13 @@ pub(super) fn number_records(held: &ExportLeadsResponse) -> (u32, bool) {
 /// The owners of the dialler's cells. A cluster without campaigns need not run any.
 #[derive(Clone)]
 pub(super) struct LeadClient {
-    owners: Owners,
+    owners: OwnerClient,
     log: SharedLog,
 }
 
 impl LeadClient {
     pub fn new(platform: &Platform) -> Self {
-        let owners = Owners::by_lease(platform, Identity::Dialler, "dialler", REQUEST_TIME_MAX);
+        let owners = OwnerClient::by_lease(platform, Identity::Dialler, "dialler", REQUEST_TIME_MAX);
         Self { owners, log: platform.log.clone() }
     }
 

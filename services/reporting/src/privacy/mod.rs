@@ -24,8 +24,8 @@ use trunkline_reporting_api::v1::privacy_service_server::PrivacyService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
-use trunkline_runtime_host::key_store::{ErasedContact, Erasure};
 use trunkline_runtime_host::platform::{Platform, stored_fields};
+use trunkline_runtime_keys::{ErasedContact, Erasure};
 use trunkline_runtime_log::archive::Journal;
 
 use self::address::Address;

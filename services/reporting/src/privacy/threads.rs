@@ -9,7 +9,7 @@ use trunkline_channels_api::v1::{EraseCustomerRequest, ExportCustomerRequest, Ex
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::{Owners, ever_owned};
+use trunkline_runtime_host::owner_client::{OwnerClient, ever_owned};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
@@ -19,7 +19,7 @@ const REQUEST_TIME_MAX: Duration = Duration::from_secs(20);
 /// The owners of the cells of `channels`.
 #[derive(Clone)]
 pub(super) struct ThreadClient {
-    owners: Owners,
+    owners: OwnerClient,
     log: SharedLog,
 }
 
@@ -31,7 +31,7 @@ fn timed<T>(message: T, time_max: Duration) -> Request<T> {
 
 impl ThreadClient {
     pub fn new(platform: &Platform) -> Self {
-        let owners = Owners::by_lease(platform, Identity::Channels, "channels", REQUEST_TIME_MAX);
+        let owners = OwnerClient::by_lease(platform, Identity::Channels, "channels", REQUEST_TIME_MAX);
         Self { owners, log: platform.log.clone() }
     }
 

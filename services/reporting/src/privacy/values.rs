@@ -3,7 +3,7 @@
 use trunkline_model::vocabulary::{ContactId, is_sealed};
 use trunkline_proto::stored_fields::StoredFields;
 use trunkline_reporting_api::v1::PersonalValue;
-use trunkline_runtime_host::key_store::{KeyStore, KeyStoreError};
+use trunkline_runtime_keys::{KeyStore, KeyStoreError};
 
 use crate::story::{StoryRecord, contact_of};
 

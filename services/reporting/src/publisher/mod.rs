@@ -47,7 +47,7 @@ pub(crate) use self::source::FigureSource;
 use self::source::{INPUTS, Reached};
 use self::tail::TailReader;
 use crate::ReportingConfig;
-use crate::store::StoreError;
+use crate::store::DatabaseError;
 
 /// How long the lease lasts without renewal. No request waits for a publication.
 const LEASE_TTL: Millis = Millis::from_secs(15);
@@ -70,7 +70,7 @@ pub(crate) enum Stopped {
     #[error("could not go on with a log")]
     Log(#[from] LogError),
     #[error("could not keep published figures")]
-    Store(#[from] StoreError),
+    Store(#[from] DatabaseError),
 }
 
 /// Folds the publications of every cell, and publishes wherever this process gets the lease. `address` is where it answers.
@@ -179,7 +179,7 @@ pub(crate) async fn up_to_date(
     log: &SharedLog,
     config: &ReportingConfig,
     published: Revisions,
-) -> Result<Revisions, StoreError> {
+) -> Result<Revisions, DatabaseError> {
     for cell in (0..log.cell_count()).map(Cell).filter(|cell| config.serves(*cell)) {
         let Some((position, fence)) = published.mark(cell)?.read else { continue };
         // A missing topic is reported where it is needed.
@@ -191,7 +191,7 @@ pub(crate) async fn up_to_date(
         {
             tracing::warn!(%cell, stored = %position, "published figures are ahead of their log, reading it again");
             let begun = tokio::task::spawn_blocking(move || published.begin_anew()).await;
-            return begun.unwrap_or(Err(StoreError::Panicked));
+            return begun.unwrap_or(Err(DatabaseError::Panicked));
         }
     }
     Ok(published)

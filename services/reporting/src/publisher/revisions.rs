@@ -19,11 +19,11 @@ use trunkline_proto::convert;
 use trunkline_proto::reports::v1 as wire;
 use trunkline_reporting_rules::{Outline, Published};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_host::store::{open_database, quarantine};
+use trunkline_runtime_host::database::{open_database, quarantine};
 use trunkline_runtime_log::FenceState;
 
 use crate::rows::{RowError, WatermarkRow, seal, unseal};
-use crate::store::{StoreError, bad_row, failed};
+use crate::store::{DatabaseError, bad_row, failed};
 
 /// Revisions, by company, period and number.
 const REVISIONS: TableDefinition<(&str, &str, u32), &[u8]> = TableDefinition::new("revisions");
@@ -106,7 +106,7 @@ impl Revisions {
     ///
     /// # Errors
     /// When not even an empty one can be made.
-    pub(crate) fn open(path: &Path) -> Result<Self, StoreError> {
+    pub(crate) fn open(path: &Path) -> Result<Self, DatabaseError> {
         match std::panic::catch_unwind(|| Self::read(path)) {
             Ok(Ok(opened)) => return Ok(opened),
             Ok(Err(error)) => {
@@ -117,11 +117,11 @@ impl Revisions {
                 tracing::warn!(path = %path.display(), reason = "panic", "published figures put aside, reading their log again");
             }
         }
-        quarantine(path).map_err(|error| StoreError::file(path, error))?;
+        quarantine(path).map_err(|error| DatabaseError::file(path, error))?;
         Self::read(path)
     }
 
-    fn read(path: &Path) -> Result<Self, StoreError> {
+    fn read(path: &Path) -> Result<Self, DatabaseError> {
         let db = open_database(path, CACHE_BYTES).map_err(failed("open"))?;
         let write = begin(&db, Durability::Immediate)?;
         write.open_table(REVISIONS).map_err(failed::<TableError>("make"))?;
@@ -155,11 +155,11 @@ impl Revisions {
     }
 
     /// Deletes the file and starts empty. Blocks.
-    pub(super) fn begin_anew(self) -> Result<Self, StoreError> {
+    pub(super) fn begin_anew(self) -> Result<Self, DatabaseError> {
         let path = self.0.path.clone();
         drop(self);
-        trunkline_runtime_host::store::quarantine(&path)
-            .map_err(|source| StoreError::File { path: path.clone(), source })?;
+        trunkline_runtime_host::database::quarantine(&path)
+            .map_err(|source| DatabaseError::File { path: path.clone(), source })?;
         Self::read(&path)
     }
 
@@ -185,7 +185,7 @@ impl Revisions {
         self.unread().is_empty()
     }
 
-    pub(super) fn mark(&self, cell: Cell) -> Result<Mark, StoreError> {
+    pub(super) fn mark(&self, cell: Cell) -> Result<Mark, DatabaseError> {
         let read = self.0.db.begin_read().map_err(failed("read"))?;
         let marks = read.open_table(MARKS).map_err(failed("read"))?;
         marks.get(cell.0).map_err(failed("read"))?.map_or(Ok(Mark::default()), |row| mark_of(row.value()))
@@ -199,7 +199,7 @@ impl Revisions {
         delivered: &Delivered<ReportFact>,
         fence: &FenceState,
         durability: Durability,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         self.write(cell, delivered, fence, durability)?;
         // The owner and the follower apply the same records. Whichever finds a record already written must not continue before
         // it is folded, or the owner would use a sequence number twice. Folding it twice changes nothing.
@@ -214,7 +214,7 @@ impl Revisions {
         delivered: &Delivered<ReportFact>,
         fence: &FenceState,
         durability: Durability,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         let write = begin(&self.0.db, durability)?;
         {
             let mut marks = write.open_table(MARKS).map_err(failed("write"))?;
@@ -248,7 +248,7 @@ impl Revisions {
         &self,
         company_id: &CompanyId,
         period: &str,
-    ) -> Result<Option<(Timestamp, wire::FiguresPublished)>, StoreError> {
+    ) -> Result<Option<(Timestamp, wire::FiguresPublished)>, DatabaseError> {
         self.as_of(company_id, period, Timestamp(i64::MAX))
     }
 
@@ -257,7 +257,7 @@ impl Revisions {
         &self,
         company_id: &CompanyId,
         period: &str,
-    ) -> Result<Option<FiguresPublished>, StoreError> {
+    ) -> Result<Option<FiguresPublished>, DatabaseError> {
         let newest = self.newest(company_id, period)?.map(|(_, it)| convert::read_figures_published(it));
         newest.transpose().map_err(|_| RowError::Field("figures")).map_err(bad_row(period))
     }
@@ -268,7 +268,7 @@ impl Revisions {
         company_id: &CompanyId,
         period: &str,
         at: Timestamp,
-    ) -> Result<Option<(Timestamp, wire::FiguresPublished)>, StoreError> {
+    ) -> Result<Option<(Timestamp, wire::FiguresPublished)>, DatabaseError> {
         let read = self.0.db.begin_read().map_err(failed("read"))?;
         let revisions = read.open_table(REVISIONS).map_err(failed("read"))?;
         let key = |revision| (company_id.as_str(), period, revision);
@@ -283,19 +283,23 @@ impl Revisions {
     }
 }
 
-fn begin(db: &Database, durability: Durability) -> Result<WriteTransaction, StoreError> {
+fn begin(db: &Database, durability: Durability) -> Result<WriteTransaction, DatabaseError> {
     let mut write = db.begin_write().map_err(failed("write"))?;
     write.set_durability(durability).map_err(failed("write"))?;
     write.set_quick_repair(matches!(durability, Durability::Immediate));
     Ok(write)
 }
 
-fn company(text: &str) -> Result<CompanyId, StoreError> {
+fn company(text: &str) -> Result<CompanyId, DatabaseError> {
     CompanyId::parse(text).map_err(RowError::Id).map_err(bad_row(text))
 }
 
 /// Writes a revision; one that is there already stays as it is.
-fn put(write: &WriteTransaction, fact: &FiguresPublished, recorded_at: Timestamp) -> Result<(), StoreError> {
+fn put(
+    write: &WriteTransaction,
+    fact: &FiguresPublished,
+    recorded_at: Timestamp,
+) -> Result<(), DatabaseError> {
     let (company_id, period) = (fact.company_id.as_str(), fact.period.as_str());
     let mut revisions = write.open_table(REVISIONS).map_err(failed("write"))?;
     let key = (company_id, period, fact.revision);
@@ -321,7 +325,7 @@ fn put(write: &WriteTransaction, fact: &FiguresPublished, recorded_at: Timestamp
     Ok(())
 }
 
-fn mark_of(row: &[u8]) -> Result<Mark, StoreError> {
+fn mark_of(row: &[u8]) -> Result<Mark, DatabaseError> {
     let row: MarkRow = unseal(row).map_err(bad_row("a mark"))?;
     let round = |it: RoundRow| {
         let log = LogName::parse(&it.log).ok_or(RowError::Field("log")).map_err(bad_row("a mark"))?;

@@ -16,7 +16,7 @@ use trunkline_runtime::error_chain;
 use super::terms;
 use crate::book::ReportState;
 use crate::follow::SharedBook;
-use crate::store::{StoreError, StoreSnapshot};
+use crate::store::{DatabaseError, StoreSnapshot};
 
 /// The logs that figures of a cell are made of, besides the directory.
 pub(crate) const INPUTS: [LogName; 2] = [LogName::Contacts, LogName::Agents];
@@ -132,8 +132,8 @@ impl FigureSource for SharedBook {
 }
 
 /// The store's result; an error is logged here.
-pub(super) fn readable<T>(read: Result<T, StoreError>) -> Option<T> {
-    let told = |error: &StoreError| {
+pub(super) fn readable<T>(read: Result<T, DatabaseError>) -> Option<T> {
+    let told = |error: &DatabaseError| {
         tracing::warn!(error = error_chain(error), "figures wait for the report store");
     };
     read.inspect_err(told).ok()

@@ -9,7 +9,7 @@ use trunkline_reporting_rules::RULES_VERSION;
 use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::store_admin::ServedStore as _;
+use trunkline_runtime_host::database::admin::ServedDatabase as _;
 use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
 use trunkline_schemas::DESCRIPTOR;
 

@@ -11,8 +11,8 @@ mod work_v9;
 
 use prost::Message;
 use trunkline_model::vocabulary::{Epoch, Position, Timestamp};
-pub use trunkline_runtime_host::store::RowError;
-use trunkline_runtime_host::store::Schema;
+pub use trunkline_runtime_host::database::RowError;
+use trunkline_runtime_host::database::Schema;
 use trunkline_runtime_log::{FenceState, LaneState};
 
 pub use self::agent::{QuarterRow, SheetRow};

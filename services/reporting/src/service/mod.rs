@@ -40,8 +40,8 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
-use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::SharedLog;
 
 pub use self::answers::record_answer;
@@ -54,7 +54,7 @@ use crate::catch_up::CatchUp;
 use crate::follow::SharedBook;
 use crate::publisher::Revisions;
 use crate::rows::StoredContact;
-use crate::store::StoreError;
+use crate::store::DatabaseError;
 use crate::story::{self, ContactStory};
 
 const PAGE_SIZE_MAX: usize = 1_000;
@@ -170,7 +170,7 @@ fn company_of(text: &str) -> Result<CompanyId, Status> {
     CompanyId::parse(text).map_err(|error| bad_id(&error))
 }
 
-pub(crate) fn unreadable(error: &StoreError) -> Status {
+pub(crate) fn unreadable(error: &DatabaseError) -> Status {
     tracing::error!(error = error_chain(error), "report store cannot be read");
     status_of(RejectionKind::Unavailable, "STORE_UNREADABLE", "what is over cannot be read now")
 }

@@ -5,7 +5,7 @@ use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, ContactId, PhoneNumber, Timestamp};
 use trunkline_reporting_api::v1 as api;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::key_store::KeyStoreError;
+use trunkline_runtime_keys::KeyStoreError;
 
 use super::{PAGE_SIZE_MAX, ReportingApi, record_answer};
 use crate::store::ContactFilter;

@@ -10,7 +10,7 @@ use trunkline_quality_api::v1::{ExportCommentsRequest, GetQualityTalliesRequest}
 use trunkline_reporting_api::v1::PersonalValue;
 use trunkline_reporting_rules::TermMeter;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::{Owners, ever_owned};
+use trunkline_runtime_host::owner_client::{OwnerClient, ever_owned};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
@@ -19,14 +19,14 @@ const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
 /// The owners of the cells of `quality`.
 #[derive(Clone)]
 pub struct QualityClient {
-    owners: Owners,
+    owners: OwnerClient,
     log: SharedLog,
 }
 
 impl QualityClient {
     pub fn new(platform: &Platform) -> Self {
         Self {
-            owners: Owners::by_lease(platform, Identity::Quality, "quality", REQUEST_TIME_MAX),
+            owners: OwnerClient::by_lease(platform, Identity::Quality, "quality", REQUEST_TIME_MAX),
             log: platform.log.clone(),
         }
     }

@@ -9,7 +9,7 @@ use redb::{ReadableTable, TableDefinition, TableError, WriteTransaction};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Millis, Timestamp, TrunkId};
 use trunkline_reporting_rules::{AudioPeer, AudioTotals, Mos, Quotient, WorstLeg};
 
-use super::{StoreError, StoreSnapshot, bad_row, failed};
+use super::{DatabaseError, StoreSnapshot, bad_row, failed};
 use crate::rows::{RowError, seal, unseal};
 
 /// Totals by the start of their quarter-hour and their peer.
@@ -86,7 +86,7 @@ fn peer_of(key: &str) -> AudioPeer {
     AgentId::parse(key).map_or_else(|_| AudioPeer::Trunk(TrunkId::parse(key).ok()), AudioPeer::Agent)
 }
 
-pub(super) fn add(write: &WriteTransaction, quarters: &AudioQuarters) -> Result<(), StoreError> {
+pub(super) fn add(write: &WriteTransaction, quarters: &AudioQuarters) -> Result<(), DatabaseError> {
     let mut table = write.open_table(AUDIO_QUALITY).map_err(failed("write"))?;
     for ((at, peer), added) in quarters {
         let key = (at.0, key_of(peer));
@@ -104,7 +104,7 @@ impl StoreSnapshot {
         &self,
         (from, to): (Timestamp, Timestamp),
         sums: &mut BTreeMap<AudioPeer, AudioTotals>,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         let table = match self.read.open_table(AUDIO_QUALITY) {
             Err(TableError::TableDoesNotExist(_)) => return Ok(()),
             table => table.map_err(failed("read"))?,

@@ -14,7 +14,7 @@ use super::columns::{
 use super::names::Names;
 use super::stays;
 use super::tables::{ChunkKey, HEADS, IDS, LINES, NUMBERS, STAYS};
-use super::{StoreError, bad_row, failed};
+use super::{DatabaseError, bad_row, failed};
 use crate::rows::{PlaceRow, RowError, StoredContact, seal, unseal};
 
 pub(super) const DAY_MS: i64 = 86_400_000;
@@ -50,7 +50,7 @@ pub(super) struct HeadRow {
 }
 
 /// The rows of a column, if their checksum matches.
-pub(super) fn intact(rows: &[u8], sum: Option<u32>) -> Result<&[u8], StoreError> {
+pub(super) fn intact(rows: &[u8], sum: Option<u32>) -> Result<&[u8], DatabaseError> {
     match sum {
         Some(sum) if sum != crc32c::crc32c(rows) => Err(bad_row("a column")(RowError::Damaged)),
         _ => Ok(rows),
@@ -69,7 +69,11 @@ struct Chunk {
 }
 
 /// Marks the lines of contacts that were opened again.
-pub(super) fn forget_lines(write: &WriteTransaction, key: ChunkKey, gone: &[u32]) -> Result<(), StoreError> {
+pub(super) fn forget_lines(
+    write: &WriteTransaction,
+    key: ChunkKey,
+    gone: &[u32],
+) -> Result<(), DatabaseError> {
     let mut heads = write.open_table(HEADS).map_err(failed("write"))?;
     let mut lines = write.open_table(LINES).map_err(failed("write"))?;
     let mut stays = write.open_table(STAYS).map_err(failed("write"))?;
@@ -103,7 +107,7 @@ pub(super) fn forget_lines(write: &WriteTransaction, key: ChunkKey, gone: &[u32]
 type Column<'a> = Table<'a, ChunkKey, &'static [u8]>;
 
 /// The rows of a column; empty when they were erased.
-fn column(table: &Column<'_>, key: ChunkKey, sum: Option<u32>) -> Result<Vec<u8>, StoreError> {
+fn column(table: &Column<'_>, key: ChunkKey, sum: Option<u32>) -> Result<Vec<u8>, DatabaseError> {
     match table.get(key).map_err(failed("read"))? {
         Some(rows) => intact(rows.value(), sum).map(<[u8]>::to_vec),
         None => Ok(Vec::new()),
@@ -113,7 +117,7 @@ fn column(table: &Column<'_>, key: ChunkKey, sum: Option<u32>) -> Result<Vec<u8>
 pub(super) fn read_head(
     heads: &impl ReadableTable<ChunkKey, &'static [u8]>,
     key: ChunkKey,
-) -> Result<HeadRow, StoreError> {
+) -> Result<HeadRow, DatabaseError> {
     match heads.get(key).map_err(failed("read"))? {
         Some(row) => unseal(row.value()).map_err(bad_row("a chunk")),
         None => Ok(HeadRow::default()),
@@ -130,7 +134,7 @@ pub(super) struct Chunks<'a> {
 }
 
 impl<'a> Chunks<'a> {
-    pub(super) fn open(write: &'a WriteTransaction) -> Result<Self, StoreError> {
+    pub(super) fn open(write: &'a WriteTransaction) -> Result<Self, DatabaseError> {
         Ok(Self {
             heads: write.open_table(HEADS).map_err(failed("write"))?,
             lines: write.open_table(LINES).map_err(failed("write"))?,
@@ -147,7 +151,7 @@ impl<'a> Chunks<'a> {
         names: &Names,
         folder: &StoredContact,
         record: &ContactRecord,
-    ) -> Result<PlaceRow, StoreError> {
+    ) -> Result<PlaceRow, DatabaseError> {
         let company = names.number(record.company_id.as_ref().map_or("", |it| it.as_str()));
         let day = day_of(record.arrived_at);
         let begin = i64::from(day) * DAY_MS;
@@ -178,7 +182,7 @@ impl<'a> Chunks<'a> {
     }
 
     /// A day's last chunk; an empty one when there is none, or its callers were erased.
-    fn last(&self, company: u32, day: i32) -> Result<Chunk, StoreError> {
+    fn last(&self, company: u32, day: i32) -> Result<Chunk, DatabaseError> {
         let mut chunks =
             self.heads.range((company, day, 0)..=(company, day, u32::MAX)).map_err(failed("read"))?;
         let Some(entry) = chunks.next_back() else { return Ok(Chunk::default()) };
@@ -198,7 +202,7 @@ impl<'a> Chunks<'a> {
         })
     }
 
-    fn put(&mut self, (company, day): (u32, i32), chunk: &Chunk) -> Result<(), StoreError> {
+    fn put(&mut self, (company, day): (u32, i32), chunk: &Chunk) -> Result<(), DatabaseError> {
         let key = (company, day, chunk.number);
         let sum = |rows: &[u8]| Some(crc32c::crc32c(rows));
         let head = HeadRow {
@@ -216,7 +220,7 @@ impl<'a> Chunks<'a> {
         Ok(())
     }
 
-    pub(super) fn save(mut self) -> Result<(), StoreError> {
+    pub(super) fn save(mut self) -> Result<(), DatabaseError> {
         for (key, chunk) in std::mem::take(&mut self.filling) {
             self.put(key, &chunk)?;
         }

@@ -24,7 +24,7 @@ mod write;
 use std::path::Path;
 use std::sync::Arc;
 
-use trunkline_runtime_host::store::{RowError, StoreFile};
+use trunkline_runtime_host::database::{DatabaseFile, RowError};
 
 pub use self::audio_quality::AudioQuarters;
 pub use self::chunks::day_of;
@@ -37,34 +37,34 @@ pub use self::tables::ReportSchema;
 pub use self::write::{Applied, Checkpoint, Recalled};
 use crate::book::ReportState;
 
-pub type StoreError = trunkline_runtime_host::store::StoreError<ReportSchema>;
+pub type DatabaseError = trunkline_runtime_host::database::DatabaseError<ReportSchema>;
 
 /// The error of an attempt: `.map_err(failed("read"))`.
-pub(crate) fn failed<E: Into<redb::Error>>(action: &'static str) -> impl FnOnce(E) -> StoreError {
-    move |source| StoreError::database(action, source)
+pub(crate) fn failed<E: Into<redb::Error>>(action: &'static str) -> impl FnOnce(E) -> DatabaseError {
+    move |source| DatabaseError::database(action, source)
 }
 
-pub(crate) fn bad_row(what: impl ToString) -> impl FnOnce(RowError) -> StoreError {
-    move |source| StoreError::Row { what: what.to_string(), source }
+pub(crate) fn bad_row(what: impl ToString) -> impl FnOnce(RowError) -> DatabaseError {
+    move |source| DatabaseError::Row { what: what.to_string(), source }
 }
 
 /// The store, shared by its writer and its readers. All methods block.
 #[derive(Clone)]
 pub struct Store {
-    pub file: StoreFile<ReportSchema>,
+    pub file: DatabaseFile<ReportSchema>,
     names: Arc<Names>,
     numbers: Arc<NumberCache>,
 }
 
 impl Store {
     /// Opens the store at `path`, or an empty one in place of a damaged one, and loads the book.
-    pub fn open_or_quarantine(path: &Path) -> Result<(Self, ReportState), StoreError> {
-        StoreFile::<ReportSchema>::open_or_quarantine(path, Self::open)
+    pub fn open_or_quarantine(path: &Path) -> Result<(Self, ReportState), DatabaseError> {
+        DatabaseFile::<ReportSchema>::open_or_quarantine(path, Self::open)
     }
 
     /// Opens the store at `path` and loads the book.
-    pub fn open(path: &Path) -> Result<(Self, ReportState), StoreError> {
-        let file = StoreFile::<ReportSchema>::open(path)?;
+    pub fn open(path: &Path) -> Result<(Self, ReportState), DatabaseError> {
+        let file = DatabaseFile::<ReportSchema>::open(path)?;
         let names = Arc::new(Names::read(&*file.db()?)?);
         let store = Self { file, names, numbers: Arc::default() };
         let book = store.load()?;
@@ -72,10 +72,11 @@ impl Store {
     }
 
     /// Sets the store aside, because it may have figures that the logs have lost, and opens an empty one.
-    pub fn begin_anew(self) -> Result<(Self, ReportState), StoreError> {
+    pub fn begin_anew(self) -> Result<(Self, ReportState), DatabaseError> {
         let path = self.file.path().to_owned();
         drop(self);
-        trunkline_runtime_host::store::quarantine(&path).map_err(|error| StoreError::file(&path, error))?;
+        trunkline_runtime_host::database::quarantine(&path)
+            .map_err(|error| DatabaseError::file(&path, error))?;
         Self::open(&path)
     }
 }

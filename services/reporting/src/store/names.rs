@@ -6,7 +6,7 @@ use parking_lot::RwLock;
 use redb::{Database, ReadableDatabase, ReadableTable, Table};
 
 use super::tables::NAMES;
-use super::{StoreError, failed};
+use super::{DatabaseError, failed};
 
 #[derive(Default)]
 struct NameTable {
@@ -22,7 +22,7 @@ pub struct Names(RwLock<NameTable>);
 
 impl Names {
     /// Reads those on disk.
-    pub fn read(db: &Database) -> Result<Self, StoreError> {
+    pub fn read(db: &Database) -> Result<Self, DatabaseError> {
         let read = db.begin_read().map_err(failed("read"))?;
         let table = read.open_table(NAMES).map_err(failed("read"))?;
         let mut known = NameTable::default();
@@ -63,7 +63,7 @@ impl Names {
     }
 
     /// Writes the unsaved names, and returns the new total for [`Names::saved`].
-    pub fn save(&self, table: &mut Table<'_, u32, &'static str>) -> Result<usize, StoreError> {
+    pub fn save(&self, table: &mut Table<'_, u32, &'static str>) -> Result<usize, DatabaseError> {
         let known = self.0.read();
         for (place, text) in known.texts.iter().enumerate().skip(known.saved) {
             table.insert(place as u32 + 1, text.as_str()).map_err(failed("write"))?;

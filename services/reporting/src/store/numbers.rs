@@ -7,13 +7,13 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use redb::ReadableTable;
 use trunkline_model::vocabulary::{CompanyId, PhoneNumber, Timestamp};
-use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_keys::KeyStore;
 
 use super::chunks::{DAY_MS, HeadRow, intact};
 use super::columns::{IN_ROW, ids, pack};
 use super::read::StoreSnapshot;
 use super::tables::{CLOSED, ChunkKey, IDS, NUMBERS};
-use super::{StoreError, bad_row, failed};
+use super::{DatabaseError, bad_row, failed};
 use crate::rows::{FolderRow, unseal};
 
 /// The packed numbers of a chunk's contacts; zero for none, or an erased one.
@@ -58,7 +58,7 @@ impl StoreSnapshot {
         keys: &KeyStore,
         company_id: &CompanyId,
         (key, head): (ChunkKey, &HeadRow),
-    ) -> Result<Arc<ChunkNumbers>, StoreError> {
+    ) -> Result<Arc<ChunkNumbers>, DatabaseError> {
         if head.anonymous {
             return Ok(Arc::default());
         }

@@ -7,7 +7,7 @@ use redb::ReadableTable;
 use trunkline_model::contact::Origin;
 use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, QueueId, Timestamp};
 use trunkline_reporting_rules::{ContactRecord, ContactWork, DrillDown, stays_with};
-use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_keys::KeyStore;
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact, outcome_of, read_head, short};
 use super::columns::{ABANDONED, ANSWERED, GONE, IndexRow, LEFT, Row as _, contains, ids, pack, result_key};
@@ -16,7 +16,7 @@ use super::numbers::open_number;
 use super::read::StoreSnapshot;
 use super::stays::{self, StayDecoder};
 use super::tables::{ChunkKey, HEADS, IDS, LINES, STAYS};
-use super::{StoreError, bad_row, failed};
+use super::{DatabaseError, bad_row, failed};
 use crate::rows::{RowError, unseal};
 
 #[derive(Debug, Clone, Default)]
@@ -185,7 +185,7 @@ impl StoreSnapshot {
         wanted: &ContactFilter,
         before: Option<&(Timestamp, ContactId)>,
         size: usize,
-    ) -> Result<Page, StoreError> {
+    ) -> Result<Page, DatabaseError> {
         self.noted(self.page(company_id, wanted, before, size))
     }
 
@@ -195,7 +195,7 @@ impl StoreSnapshot {
         wanted: &ContactFilter,
         before: Option<&(Timestamp, ContactId)>,
         size: usize,
-    ) -> Result<Page, StoreError> {
+    ) -> Result<Page, DatabaseError> {
         let mut page = Page::default();
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(page) };
         let Some(sieve) = IndexFilter::of(wanted, &self.names) else { return Ok(page) };
@@ -253,7 +253,7 @@ impl StoreSnapshot {
         head: &HeadRow,
         (sieve, wanted): (&IndexFilter, &ContactFilter),
         decoder: &mut StayDecoder<'_>,
-    ) -> Result<Vec<bool>, StoreError> {
+    ) -> Result<Vec<bool>, DatabaseError> {
         let mut taken = vec![false; head.line_count as usize];
         let table = self.read.open_table(STAYS).map_err(failed("read"))?;
         let Some(rows) = table.get(key).map_err(failed("read"))? else { return Ok(taken) };
@@ -276,7 +276,7 @@ impl StoreSnapshot {
         head: &HeadRow,
         (sieve, wanted): (&IndexFilter, &ContactFilter),
         mut each: impl FnMut(u32, u32),
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         let lines = self.read.open_table(LINES).map_err(failed("read"))?;
         let Some(lines) = lines.get(key).map_err(failed("read"))? else { return Ok(()) };
         let numbers =
@@ -309,7 +309,7 @@ impl StoreSnapshot {
         day: &mut Vec<(u32, ChunkKey, u32)>,
         before: Option<&(Timestamp, ContactId)>,
         size: usize,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         let room = size.saturating_sub(page.contacts.len());
         let at = |arrived: u32, key: ChunkKey| Timestamp(i64::from(key.1) * DAY_MS + i64::from(arrived));
         let mut rows = std::mem::take(day);

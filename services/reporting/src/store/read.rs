@@ -7,7 +7,7 @@ use redb::{ReadTransaction, ReadableTable};
 use trunkline_model::kernel::restored;
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, LogName, Position, Timestamp};
 use trunkline_reporting_rules::{ContactRecord, CountedVisit, INTERVAL, Quarter};
-use trunkline_runtime_host::store::{RebuildSignal, Schema as _};
+use trunkline_runtime_host::database::{RebuildSignal, Schema as _};
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact};
 use super::columns::{IndexRow, Row as _};
@@ -19,7 +19,7 @@ use super::tables::{
     TAKEN_OUT_KEY, VOICEMAILS,
 };
 use super::write::{Recalled, TakenOutRow, set_hash, stored_number};
-use super::{ReportSchema, Store, StoreError, bad_row, failed};
+use super::{DatabaseError, ReportSchema, Store, bad_row, failed};
 use crate::book::{ReportState, Watermark};
 use crate::rows::{FolderRow, QuarterRow, RowError, SheetRow, StoredContact, WatermarkRow, unseal};
 
@@ -36,7 +36,7 @@ pub struct StoreSnapshot {
 
 impl Store {
     /// Takes a snapshot of the store.
-    pub fn past(&self) -> Result<StoreSnapshot, StoreError> {
+    pub fn past(&self) -> Result<StoreSnapshot, DatabaseError> {
         let read = self.file.reading()?;
         let number = stored_number(&read.open_table(META).map_err(failed("read"))?)?.unwrap_or(0);
         Ok(StoreSnapshot {
@@ -51,12 +51,12 @@ impl Store {
     }
 
     /// An evicted contact. `None` also when its caller was erased, after which it takes no more facts.
-    pub fn closed(&self, contact_id: &ContactId) -> Result<Option<Recalled>, StoreError> {
+    pub fn closed(&self, contact_id: &ContactId) -> Result<Option<Recalled>, DatabaseError> {
         let read = self.file.reading()?;
         self.file.rebuild().watch(closed(&read, contact_id))
     }
 
-    pub(super) fn load(&self) -> Result<ReportState, StoreError> {
+    pub(super) fn load(&self) -> Result<ReportState, DatabaseError> {
         let past = self.past()?;
         let mut book = ReportState::new(Some(self.clone()));
         book.restore_checkpoint_number(past.checkpoint_number);
@@ -114,7 +114,7 @@ impl Store {
 }
 
 /// An evicted contact, as long as it can still take new facts.
-fn closed(read: &ReadTransaction, contact_id: &ContactId) -> Result<Option<Recalled>, StoreError> {
+fn closed(read: &ReadTransaction, contact_id: &ContactId) -> Result<Option<Recalled>, DatabaseError> {
     let closed = read.open_table(CLOSED).map_err(failed("read"))?;
     let Some(row) = closed.get(contact_id.as_str()).map_err(failed("read"))? else { return Ok(None) };
     let row: FolderRow = unseal(row.value()).map_err(bad_row(contact_id))?;
@@ -128,7 +128,7 @@ impl StoreSnapshot {
         self.checkpoint_number
     }
 
-    pub(super) fn noted<T>(&self, read: Result<T, StoreError>) -> Result<T, StoreError> {
+    pub(super) fn noted<T>(&self, read: Result<T, DatabaseError>) -> Result<T, DatabaseError> {
         self.rebuild.watch(read)
     }
 
@@ -143,11 +143,11 @@ impl StoreSnapshot {
     }
 
     /// The stored data of an evicted contact.
-    pub fn folder(&self, contact_id: &ContactId) -> Result<Option<StoredContact>, StoreError> {
+    pub fn folder(&self, contact_id: &ContactId) -> Result<Option<StoredContact>, DatabaseError> {
         self.noted(self.read_folder(contact_id))
     }
 
-    fn read_folder(&self, contact_id: &ContactId) -> Result<Option<StoredContact>, StoreError> {
+    fn read_folder(&self, contact_id: &ContactId) -> Result<Option<StoredContact>, DatabaseError> {
         let closed = self.read.open_table(CLOSED).map_err(failed("read"))?;
         let row = closed.get(contact_id.as_str()).map_err(failed("read"))?;
         let folder = row.map(|it| unseal::<FolderRow>(it.value()).and_then(StoredContact::try_from));
@@ -160,7 +160,7 @@ impl StoreSnapshot {
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
         each: impl FnMut(&mut [CountedVisit]),
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         self.noted(self.read_stays(company_id, range, each))
     }
 
@@ -169,7 +169,7 @@ impl StoreSnapshot {
         company_id: &CompanyId,
         (from, to): (Timestamp, Timestamp),
         mut each: impl FnMut(&mut [CountedVisit]),
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(()) };
         let heads = self.read.open_table(HEADS).map_err(failed("read"))?;
         let table = self.read.open_table(STAYS).map_err(failed("read"))?;
@@ -196,11 +196,11 @@ impl StoreSnapshot {
     }
 
     /// When the company's first stored contact arrived; the beginning of that day if retention has left only its visits.
-    pub fn first_arrival(&self, company_id: &CompanyId) -> Result<Option<Timestamp>, StoreError> {
+    pub fn first_arrival(&self, company_id: &CompanyId) -> Result<Option<Timestamp>, DatabaseError> {
         self.noted(self.read_first_arrival(company_id))
     }
 
-    fn read_first_arrival(&self, company_id: &CompanyId) -> Result<Option<Timestamp>, StoreError> {
+    fn read_first_arrival(&self, company_id: &CompanyId) -> Result<Option<Timestamp>, DatabaseError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(None) };
         let heads = self.read.open_table(HEADS).map_err(failed("read"))?;
         let lines = self.read.open_table(LINES).map_err(failed("read"))?;
@@ -230,7 +230,7 @@ impl StoreSnapshot {
         company_id: &CompanyId,
         before: Option<&(Timestamp, ContactId)>,
         size: usize,
-    ) -> Result<Vec<ContactRecord>, StoreError> {
+    ) -> Result<Vec<ContactRecord>, DatabaseError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(Vec::new()) };
         let table = self.read.open_table(VOICEMAILS).map_err(failed("read"))?;
         let (at, id) = before.map_or((i64::MAX, "~"), |(at, contact_id)| (at.0, contact_id.as_str()));
@@ -251,7 +251,11 @@ impl StoreSnapshot {
     }
 
     /// The time booked in the quarter-hours that begin in `from..to`, by agent.
-    pub fn quarters(&self, from: Timestamp, to: Timestamp) -> Result<BTreeMap<AgentId, Quarter>, StoreError> {
+    pub fn quarters(
+        &self,
+        from: Timestamp,
+        to: Timestamp,
+    ) -> Result<BTreeMap<AgentId, Quarter>, DatabaseError> {
         self.noted(self.read_quarters(from, to))
     }
 
@@ -261,8 +265,8 @@ impl StoreSnapshot {
         agent_id: &AgentId,
         from: Timestamp,
         to: Timestamp,
-    ) -> Result<Quarter, StoreError> {
-        let read = || -> Result<Quarter, StoreError> {
+    ) -> Result<Quarter, DatabaseError> {
+        let read = || -> Result<Quarter, DatabaseError> {
             let table = self.read.open_table(QUARTERS).map_err(failed("read"))?;
             let (mut sum, mut at) = (Quarter::default(), from.floor_to(INTERVAL));
             while at <= to {
@@ -281,7 +285,7 @@ impl StoreSnapshot {
         &self,
         from: Timestamp,
         to: Timestamp,
-    ) -> Result<BTreeMap<AgentId, Quarter>, StoreError> {
+    ) -> Result<BTreeMap<AgentId, Quarter>, DatabaseError> {
         let table = self.read.open_table(QUARTERS).map_err(failed("read"))?;
         let mut sums: BTreeMap<AgentId, Quarter> = BTreeMap::new();
         for entry in table.range((from.0, "")..(to.0, "")).map_err(failed("read"))? {

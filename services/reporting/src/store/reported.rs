@@ -10,7 +10,7 @@ use super::chunks::{DAY_MS, HeadRow, day_of, intact, present};
 use super::read::StoreSnapshot;
 use super::stays::{self, StayDecoder};
 use super::tables::{ChunkKey, HEADS, IDS, LINES, STAYS};
-use super::{StoreError, bad_row, failed};
+use super::{DatabaseError, bad_row, failed};
 use crate::rows::{StoredContact, unseal};
 
 impl StoreSnapshot {
@@ -20,8 +20,8 @@ impl StoreSnapshot {
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
         mut each: impl FnMut(StoredContact) -> ControlFlow<()>,
-    ) -> Result<(), StoreError> {
-        let mut read = || -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
+        let mut read = || -> Result<(), DatabaseError> {
             let table = |definition| self.read.open_table(definition).map_err(failed("read"));
             let (lines, ids) = (table(LINES)?, table(IDS)?);
             for (key, head) in self.chunks_during(company_id, range)? {
@@ -48,8 +48,8 @@ impl StoreSnapshot {
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
         mut each: impl FnMut(&[CountedVisit]),
-    ) -> Result<Option<Timestamp>, StoreError> {
-        let mut read = || -> Result<Option<Timestamp>, StoreError> {
+    ) -> Result<Option<Timestamp>, DatabaseError> {
+        let mut read = || -> Result<Option<Timestamp>, DatabaseError> {
             let table = self.read.open_table(STAYS).map_err(failed("read"))?;
             let (mut decoder, mut until) = (StayDecoder::new(&self.names, company_id), None);
             for (key, head) in
@@ -70,7 +70,7 @@ impl StoreSnapshot {
         &self,
         company_id: &CompanyId,
         (from, to): (Timestamp, Timestamp),
-    ) -> Result<Vec<(ChunkKey, HeadRow)>, StoreError> {
+    ) -> Result<Vec<(ChunkKey, HeadRow)>, DatabaseError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(Vec::new()) };
         let heads = self.read.open_table(HEADS).map_err(failed("read"))?;
         let mut chunks = Vec::new();

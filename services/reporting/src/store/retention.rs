@@ -3,12 +3,12 @@
 
 use redb::{ReadableTable, WriteTransaction};
 use trunkline_model::vocabulary::{CompanyId, ContactId, PhoneNumber, is_sealed};
-use trunkline_runtime_host::key_store::Erasure;
+use trunkline_runtime_keys::Erasure;
 
 use super::chunks::{HeadRow, intact, present, read_head};
 use super::read::StoreSnapshot;
 use super::tables::{CLOSED, ChunkKey, HEADS, IDS, LINES, NUMBERS, VOICEMAILS};
-use super::{Store, StoreError, bad_row, failed};
+use super::{DatabaseError, Store, bad_row, failed};
 use crate::rows::{FolderRow, StoredContact, seal, unseal};
 
 /// A company's retention cut-offs, in days since the epoch (UTC); `None` erases nothing.
@@ -25,7 +25,7 @@ impl Store {
     ///
     /// # Errors
     /// When the database fails or a row cannot be read; nothing is erased then.
-    pub fn forget(&self, company_id: &CompanyId, kept: RetentionDays) -> Result<bool, StoreError> {
+    pub fn forget(&self, company_id: &CompanyId, kept: RetentionDays) -> Result<bool, DatabaseError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(false) };
         let mut write = self.file.db()?.begin_write().map_err(failed("write"))?;
         write.set_quick_repair(true);
@@ -67,7 +67,7 @@ impl Store {
     ///
     /// # Errors
     /// When the database fails or a row cannot be read; nothing is removed then.
-    pub fn forget_erased(&self, erasure: &Erasure) -> Result<(), StoreError> {
+    pub fn forget_erased(&self, erasure: &Erasure) -> Result<(), DatabaseError> {
         let mut clear = Vec::new();
         for contact_id in erasure.contacts.iter().filter_map(|it| ContactId::parse(&it.contact_id).ok()) {
             clear.extend(
@@ -104,7 +104,7 @@ impl Store {
 
 impl StoreSnapshot {
     /// A company's closed contacts that arrived before a day, and ended on it or later.
-    pub fn ended_since(&self, company_id: &CompanyId, day: i32) -> Result<Vec<ContactId>, StoreError> {
+    pub fn ended_since(&self, company_id: &CompanyId, day: i32) -> Result<Vec<ContactId>, DatabaseError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(Vec::new()) };
         let table = |definition| self.read.open_table(definition).map_err(failed("read"));
         let (heads, lines, ids) = (table(HEADS)?, table(LINES)?, table(IDS)?);
@@ -154,7 +154,7 @@ fn remove_personal(folder: &mut StoredContact) {
     folder.story.clear();
 }
 
-fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Result<(), StoreError> {
+fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Result<(), DatabaseError> {
     let mut lines = write.open_table(LINES).map_err(failed("write"))?;
     let mut ids = write.open_table(IDS).map_err(failed("write"))?;
     let mut closed = write.open_table(CLOSED).map_err(failed("write"))?;

@@ -16,7 +16,7 @@ use trunkline_reporting_rules::{CountedVisit, Measured, ResponseTime, VisitExit,
 use super::chunks::short;
 use super::columns::{GONE, RESPONSE, ResponseLine, Row as _, StayLine, WORK, WorkLine};
 use super::names::Names;
-use super::{StoreError, bad_row};
+use super::{DatabaseError, bad_row};
 use crate::rows::RowError;
 
 /// The ways to leave a queue, by their numbers in the low three bits of [`StayLine::leaving`].
@@ -143,7 +143,7 @@ impl<'a> StayDecoder<'a> {
         &mut self,
         contact: ContactRows<'_>,
         begin: i64,
-    ) -> Result<&mut [CountedVisit], StoreError> {
+    ) -> Result<&mut [CountedVisit], DatabaseError> {
         self.stays.clear();
         let mut follows_visit = false;
         for row in contact.rows.chunks_exact(StayLine::WIDTH) {
@@ -171,7 +171,7 @@ impl<'a> StayDecoder<'a> {
     }
 
     /// Adds a response time to the last visit, and sets the channel of all visits so far.
-    fn response(&mut self, row: ResponseLine, begin: i64) -> Result<(), StoreError> {
+    fn response(&mut self, row: ResponseLine, begin: i64) -> Result<(), DatabaseError> {
         let bad = |field| bad_row("a response time")(RowError::Field(field));
         let channel = *Channel::ALL.get(row.channel as usize).ok_or_else(|| bad("channel"))?;
         let from = Timestamp(begin + i64::from(row.from));
@@ -192,7 +192,7 @@ impl<'a> StayDecoder<'a> {
         Ok(())
     }
 
-    fn visit(&mut self, row: StayLine, begin: i64) -> Result<CountedVisit, StoreError> {
+    fn visit(&mut self, row: StayLine, begin: i64) -> Result<CountedVisit, DatabaseError> {
         let bad = |field| bad_row("a visit")(RowError::Field(field));
         let entered_at = Timestamp(begin + i64::from(row.entered));
         let left_at = entered_at + millis(row.waited);
@@ -254,7 +254,7 @@ fn parsed<T: Clone + FromStr<Err = IdError>>(
     names: &Names,
     known: &mut Vec<Option<T>>,
     number: u32,
-) -> Result<T, StoreError> {
+) -> Result<T, DatabaseError> {
     let index = number as usize;
     if let Some(Some(id)) = known.get(index) {
         return Ok(id.clone());

@@ -5,14 +5,14 @@ use std::marker::PhantomData;
 use redb::ReadableTable;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_reporting_rules::{LISTED, Quarter, contact_totals};
-use trunkline_runtime_host::store::VERSION_KEY;
-use trunkline_runtime_host::store_admin::StoreSummary;
+use trunkline_runtime_host::database::VERSION_KEY;
+use trunkline_runtime_host::database::admin::DatabaseSummary;
 
 use super::chunks::{DAY_MS, HeadRow, intact};
 use super::columns::{GONE, IndexRow, Row as _};
 use super::stays::{self, StayDecoder};
 use super::tables::{HEADS, LINES, META, QUARTERS, STAYS};
-use super::{StoreError, StoreSnapshot, bad_row, failed};
+use super::{DatabaseError, StoreSnapshot, bad_row, failed};
 use crate::rows::{QuarterRow, unseal};
 
 /// The figures of stores before this version are approximate, or follow other rules than a recount.
@@ -23,19 +23,19 @@ impl StoreSnapshot {
     ///
     /// # Errors
     /// When the database refuses or a row cannot be read, and for a store whose figures are approximate.
-    pub fn summarise(&self, summary: &mut StoreSummary) -> Result<(), StoreError> {
+    pub fn summarise(&self, summary: &mut DatabaseSummary) -> Result<(), DatabaseError> {
         let meta = self.read.open_table(META).map_err(failed("read"))?;
         if meta
             .get(VERSION_KEY)
             .map_err(failed("read"))?
             .is_some_and(|it| it.value() < [EXACT_SINCE].as_slice())
         {
-            return Err(StoreError::Version(PhantomData));
+            return Err(DatabaseError::Version(PhantomData));
         }
         self.noted(self.add_contacts(summary).and_then(|()| self.add_quarters(summary)))
     }
 
-    fn add_contacts(&self, summary: &mut StoreSummary) -> Result<(), StoreError> {
+    fn add_contacts(&self, summary: &mut DatabaseSummary) -> Result<(), DatabaseError> {
         let table = |definition| self.read.open_table(definition).map_err(failed("read"));
         let (heads, lines, visits) = (table(HEADS)?, table(LINES)?, table(STAYS)?);
         for entry in heads.iter().map_err(failed("read"))? {
@@ -62,7 +62,7 @@ impl StoreSnapshot {
         Ok(())
     }
 
-    fn add_quarters(&self, summary: &mut StoreSummary) -> Result<(), StoreError> {
+    fn add_quarters(&self, summary: &mut DatabaseSummary) -> Result<(), DatabaseError> {
         let table = self.read.open_table(QUARTERS).map_err(failed("read"))?;
         for entry in table.iter().map_err(failed("read"))? {
             let (key, row) = entry.map_err(failed("read"))?;

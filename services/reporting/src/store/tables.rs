@@ -1,8 +1,8 @@
 //! The tables of the store.
 
 use redb::{TableDefinition, TableError, WriteTransaction};
-pub use trunkline_runtime_host::store::META;
-use trunkline_runtime_host::store::Schema;
+pub use trunkline_runtime_host::database::META;
+use trunkline_runtime_host::database::Schema;
 
 pub use crate::rows::ReportSchema;
 

@@ -22,7 +22,7 @@ use trunkline_reporting_rules::{
     CountedVisit, DrillDown, DrillTarget, FIGURE_COUNTS, Figures, INTERVAL, IntervalCell, Quarter, Reporting,
     Scope, stays,
 };
-use trunkline_runtime_host::store_admin::StoreSummary;
+use trunkline_runtime_host::database::admin::DatabaseSummary;
 use trunkline_runtime_log::FenceState;
 
 use super::*;
@@ -114,9 +114,9 @@ impl StoreAndModel {
     fn agree_on_totals(&self) {
         let (mut stored, past) = crate::summary::in_memory(&self.book).unwrap();
         past.unwrap().summarise(&mut stored).unwrap();
-        let mut logged = StoreSummary::default();
+        let mut logged = DatabaseSummary::default();
         recount::reports(&self.history, &stored.read, |company, at, sums| logged.add(company, at, sums));
-        assert_ne!(logged, StoreSummary::default());
+        assert_ne!(logged, DatabaseSummary::default());
         assert_eq!(stored.differences(&logged), []);
     }
 
@@ -408,7 +408,7 @@ fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
 /// The first contact is in the clear, as an earlier release wrote it. The others are sealed, and the last has a callback number.
 #[tokio::test]
 async fn closed_contacts_are_found_by_number_until_they_are_erased() {
-    use trunkline_runtime_host::key_store::{ErasedContact, Erasure, KeyStore};
+    use trunkline_runtime_keys::{ErasedContact, Erasure, KeyStore};
 
     let dir = tempfile::tempdir().unwrap();
     let mut twins = StoreAndModel::new(&dir.path().join("store.redb"));

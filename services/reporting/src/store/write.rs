@@ -7,7 +7,7 @@ use redb::{Durability, ReadableTable, WriteTransaction};
 use trunkline_model::kernel::{SetHash, saved};
 use trunkline_model::vocabulary::{AgentId, ContactId, Timestamp};
 use trunkline_reporting_rules::{Quarter, Quarters};
-use trunkline_runtime_host::store::Schema as _;
+use trunkline_runtime_host::database::Schema as _;
 use trunkline_work::ContactState;
 
 use super::audio_quality::{self, AudioQuarters};
@@ -16,7 +16,7 @@ use super::tables::{
     CLOSED, ChunkKey, MARKS, META, NAMES, NUMBER_KEY, OPEN, OPEN_WORK, QUARTERS, REBUILT_KEY, SHEETS,
     TAKEN_OUT_KEY, VOICEMAILS,
 };
-use super::{ReportSchema, Store, StoreError, bad_row, failed};
+use super::{DatabaseError, ReportSchema, Store, bad_row, failed};
 use crate::book::Partition;
 use crate::rows::{
     FolderRow, PlaceRow, QuarterRow, SheetRow, StoredContact, Story, WatermarkRow, seal, unseal,
@@ -94,7 +94,7 @@ impl Store {
     ///
     /// # Errors
     /// When the database fails. The store then has all of the checkpoint or nothing.
-    pub fn apply(&self, checkpoint: &Checkpoint) -> Result<Applied, StoreError> {
+    pub fn apply(&self, checkpoint: &Checkpoint) -> Result<Applied, DatabaseError> {
         let digests = |folders: &[(ContactId, StoredContact)]| {
             folders.iter().map(|(contact_id, folder)| Digest::of(contact_id, folder)).collect()
         };
@@ -124,7 +124,7 @@ impl Store {
     }
 
     /// Records that this store replaces one from which figures may have been published until `at`. Blocks.
-    pub fn mark_rebuilt(&self, at: Timestamp) -> Result<(), StoreError> {
+    pub fn mark_rebuilt(&self, at: Timestamp) -> Result<(), DatabaseError> {
         self.file.write(|write| {
             let mut meta = write.open_table(META).map_err(failed("write"))?;
             meta.insert(REBUILT_KEY, at.0.to_le_bytes().as_slice()).map_err(failed("write"))?;
@@ -139,7 +139,7 @@ impl Store {
         write: &WriteTransaction,
         it: &Checkpoint,
         applied: &mut Applied,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), DatabaseError> {
         let mut open = write.open_table(OPEN).map_err(failed("write"))?;
         let mut closed = write.open_table(CLOSED).map_err(failed("write"))?;
         for (contact_id, folder) in &it.open {
@@ -186,7 +186,7 @@ impl Store {
     }
 
     /// Writes the agents' work, the logs' read positions and new names; returns the total number of names.
-    fn note(&self, write: &WriteTransaction, it: &Checkpoint) -> Result<usize, StoreError> {
+    fn note(&self, write: &WriteTransaction, it: &Checkpoint) -> Result<usize, DatabaseError> {
         let mut sheets = write.open_table(SHEETS).map_err(failed("write"))?;
         for (agent_id, sheet) in &it.sheets {
             sheets.insert(agent_id.as_str(), seal(sheet).as_slice()).map_err(failed("write"))?;
@@ -226,12 +226,12 @@ impl Store {
 
 pub(super) fn stored_number(
     meta: &impl ReadableTable<&'static str, &'static [u8]>,
-) -> Result<Option<u64>, StoreError> {
+) -> Result<Option<u64>, DatabaseError> {
     let number = meta.get(NUMBER_KEY).map_err(failed("read"))?;
     Ok(number.and_then(|it| it.value().try_into().ok()).map(u64::from_le_bytes))
 }
 
-fn closed_among_late(write: &WriteTransaction, it: &Checkpoint) -> Result<Vec<ContactId>, StoreError> {
+fn closed_among_late(write: &WriteTransaction, it: &Checkpoint) -> Result<Vec<ContactId>, DatabaseError> {
     let (closed, mut found) = (write.open_table(CLOSED).map_err(failed("read"))?, Vec::new());
     for (contact_id, _) in &it.late {
         if closed.get(contact_id.as_str()).map_err(failed("read"))?.is_some() {
@@ -242,7 +242,7 @@ fn closed_among_late(write: &WriteTransaction, it: &Checkpoint) -> Result<Vec<Co
 }
 
 /// Removes the reloaded contacts from the closed ones.
-fn reopen(write: &WriteTransaction, it: &Checkpoint) -> Result<(), StoreError> {
+fn reopen(write: &WriteTransaction, it: &Checkpoint) -> Result<(), DatabaseError> {
     let mut gone: BTreeMap<ChunkKey, Vec<u32>> = BTreeMap::new();
     if !it.recalled.is_empty() {
         let mut closed = write.open_table(CLOSED).map_err(failed("write"))?;
@@ -261,7 +261,7 @@ fn reopen(write: &WriteTransaction, it: &Checkpoint) -> Result<(), StoreError> {
 }
 
 /// Updates the stored digests for evicted and reloaded contacts.
-fn add_taken_out(write: &WriteTransaction, it: &Checkpoint, applied: &Applied) -> Result<(), StoreError> {
+fn add_taken_out(write: &WriteTransaction, it: &Checkpoint, applied: &Applied) -> Result<(), DatabaseError> {
     if it.closed.is_empty() && it.orphans.is_empty() && it.recalled.is_empty() {
         return Ok(());
     }

@@ -15,10 +15,11 @@ use trunkline_reporting::{STORE_FILE, summary_of_file};
 use trunkline_reporting_api::v1::report_store_service_client::ReportStoreServiceClient;
 use trunkline_reporting_api::v1::{GetReportRequest, ListContactsRequest, RebuildReportStoreRequest};
 use trunkline_runtime::grpc;
-use trunkline_runtime_host::store_admin::{StoreSummary, fetch_summary};
-use trunkline_runtime_log::archive::{Archive, Folder, Mirror};
+use trunkline_runtime_host::database::admin::{DatabaseSummary, fetch_summary};
+use trunkline_runtime_log::archive::{Archive, Mirror};
 use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::{ReadFrom, SharedLog, WholeLog};
+use trunkline_runtime_places::Folder;
 
 use crate::support::*;
 
@@ -153,9 +154,9 @@ async fn records<F: WireFact>(log: &SharedLog) -> Vec<(Cell, Delivered<F>)> {
 }
 
 /// Each figure that differs from the logs, with its sum in the store and there.
-async fn differences(log: &SharedLog, stored: &StoreSummary) -> Vec<(String, u64, u64)> {
+async fn differences(log: &SharedLog, stored: &DatabaseSummary) -> Vec<(String, u64, u64)> {
     let history = History { contacts: records(log).await, agents: records(log).await, ..History::default() };
-    let mut logged = StoreSummary::default();
+    let mut logged = DatabaseSummary::default();
     recount::reports(&history, &stored.read, |company, at, sums| logged.add(company, at, sums));
     stored.differences(&logged).into_iter().flat_map(|it| it.figures).collect()
 }

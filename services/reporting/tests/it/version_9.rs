@@ -10,7 +10,7 @@ use trunkline_reporting::STORE_FILE;
 use trunkline_reporting_api::v1::{
     GetContactRequest, GetLiveBoardRequest, GetReportRequest, ListTimesheetsRequest,
 };
-use trunkline_runtime_host::store::rebuild_path;
+use trunkline_runtime_host::database::rebuild_path;
 
 use crate::rebuild::{META, change, number_of, replaced, stored_count, version};
 use crate::support::*;

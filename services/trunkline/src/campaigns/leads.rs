@@ -15,7 +15,7 @@ use trunkline_dialler_api::v1::{
 };
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::OwnerChannel;
+use trunkline_runtime_host::owner_client::OwnerChannel;
 
 use crate::billing::invoice::LoginName;
 use crate::endpoints::{DATA_DIR, Target};

@@ -14,7 +14,7 @@ use trunkline_model::facts::calendar::day_start;
 use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::OwnerChannel;
+use trunkline_runtime_host::owner_client::OwnerChannel;
 
 use super::leads::refused;
 use crate::billing::invoice::LoginName;

@@ -12,9 +12,10 @@ use tonic::service::interceptor::InterceptedService;
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_directory_document::{Document, PlacedProblem};
+use trunkline_runtime::command::author;
 use trunkline_runtime::grpc;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::OwnerChannel;
+use trunkline_runtime_host::owner_client::OwnerChannel;
 
 use crate::config::check::{SoundArgs, place, read, unheard};
 use crate::endpoints::{Addresses, DATA_DIR, Target};
@@ -101,12 +102,6 @@ pub(crate) async fn run(mut args: ApplyArgs) -> Result<(), Failure> {
         None if args.restore.is_some() => restore::run(&cluster, &args, effective_at_ms).await,
         None => cluster.withdraw(&args).await,
     }
-}
-
-/// The author of a change: the named one, or else the login name.
-pub(crate) fn author(named: Option<&String>) -> String {
-    let login = || ["USER", "LOGNAME"].iter().find_map(|name| std::env::var(name).ok());
-    named.cloned().or_else(login).unwrap_or_else(|| "unknown".to_owned())
 }
 
 impl Cluster {

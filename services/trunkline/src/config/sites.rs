@@ -12,11 +12,11 @@ use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::traffic_service_client::TrafficServiceClient;
 use trunkline_media::describe_node;
 use trunkline_media_api::v1::DescribeNodeResponse;
+use trunkline_runtime::command::author;
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::OwnerChannel;
+use trunkline_runtime_host::owner_client::OwnerChannel;
 
-use crate::config::apply::author;
 use crate::endpoints::Target;
 use crate::key::Key;
 use crate::live::span;

@@ -14,7 +14,7 @@ use trunkline_model::vocabulary::{Cell, LogName, Millis, Position, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_proto::prose::prose;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 

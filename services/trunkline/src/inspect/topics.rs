@@ -13,7 +13,6 @@ use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings, log_setting
 use trunkline_runtime_log::{EmbeddedLog, KafkaLog, KafkaOpenError, OpenError, SharedLog, whole};
 
 use crate::endpoints::DATA_DIR;
-use crate::history::open_to_read;
 use crate::{Failure, logs, table};
 
 /// How long a running process may take to add cells to its embedded log.
@@ -98,7 +97,7 @@ async fn embedded(args: &TopicsArgs, section: &LogSettings) -> Result<(), Failur
     if let Action::Create { cells } = args.action {
         create_embedded(&args.data, section, cells.is_some()).await?;
     }
-    let log = open_to_read(section, &args.data).await?;
+    let log = section.open_to_read(&args.data).await?;
     ends(&log, None, &[], args.json).await
 }
 
@@ -167,7 +166,7 @@ async fn kafka(args: &TopicsArgs, mut section: LogSettings) -> Result<(), Failur
             Err(Failure::world(format!("the log cannot be opened on these topics: {first}")))
         }
         None => {
-            let log = open_to_read(&section, &args.data).await?;
+            let log = section.open_to_read(&args.data).await?;
             ends(&log, Some(&section.cluster), &findings, args.json).await
         }
     }

@@ -5,7 +5,7 @@ use trunkline_invariants::{INVARIANTS, RecoveryCut};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime_log::history::{Recovery, recoveries};
 
-use crate::stores::compare;
+use crate::databases::compare;
 use crate::{Failure, history, table};
 
 #[derive(Args)]

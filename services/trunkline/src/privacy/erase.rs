@@ -16,7 +16,7 @@ use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_api::v1::privacy_service_client::PrivacyServiceClient;
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::OwnerChannel;
+use trunkline_runtime_host::owner_client::OwnerChannel;
 
 use crate::billing::invoice::LoginName;
 use crate::endpoints::{DATA_DIR, Target};

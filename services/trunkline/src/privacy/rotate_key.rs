@@ -1,7 +1,7 @@
 //! `trunkline rotate-key`: puts the key store under another master key, and gives the company keys new versions.
 
 use clap::Args;
-use trunkline_runtime_host::key_store::KeyStoreError;
+use trunkline_runtime_keys::KeyStoreError;
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, log_settings};
 
 use crate::{Failure, history};
@@ -22,7 +22,7 @@ pub(crate) async fn run(args: RotateKeyArgs) -> Result<(), Failure> {
     let embedded = section.kind == LogKind::Embedded && data.join(LOG_DIR).is_dir();
     // Over an empty place the command would succeed, and the old master key would be thrown away.
     let keys = if embedded || section.kind == LogKind::Kafka {
-        let (log, cluster) = (args.source.open().await?, history::cluster_of(&section, data).await?);
+        let (log, cluster) = (args.source.open().await?, section.cluster_of_log(data).await?);
         history::checked_keys(&config, embedded.then_some(data.as_path()), &log, &cluster).await?
     } else {
         args.source.keys()?

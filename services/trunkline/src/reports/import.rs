@@ -15,7 +15,7 @@ use trunkline_replay::cdr::{self, Call};
 use trunkline_replay::import::{Definitions, Import, ImportedCalls, Session};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::key_store::{KeyStore, KeyStoreError};
+use trunkline_runtime_keys::{KeyStore, KeyStoreError};
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::settings::{LogKind, log_settings};
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};

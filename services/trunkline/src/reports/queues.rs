@@ -17,8 +17,8 @@ use trunkline_routing_api::v1 as api;
 use trunkline_routing_api::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::queues::QueueClient;
-use trunkline_runtime_host::owners::select_cell;
+use trunkline_runtime_host::owner_client::queues::QueueClient;
+use trunkline_runtime_host::owner_client::select_cell;
 
 use self::board::Board;
 use crate::endpoints::{DATA_DIR, Target};

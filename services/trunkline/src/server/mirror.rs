@@ -9,7 +9,8 @@ use trunkline_routing::RecoveredRouter;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::snapshots::{DirectoryRecords, mirror as mirror_snapshot};
 use trunkline_runtime_log::SharedLog;
-use trunkline_runtime_log::archive::{Mirror, PlaceError, round_pause};
+use trunkline_runtime_log::archive::{Mirror, round_pause};
+use trunkline_runtime_places::PlaceError;
 
 use crate::settings::Service;
 

@@ -21,16 +21,15 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::{Drain, Shutdown};
 use trunkline_runtime::telemetry::{self, Telemetry};
 use trunkline_runtime::tls::expiry;
-use trunkline_runtime_host::key_store::{KeyStore, SealedLog};
 use trunkline_runtime_host::lease::Standalone;
 use trunkline_runtime_host::platform::{self, Endpoints, Platform};
-use trunkline_runtime_host::store_identity::{StoreKind, Stores};
+use trunkline_runtime_keys::{KeyStore, SealedLog};
 use trunkline_runtime_log::archive::{Archive, Archiver, Mirror};
 use trunkline_runtime_log::settings::LogKind;
 use trunkline_runtime_log::{MeteredLog, SharedLog, WholeLog};
+use trunkline_runtime_stores::{StoreKind, Stores};
 
 use crate::endpoints::Addresses;
-use crate::recovery::age;
 use crate::server::disk::Disk;
 use crate::server::{archive, mirror, stores, voter};
 use crate::settings::{Config, EndpointsSection, Service, identify};
@@ -156,7 +155,7 @@ pub(crate) async fn run(
         log = Box::pin(opened) => log?,
     };
     let goes_on = services.iter().all(|service| service.goes_on_without_log());
-    ops_stage.spawn_endless("log", log.clone().watch(log_health, goes_on));
+    ops_stage.spawn_endless("log", logs::watch(log.clone(), log_health, goes_on));
 
     let endpoints = Endpoints {
         keyless: config.process.keyless().map_err(Failure::usage)?,
@@ -244,7 +243,10 @@ pub(crate) async fn run(
         }
         if *service == Service::Directory {
             let (backup, clock) = (config.backup.clone(), platform.clock.clone());
-            stage.spawn("backup metrics", age::export(backup, telemetry.clone(), clock, stage.clone()));
+            stage.spawn(
+                "backup metrics",
+                trunkline_backup::export_ages(backup, telemetry.clone(), clock, stage.clone()),
+            );
         }
         if *service == Service::Directory
             && let Some(archive) = own_archive.clone()

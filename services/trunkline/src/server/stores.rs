@@ -3,17 +3,17 @@
 use std::time::Duration;
 
 use tonic::Request;
+use trunkline_backup::BackupConfig;
 use trunkline_directory_api::v1::store_identity_service_client::StoreIdentityServiceClient;
 use trunkline_directory_api::v1::{KeyFingerprint, RecordStoreRequest};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owners::{self, Owners};
+use trunkline_runtime_host::owner_client::{self, OwnerClient};
 use trunkline_runtime_host::platform::Endpoints;
-use trunkline_runtime_host::store_identity::{Recorder, StoreKind, StoreRecord, Stores};
 use trunkline_runtime_log::archive::{Archive, Journal};
+use trunkline_runtime_stores::{Recorder, StoreKind, StoreRecord, Stores};
 
-use crate::recovery::config::BackupConfig;
 use crate::settings::Service;
 
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
@@ -21,13 +21,13 @@ const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
 /// Asks directory, the only service that may write its log.
 pub(crate) fn recorder(endpoints: &Endpoints, mint: &IdGenerator) -> Recorder {
     let agent_state = AgentStateClient::new(&endpoints.agent_state, mint.clone());
-    let configured = owners::addresses(&endpoints.directory);
+    let configured = owner_client::addresses(&endpoints.directory);
     let directory =
-        Owners::new(Identity::Directory, "directory", configured, Some(agent_state), REQUEST_TIME_MAX);
+        OwnerClient::new(Identity::Directory, "directory", configured, Some(agent_state), REQUEST_TIME_MAX);
     Box::new(move |record| Box::pin(send(directory.clone(), record)))
 }
 
-async fn send(directory: Owners, StoreRecord { marker, keys }: StoreRecord) -> Result<(), String> {
+async fn send(directory: OwnerClient, StoreRecord { marker, keys }: StoreRecord) -> Result<(), String> {
     let message = RecordStoreRequest {
         cluster: marker.cluster,
         kind: marker.kind.name().to_owned(),

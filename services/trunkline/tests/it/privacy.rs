@@ -10,8 +10,8 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime_host::platform::stored_fields;
+use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::settings::log_settings;
 use trunkline_runtime_log::{ReadFrom, Record};
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
-use trunkline_runtime_host::cell_host::testing::MemoryLog;
+use trunkline_runtime_log::MemoryLog;
 use trunkline_runtime_log::archive::Snapshots;
 use trunkline_runtime_log::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream};
 

@@ -250,7 +250,7 @@ fn a_released_file_without_checksums_gives_way_to_one_that_is_folded_from_the_lo
     world.write("other-1");
     let disk = world.dir.path().join("released");
     let released = disk.join("tally/rows-0.v1.redb");
-    let database = trunkline_runtime_host::store::open_database(&released, 1 << 20).unwrap();
+    let database = trunkline_runtime_host::database::open_database(&released, 1 << 20).unwrap();
     let (write, table) = (database.begin_write().unwrap(), redb::TableDefinition::<&str, &[u8]>::new("rows"));
     let row = saved(&("other-1".to_owned(), 1_u32));
     write.open_table(table).unwrap().insert("count/other-1", row.as_slice()).unwrap();

@@ -19,14 +19,15 @@ use trunkline_proto::convert::WireFact as _;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::cell_host::testing::MemoryLog;
 use trunkline_runtime_host::cell_host::{CellPort, Cells, HostSettings, ServiceContext};
+use trunkline_runtime_host::database::DatabaseFile;
+use trunkline_runtime_host::database::host::{DatabaseHost, DatabaseSpec};
 use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime_host::store::StoreFile;
-use trunkline_runtime_host::store_host::{StoreHost, StoreSpec};
+use trunkline_runtime_log::MemoryLog;
 use trunkline_runtime_log::Record;
-use trunkline_runtime_log::archive::{Archive, Folder};
+use trunkline_runtime_log::archive::Archive;
 use trunkline_runtime_log::history::fence;
+use trunkline_runtime_places::Folder;
 use trunkline_schemas::DESCRIPTOR;
 
 use super::log::ProcessLog;
@@ -222,7 +223,7 @@ async fn run(
 ) {
     let (shutdown, path, health) =
         (tripwire.shutdown.clone(), platform.data_dir.join(BOOK_FILE), platform.health.component("book"));
-    let spec = StoreSpec {
+    let spec = DatabaseSpec {
         path: path.clone(),
         cell: None,
         copy_name: "book".to_owned(),
@@ -231,8 +232,8 @@ async fn run(
         health: health.clone(),
         rebuild_health: health,
     };
-    let host = StoreHost::prepare::<BookSchema>(platform, &shutdown, spec).await;
-    let book = Book { file: StoreFile::open(&path).unwrap(), unstored: Arc::default(), tripwire };
+    let host = DatabaseHost::prepare::<BookSchema>(platform, &shutdown, spec).await;
+    let book = Book { file: DatabaseFile::open(&path).unwrap(), unstored: Arc::default(), tripwire };
     let settings =
         HostSettings { checkpoint_every: CHECKPOINT_EVERY, ..HostSettings::new(60_000, 1 << 20, 1) };
     let cells = Cells::new(tally, settings, &shutdown);

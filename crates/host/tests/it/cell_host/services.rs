@@ -12,11 +12,11 @@ use trunkline_model::kernel::rows::{RowsMut, read, write};
 use trunkline_model::samples::{id, record};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::health::Component;
-use trunkline_runtime_host::cell_host::testing::MemoryLog;
 use trunkline_runtime_host::cell_host::{CellPort, CellService, Records, ServiceContext, ServiceSpec, Turn};
+use trunkline_runtime_host::database::host::DatabaseService;
+use trunkline_runtime_host::database::{DatabaseError, DatabaseFile, Schema};
 use trunkline_runtime_host::sources::Input;
-use trunkline_runtime_host::store::{Schema, StoreError, StoreFile};
-use trunkline_runtime_host::store_host::StoreService;
+use trunkline_runtime_log::MemoryLog;
 use trunkline_runtime_log::{ReadFrom, SharedLog};
 
 use super::process::{Step, Tripwire};
@@ -160,7 +160,7 @@ impl Schema for BookSchema {
 /// Counts the other service's records as reporting counts contacts: in memory, until a checkpoint has added them to its store.
 #[derive(Clone)]
 pub struct Book {
-    pub file: StoreFile<BookSchema>,
+    pub file: DatabaseFile<BookSchema>,
     pub unstored: Arc<Mutex<Vec<Position>>>,
     pub tripwire: Arc<Tripwire>,
 }
@@ -183,7 +183,7 @@ impl Book {
         }
     }
 
-    fn write(&self) -> Result<(), StoreError<BookSchema>> {
+    fn write(&self) -> Result<(), DatabaseError<BookSchema>> {
         let positions = self.unstored.lock().clone();
         let Some(last) = positions.last() else { return Ok(()) };
         self.file.write(|write| {
@@ -201,12 +201,12 @@ impl Book {
     }
 }
 
-impl StoreService for Book {
+impl DatabaseService for Book {
     type Schema = BookSchema;
-    type RebuildError = StoreError<BookSchema>;
+    type RebuildError = DatabaseError<BookSchema>;
     const WHILE_UNWRITABLE: &'static str = "the test waits";
 
-    fn file(&self) -> StoreFile<BookSchema> {
+    fn file(&self) -> DatabaseFile<BookSchema> {
         self.file.clone()
     }
 
@@ -214,16 +214,16 @@ impl StoreService for Book {
         self.stored("count")
     }
 
-    async fn checkpoint(&self) -> Result<(), StoreError<BookSchema>> {
+    async fn checkpoint(&self) -> Result<(), DatabaseError<BookSchema>> {
         let book = self.clone();
         tokio::task::spawn_blocking(move || book.write()).await.unwrap()
     }
 
-    async fn rebuild(&self, _: &Path, _: &Component) -> Result<(), StoreError<BookSchema>> {
+    async fn rebuild(&self, _: &Path, _: &Component) -> Result<(), DatabaseError<BookSchema>> {
         Ok(())
     }
 
-    async fn switch(&self, _: &Path) -> Result<(), StoreError<BookSchema>> {
+    async fn switch(&self, _: &Path) -> Result<(), DatabaseError<BookSchema>> {
         panic!("the book was damaged")
     }
 }

@@ -6,10 +6,11 @@ use bytes::Bytes;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Millis, Position};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::health::Health;
-use trunkline_runtime_log::archive::{Archive, Archiver, Folder, Mirror};
+use trunkline_runtime_log::archive::{Archive, Archiver, Mirror};
 use trunkline_runtime_log::{
     EmbeddedLog, EmbeddedOptions, LogError, ReadFrom, Record, SharedLog, WholeLog, retrying,
 };
+use trunkline_runtime_places::Folder;
 
 const LOG: LogName = LogName::Contacts;
 const COUNT: u64 = 80;

@@ -11,8 +11,9 @@ use tempfile::TempDir;
 use trunkline_buckets::BucketSettings;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::archive::{Archive, ArchiveStore, Archiver, Bucket, PlaceError};
+use trunkline_runtime_log::archive::{Archive, Archiver};
 use trunkline_runtime_log::{SharedLog, WholeLog};
+use trunkline_runtime_places::{Bucket, Place, PlaceError};
 
 fn bucket(name: &str, port: u16) -> Bucket {
     let settings = BucketSettings {

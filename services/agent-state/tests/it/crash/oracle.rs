@@ -10,7 +10,7 @@ use trunkline_agent_state::store::raft_types::{LogId, Vote};
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state::store::wal::memory::Memory;
 use trunkline_agent_state::store::wal::{Wal, WalError};
-use trunkline_agent_state::store::{Store, StoreError, promises, snapshot};
+use trunkline_agent_state::store::{RaftStoreError, Store, promises, snapshot};
 use trunkline_model::kernel::Rng;
 use trunkline_runtime::error_chain;
 
@@ -219,9 +219,9 @@ impl Oracle {
         let disk = SimDisk::of(ROOT.as_ref(), &image);
         let flipped = Path::new(ROOT).join(file);
         let wal = match open(&disk, ROOT.as_ref()) {
-            Err(StoreError::Wal(WalError::Damaged { path, .. }) | StoreError::NotANodeId { path })
-                if path == flipped =>
-            {
+            Err(
+                RaftStoreError::Wal(WalError::Damaged { path, .. }) | RaftStoreError::NotANodeId { path },
+            ) if path == flipped => {
                 return Ok(true);
             }
             Err(error) => return Err(refused(error)),
@@ -241,7 +241,7 @@ impl Oracle {
     }
 }
 
-fn open(disk: &SimDisk, root: &Path) -> Result<(u64, Wal), StoreError> {
+fn open(disk: &SimDisk, root: &Path) -> Result<(u64, Wal), RaftStoreError> {
     promises(&disk.shared(), &place(root), 4_096, STRANGER)
 }
 
@@ -251,6 +251,6 @@ fn written(wal: &Wal, records: Vec<Record>, sync: bool) {
     heard.recv().unwrap().unwrap();
 }
 
-fn refused(error: StoreError) -> String {
+fn refused(error: RaftStoreError) -> String {
     format!("refused to start: {}", error_chain(&error))
 }

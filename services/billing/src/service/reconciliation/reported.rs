@@ -9,7 +9,7 @@ use trunkline_reporting_api::v1::reported_work_service_client::ReportedWorkServi
 use trunkline_reporting_api::v1::{self as api, ListReportedWorkRequest, ListReportedWorkResponse};
 use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, REQUEST_TIME_MAX};
-use trunkline_runtime_host::owners::Owners;
+use trunkline_runtime_host::owner_client::OwnerClient;
 use trunkline_work::{
     HandledTotals, ReportedAgent, ReportedContact, ReportedMonth, ReportedWork, WorkActivity, WorkSlice,
 };
@@ -24,7 +24,7 @@ pub(super) struct ReportedContacts {
 
 /// Reads up to the first contacts.
 pub(super) async fn open(
-    reporting: &Owners,
+    reporting: &OwnerClient,
     request: ListReportedWorkRequest,
 ) -> Result<(ReportedMonth, ReportedContacts), Status> {
     let mut client = ReportedWorkServiceClient::new(reporting.channel(DEADLINE_DEFAULT));

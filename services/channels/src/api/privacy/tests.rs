@@ -5,7 +5,7 @@ use trunkline_model::facts::{DirectoryFact, EmailInbox, Inbox, InboxTransport, Q
 use trunkline_model::samples;
 use trunkline_model::vocabulary::{Channel, QueuePlan};
 use trunkline_runtime_host::cell_host::testing::{TestCluster, until};
-use trunkline_runtime_log::archive::ArchiveStore;
+use trunkline_runtime_places::Place;
 
 use super::*;
 use crate::intake::IncomingMessage;
@@ -34,7 +34,7 @@ fn chat() -> Inbox {
 
 struct Centre {
     cluster: TestCluster,
-    place: Arc<dyn ArchiveStore>,
+    place: Arc<dyn Place>,
     api: ChannelsApi,
     port: Port,
 }
@@ -58,7 +58,7 @@ impl Centre {
         Box::pin(Self::start(cluster, place)).await
     }
 
-    async fn start(mut cluster: TestCluster, place: Arc<dyn ArchiveStore>) -> Self {
+    async fn start(mut cluster: TestCluster, place: Arc<dyn Place>) -> Self {
         let service =
             |platform: &_| Context::new(ChannelsConfig::default(), Some(place.clone()), platform).unwrap();
         let api = ChannelsApi(Box::pin(cluster.start(service)).await);

@@ -14,7 +14,7 @@ use trunkline_gateway_rules::{
 };
 use trunkline_model::facts::{Person, Role};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::keys::Caller;
+use trunkline_runtime_host::credentials::Caller;
 
 use super::answer::AnswerFilter;
 use super::{outside, text};

@@ -43,7 +43,7 @@ async fn a_finished_recording_is_moved_once_and_found_wherever_it_is() {
 
 #[tokio::test]
 async fn an_erasure_deletes_its_contacts_recordings_wherever_they_are_and_no_others() {
-    use trunkline_runtime_host::key_store::ErasedContact;
+    use trunkline_runtime_keys::ErasedContact;
 
     let dir = tempfile::tempdir().unwrap();
     let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();

@@ -38,12 +38,12 @@ use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
-use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime_log::archive::Folder;
+use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::{ReadFrom, SharedLog};
+use trunkline_runtime_places::Folder;
 use trunkline_schemas::DESCRIPTOR;
 use ua::Ua;
 

@@ -8,7 +8,7 @@ use trunkline_quality_api::v1::{self as api, *};
 use trunkline_quality_rules::evaluations::{self as rules, ContactPart, Evaluation, Score};
 use trunkline_quality_rules::{Decision, Rejection};
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
-use trunkline_runtime_host::owners::with_cell_count;
+use trunkline_runtime_host::owner_client::with_cell_count;
 
 use super::{COMMENT_LEN_MAX, assessment, author, open_texts, refused, views};
 use crate::api::{QualityApi, id, invalid, optional_id, text};

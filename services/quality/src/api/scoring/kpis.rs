@@ -13,7 +13,7 @@ use trunkline_quality_rules::figures::contests;
 use trunkline_quality_rules::figures::kpis::{self, KpiResult};
 use trunkline_quality_rules::{LocalMonth, evaluations};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
-use trunkline_runtime_host::owners::{selected_cell, with_cell_count};
+use trunkline_runtime_host::owner_client::{selected_cell, with_cell_count};
 
 use super::{author, refused, views};
 use crate::api::{QualityApi, id, invalid, text};

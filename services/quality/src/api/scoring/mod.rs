@@ -13,7 +13,7 @@ use trunkline_proto::convert::quality::read_assessment;
 use trunkline_quality_api::v1 as api;
 use trunkline_quality_rules::{LocalMonth, Rejection};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::owners::{not_owned, selected_cell};
+use trunkline_runtime_host::owner_client::{not_owned, selected_cell};
 
 use super::{QualityApi, id, invalid, text};
 use crate::port::Port;

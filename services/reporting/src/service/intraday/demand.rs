@@ -17,7 +17,7 @@ use trunkline_reporting_api::v1::{DemandDay, GetDemandRequest, GetDemandResponse
 use trunkline_reporting_rules::{Scope, VisitExit};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::Owners;
+use trunkline_runtime_host::owner_client::OwnerClient;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::LogError;
 use trunkline_workforce_api::v1::ListAdjustmentsRequest;
@@ -42,7 +42,7 @@ type QueueDays = Arc<BTreeMap<QueueId, DayDemand>>;
 pub(crate) struct ForecastSources {
     #[allow(clippy::type_complexity, reason = "one cache, used in one function")]
     days: Arc<Mutex<BTreeMap<(CompanyId, Timestamp), (Timestamp, QueueDays)>>>,
-    workforce: Option<Owners>,
+    workforce: Option<OwnerClient>,
 }
 
 #[tonic::async_trait]
@@ -85,7 +85,7 @@ fn malformed(why: impl ToString) -> Status {
 impl ReportingApi {
     /// Lets forecasts include the adjustments that `workforce` has.
     pub(crate) fn with_workforce(mut self, platform: &Platform) -> Self {
-        let owners = Owners::by_lease(platform, Identity::Workforce, "workforce", WORKFORCE_TIME_MAX);
+        let owners = OwnerClient::by_lease(platform, Identity::Workforce, "workforce", WORKFORCE_TIME_MAX);
         self.forecast_sources.workforce = Some(owners);
         self
     }

@@ -19,7 +19,7 @@ use trunkline_billing_api::v1::{
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::audit::AUTHOR;
-use trunkline_runtime_host::owners::OwnerChannel;
+use trunkline_runtime_host::owner_client::OwnerChannel;
 
 use crate::Failure;
 use crate::endpoints::{DATA_DIR, Target};
@@ -165,7 +165,7 @@ pub(crate) struct LoginName(pub Key);
 
 impl Interceptor for LoginName {
     fn call(&mut self, mut request: tonic::Request<()>) -> Result<tonic::Request<()>, tonic::Status> {
-        let author = crate::config::apply::author(None);
+        let author = trunkline_runtime::command::author(None);
         request.metadata_mut().insert_bin(AUTHOR, MetadataValue::from_bytes(author.as_bytes()));
         self.0.call(request)
     }

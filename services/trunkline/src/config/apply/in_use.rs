@@ -13,7 +13,7 @@ use trunkline_proto::common::v1::Channel as Medium;
 use trunkline_routing_api::v1 as routing;
 use trunkline_runtime::grpc::{channel_to, channel_with_deadline};
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::queues::QueueClient;
+use trunkline_runtime_host::owner_client::queues::QueueClient;
 
 use crate::Failure;
 use crate::endpoints::Target;

@@ -9,7 +9,7 @@ use futures::stream::BoxStream;
 use tokio::sync::watch;
 use tonic::Status;
 use trunkline_routing_api::v1 as api;
-use trunkline_runtime_host::owners::queues::QueueClient;
+use trunkline_runtime_host::owner_client::queues::QueueClient;
 
 /// The delay before a broken stream is reopened.
 const PAUSE: Duration = Duration::from_millis(500);

@@ -4,9 +4,9 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use trunkline_runtime_host::store_identity::{NamedStores, StoreKind};
 use trunkline_runtime_log::EmbeddedLog;
 use trunkline_runtime_log::settings::{LOG_DIR, log_settings};
+use trunkline_runtime_stores::{NamedStores, StoreKind};
 
 use crate::peer::Peer;
 use crate::support::cluster::{Cluster, list, text, told, trunkline};

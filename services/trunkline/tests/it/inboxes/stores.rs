@@ -4,9 +4,9 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 use trunkline_rig::http::Rest;
-use trunkline_runtime_host::store_identity::{NamedStores, StoreKind};
 use trunkline_runtime_log::EmbeddedLog;
 use trunkline_runtime_log::settings::{LOG_DIR, log_settings};
+use trunkline_runtime_stores::{NamedStores, StoreKind};
 
 use super::Centre;
 use crate::support::cluster::{Cluster, Starting, list, text, told, trunkline};

@@ -8,8 +8,9 @@ use parking_lot::{Mutex, MutexGuard};
 use super::*;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::archive::{Archive, ArchiveStore, Archiver, PlaceError};
+use trunkline_runtime_log::archive::{Archive, Archiver};
 use trunkline_runtime_log::{LogError, WholeLog, whole};
+use trunkline_runtime_places::{Place, PlaceError};
 
 #[derive(Clone, Default)]
 struct Memory(Arc<Mutex<BTreeMap<String, Bytes>>>);
@@ -25,7 +26,7 @@ impl Memory {
 }
 
 #[async_trait]
-impl ArchiveStore for Memory {
+impl Place for Memory {
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
         let files = self.files();
         Ok(files

@@ -1,0 +1,113 @@
+//! `trunkline backup` and `trunkline recover` (ADR 0063).
+//!
+//! ```text
+//! <backup>/backup.json            the cluster, and the time of the newest generation
+//! <backup>/generations/<id>.json  a good run: its recovery point and totals
+//! <backup>/catalog.json           every copy below, with its digest and the runs that saw it
+//! <backup>/<cluster>/             an archive of the logs, with its recovery point and the journal
+//! <backup>/objects/<name>/        messages and recordings
+//! <backup>/keys/                  the key store
+//! <backup>/files/                 the identity and the keys of an all-in-one process
+//! <backup>/versions/              later contents of files in those three
+//! <backup>/verified.json          the last check that passed
+//! <backup>/locks/                 the command that works on it
+//! ```
+
+mod age;
+mod backup;
+mod catalog;
+mod config;
+mod erasures;
+mod generations;
+mod identity;
+mod inventory;
+mod lock;
+mod losses;
+mod masking;
+mod numbers;
+mod places;
+mod recover;
+mod restore;
+mod store_restore;
+mod stores;
+#[cfg(test)]
+mod tests;
+mod verify;
+
+use std::path::PathBuf;
+
+use clap::Args;
+use trunkline_runtime::command::{DATA_DIR, Failure};
+use trunkline_runtime::config::{ConfigError, Settings};
+use trunkline_runtime_log::archive::{Archive, Journal, JournalError};
+use trunkline_runtime_log::settings::{LogSettings, settings};
+use trunkline_runtime_log::{LogError, SharedLog};
+use trunkline_runtime_places::PlaceError;
+
+pub use self::age::export as export_ages;
+pub use self::backup::{BackupArgs, run as backup};
+pub use self::config::BackupConfig;
+use self::places::ArchivePlaces;
+pub use self::recover::{RecoverArgs, run as recover};
+
+/// The settings of the cluster.
+#[derive(Args)]
+struct ClusterArgs {
+    /// A data directory that holds an embedded log, or whose `trunkline.toml` says where the logs are.
+    #[arg(long, default_value = DATA_DIR, env = "TRUNKLINE_DATA_DIR")]
+    data: PathBuf,
+    /// A TOML file with the settings of the cluster.
+    #[arg(long)]
+    config: Option<PathBuf>,
+    /// A setting, such as `log.archive=file:///srv/archive`; may be repeated.
+    #[arg(long = "set", value_name = "SECTION.KEY=VALUE")]
+    settings: Vec<String>,
+}
+
+impl ClusterArgs {
+    /// The sections that every command here needs, and the others.
+    fn read(&self) -> Result<(ClusterSettings, Settings), Failure> {
+        let flags = self.settings.iter().map(String::as_str);
+        let mut settings =
+            settings(&self.data, self.config.as_deref()).and_then(|it| it.flags(flags)).map_err(usage)?;
+        let log = settings.section("log", LogSettings::check).map_err(usage)?;
+        let backup = settings.section("backup", BackupConfig::check).map_err(usage)?;
+        Ok((ClusterSettings { log, backup }, settings))
+    }
+}
+
+/// Where the logs and the backups are.
+#[derive(Default)]
+struct ClusterSettings {
+    log: LogSettings,
+    backup: BackupConfig,
+}
+
+impl ClusterSettings {
+    async fn places(&self, whole: &SharedLog, cluster: &str) -> Result<ArchivePlaces, Failure> {
+        let journal = self.backup.place().map_err(Failure::usage)?;
+        Box::pin(ArchivePlaces::read(&self.log, journal, whole, cluster)).await
+    }
+
+    /// The journal that the cluster writes, and then the archive's, which it wrote before `backup.place` was set.
+    fn journals(&self, cluster: &str) -> Result<Vec<Journal>, Failure> {
+        let backups = self.backup.place().map_err(Failure::usage)?.map(|place| Archive::new(place, cluster));
+        Ok(backups.iter().chain(&self.log.archive(cluster)).map(Archive::journal).collect())
+    }
+}
+
+fn usage(error: ConfigError) -> Failure {
+    Failure::usage(error.to_string())
+}
+
+fn failed(error: LogError) -> Failure {
+    Failure::world(error.to_string())
+}
+
+fn failed_at(what: &str) -> impl Fn(PlaceError) -> Failure + '_ {
+    move |error| Failure::world(format!("{what}: {error}"))
+}
+
+fn journal_failed(error: JournalError) -> Failure {
+    Failure::world(error.to_string())
+}

@@ -1,0 +1,75 @@
+//! What `trunkline backup verify` and `trunkline recover` need of the rest of the program.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::Duration;
+
+use trunkline_agent_state::{LOG_MISMATCH, VOTERS_MISMATCH};
+use trunkline_agent_state_api::v1::ListLeasesRequest;
+use trunkline_invariants::{INVARIANTS, RecoveryCut};
+use trunkline_model::vocabulary::{Cell, LogName};
+use trunkline_runtime::grpc::reason_of;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::history::recoveries;
+
+use crate::key::KeyArgs;
+use crate::voters::VoterArgs;
+use crate::{Failure, history};
+
+/// How long and how often the voters are asked whether they serve: an election may be under way.
+const ASK_TIME_MAX: Duration = Duration::from_secs(2);
+const ASK_COUNT: usize = 3;
+
+/// What the voters say, as a line of the report, and whether it means that the log has lost records.
+pub(crate) async fn ask_voters(data: &Path, config: Option<&Path>) -> Result<(String, bool), Failure> {
+    let voters = VoterArgs {
+        data: data.to_owned(),
+        config: config.map(Path::to_owned),
+        voters: Vec::new(),
+        key: KeyArgs::default(),
+    };
+    // A stopped all-in-one process leaves no address.
+    let Ok(voters) = voters.read() else { return Ok(("no voter is known".to_owned(), false)) };
+    let client = voters.client(ASK_TIME_MAX);
+    // A question may end at a follower, which does not say why its leader refuses.
+    for _ in 0..ASK_COUNT {
+        let Err(status) = client.list_leases(ListLeasesRequest { stale_ok: false }).await else {
+            return Err(Failure::world(
+                "the voters serve this log, so there is nothing to recover; to replace the log or the archive, stop all processes first",
+            ));
+        };
+        if let Some(reason @ (LOG_MISMATCH | VOTERS_MISMATCH)) = reason_of(&status) {
+            return Ok((
+                status.message().split(';').next().unwrap_or_default().to_owned(),
+                reason == LOG_MISMATCH,
+            ));
+        }
+    }
+    Ok(("no leader of the voters answers".to_owned(), false))
+}
+
+/// The backup of a running cluster ends in the middle of contacts, which explains what it would explain after a restore.
+pub(crate) async fn check_invariants(log: &SharedLog) -> Result<(), Failure> {
+    let history = history::read(log).await?;
+    let partitions =
+        LogName::ALL.into_iter().flat_map(|name| (0..log.cell_count()).map(move |cell| (name, Cell(cell))));
+    let end = RecoveryCut {
+        kept_counts: partitions.map(|it| (it, u64::MAX)).collect(),
+        skipped_numbers: BTreeMap::new(),
+    };
+    let earlier = recoveries(log).await.map_err(|error| Failure::world(error.to_string()))?;
+    let cuts = earlier.iter().map(|it| crate::inspect::verify::cut(it, log.cell_count())).chain([end]);
+    let explained: Vec<_> = cuts.map(|it| it.explained(&history)).collect();
+    let found = INVARIANTS.iter().flat_map(|it| (it.check)(&history));
+    let violations: Vec<_> =
+        found.filter(|violation| !explained.iter().any(|it| it.covers(violation))).collect();
+    violations.iter().for_each(|violation| println!("{violation}"));
+    if !violations.is_empty() {
+        let count = violations.len();
+        return Err(Failure::world(format!(
+            "the logs of the backup have {count} violation(s) of the promises"
+        )));
+    }
+    println!("checked: {} invariants", INVARIANTS.len());
+    Ok(())
+}
