@@ -123,7 +123,7 @@ can_mount() { unshare "$@" mount -t tmpfs tmpfs "$results" 2>/dev/null; }
 # Debian has no package of Mailpit, so it comes from the PATH or from conda-forge. The continuous build never skips its tests.
 has_mailpit() { [[ -n ${CI:-} ]] || command -v mailpit >/dev/null || command -v micromamba >/dev/null; }
 
-# Debian has no package of whisper.cpp or Vault either.
+# Debian has no package of whisper.cpp, Vault or MinIO either.
 has_micromamba() { command -v micromamba >/dev/null; }
 
 # Whether the need that a test names is met. The step installs and starts everything that is not listed here.
@@ -132,7 +132,7 @@ met() {
     'needs the outside data'*) [[ -d $TRUNKLINE_DATA ]] ;;
     'needs --long'*) runs long ;;
     'needs TRUNKLINE_INBOX_PEERS') has_mailpit ;;
-    'needs TRUNKLINE_WHISPER' | 'needs TRUNKLINE_VAULT') has_micromamba ;;
+    'needs TRUNKLINE_WHISPER' | 'needs TRUNKLINE_VAULT' | 'needs TRUNKLINE_MINIO') has_micromamba ;;
     'needs a mount namespace') can_mount -m || can_mount -r -m ;;
     *) [[ $1 == needs* ]] ;;
     esac
@@ -158,7 +158,8 @@ lint_scripts() {
     local linters
     linters=$(target)/python-linters
     shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready \
-        crates/connectors/tests/peers/ready crates/keys/tests/peers/ready services/quality/tests/peers/ready || return
+        crates/connectors/tests/peers/ready crates/keys/tests/peers/ready crates/places/tests/peers/ready \
+        services/quality/tests/peers/ready || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
     "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
     "$linters/bin/ruff" check --no-cache chaos/rounds/peers services/quality/tests/peers || return
@@ -209,7 +210,8 @@ start_peers() {
     if has_micromamba; then
         TRUNKLINE_WHISPER=$(services/quality/tests/peers/ready) || stop "no speech-to-text server for the test of transcripts"
         TRUNKLINE_VAULT=$(crates/keys/tests/peers/ready) || stop "no Vault for the test of the transit engine"
-        export TRUNKLINE_WHISPER TRUNKLINE_VAULT
+        TRUNKLINE_MINIO=$(crates/places/tests/peers/ready) || stop "no MinIO for the tests of buckets"
+        export TRUNKLINE_WHISPER TRUNKLINE_VAULT TRUNKLINE_MINIO
     fi
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"
     export TRUNKLINE_PEERS TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA

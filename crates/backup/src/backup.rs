@@ -11,7 +11,7 @@ use trunkline_runtime::command::Failure;
 use trunkline_runtime::table;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::archive::{Archiver, RecoveryPoint};
-use trunkline_runtime_places::Folder;
+use trunkline_runtime_places::{Deletion, folder};
 use trunkline_runtime_stores::StoreKind;
 
 use super::catalog::Catalog;
@@ -89,6 +89,7 @@ pub async fn run(
     }
     let places = settings.places(&log, &cluster).await?;
     places.check(StoreKind::Journal).await?;
+    backup.place.check_writes().await.map_err(failed_at(&backup.name))?;
     let lock = BackupLock::take(&backup).await?;
     let run = BackupRun { backup, settings, log, cluster, stores, given_up: args.accept_loss };
     let made = Box::pin(run.make(&lock)).await;
@@ -309,7 +310,7 @@ impl BackupRun {
         let (Some(data), Some(key_file)) = (&self.stores.data, store.key_file()) else { return Ok(()) };
         let files = BTreeMap::from([FILES[0], key_file].map(|name| (name.to_owned(), String::new())));
         catalog
-            .copy(&self.backup, (FILES_FOLDER, &Folder::new(data)), files)
+            .copy(&self.backup, (FILES_FOLDER, &*folder(data, Deletion::Optional)), files)
             .await
             .map_err(failed_at(key_file))?;
         Ok(())

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 use trunkline_runtime::config::Secret;
+use trunkline_runtime_places::Deletion;
 use trunkline_runtime_places::Place;
 use trunkline_runtime_places::{BucketKey, place};
 
@@ -44,14 +45,18 @@ impl BackupConfig {
         self.place().map(drop)
     }
 
-    /// The folder or bucket that `place` names; `None` when it is empty.
+    /// The folder or bucket that `place` names, for the journal, which has nothing to erase; `None` when it is empty.
     pub fn place(&self) -> Result<Option<Arc<dyn Place>>, String> {
+        self.place_with(Deletion::Optional)
+    }
+
+    pub(crate) fn place_with(&self, deletion: Deletion) -> Result<Option<Arc<dyn Place>>, String> {
         let key = BucketKey {
             endpoint: &self.s3_endpoint,
             region: if self.s3_region.is_empty() { "us-east-1" } else { &self.s3_region },
             access_key_id: &self.s3_access_key_id,
             secret_access_key: &self.s3_secret_access_key,
         };
-        place(&self.place, key).map_err(|reason| format!("place: {reason}"))
+        place(&self.place, key, deletion).map_err(|reason| format!("place: {reason}"))
     }
 }

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use trunkline_runtime::command::Failure;
 use trunkline_runtime_log::archive::{Archive, RecoveryPoint, checksum};
 use trunkline_runtime_log::settings::LogSettings;
+use trunkline_runtime_places::Deletion;
 use trunkline_runtime_places::place;
 use trunkline_runtime_places::{Place, PlaceError};
 
@@ -79,7 +80,10 @@ pub(super) struct Backup {
 impl Backup {
     /// The one in `backup.place`.
     pub(super) fn configured(config: &BackupConfig) -> Result<Option<Self>, Failure> {
-        Ok(config.place().map_err(Failure::usage)?.map(|place| Self { name: config.place.clone(), place }))
+        Ok(config
+            .place_with(Deletion::Required)
+            .map_err(Failure::usage)?
+            .map(|place| Self { name: config.place.clone(), place }))
     }
 
     /// The one that a flag names, or else the configured one. Another bucket is reached as the archive's is.
@@ -95,7 +99,7 @@ impl Backup {
                     true => name.to_owned(),
                     false => format!("file://{}", std::path::absolute(Path::new(name))?.display()),
                 };
-                let place = place(&url, log.bucket_key()).map_err(Failure::usage)?;
+                let place = place(&url, log.bucket_key(), Deletion::Required).map_err(Failure::usage)?;
                 place.map(|place| Self { name: name.to_owned(), place })
             }
         };

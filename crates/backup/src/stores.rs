@@ -19,7 +19,7 @@ use trunkline_runtime::config::Settings;
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime_keys::{KeyStore, KeyStoreConfig, KeyStoreError};
 use trunkline_runtime_log::settings::LogKind;
-use trunkline_runtime_places::{Folder, Place};
+use trunkline_runtime_places::{Deletion, Place};
 use trunkline_runtime_stores::{COMPANIES, MARKER};
 
 use super::catalog::{COPY_COUNT, Catalog, FileCopy};
@@ -265,7 +265,7 @@ impl Stores {
                 Some(place) => Some(Store { name, place, local: None }),
                 None => data.as_ref().map(|data| data.join(default)).map(|dir| Store {
                     name,
-                    place: Arc::new(Folder::new(&dir)),
+                    place: trunkline_runtime_places::folder(&dir, Deletion::Required),
                     local: Some(dir),
                 }),
             });

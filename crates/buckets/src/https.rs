@@ -11,7 +11,10 @@ use object_store::client::{
 };
 use trunkline_https as https;
 
-/// Makes clients that end each request after this time.
+/// The slowest upload that is waited for, in bytes a second. The client does not see how far one has come.
+const UPLOAD_RATE_MIN: u64 = 64 << 10;
+
+/// Makes clients that end a request when the service has been silent for this time.
 #[derive(Debug)]
 pub(super) struct Connector(pub Duration);
 
@@ -36,8 +39,9 @@ impl HttpService for Adapter {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
         let (head, body) = request.into_parts();
         let request = http::Request::from_parts(head, body.collect().await?.to_bytes());
+        let begun_within = self.1 + Duration::from_secs(request.body().len() as u64 / UPLOAD_RATE_MIN);
         // `object_store` uses the error kind to decide whether to retry.
-        match self.0.send(request, self.1, usize::MAX).await {
+        match self.0.transfer(request, begun_within, self.1).await {
             Ok(response) => Ok(response.map(Into::into)),
             Err(https::HttpError::Request(error)) => {
                 let kind = if error.is_connect() { HttpErrorKind::Connect } else { HttpErrorKind::Request };

@@ -7,14 +7,12 @@ mod tests;
 use std::time::Duration;
 
 use object_store::RetryConfig;
-use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey};
+use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey, Checksum};
 
 use self::https::Connector;
 
-/// How long a request is retried before it counts as failed.
-const REPEAT_TIME_MAX: Duration = Duration::from_secs(30);
-/// Timeout of one request with its file part, from the DNS lookup to the last byte of the response.
-const REQUEST_TIME_MAX: Duration = Duration::from_secs(120);
+/// How long a service may be silent in a request. A failed request is repeated for twice as long.
+pub const SILENCE_MAX: Duration = Duration::from_secs(30);
 
 /// The pairs of variables with which Kubernetes gives a pod a role: a web identity (IRSA), and EKS Pod Identity.
 const ROLE_VARIABLES: [[(&str, AmazonS3ConfigKey); 2]; 2] = [
@@ -58,13 +56,25 @@ pub enum SettingsError {
 /// # Errors
 /// When a setting is missing or wrong. Without a key or a role the library would ask the instance metadata service.
 pub fn connect(settings: BucketSettings<'_>) -> Result<AmazonS3, SettingsError> {
-    connect_in(settings, |name| std::env::var(name).ok(), REQUEST_TIME_MAX)
+    connect_with(settings, ClientOptions { silence_max: SILENCE_MAX, checksum: None })
+}
+
+#[derive(Clone, Copy)]
+pub struct ClientOptions {
+    pub silence_max: Duration,
+    /// Sent with each upload. A bucket with Object Lock needs one, and some services refuse it.
+    pub checksum: Option<Checksum>,
+}
+
+/// As [`connect`].
+pub fn connect_with(settings: BucketSettings<'_>, options: ClientOptions) -> Result<AmazonS3, SettingsError> {
+    connect_in(settings, |name| std::env::var(name).ok(), options)
 }
 
 fn connect_in(
     settings: BucketSettings<'_>,
     variable: impl Fn(&str) -> Option<String>,
-    request_time_max: Duration,
+    ClientOptions { silence_max, checksum }: ClientOptions,
 ) -> Result<AmazonS3, SettingsError> {
     let BucketSettings { name, endpoint, region, access_key_id, secret_access_key, .. } = settings;
     if name.is_empty() {
@@ -86,17 +96,20 @@ fn connect_in(
     if !(endpoint.is_empty() || endpoint.starts_with("https://") || endpoint.starts_with("http://")) {
         return Err(SettingsError::Setting("the endpoint begins with https:// or http://"));
     }
-    let retry = RetryConfig { max_retries: 3, retry_timeout: REPEAT_TIME_MAX, ..RetryConfig::default() };
+    let retry = RetryConfig { retry_timeout: 2 * silence_max, ..RetryConfig::default() };
     let mut builder = builder
         .with_bucket_name(name)
         .with_region(region)
         // Google Cloud Storage does not implement `POST ?delete`.
         .with_disable_bulk_delete(true)
         .with_allow_http(endpoint.starts_with("http://"))
-        .with_http_connector(Connector(request_time_max))
+        .with_http_connector(Connector(silence_max))
         .with_retry(retry);
     if !endpoint.is_empty() {
         builder = builder.with_endpoint(endpoint);
+    }
+    if let Some(checksum) = checksum {
+        builder = builder.with_checksum_algorithm(checksum);
     }
     builder
         .build()

@@ -18,6 +18,10 @@ fn settings<'a>(endpoint: &'a str, key: &'a str) -> BucketSettings<'a> {
     }
 }
 
+fn options(silence_max: Duration) -> ClientOptions {
+    ClientOptions { silence_max, checksum: None }
+}
+
 fn listen() -> (TcpListener, String) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("http://{}", listener.local_addr().unwrap());
@@ -27,15 +31,16 @@ fn listen() -> (TcpListener, String) {
 #[tokio::test]
 async fn a_request_to_a_silent_service_fails() {
     let (_silent, endpoint) = listen();
-    let bucket = connect_in(settings(&endpoint, "key"), |_| None, Duration::from_millis(50)).unwrap();
-    let failed = tokio::time::timeout(REPEAT_TIME_MAX, bucket.get(&"a".into())).await.unwrap();
+    let bucket =
+        connect_in(settings(&endpoint, "key"), |_| None, options(Duration::from_millis(50))).unwrap();
+    let failed = tokio::time::timeout(SILENCE_MAX, bucket.get(&"a".into())).await.unwrap();
     assert!(matches!(failed, Err(object_store::Error::Generic { .. })), "{failed:?}");
 }
 
 #[tokio::test]
 async fn without_a_key_the_role_of_the_pod_signs_and_an_object_is_deleted_by_itself() {
     let (listener, endpoint) = listen();
-    assert!(connect_in(settings(&endpoint, ""), |_| None, REQUEST_TIME_MAX).is_err());
+    assert!(connect_in(settings(&endpoint, ""), |_| None, options(SILENCE_MAX)).is_err());
     let credentials = r#"{"AccessKeyId":"pod","SecretAccessKey":"s","Token":"session","Expiration":"2999-01-01T00:00:00Z"}"#;
     let server = std::thread::spawn(move || {
         [credentials, ""].map(|body| {
@@ -55,7 +60,7 @@ async fn without_a_key_the_role_of_the_pod_signs_and_an_object_is_deleted_by_its
         "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE" => Some(token.path().display().to_string()),
         _ => None,
     };
-    let bucket = connect_in(settings(&endpoint, ""), variable, REQUEST_TIME_MAX).unwrap();
+    let bucket = connect_in(settings(&endpoint, ""), variable, options(SILENCE_MAX)).unwrap();
     bucket.delete(&"a".into()).await.unwrap();
     let [asked, deleted] = server.join().unwrap();
     assert!(asked.starts_with("GET /credentials ") && asked.contains("authorization: projected"), "{asked}");

@@ -15,7 +15,7 @@ use http_body_util::{BodyExt, Full, Limited};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::connect::dns::Name;
-use hyper_util::client::legacy::{self, Client};
+use hyper_util::client::legacy::{self, Client, ResponseFuture};
 use hyper_util::rt::TokioExecutor;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
@@ -104,18 +104,45 @@ impl HttpClient {
         timeout: Duration,
         bytes_max: usize,
     ) -> Result<Response<Bytes>, HttpError> {
-        // The connector does not ask the resolver for a literal address.
-        if let Ok(ip) = request.uri().host().unwrap_or_default().trim_matches(['[', ']']).parse() {
-            (self.check)(ip).map_err(HttpError::Forbidden)?;
-        }
         let exchange = async {
-            let (head, body) = self.client.request(request.map(Full::new)).await?.into_parts();
+            let (head, body) = self.begin(request)?.await?.into_parts();
             match Limited::new(body, bytes_max).collect().await {
                 Ok(body) => Ok(Response::from_parts(head, body.to_bytes())),
                 Err(error) => Err(HttpError::Body { status: head.status, reason: error.to_string() }),
             }
         };
         tokio::time::timeout(timeout, exchange).await.unwrap_or(Err(HttpError::TimedOut))
+    }
+
+    /// As [`HttpClient::send`], for files of any size from a server that the operator named.
+    ///
+    /// # Errors
+    /// When the response does not begin within `begun_within`, or its body then stops for `silence_max`.
+    pub async fn transfer(
+        &self,
+        request: Request<Bytes>,
+        begun_within: Duration,
+        silence_max: Duration,
+    ) -> Result<Response<Bytes>, HttpError> {
+        let begun = tokio::time::timeout(begun_within, self.begin(request)?).await;
+        let ((head, mut body), mut content) =
+            (begun.map_err(|_| HttpError::TimedOut)??.into_parts(), Vec::new());
+        while let Some(frame) =
+            tokio::time::timeout(silence_max, body.frame()).await.map_err(|_| HttpError::TimedOut)?
+        {
+            let frame =
+                frame.map_err(|error| HttpError::Body { status: head.status, reason: error.to_string() })?;
+            content.extend_from_slice(&frame.into_data().unwrap_or_default());
+        }
+        Ok(Response::from_parts(head, content.into()))
+    }
+
+    fn begin(&self, request: Request<Bytes>) -> Result<ResponseFuture, HttpError> {
+        // The connector does not ask the resolver for a literal address.
+        if let Ok(ip) = request.uri().host().unwrap_or_default().trim_matches(['[', ']']).parse() {
+            (self.check)(ip).map_err(HttpError::Forbidden)?;
+        }
+        Ok(self.client.request(request.map(Full::new)))
     }
 }
 

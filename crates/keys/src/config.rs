@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::Deserialize;
 use trunkline_https::HttpClient;
 use trunkline_runtime::config::Secret;
-use trunkline_runtime_places::{Folder, Place};
+use trunkline_runtime_places::{Deletion, Place};
 use trunkline_runtime_stores::{COMPANIES, StoreError, Stores};
 
 use super::cipher::{DataKey, random};
@@ -65,7 +65,7 @@ impl KeyStoreConfig {
             access_key_id: &self.s3_access_key_id,
             secret_access_key: &self.s3_secret_access_key,
         };
-        place(&self.place, key).map_err(|reason| format!("place: {reason}"))
+        place(&self.place, key, Deletion::Required).map_err(|reason| format!("place: {reason}"))
     }
 
     /// The place that the settings name. Otherwise the folder in `default_dir`, a data directory, which is made; or none.
@@ -211,7 +211,7 @@ fn is_set(path: &Path) -> bool {
 fn local_place(data_dir: &Path) -> Result<Arc<dyn Place>, KeyStoreError> {
     let folder = data_dir.join(KEYS_DIR).join(STORE_DIR);
     std::fs::create_dir_all(&folder).map_err(|error| unusable("make", &folder, &error))?;
-    Ok(Arc::new(Folder::new(folder)))
+    Ok(trunkline_runtime_places::folder(folder, Deletion::Required))
 }
 
 /// The file of the master key in a data directory. It is made only for a store that has no keys yet.

@@ -150,7 +150,7 @@ impl Inner {
     }
 
     pub(super) async fn read_erasures(&self) -> Result<(), KeyStoreError> {
-        for name in self.objects.list(ERASURES).await? {
+        for name in self.objects.list_large(ERASURES).await? {
             if self.erasures.read().by_id.contains_key(&name) {
                 continue;
             }
@@ -267,7 +267,7 @@ impl KeyStore {
 
     /// The ids of a company's named keys of one kind.
     pub async fn key_ids(&self, company_id: &CompanyId, kind: &str) -> Result<Vec<String>, KeyStoreError> {
-        let names = self.inner()?.objects.list(&KeyPath::keys_of(company_id.as_str())).await?;
+        let names = self.inner()?.objects.list_large(&KeyPath::keys_of(company_id.as_str())).await?;
         Ok(names.iter().filter_map(|it| Some(it.strip_prefix(kind)?.strip_prefix('.')?.to_owned())).collect())
     }
 
@@ -333,7 +333,7 @@ impl KeyStore {
         let mut names: Vec<String> =
             threads.chain(erasure.customers.iter().map(|id| format!("customers.{id}"))).collect();
         if erasure.everyone {
-            names = inner.objects.list(&KeyPath::keys_of(company)).await?;
+            names = inner.objects.list_large(&KeyPath::keys_of(company)).await?;
         }
         for name in names {
             let path = format!("{}/{name}", KeyPath::keys_of(company));

@@ -411,3 +411,61 @@ fn the_form_of_markers_and_records_is_pinned() {
     let json = r#"{"marker":{"cluster":"cls_a","kind":"keys","store_id":"02","replaces":"01"},"keys":{"cmp_a":"ff"}}"#;
     assert_eq!(serde_json::to_string(&serde_json::from_str::<StoreRecord>(json).unwrap()).unwrap(), json);
 }
+
+/// A folder whose probe has the verdict that the test sets.
+struct Judged(Folder, Arc<parking_lot::Mutex<Result<(), PlaceError>>>);
+
+#[tonic::async_trait]
+impl Place for Judged {
+    async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
+        self.0.list(folder).await
+    }
+
+    async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {
+        self.0.get(path).await
+    }
+
+    async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError> {
+        self.0.put_new(path, content).await
+    }
+
+    async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError> {
+        self.0.replace(path, content).await
+    }
+
+    async fn remove(&self, path: &str) -> Result<(), PlaceError> {
+        self.0.remove(path).await
+    }
+
+    async fn check_writes(&self) -> Result<(), PlaceError> {
+        self.1.lock().clone()
+    }
+}
+
+#[tokio::test]
+async fn a_store_that_takes_no_write_raises_the_alarm_until_it_does() {
+    let (world, health) = (World::new(), Health::new());
+    let verdict = Arc::new(parking_lot::Mutex::new(Err(PlaceError::Failed {
+        action: "write",
+        reason: "read-only".to_owned(),
+    })));
+    let place = Arc::new(Judged(Folder::new(world.path("store")), verdict.clone()));
+    world.process(&health).open(StoreKind::Messages, place, Vec::new());
+    let says = |words| health.remarks().iter().any(|(_, it)| it.contains(words));
+    until("the remark", async || says("messages cannot be changed: could not write it: read-only")).await;
+    *verdict.lock() = Err(PlaceError::Refused("it overwrites"));
+    until("the refusal", async || says("messages is refused: it overwrites")).await;
+    assert!(health.ready());
+    *verdict.lock() = Ok(());
+    until("the end of the alarm", async || health.remarks().is_empty()).await;
+}
+
+#[tokio::test]
+async fn a_start_deletes_the_partial_files_of_a_killed_process() {
+    let world = World::new();
+    world.earlier_release().await;
+    let partial = world.path("store/trees/cmp_aurora/contacts.1f.partial");
+    std::fs::File::create(&partial).unwrap().set_modified(std::time::SystemTime::UNIX_EPOCH).unwrap();
+    world.start().await.unwrap();
+    until("the deletion", async || !partial.exists()).await;
+}

@@ -63,6 +63,16 @@ impl KeyObjects {
         Ok(names)
     }
 
+    /// For a folder that grows with the cluster's age. Only each page of its listing has a deadline.
+    pub async fn list_large(&self, folder: &str) -> Result<Vec<String>, KeyStoreError> {
+        // A store that is silent is then reported as soon as for any other request.
+        self.change_token().await?;
+        let names = self.place.list(folder).await;
+        let mut names = names.map_err(|error| KeyStoreError::Unavailable(format!("{folder}: {error}")))?;
+        names.retain(|name| complete(name));
+        Ok(names)
+    }
+
     pub async fn get(&self, path: &str) -> Result<Option<Bytes>, KeyStoreError> {
         let request = async {
             match self.place.get(path).await {
@@ -107,6 +117,10 @@ impl KeyObjects {
 
     /// Stores a random key at `path`. Returns the key that is there afterwards.
     pub async fn create_key(&self, path: &str, company_key: &CompanyKey) -> Result<DataKey, KeyStoreError> {
+        // A storage service may stop honouring the condition of a write between two probes.
+        if let Some(existing) = self.named_key(path, company_key).await? {
+            return Ok(existing);
+        }
         let key = DataKey(random());
         if self.put_new(path, self.seal(company_key, path, &key.0)).await? {
             return Ok(key);

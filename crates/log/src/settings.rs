@@ -9,7 +9,7 @@ use serde::Deserialize;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::command::Failure;
 use trunkline_runtime::config::{ConfigError, Secret, Settings, within};
-use trunkline_runtime_places::{BucketKey, Place, place};
+use trunkline_runtime_places::{BucketKey, Deletion, Place, place};
 
 use super::archive::Archive;
 use super::{
@@ -156,7 +156,8 @@ impl LogSettings {
 
     /// Where the archive is; `None` when none is named.
     fn place(&self) -> Result<Option<Arc<dyn Place>>, String> {
-        place(&self.archive, self.bucket_key()).map_err(|reason| format!("archive: {reason}"))
+        place(&self.archive, self.bucket_key(), Deletion::Optional)
+            .map_err(|reason| format!("archive: {reason}"))
     }
 
     /// How the archive's bucket is reached.

@@ -2,50 +2,87 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, SystemTime};
 
 use async_trait::async_trait;
 use bytes::Bytes;
 use futures::TryStreamExt as _;
-use object_store::aws::AmazonS3;
+use object_store::aws::{AmazonS3, Checksum};
 use object_store::path::Path;
-use object_store::{Error, ObjectStore, ObjectStoreExt as _, PutMode, PutOptions};
-use trunkline_buckets::{BucketSettings, SettingsError, connect};
+use object_store::{Error, GetOptions, ObjectMeta, ObjectStore, ObjectStoreExt as _, PutMode};
+use trunkline_buckets::{BucketSettings, ClientOptions, SettingsError, connect_with};
+use trunkline_runtime::error_chain;
 
-use super::{Place, PlaceError};
+use super::{PARTIAL, Place, PlaceError, is_foreign};
 
 /// A folder in a bucket of Amazon S3, or of a service with the same interface.
 #[derive(Debug)]
-pub struct Bucket {
-    store: AmazonS3,
+pub(crate) struct Bucket {
+    client: AmazonS3,
+    /// Uploads once the bucket has asked for a checksum, as one with Object Lock does.
+    checksum_client: AmazonS3,
+    needs_checksum: AtomicBool,
     folder: Path,
 }
 
 impl Bucket {
     /// Builds a bucket client; no request is made.
-    pub fn new(settings: BucketSettings<'_>) -> Result<Self, SettingsError> {
-        Ok(Self { store: connect(settings)?, folder: Path::from(settings.folder) })
+    pub fn new(settings: BucketSettings<'_>, silence_max: Duration) -> Result<Self, SettingsError> {
+        let connect = |checksum| connect_with(settings, ClientOptions { silence_max, checksum });
+        let (client, checksum_client) = (connect(None)?, connect(Some(Checksum::SHA256))?);
+        Ok(Self {
+            client,
+            checksum_client,
+            needs_checksum: AtomicBool::new(false),
+            folder: Path::from(settings.folder),
+        })
     }
 
     fn path(&self, path: &str) -> Path {
         Path::from_iter(self.folder.parts().chain(Path::from(path).parts()))
     }
+
+    async fn put(&self, path: &str, content: Bytes, mode: PutMode) -> Result<(), Error> {
+        let path = self.path(path);
+        if !self.needs_checksum.load(Ordering::Relaxed) {
+            match self.client.put_opts(&path, content.clone().into(), mode.clone().into()).await {
+                Err(error) if error_chain(&error).to_lowercase().contains("content-md5") => {
+                    self.needs_checksum.store(true, Ordering::Relaxed);
+                }
+                put => return put.map(drop),
+            }
+        }
+        self.checksum_client.put_opts(&path, content.into(), mode.into()).await.map(drop)
+    }
 }
 
 fn failed(action: &'static str) -> impl Fn(Error) -> PlaceError {
     move |error| match error {
-        Error::NotFound { .. } => PlaceError::Missing,
-        error => PlaceError::Failed { action, reason: trunkline_runtime::error_chain(&error) },
+        Error::NotFound { .. } if action == "read" => PlaceError::Missing,
+        error => PlaceError::Failed { action, reason: error_chain(&error) },
     }
+}
+
+/// The path of an object below `folder`; `None` for a foreign one, and for the empty object by which a console shows the folder.
+fn own_path(folder: &Path, object: &ObjectMeta) -> Option<String> {
+    let path = object.location.as_ref().strip_prefix(folder.as_ref())?.trim_start_matches('/');
+    (!path.split('/').any(is_foreign)).then(|| path.to_owned())
+}
+
+fn own_name(folder: &Path, object: &ObjectMeta) -> Option<String> {
+    Some(own_path(folder, object)?.rsplit('/').next()?.to_owned())
 }
 
 #[async_trait]
 impl Place for Bucket {
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
         let folder = self.path(folder);
-        let names =
-            self.store.list(Some(&folder)).map_ok(|object| object.location.filename().map(str::to_owned));
-        let names: Vec<Option<String>> = names.try_collect().await.map_err(failed("list"))?;
-        Ok(names.into_iter().flatten().collect())
+        let names = self
+            .client
+            .list(Some(&folder))
+            .try_filter_map(|it| std::future::ready(Ok(own_name(&folder, &it))));
+        names.try_collect().await.map_err(failed("list"))
     }
 
     async fn list_range(
@@ -57,11 +94,12 @@ impl Place for Bucket {
         // The listing begins after its offset, so that is the range's start without its last character.
         let mut offset = format!("{folder}/{}", range.start);
         offset.truncate(offset.len() - range.start.chars().next_back().map_or(0, char::len_utf8));
-        let mut objects = self.store.list_with_offset(Some(&self.path(folder)), &self.path(&offset));
+        let folder = self.path(folder);
+        let mut objects = self.client.list_with_offset(Some(&folder), &self.path(&offset));
         let mut names = Vec::new();
         while names.len() < count_max {
             let Some(object) = objects.try_next().await.map_err(failed("list"))? else { break };
-            let name = object.location.filename().unwrap_or_default().to_owned();
+            let Some(name) = own_name(&folder, &object) else { continue };
             // S3 lists in the order of the keys, so no further page is fetched.
             if name >= range.end {
                 break;
@@ -73,41 +111,73 @@ impl Place for Bucket {
 
     async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
         let folder = self.path(folder);
-        let files = self.store.list(Some(&folder)).map_ok(|object| {
-            let location = object.location.to_string();
-            let name = location.strip_prefix(&folder.to_string()).unwrap_or_default();
-            (name.trim_start_matches('/').to_owned(), format!("{} {}", object.size, object.last_modified))
+        let files = self.client.list(Some(&folder)).try_filter_map(|object| {
+            let path = own_path(&folder, &object).filter(|it| !it.ends_with(PARTIAL));
+            std::future::ready(Ok(path.map(|it| (it, format!("{} {}", object.size, object.last_modified)))))
         });
         files.try_collect().await.map_err(failed("list"))
     }
 
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {
-        let found = self.store.get(&self.path(path)).await.map_err(failed("read"))?;
+        let found = self.client.get(&self.path(path)).await.map_err(failed("read"))?;
         found.bytes().await.map_err(failed("read"))
     }
 
     async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError> {
-        let options = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
-        match self.store.put_opts(&self.path(path), content.into(), options).await {
+        match self.put(path, content, PutMode::Create).await {
             // The library also reports 409 this way, which only says that another request for the name was under way.
-            Err(error @ Error::AlreadyExists { .. }) => match self.store.head(&self.path(path)).await {
+            Err(error @ Error::AlreadyExists { .. }) => match self.client.head(&self.path(path)).await {
                 Ok(_) => Ok(false),
                 Err(Error::NotFound { .. }) => Err(failed("write")(error)),
                 Err(unknown) => Err(failed("write")(unknown)),
             },
-            put => put.map(|_| true).map_err(failed("write")),
+            put => put.map(|()| true).map_err(failed("write")),
         }
     }
 
     async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError> {
-        self.store.put(&self.path(path), content.into()).await.map(drop).map_err(failed("write"))
+        self.put(path, content, PutMode::Overwrite).await.map_err(failed("write"))
     }
 
     async fn remove(&self, path: &str) -> Result<(), PlaceError> {
-        match self.store.delete(&self.path(path)).await {
+        match self.client.delete(&self.path(path)).await {
             Err(Error::NotFound { .. }) => Ok(()),
             removed => removed.map_err(failed("delete")),
         }
+    }
+
+    /// Asks for the deleted version, which needs no right to read the bucket's settings. Some services name versions and keep none.
+    async fn destroy(&self, path: &str) -> Result<bool, PlaceError> {
+        let location = self.path(path);
+        let version = self.client.head(&location).await.map_err(failed("delete"))?.version;
+        self.remove(path).await?;
+        let version = version.filter(|it| it != "null");
+        match (
+            self.client
+                .get_opts(&location, GetOptions { version: version.clone(), ..GetOptions::default() })
+                .await,
+            version,
+        ) {
+            (Ok(_), _) | (Err(Error::PermissionDenied { .. }), Some(_)) => Ok(false),
+            (Err(Error::NotFound { .. }), _) => Ok(true),
+            (Err(error), Some(_)) if error_chain(&error).contains("NotImplemented") => Ok(true),
+            (Err(error), _) => Err(failed("delete")(error)),
+        }
+    }
+
+    /// An upload leaves no part, so only a probe can have left a file, at the root.
+    async fn remove_partial(&self, folder: &str, age: Duration) -> Result<(), PlaceError> {
+        if !folder.is_empty() {
+            return Ok(());
+        }
+        let found = self.client.list_with_delimiter(Some(&self.folder)).await.map_err(failed("list"))?;
+        for object in found.objects {
+            let old = SystemTime::from(object.last_modified).elapsed().unwrap_or_default() >= age;
+            if let Some(path) = own_path(&self.folder, &object).filter(|it| old && it.ends_with(PARTIAL)) {
+                self.remove(&path).await?;
+            }
+        }
+        Ok(())
     }
 }
 
@@ -119,6 +189,7 @@ mod tests {
     use super::*;
 
     /// A bucket whose mock server sends these responses (status and body) and then refuses connections.
+    /// It answers 400 to an upload without a checksum if the response has the status 0.
     async fn answering(answers: Vec<(u16, String)>) -> Bucket {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let endpoint = &format!("http://{}", listener.local_addr().unwrap());
@@ -126,9 +197,21 @@ mod tests {
             for (status, body) in answers {
                 let (mut stream, _) = listener.accept().await.unwrap();
                 let mut lines = BufReader::new(&mut stream).lines();
-                while lines.next_line().await.unwrap().is_some_and(|it| !it.is_empty()) {}
-                let head =
-                    format!("HTTP/1.1 {status} X\r\nconnection: close\r\ncontent-length: {}", body.len());
+                let mut has_checksum = false;
+                while let Some(line) = lines.next_line().await.unwrap().filter(|it| !it.is_empty()) {
+                    has_checksum |= line.starts_with("x-amz-checksum-sha256:");
+                }
+                let status = if status > 0 {
+                    status
+                } else if has_checksum {
+                    200
+                } else {
+                    400
+                };
+                let head = format!(
+                    "HTTP/1.1 {status} X\r\netag: 1\r\nconnection: close\r\ncontent-length: {}",
+                    body.len()
+                );
                 stream.write_all(format!("{head}\r\n\r\n{body}").as_bytes()).await.unwrap();
             }
         });
@@ -141,7 +224,7 @@ mod tests {
             access_key_id,
             secret_access_key,
         };
-        Bucket::new(settings).unwrap()
+        Bucket::new(settings, trunkline_buckets::SILENCE_MAX).unwrap()
     }
 
     #[tokio::test]
@@ -153,6 +236,21 @@ mod tests {
         assert_eq!(put(200).await, Ok(false));
         let conflict = put(404).await;
         assert!(matches!(conflict, Err(PlaceError::Failed { action: "write", .. })), "{conflict:?}");
+    }
+
+    #[tokio::test]
+    async fn an_upload_gets_a_checksum_once_the_bucket_has_asked_for_one() {
+        let bucket =
+            answering(vec![(0, "Content-MD5 OR x-amz-checksum- HTTP header is required".to_owned()); 3])
+                .await;
+        assert_eq!(bucket.put_new("a", Bytes::new()).await, Ok(true));
+        assert_eq!(bucket.replace("b", Bytes::new()).await, Ok(()));
+    }
+
+    #[tokio::test]
+    async fn an_upload_outlasts_several_requests_to_slow_down() {
+        let bucket = answering([503, 503, 503, 503, 200].map(|it| (it, "SlowDown".to_owned())).into()).await;
+        assert_eq!(bucket.put_new("a", Bytes::new()).await, Ok(true));
     }
 
     #[tokio::test]

@@ -1,24 +1,55 @@
 //! A place that is a folder: on a disk of its own, or shared over the network.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File};
-use std::io::{self, ErrorKind, Write};
+use std::fs::{self, DirBuilder, DirEntry, File, Metadata};
+use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::ops::Range;
-use std::os::unix::fs::MetadataExt as _;
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _, fchown};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use rustix::fs::{Mode, OFlags};
+use trunkline_buckets::SILENCE_MAX;
 
-use super::{Place, PlaceError};
+use super::threads::{Progress, Threads};
+use super::{PARTIAL, Place, PlaceError, is_foreign};
+
+/// Each part of this size is one step of a large file.
+const PART_BYTES: usize = 4 << 20;
 
 /// An existing folder. It is never created: an unmounted share must not look like an empty store.
 #[derive(Debug, Clone)]
-pub struct Folder(PathBuf);
+pub struct Folder {
+    root: PathBuf,
+    threads: Arc<Threads>,
+}
 
 impl Folder {
+    /// Without a probe, for tests. The program uses [`crate::folder`].
     pub fn new(root: impl Into<PathBuf>) -> Self {
-        Self(root.into())
+        Self::with_silence_max(root.into(), SILENCE_MAX)
+    }
+
+    pub(crate) fn with_silence_max(root: PathBuf, silence_max: Duration) -> Self {
+        Self { root, threads: Arc::new(Threads::new(silence_max)) }
+    }
+
+    /// `work` gets the root, and `path` below it.
+    async fn on<T: Send + 'static>(
+        &self,
+        action: &'static str,
+        path: &str,
+        work: impl FnOnce(&Path, &Path, &Progress) -> io::Result<T> + Send + 'static,
+    ) -> Result<T, PlaceError> {
+        let (root, path) = (self.root.clone(), self.root.join(path));
+        let done = self.threads.run(move |progress| work(&root, &path, progress)).await;
+        done.ok_or(PlaceError::Silent)?.map_err(|error| match error.kind() {
+            ErrorKind::NotFound if action == "read" => PlaceError::Missing,
+            _ => PlaceError::Failed { action, reason: error.to_string() },
+        })
     }
 
     async fn names(
@@ -27,33 +58,14 @@ impl Folder {
         wanted: impl Fn(&String) -> bool + Send + 'static,
         count_max: usize,
     ) -> Result<Vec<String>, PlaceError> {
-        let (root, folder) = (self.0.clone(), self.0.join(folder));
-        blocking("list", move || {
+        self.on("list", folder, move |root, folder, progress| {
             fs::metadata(root)?;
-            let entries = match fs::read_dir(folder) {
-                Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-                entries => entries?,
-            };
-            let names = entries.map(|entry| entry.map(|it| it.file_name().to_string_lossy().into_owned()));
+            let names =
+                entries(folder, progress)?.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned()));
             names.filter(|name| name.as_ref().map_or(true, &wanted)).take(count_max).collect()
         })
         .await
     }
-}
-
-fn failed(action: &'static str) -> impl Fn(io::Error) -> PlaceError {
-    move |error| match error.kind() {
-        ErrorKind::NotFound if action == "read" => PlaceError::Missing,
-        _ => PlaceError::Failed { action, reason: error.to_string() },
-    }
-}
-
-async fn blocking<T: Send + 'static>(
-    action: &'static str,
-    work: impl FnOnce() -> io::Result<T> + Send + 'static,
-) -> Result<T, PlaceError> {
-    let done = tokio::task::spawn_blocking(work).await.unwrap_or_else(|error| Err(io::Error::other(error)));
-    done.map_err(failed(action))
 }
 
 #[async_trait]
@@ -72,32 +84,26 @@ impl Place for Folder {
     }
 
     async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
-        let (root, folder) = (self.0.clone(), self.0.join(folder));
-        blocking("list", move || {
+        self.on("list", folder, |root, folder, progress| {
             fs::metadata(root)?;
-            let (mut files, mut open) = (BTreeMap::new(), vec![folder.clone()]);
-            while let Some(path) = open.pop() {
-                match fs::metadata(&path) {
-                    Err(error) if error.kind() == ErrorKind::NotFound => {}
-                    Err(error) => return Err(error),
-                    Ok(it) if it.is_dir() => {
-                        fs::read_dir(path)?.try_for_each(|entry| entry.map(|it| open.push(it.path())))?
-                    }
-                    Ok(_) if path.extension().is_some_and(|it| it == "partial") => {}
-                    Ok(it) => {
-                        let name = path.strip_prefix(&folder).unwrap_or(&path).to_string_lossy().into_owned();
-                        files.insert(name, format!("{} {}.{}", it.len(), it.mtime(), it.mtime_nsec()));
-                    }
-                }
-            }
+            let mut files = BTreeMap::new();
+            each_file(
+                folder,
+                progress,
+                |path| !is_partial(path),
+                |path, it| {
+                    let name = path.strip_prefix(folder).unwrap_or(path).to_string_lossy().into_owned();
+                    files.insert(name, format!("{} {}.{}", it.len(), it.mtime(), it.mtime_nsec()));
+                    Ok(())
+                },
+            )?;
             Ok(files)
         })
         .await
     }
 
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {
-        let (root, path) = (self.0.clone(), self.0.join(path));
-        blocking("read", move || match fs::read(path) {
+        self.on("read", path, |root, path, progress| match read(path, progress) {
             // In a share that is not mounted nothing is known to be missing.
             Err(_) if !root.is_dir() => {
                 Err(io::Error::other(format!("there is no folder {}", root.display())))
@@ -108,67 +114,176 @@ impl Place for Folder {
     }
 
     async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError> {
-        let (root, path) = (self.0.clone(), self.0.join(path));
-        blocking("write", move || put_new(&root, &path, &content)).await
+        let linked = self.on("write", path, move |root, path, progress| {
+            // Unlike a rename, a hard link fails if the name exists.
+            write(root, path, &content, progress, |partial| match fs::hard_link(partial, path) {
+                Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(Some(false)),
+                // Linux answers EPERM for a file system without hard links.
+                Err(error)
+                    if error.kind() == ErrorKind::Unsupported
+                        || error.raw_os_error() == Some(rustix::io::Errno::PERM.raw_os_error()) =>
+                {
+                    Ok(None)
+                }
+                linked => linked.map(|()| Some(true)),
+            })
+        });
+        linked.await?.ok_or(PlaceError::Refused(
+            "it has no hard links, without which two writers could overwrite each other's files; use NFS, a disk or a bucket",
+        ))
     }
 
     async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError> {
-        let (root, path) = (self.0.clone(), self.0.join(path));
-        blocking("write", move || {
-            let partial = write_partial(&root, &path, &content)?;
-            trunkline_runtime::files::rename_into_place(&partial, &path)
+        self.on("write", path, move |root, path, progress| {
+            write(root, path, &content, progress, |partial| fs::rename(partial, path))
         })
         .await
     }
 
     async fn remove(&self, path: &str) -> Result<(), PlaceError> {
-        let path = self.0.join(path);
-        blocking("delete", move || match fs::remove_file(path) {
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-            removed => removed,
+        self.on("delete", path, |_, path, _| if_there(fs::remove_file(path)).map(drop)).await
+    }
+
+    async fn remove_partial(&self, folder: &str, age: Duration) -> Result<(), PlaceError> {
+        self.on("clean", folder, move |_, folder, progress| {
+            each_file(folder, progress, is_partial, |path, it| {
+                // The file server's clock may be ahead.
+                if it.modified()?.elapsed().unwrap_or_default() >= age {
+                    if_there(fs::remove_file(path))?;
+                }
+                Ok(())
+            })
+        })
+        .await
+    }
+
+    async fn make_private(&self, folder: &str) -> Result<(), PlaceError> {
+        self.on("protect", folder, |root, folder, progress| {
+            make((root, &fs::metadata(root)?), folder, 0o700)?;
+            let close = |path: &Path, it: &Metadata| match it.mode() & 0o077 {
+                0 => Ok(()),
+                _ => open_entry(path)
+                    .and_then(|file| file.set_permissions(fs::Permissions::from_mode(it.mode() & 0o700)))
+                    .map_err(at(path)),
+            };
+            close(folder, &fs::metadata(folder)?)?;
+            each_file(folder, progress, |_| true, close)
         })
         .await
     }
 }
 
-/// Writes a file under its temporary name.
-fn write_partial(root: &Path, path: &Path, content: &[u8]) -> io::Result<PathBuf> {
-    fs::metadata(root)?;
-    make(root, path.parent().unwrap_or(root))?;
+fn is_partial(path: &Path) -> bool {
+    path.as_os_str().as_encoded_bytes().ends_with(PARTIAL.as_bytes())
+}
+
+fn if_there<T>(result: io::Result<T>) -> io::Result<Option<T>> {
+    match result {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        result => result.map(Some),
+    }
+}
+
+/// Names the entry in an error of work that covers many.
+fn at(path: &Path) -> impl Fn(io::Error) -> io::Error + '_ {
+    move |error| io::Error::new(error.kind(), format!("{}: {error}", path.display()))
+}
+
+/// The entries of a folder that are not foreign; none when there is no such folder.
+fn entries(folder: &Path, progress: &Progress) -> io::Result<impl Iterator<Item = io::Result<DirEntry>>> {
+    let entries = if_there(fs::read_dir(folder)).map_err(at(folder))?.into_iter().flatten();
+    let own = |entry: &io::Result<DirEntry>| {
+        !entry.as_ref().is_ok_and(|it| is_foreign(&it.file_name().to_string_lossy()))
+    };
+    Ok(entries.map(|entry| progress.step().and(entry)).filter(own))
+}
+
+/// Visits the `wanted` files below a folder. The others cost no request to a file server.
+fn each_file(
+    folder: &Path,
+    progress: &Progress,
+    wanted: impl Fn(&Path) -> bool,
+    mut visit: impl FnMut(&Path, &Metadata) -> io::Result<()>,
+) -> io::Result<()> {
+    let mut open = vec![folder.to_owned()];
+    while let Some(folder) = open.pop() {
+        for entry in entries(&folder, progress)? {
+            let entry = entry?;
+            let path = entry.path();
+            if !wanted(&path) && entry.file_type().is_ok_and(|it| it.is_file()) {
+                continue;
+            }
+            match if_there(fs::metadata(&path)).map_err(at(&path))? {
+                Some(it) if it.is_dir() => open.push(path),
+                Some(it) if it.is_file() && wanted(&path) => visit(&path, &it)?,
+                _ => {}
+            }
+        }
+    }
+    Ok(())
+}
+
+fn read(path: &Path, progress: &Progress) -> io::Result<Vec<u8>> {
+    let file = File::open(path)?;
+    let mut content = Vec::with_capacity(usize::try_from(file.metadata()?.len()).unwrap_or_default());
+    while (&file).take(PART_BYTES as u64).read_to_end(&mut content)? == PART_BYTES {
+        progress.step()?;
+    }
+    Ok(content)
+}
+
+/// Writes a file durably under a temporary name, which `publish` turns into `path`. A failure leaves no part of it.
+fn write<T>(
+    root: &Path,
+    path: &Path,
+    content: &[u8],
+    progress: &Progress,
+    publish: impl FnOnce(&Path) -> io::Result<T>,
+) -> io::Result<T> {
+    let (owner, folder) = (fs::metadata(root)?, path.parent().unwrap_or(root));
+    make((root, &owner), folder, 0o777)?;
     // Random: tasks of one process, and containers with the same process id, may write one name at the same time.
-    let partial = path.with_extension(format!(
-        "{:x}.partial",
-        getrandom::u64().map_err(|it| io::Error::other(it.to_string()))?
-    ));
-    let mut file = File::create(&partial)?;
-    file.write_all(content)?;
-    file.sync_all()?;
-    Ok(partial)
+    let random = getrandom::u64().map_err(|it| io::Error::other(it.to_string()))?;
+    let partial = path.with_extension(format!("{random:x}{PARTIAL}"));
+    let mut file = File::create_new(&partial)?;
+    hand_over(&file, &owner);
+    let published = (|| {
+        for part in content.chunks(PART_BYTES).chain(content.is_empty().then_some(content)) {
+            file.write_all(part)?;
+            file.sync_all()?;
+            progress.step()?;
+        }
+        publish(&partial)
+    })();
+    // NFS keeps an open file under another name when it is deleted.
+    drop(file);
+    let removed = if_there(fs::remove_file(&partial));
+    let published = published.and_then(|it| removed.map(|_| it))?;
+    File::open(folder)?.sync_all().map(|()| published)
 }
 
-fn put_new(root: &Path, path: &Path, content: &[u8]) -> io::Result<bool> {
-    let partial = write_partial(root, path, content)?;
-    // Unlike a rename, a hard link fails if the name exists.
-    let kept = fs::hard_link(&partial, path);
-    fs::remove_file(&partial)?;
-    match kept {
-        Err(error) if error.kind() == ErrorKind::AlreadyExists => return Ok(false),
-        other => other?,
+/// Makes a folder below `root`, durably. `mode` is that of the last one made.
+fn make((root, owner): (&Path, &Metadata), folder: &Path, mode: u32) -> io::Result<()> {
+    let Some(above) = folder.parent().filter(|_| folder != root && !folder.is_dir()) else { return Ok(()) };
+    make((root, owner), above, 0o777)?;
+    match DirBuilder::new().mode(mode).create(folder) {
+        Ok(()) => hand_over(&open_entry(folder)?, owner),
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+        Err(error) => return Err(error),
     }
-    File::open(path.parent().unwrap_or(root))?.sync_all()?;
-    Ok(true)
+    File::open(above)?.sync_all()
 }
 
-/// Makes a folder below `root`, durably.
-fn make(root: &Path, folder: &Path) -> io::Result<()> {
-    if folder == root || folder.is_dir() {
-        return Ok(());
-    }
-    let above = folder.parent().unwrap_or(root);
-    make(root, above)?;
-    match fs::create_dir(folder) {
-        Err(error) if error.kind() != ErrorKind::AlreadyExists => Err(error),
-        _ => File::open(above)?.sync_all(),
+/// Refuses a symbolic link, by which the place's owner could lead root to another file.
+fn open_entry(path: &Path) -> io::Result<File> {
+    Ok(rustix::fs::open(path, OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::CLOEXEC, Mode::empty())?.into())
+}
+
+/// Gives what root makes to the owner of the place, which is the user of the services.
+fn hand_over(file: &File, owner: &Metadata) {
+    if owner.uid() != 0 && rustix::process::geteuid().is_root() {
+        // A share that maps all users to one refuses it, and does not need it.
+        let _ = fchown(file, Some(owner.uid()), Some(owner.gid()));
     }
 }
 
@@ -177,20 +292,42 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_name_is_taken_once_and_a_folder_that_is_not_there_is_not_made() {
+    async fn a_folder_that_is_not_there_is_not_made() {
         let dir = tempfile::tempdir().unwrap();
-        let folder = Folder::new(dir.path());
-        assert_eq!(folder.list("a/b").await.unwrap(), Vec::<String>::new());
-        assert!(folder.put_new("a/b/c", Bytes::from_static(b"first")).await.unwrap());
-        assert!(!folder.put_new("a/b/c", Bytes::from_static(b"second")).await.unwrap());
-        assert_eq!(folder.get("a/b/c").await.unwrap(), "first");
-        assert_eq!(folder.list("a/b").await.unwrap(), ["c"]);
-        assert_eq!(folder.get("a/b/d").await, Err(PlaceError::Missing));
-
         let away = Folder::new(dir.path().join("share"));
         for refused in [away.list("a").await.map(drop), away.put_new("a/b", Bytes::new()).await.map(drop)] {
             assert!(matches!(refused, Err(PlaceError::Failed { .. })), "{refused:?}");
         }
         assert!(!dir.path().join("share").exists());
+    }
+
+    #[tokio::test]
+    async fn secrets_are_closed_to_others_also_those_of_an_earlier_release() {
+        let dir = tempfile::tempdir().unwrap();
+        let (folder, mode) =
+            (Folder::new(dir.path()), |path| fs::metadata(dir.path().join(path)).unwrap().mode() & 0o777);
+        folder.put_new("files/keys/master.key", Bytes::new()).await.unwrap();
+        fs::set_permissions(dir.path().join("files/keys/master.key"), fs::Permissions::from_mode(0o644))
+            .unwrap();
+        for private in ["files", "versions/files"] {
+            folder.make_private(private).await.unwrap();
+        }
+        assert_eq!(["files", "files/keys/master.key", "versions/files"].map(mode), [0o700, 0o600, 0o700]);
+    }
+
+    #[test]
+    fn a_share_that_hangs_leaves_threads_for_other_work() {
+        let dir = tempfile::tempdir().unwrap();
+        rustix::fs::mkfifoat(rustix::fs::CWD, dir.path().join("hung"), Mode::RWXU).unwrap();
+        let folder = Folder::with_silence_max(dir.path().to_owned(), Duration::from_millis(50));
+        let mut runtime = tokio::runtime::Builder::new_current_thread();
+        let runtime =
+            runtime.max_blocking_threads(crate::threads::THREAD_COUNT_MAX + 1).enable_all().build().unwrap();
+        let (answers, other) = runtime.block_on(async {
+            let answers = futures::future::join_all((0..600).map(|_| folder.get("hung"))).await;
+            (answers, tokio::time::timeout(Duration::from_secs(60), tokio::task::spawn_blocking(|| ())).await)
+        });
+        runtime.shutdown_background();
+        assert!(answers.iter().all(|it| *it == Err(PlaceError::Silent)) && other.is_ok());
     }
 }

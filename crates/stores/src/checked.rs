@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use trunkline_runtime_log::archive::Archive;
-use trunkline_runtime_places::{Place, PlaceError};
+use trunkline_runtime_places::{PARTIAL_AGE_MAX, Place, PlaceError};
 
 use super::follower::Follower;
 use super::marker::compare;
@@ -27,6 +27,8 @@ pub struct CheckedStore {
     refused: AtomicBool,
     /// Another marker than the first has passed.
     replaced: AtomicBool,
+    /// Whether this process writes there. Most only read the archive, and may lack the right to write it.
+    written: AtomicBool,
 }
 
 impl CheckedStore {
@@ -37,7 +39,26 @@ impl CheckedStore {
         fingerprints: Vec<String>,
     ) -> Self {
         let (seen, refused, replaced) = Default::default();
-        Self { place, kind, log, fingerprints, seen, refused, replaced }
+        let written = AtomicBool::new(kind != StoreKind::Archive);
+        Self { place, kind, log, fingerprints, seen, refused, replaced, written }
+    }
+
+    /// Probes a store that this process writes. Call it after [`CheckedStore::verify`]: nothing may be written to a foreign one.
+    pub(super) async fn probe(&self) -> Result<(), StoreError> {
+        if !self.written.load(Ordering::Relaxed) {
+            return Ok(());
+        }
+        self.place.check_writes().await.map_err(|error| self.kind.unwritable(&error))
+    }
+
+    /// Deletes what killed processes left of their writes, which no erasure would find. Returns whether it did.
+    pub(super) async fn clean(&self) -> bool {
+        // The rest of the journal's place is the backup's.
+        let marker = self.kind.marker_path(&self.log.cluster);
+        let folder = marker.rsplit_once('/').map_or("", |it| it.0);
+        self.written.load(Ordering::Relaxed)
+            && self.verify().await.is_ok()
+            && self.place.remove_partial(folder, PARTIAL_AGE_MAX).await.is_ok()
     }
 
     /// Compares the place with the log, and marks it if the log names no store yet.
@@ -102,7 +123,7 @@ impl CheckedStore {
         if named.is_none() && !lost_keys {
             let put =
                 self.place.put_new(&kind.marker_path(cluster), Marker::new(cluster, kind).to_bytes()).await;
-            put.map_err(|error| kind.away(error))?;
+            put.map_err(|error| kind.unwritable(&error))?;
         }
         // Another process may have been faster.
         let found = Marker::read(&*self.place, cluster, kind).await?;
@@ -194,11 +215,13 @@ impl Place for CheckedStore {
     }
 
     async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError> {
+        self.written.store(true, Ordering::Relaxed);
         self.usable().await?;
         self.place.put_new(path, content).await
     }
 
     async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError> {
+        self.written.store(true, Ordering::Relaxed);
         self.usable().await?;
         self.place.replace(path, content).await
     }

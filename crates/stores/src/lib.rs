@@ -25,6 +25,7 @@ mod records;
 
 use serde::{Deserialize, Serialize};
 use trunkline_runtime_log::archive::cluster_folder;
+use trunkline_runtime_places::PlaceError;
 
 pub use self::checked::CheckedStore;
 pub use self::marker::{MARKER, Marker, check, check_pieces};
@@ -102,6 +103,13 @@ impl StoreKind {
         ))
     }
 
+    fn unwritable(self, error: &PlaceError) -> StoreError {
+        match error {
+            PlaceError::Refused(_) => StoreError::Refused(format!("{} is refused: {error}", self.title())),
+            _ => StoreError::Away(format!("{} cannot be changed: {error}", self.title())),
+        }
+    }
+
     fn away(self, reason: impl std::fmt::Display) -> StoreError {
         StoreError::Away(format!("{} is away: {reason}", self.title()))
     }
@@ -110,10 +118,11 @@ impl StoreKind {
 /// Why a store cannot be used, in one sentence.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
-    /// It does not answer, which says nothing about its content.
+    /// It does not answer or takes no write, which says nothing about its content.
     #[error("{0}")]
     Away(String),
-    /// It answers, and is not the store that the log names, or the key does not open it. The sentence names the remedy.
+    /// It answers, and is not the store that the log names, the key does not open it, or it would lose or keep data wrongly.
+    /// The sentence names the remedy.
     #[error("{0}")]
     Refused(String),
 }

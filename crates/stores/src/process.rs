@@ -19,6 +19,11 @@ use super::{CheckedStore, StoreError, StoreKind, StoreRecord};
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// A store that takes longer for a check is away.
 const CHECK_TIME_MAX: Duration = Duration::from_secs(5);
+/// A probe is several writes, which a busy disk may hold up.
+const PROBE_TIME_MAX: Duration = Duration::from_secs(20);
+/// The pauses after a search for partial files, and after one that could not be made.
+const CLEAN_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
+const CLEAN_RETRY: Duration = Duration::from_secs(600);
 /// The pause while a store holds up the start, or directory has not recorded it.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// A start does not wait for a directory log of this length, if the store has the cluster's marker.
@@ -62,6 +67,7 @@ impl StoreHealth {
                 tracing::error!(reason, "a store is refused");
             }
             (Ok(()), Err(StoreError::Refused(_))) => tracing::info!("a refused store is used again"),
+            (Err(StoreError::Away(reason)), Ok(())) => tracing::info!(reason, "a store is away"),
             _ => {}
         }
         self.required &= state.is_err();
@@ -155,11 +161,15 @@ impl Stores {
         let mut health = StoreHealth { required: true, ..shared.health_of(store.kind) };
         let mut refusal = None;
         loop {
-            let state = match (in_time(&store, &check).await, refusal.take()) {
+            let passed = async {
+                check().await?;
+                store.probe().await
+            };
+            let state = match (in_time(&store, CHECK_TIME_MAX, passed).await, refusal.take()) {
                 (Err(StoreError::Refused(sentence)), _) if !waits => return Err(sentence),
                 // A store that goes away has not become the right one.
                 (Err(StoreError::Away(_)), Some(refused)) => Err(refused),
-                (state, _) => state.map(drop),
+                (state, _) => state,
             };
             health.report(state.clone());
             let Err(refused @ StoreError::Refused(_)) = state else { break };
@@ -171,8 +181,12 @@ impl Stores {
     }
 }
 
-async fn in_time(store: &CheckedStore, check: &Check) -> Result<BTreeMap<String, String>, StoreError> {
-    let checked = trunkline_runtime::deadline::timeout(CHECK_TIME_MAX, check()).await;
+async fn in_time<T>(
+    store: &CheckedStore,
+    limit: Duration,
+    check: impl Future<Output = Result<T, StoreError>>,
+) -> Result<T, StoreError> {
+    let checked = trunkline_runtime::deadline::timeout(limit, check).await;
     checked.unwrap_or_else(|_| Err(store.kind.away("no answer in time")))
 }
 
@@ -213,11 +227,20 @@ impl Shared {
     async fn watch(self: Arc<Self>, store: Arc<CheckedStore>, check: Check, mut health: StoreHealth) {
         let mut failed_count = 0;
         self.log.caught_up().await;
+        let cleaned = store.clone();
+        self.spawn(async move {
+            loop {
+                tokio::time::sleep(if cleaned.clean().await { CLEAN_INTERVAL } else { CLEAN_RETRY }).await;
+            }
+        });
         loop {
             // What passed against a log that was not read yet is not recorded.
             let compared = self.log.named().is_some();
-            let state = in_time(&store, &check).await;
-            health.report(state.as_ref().map(drop).map_err(Clone::clone));
+            let state = in_time(&store, CHECK_TIME_MAX, check()).await;
+            health.report(match &state {
+                Ok(_) => in_time(&store, PROBE_TIME_MAX, store.probe()).await,
+                Err(error) => Err(error.clone()),
+            });
             if let Some(keys) = state.ok().filter(|_| compared) {
                 let recorded = self.record(&store, keys).await;
                 failed_count = if recorded.is_ok() { 0 } else { failed_count + 1 };

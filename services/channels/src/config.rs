@@ -8,7 +8,7 @@ use trunkline_runtime::config::Secret;
 use trunkline_runtime::network::Network;
 use trunkline_runtime_host::cell_host::HostSettings;
 use trunkline_runtime_places::{BucketKey, place};
-use trunkline_runtime_places::{Folder, Place};
+use trunkline_runtime_places::{Deletion, Place};
 
 /// The folder of the messages in the data directory of an embedded log.
 pub const OBJECTS_DIR: &str = "channels/objects";
@@ -87,7 +87,7 @@ impl ChannelsConfig {
         let folder = data_dir.join(OBJECTS_DIR);
         std::fs::create_dir_all(&folder)
             .map_err(|error| format!("could not make {}: {error}", folder.display()))?;
-        Ok(Some(Arc::new(Folder::new(folder))))
+        Ok(Some(trunkline_runtime_places::folder(folder, Deletion::Required)))
     }
 
     fn named_place(&self) -> Result<Option<Arc<dyn Place>>, String> {
@@ -97,7 +97,7 @@ impl ChannelsConfig {
             access_key_id: &self.s3_access_key_id,
             secret_access_key: &self.s3_secret_access_key,
         };
-        place(&self.place, key).map_err(|reason| format!("place: {reason}"))
+        place(&self.place, key, Deletion::Required).map_err(|reason| format!("place: {reason}"))
     }
 
     pub(crate) fn networks(&self) -> Result<Vec<Network>, String> {

@@ -208,7 +208,7 @@ fn main() -> ExitCode {
             }
         }
     });
-    drop(runtimes);
+    runtimes.stop();
     trunkline_runtime_log::kafka::ended(CLIENTS_END_WITHIN);
     match result {
         Ok(()) => ExitCode::SUCCESS,

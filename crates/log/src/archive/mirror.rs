@@ -10,7 +10,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::deadline;
-use trunkline_runtime_places::{Folder, Place, PlaceError};
+use trunkline_runtime_places::{Deletion, Place, PlaceError};
 
 use super::Archive;
 
@@ -31,14 +31,15 @@ struct Shared {
     remote: Archive,
     dir: PathBuf,
     /// An empty file stands for one that the archive does not have.
-    local: Folder,
+    local: Arc<dyn Place>,
     failed_at: Mutex<Option<Instant>>,
 }
 
 impl Mirror {
     /// The copies of `remote` in `dir`, which is made with the first one.
     pub fn new(remote: Archive, dir: PathBuf) -> Self {
-        Self(Arc::new(Shared { remote, local: Folder::new(&dir), dir, failed_at: Mutex::default() }))
+        let local = trunkline_runtime_places::folder(&dir, Deletion::Optional);
+        Self(Arc::new(Shared { remote, local, dir, failed_at: Mutex::default() }))
     }
 
     /// The archive, which answers from the copies while it is away.
@@ -101,7 +102,7 @@ impl Mirror {
             return None;
         }
         match deadline::timeout(ANSWER_WITHIN, request).await {
-            Ok(Err(PlaceError::Failed { .. })) | Err(_) => {
+            Ok(Err(PlaceError::Failed { .. } | PlaceError::Silent)) | Err(_) => {
                 *self.0.failed_at.lock() = Some(Instant::now());
                 None
             }

@@ -70,8 +70,8 @@ metrics! {
     ARCHIVE_LAG "trunkline.log.archive.lag_seconds" "The age of the archive's recovery point; 0 on a process that does not archive.";
     ARCHIVE_RECOVERY_POINT "trunkline.log.archive.recovery_point_seconds" "The age that the recovery point should not exceed.";
     HISTORY_MISMATCH "trunkline.history.mismatch" "1 while this process finds that voters, log and archive are not of one history.";
-    STORE_REFUSED "trunkline.store.refused" "1 while this process refuses a store that is empty or foreign, or a wrong master key; by store: keys, messages, recordings, archive or journal.";
-    STORE_AWAY "trunkline.store.away" "1 while this process cannot reach a store, by store.";
+    STORE_REFUSED "trunkline.store.refused" "1 while this process refuses a store that is empty or foreign or fails its probe, or a wrong master key; by store: keys, messages, recordings, archive or journal.";
+    STORE_AWAY "trunkline.store.away" "1 while this process cannot reach or write a store, by store.";
     BACKUP_AGE "trunkline.backup.age_seconds" "The age of the last good backup; before the first one, how long this process has known of none.";
     BACKUP_VERIFIED_AGE "trunkline.backup.verified_age_seconds" "The time since a backup last passed `trunkline backup verify`, likewise.";
     DISK_FREE "trunkline.process.disk.free_bytes" "Free bytes on the file system of the data directory.";

@@ -1,4 +1,4 @@
-//! The services on the host have no writer, lease, follower or store of their own.
+//! No code goes around the host, or around the one way to a place.
 
 use crate::{code, named, none};
 
@@ -25,5 +25,19 @@ fn a_hosted_service_does_not_go_around_the_host() {
         }
     }
     assert!(file_count > HOSTED.len(), "the services have moved");
+    none(findings);
+}
+
+#[test]
+fn the_program_opens_no_folder_without_its_probe() {
+    let mut findings = Vec::new();
+    for (path, text) in named(&["rs"]) {
+        if !path.starts_with("crates/places/") && !path.contains("test") {
+            let product = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
+            let found = code(product).filter(|(_, line)| line.contains("Folder::new("));
+            findings
+                .extend(found.map(|(at, _)| format!("{path}:{at}: use trunkline_runtime_places::folder")));
+        }
+    }
     none(findings);
 }

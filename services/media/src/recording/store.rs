@@ -21,7 +21,7 @@ use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::{CAMPAIGN_CONTACT, contact_prefixes, time_of};
 use trunkline_runtime_keys::Erasure;
 use trunkline_runtime_places::{BucketKey, place};
-use trunkline_runtime_places::{Folder, Place, PlaceError};
+use trunkline_runtime_places::{Deletion, Place, PlaceError};
 use trunkline_runtime_stores::{StoreKind, Stores};
 
 use super::encryption::{EncryptingWriter, MasterKey, RecordingKey};
@@ -69,7 +69,7 @@ impl RecordingsConfig {
             access_key_id: &self.s3_access_key_id,
             secret_access_key: &self.s3_secret_access_key,
         };
-        place(&self.place, key).map_err(|reason| format!("place: {reason}"))
+        place(&self.place, key, Deletion::Required).map_err(|reason| format!("place: {reason}"))
     }
 
     /// Checks the settings. Files are read when the node starts.
@@ -168,7 +168,7 @@ impl RecordingStore {
         let master = master.map_err(|reason| format!("recordings.key_file: {reason}"))?;
         let place = config.place().map_err(|reason| format!("recordings.{reason}"))?;
         let place = place.map(|it| stores.open(StoreKind::Recordings, it, master.fingerprints()));
-        let place = place.unwrap_or_else(|| Arc::new(Folder::new(local)));
+        let place = place.unwrap_or_else(|| trunkline_runtime_places::folder(local, Deletion::Required));
         let (in_progress, finished) = (Mutex::default(), Notify::new());
         Ok(Self(Arc::new(Inner {
             master,

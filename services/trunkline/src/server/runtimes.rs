@@ -1,10 +1,14 @@
 //! The tokio runtimes of a process (docs/adr/0058-call-path.md).
 
+use std::time::Duration;
+
 use tokio::runtime::{Builder, Handle, Runtime};
+
+/// How long the end of the program waits for blocking work. A thread on a share that hangs never ends.
+const THREADS_END_WITHIN: Duration = Duration::from_secs(5);
 
 /// The main runtime, and in a server a second one for media, routing and agent-state.
 pub(crate) struct Runtimes {
-    // Ends first, because its tasks use connections that the main runtime drives.
     call_path: Option<Runtime>,
     pub main: Runtime,
 }
@@ -23,6 +27,13 @@ impl Runtimes {
                 .build()
         };
         Ok(Self { call_path: is_server.then(call_path).transpose()?, main })
+    }
+
+    pub fn stop(self) {
+        // The call path first, because its tasks use connections that the main runtime drives.
+        for runtime in self.call_path.into_iter().chain([self.main]) {
+            runtime.shutdown_timeout(THREADS_END_WITHIN);
+        }
     }
 
     /// Where the services run that a caller waits for.
