@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::DirBuilderExt as _;
+use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use trunkline_model::stores::ADDRESSES;
@@ -11,10 +12,10 @@ use trunkline_runtime::command::Failure;
 use trunkline_runtime::table;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::archive::{Archiver, RecoveryPoint};
-use trunkline_runtime_places::{Deletion, folder};
+use trunkline_runtime_places::{Deletion, PARTIAL_AGE_MAX, folder};
 use trunkline_runtime_stores::StoreKind;
 
-use super::catalog::Catalog;
+use super::catalog::{Catalog, VERSIONS};
 use super::erasures::Erasures;
 use super::generations::{Backup, Generation, MANIFEST, Manifest, VERIFIED, Verified};
 use super::identity::{Identities, refused};
@@ -25,7 +26,7 @@ use super::stores::{
     CHANGE_TOKEN, FILES, FILES_FOLDER, NO_RECORDINGS, Revisions, Store, StoreName, Stores, UNFINISHED,
 };
 use super::verify::BackupVerifyArgs;
-use super::{ClusterArgs, ClusterSettings, failed_at, journal_failed};
+use super::{ClusterArgs, ClusterSettings, Timeout, failed_at, journal_failed};
 
 /// How often a store is listed at most while its files change.
 const PASS_COUNT_MAX: usize = 5;
@@ -42,6 +43,8 @@ pub struct BackupArgs {
     /// Give up the files that a store lacks now, so that this backup and later ones succeed without them; may be repeated.
     #[arg(long, value_name = "STORE")]
     accept_loss: Vec<StoreName>,
+    #[command(flatten)]
+    timeout: Timeout,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
@@ -68,10 +71,14 @@ pub async fn run(
     match args.command {
         Some(BackupCommand::List { from, cluster }) => return list(from.as_deref(), &cluster).await,
         Some(BackupCommand::Verify(args)) => {
-            return Box::pin(super::verify::run(args, check_invariants)).await;
+            return args.timeout.limit(Box::pin(super::verify::run(args, check_invariants))).await;
         }
         None => {}
     }
+    args.timeout.limit(Box::pin(back_up(args))).await
+}
+
+async fn back_up(args: BackupArgs) -> Result<(), Failure> {
     let (settings, mut rest) = args.cluster.read()?;
     let backup = Backup::named(args.to.as_deref(), &settings.backup, &settings.log)?;
     let log = settings.log.open_to_read(&args.cluster.data).await?;
@@ -145,6 +152,7 @@ impl BackupRun {
         catalog.cluster.clone_from(cluster);
         let run = catalog.begin_run();
 
+        self.remove_partial().await?;
         let point = self.copy_logs().await?;
         // Before the stores are listed, so that each file that it names was written by then.
         let identities = Identities::read(&self.log, cluster).await?;
@@ -186,6 +194,23 @@ impl BackupRun {
         }
         println!("generation {}; deleted {deleted_count} erased or expired copies", generation.id());
         println!("{} has cluster {cluster} up to {}", backup.name, Timestamp(generation.point.at_ms));
+        Ok(())
+    }
+
+    /// Deletes what killed runs left, which may be copies of keys that were erased since.
+    async fn remove_partial(&self) -> Result<(), Failure> {
+        let (place, failed) = (&self.backup.place, failed_at(&self.backup.name));
+        // Only the holder of the lock writes copies. Services may be writing the journal.
+        for folder in StoreName::ALL.map(StoreName::folder).into_iter().chain([FILES_FOLDER, VERSIONS]) {
+            place.remove_partial(folder, Duration::ZERO).await.map_err(&failed)?;
+        }
+        place.remove_partial("", PARTIAL_AGE_MAX).await.map_err(failed)
+    }
+
+    async fn protect_files(&self) -> Result<(), Failure> {
+        for folder in [FILES_FOLDER.to_owned(), format!("{VERSIONS}/{FILES_FOLDER}")] {
+            self.backup.place.make_private(&folder).await.map_err(failed_at(&self.backup.name))?;
+        }
         Ok(())
     }
 
@@ -309,11 +334,12 @@ impl BackupRun {
     async fn copy_files(&self, store: StoreName, catalog: &mut Catalog) -> Result<(), Failure> {
         let (Some(data), Some(key_file)) = (&self.stores.data, store.key_file()) else { return Ok(()) };
         let files = BTreeMap::from([FILES[0], key_file].map(|name| (name.to_owned(), String::new())));
+        self.protect_files().await?;
         catalog
             .copy(&self.backup, (FILES_FOLDER, &*folder(data, Deletion::Optional)), files)
             .await
             .map_err(failed_at(key_file))?;
-        Ok(())
+        self.protect_files().await
     }
 
     /// Deletes the expired generations, the copies that only they had, the copies of erased files, and those of recordings

@@ -20,7 +20,7 @@ use super::generations::{Backup, MANIFEST, StoreTotals};
 use super::stores::{FILES_FOLDER, StoreName};
 
 const CATALOG: &str = "catalog.json";
-const VERSIONS: &str = "versions";
+pub(super) const VERSIONS: &str = "versions";
 /// Files that are copied at a time.
 pub(super) const COPY_COUNT: usize = 8;
 

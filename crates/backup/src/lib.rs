@@ -35,10 +35,12 @@ mod tests;
 mod verify;
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::Args;
 use trunkline_runtime::command::{DATA_DIR, Failure};
 use trunkline_runtime::config::{ConfigError, Settings};
+use trunkline_runtime::deadline;
 use trunkline_runtime_log::archive::{Archive, Journal, JournalError};
 use trunkline_runtime_log::settings::{LogSettings, settings};
 use trunkline_runtime_log::{LogError, SharedLog};
@@ -73,6 +75,26 @@ impl ClusterArgs {
         let log = settings.section("log", LogSettings::check).map_err(usage)?;
         let backup = settings.section("backup", BackupConfig::check).map_err(usage)?;
         Ok((ClusterSettings { log, backup }, settings))
+    }
+}
+
+/// The deadline of a whole run. One that never ends would hold the lock against all later ones.
+#[derive(Args, Clone, Copy)]
+struct Timeout {
+    /// Fail after this time.
+    #[arg(long = "timeout", value_name = "SECONDS", default_value_t = 86_400)]
+    seconds: u32,
+}
+
+impl Timeout {
+    async fn limit(self, run: impl Future<Output = Result<(), Failure>>) -> Result<(), Failure> {
+        let ended = deadline::timeout(Duration::from_secs(self.seconds.into()), run).await;
+        ended.map_err(|_| {
+            Failure::world(format!(
+                "the run has not ended after {} s; give it longer with --timeout",
+                self.seconds
+            ))
+        })?
     }
 }
 

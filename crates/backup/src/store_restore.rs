@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::command::Failure;
 use trunkline_runtime_log::SharedLog;
-use trunkline_runtime_stores::MARKER;
 
 use super::ClusterSettings;
 use super::catalog::Catalog;
@@ -100,7 +99,8 @@ impl RestoreTarget<'_> {
                 continue;
             };
             let present = store.walk().await?;
-            let kept = present.keys().any(|path| path != MARKER) && !present.contains_key(UNFINISHED);
+            // The files of a store are in its folders. One beside them, such as a note of the operator's, is not its content.
+            let kept = present.keys().any(|path| path.contains('/')) && !present.contains_key(UNFINISHED);
             if kept {
                 lines.push(format!("kept: the store of {name}, which is not empty"));
             } else if !copies.is_empty() {

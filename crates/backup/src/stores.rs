@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -16,7 +15,7 @@ use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::command::Failure;
 use trunkline_runtime::config::Settings;
-use trunkline_runtime::files::write_atomically;
+use trunkline_runtime::files::write_secret;
 use trunkline_runtime_keys::{KeyStore, KeyStoreConfig, KeyStoreError};
 use trunkline_runtime_log::settings::LogKind;
 use trunkline_runtime_places::{Deletion, Place};
@@ -423,8 +422,7 @@ impl Stores {
                 continue;
             };
             std::fs::create_dir_all(path.parent().unwrap_or(&path))?;
-            write_atomically(&path, content)?;
-            std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600))?;
+            write_secret(&path, content)?;
         }
         Ok(lost)
     }

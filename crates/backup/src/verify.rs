@@ -1,13 +1,14 @@
 //! `trunkline backup verify`: restores a backup into a scratch folder, and checks it. It needs nothing of the cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::Permissions;
+use std::fs::{File, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
 use futures::{StreamExt as _, TryStreamExt as _};
+use tempfile::TempDir;
 use trunkline_media::RecordingKeys;
 use trunkline_model::stores::{KeyPath, MessagePath, RecordingPath, THREADS};
 use trunkline_model::vocabulary::{CompanyId, ThreadId, Timestamp};
@@ -29,8 +30,9 @@ use super::inventory::{Inventory, UPLOAD_TIME_MAX};
 use super::lock::BackupLock;
 use super::restore::{differences, first_damage, restore, shortfall};
 use super::stores::{FILES, FILES_FOLDER, NO_RECORDINGS, StoreName, Stores, restorable};
-use super::{ClusterArgs, failed, failed_at, journal_failed};
+use super::{ClusterArgs, Timeout, failed, failed_at, journal_failed};
 
+const SCRATCH_PREFIX: &str = "trunkline-verify-";
 /// The remedy for what the cluster can supply again.
 const BACK_UP_AGAIN: &str = "while the cluster is whole, run `trunkline backup`";
 
@@ -47,6 +49,8 @@ pub(super) struct BackupVerifyArgs {
     #[arg(long, value_name = "DIR")]
     scratch: Option<PathBuf>,
     #[command(flatten)]
+    pub timeout: Timeout,
+    #[command(flatten)]
     cluster: ClusterArgs,
 }
 
@@ -58,14 +62,9 @@ pub(super) async fn run(
     let backup = Backup::named(args.from.as_deref(), &settings.backup, &settings.log)?;
     let cluster = backup.cluster().await?;
     let parent = std::path::absolute(args.scratch.unwrap_or_else(std::env::temp_dir))?;
-    let scratch = std::fs::create_dir_all(&parent)
-        .and_then(|()| {
-            let mut builder = tempfile::Builder::new();
-            builder.prefix("trunkline-verify-").permissions(Permissions::from_mode(0o700)).tempdir_in(&parent)
-        })
-        .map_err(|error| {
-            Failure::world(format!("could not make a folder in {}: {error}", parent.display()))
-        })?;
+    let (scratch, _lock) = scratch_in(&parent).map_err(|error| {
+        Failure::world(format!("could not make a folder in {}: {error}", parent.display()))
+    })?;
     let stores = Stores::scratch(&mut rest, scratch.path())?;
 
     // A copy that cannot be written does not change either.
@@ -92,6 +91,29 @@ pub(super) async fn run(
         backup.write(VERIFIED, &Verified { generation: id, verified_at_ms: Clock::system().now().0 }).await?;
     }
     Ok(())
+}
+
+/// Makes a private folder, locked while the file is open. Deletes those of killed checks, which hold keys.
+pub(super) fn scratch_in(parent: &Path) -> std::io::Result<(TempDir, File)> {
+    std::fs::create_dir_all(parent)?;
+    for entry in std::fs::read_dir(parent)?.flatten() {
+        let (name, path) = (entry.file_name(), entry.path());
+        // A check locks its folder before it writes there.
+        if name.to_string_lossy().starts_with(SCRATCH_PREFIX)
+            && std::fs::read_dir(&path).is_ok_and(|mut it| it.next().is_some())
+            && File::open(&path).is_ok_and(|it| it.try_lock().is_ok())
+        {
+            // It may be another user's.
+            let _ = std::fs::remove_dir_all(path);
+        }
+    }
+    let mut builder = tempfile::Builder::new();
+    let scratch =
+        builder.prefix(SCRATCH_PREFIX).permissions(Permissions::from_mode(0o700)).tempdir_in(parent)?;
+    let lock = File::open(scratch.path())?;
+    // Where folders cannot be locked, no other check takes this one for dead either.
+    let _ = lock.try_lock();
+    Ok((scratch, lock))
 }
 
 /// Restores the logs, which must reach both the generation's recovery point and their own.

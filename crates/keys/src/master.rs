@@ -1,11 +1,9 @@
 //! The master key, which encrypts the company keys: in a file, or in a transit engine.
 
-use std::fs::OpenOptions;
-use std::io::{self, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::io;
 use std::path::{Path, PathBuf};
 
-use trunkline_runtime::files::rename_into_place;
+use trunkline_runtime::files::write_secret;
 
 use super::KeyStoreError;
 use super::cipher::{DataKey, KEY_LEN};
@@ -79,9 +77,5 @@ pub(super) fn read_master_keys(path: &Path) -> Result<Vec<DataKey>, KeyStoreErro
 /// Replaces the file atomically. Only its owner may read it.
 pub(super) fn write_master_keys(path: &Path, keys: &[DataKey]) -> Result<(), KeyStoreError> {
     let text: String = keys.iter().map(|key| hex::encode(key.0) + "\n").collect();
-    let partial = path.with_extension("partial");
-    let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&partial);
-    file.and_then(|mut file| file.write_all(text.as_bytes()))
-        .and_then(|()| rename_into_place(&partial, path))
-        .map_err(|error| unusable("write", path, &error))
+    write_secret(path, text).map_err(|error| unusable("write", path, &error))
 }

@@ -77,9 +77,10 @@ spec:
 {{- with $verify.storageClass }}{{ $_ := set $claim "storageClassName" . }}{{ end }}
 {{- $scratch = printf "ephemeral: {volumeClaimTemplate: {spec: %s}}" (toJson $claim) }}
 {{- end }}
+{{- $seconds := mul 3600 (int64 ($of.deadlineHours | default 12)) }}
 {{- range $job := list
-  (dict "name" "backup" "schedule" ($of.schedule | default "17 */6 * * *") "command" "args: [backup]")
-  (dict "name" "backup-verify" "schedule" ($verify.schedule | default "47 3 * * 0") "command" "args: [backup, verify, --scratch, /scratch/restore]" "scratch" $scratch) }}
+  (dict "name" "backup" "schedule" ($of.schedule | default "17 */6 * * *") "command" (printf "args: [backup, --timeout=%d]" $seconds))
+  (dict "name" "backup-verify" "schedule" ($verify.schedule | default "47 3 * * 0") "command" (printf "args: [backup, verify, --scratch, /scratch/restore, --timeout=%d]" $seconds) "scratch" $scratch) }}
 ---
 # One run by hand: kubectl create job NAME --from=cronjob/THIS.
 apiVersion: batch/v1
@@ -100,7 +101,7 @@ spec:
     spec:
       backoffLimit: 2
       # A run that hangs would keep every later one from starting.
-      activeDeadlineSeconds: {{ mul 3600 (int64 ($of.deadlineHours | default 12)) }}
+      activeDeadlineSeconds: {{ $seconds }}
       template: {{- include "trunkline.storesPod" (merge (dict "root" $ "component" "backup" "of" $of) $job) | nindent 8 }}
 {{- end }}
 {{- end }}

@@ -1,5 +1,7 @@
 //! Backups, checks and restores of an all-in-one process whose logs have no facts.
 
+mod volumes;
+
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
