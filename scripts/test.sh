@@ -133,6 +133,7 @@ met() {
     'needs --long'*) runs long ;;
     'needs TRUNKLINE_INBOX_PEERS') has_mailpit ;;
     'needs TRUNKLINE_WHISPER' | 'needs TRUNKLINE_VAULT' | 'needs TRUNKLINE_MINIO') has_micromamba ;;
+    'needs root') [[ $(id -u) == 0 ]] ;;
     'needs a mount namespace') can_mount -m || can_mount -r -m ;;
     *) [[ $1 == needs* ]] ;;
     esac

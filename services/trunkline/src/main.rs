@@ -20,12 +20,13 @@ mod reference;
 mod reports;
 mod server;
 mod settings;
+mod user;
 mod voters;
 
 use std::process::ExitCode;
 use std::time::Duration;
 
-use clap::{CommandFactory, Parser, Subcommand};
+use clap::{CommandFactory, FromArgMatches as _, Parser, Subcommand};
 use trunkline_runtime::command::{EXIT_USAGE, Failure};
 use trunkline_runtime::table;
 
@@ -139,9 +140,28 @@ enum Command {
     },
 }
 
+impl Command {
+    /// Whether it makes files in a data directory or a store, which the services must be able to use.
+    fn writes_cluster_files(&self) -> bool {
+        matches!(
+            self,
+            Self::Dev(_)
+                | Self::Serve(_)
+                | Self::Topics(_)
+                | Self::Snapshot(_)
+                | Self::Backup(_)
+                | Self::Recover(_)
+                | Self::AcceptLoss(_)
+                | Self::Import(_)
+                | Self::RotateKey(_)
+        )
+    }
+}
+
 fn main() -> ExitCode {
-    let cli = match Cli::try_parse() {
-        Ok(cli) => cli,
+    let parsed = Cli::command().try_get_matches().and_then(|it| Ok((Cli::from_arg_matches(&it)?, it)));
+    let (cli, matches) = match parsed {
+        Ok(parsed) => parsed,
         Err(told) => {
             // Help that was asked for comes this way too; it goes to stdout and is no failure. A closed pipe is none either.
             match in_words(&told) {
@@ -151,6 +171,9 @@ fn main() -> ExitCode {
             return if told.use_stderr() { ExitCode::from(EXIT_USAGE) } else { ExitCode::SUCCESS };
         }
     };
+    if let Some(data) = user::data_dir(&matches).filter(|_| cli.command.writes_cluster_files()) {
+        user::act_as_owner_of(data);
+    }
     let runtimes = match Runtimes::start(matches!(cli.command, Command::Dev(_) | Command::Serve(_))) {
         Ok(runtimes) => runtimes,
         Err(error) => return report(&Failure::world(format!("could not start the runtime: {error}"))),
