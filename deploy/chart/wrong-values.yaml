@@ -28,6 +28,7 @@
 - {values: {sharedBucket: {bucket: "s3://all", secret: a}}, says: "keyStore.masterKeySecret: name a Secret with the entry master_keys"}
 - {values: {keyStore: {masterKeySecret: a}}, says: "keyStore.bucket: a master key needs a key store"}
 - {values: {keyStore: {bucket: "s3://keys", secret: a, transit: {address: "https://vault"}}}, says: "keyStore.transit: an address needs a tokenSecret"}
+- {values: {keyStore: {bucket: "s3://keys", secret: a, transit: {address: "https://vault", role: a, tokenSecret: b}}}, says: "a tokenSecret or a role, not both"}
 - {values: {recordings: {bucket: "s3://calls", secret: a}}, says: "recordings: a bucket needs a keySecret"}
 - {values: {recordings: {bucket: "s3://calls", secret: a, keySecret: b}, settings: {media: {recordings: {place: "s3://other"}}}}, says: "keep one of the two"}
 - {values: {media: {affinity: {nodes: {}}}}, says: "at '/media/affinity': additional properties 'nodes' not allowed"}

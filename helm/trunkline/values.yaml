@@ -58,7 +58,11 @@ keyStore:
     address: ""            # https://vault.example:8200
     key: trunkline
     mount: transit
-    tokenSecret: ""        # a Secret with token; a renewed one takes effect without a restart
+    namespace: ""          # of a server that has namespaces
+    role: ""               # sign in with this role of the Kubernetes auth method, as the pod's ServiceAccount
+    authMount: kubernetes
+    audience: vault        # that of the role
+    tokenSecret: ""        # in place of role: a Secret with token; a new one takes effect without a restart
     caSecret: ""           # a Secret with ca.crt, for a server with a private authority
 
 # Recordings and voicemail. Without a bucket they are on the volumes of media: outside every backup, and away while their node is.

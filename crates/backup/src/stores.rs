@@ -327,7 +327,7 @@ impl Stores {
         let former = master_keys(backup, catalog, base).await?.unwrap_or_default();
         match Box::pin(keys.rewrap_from(&former)).await {
             Ok(_) => Ok(()),
-            Err(error @ KeyStoreError::Unreadable(_)) => {
+            Err(error @ (KeyStoreError::Unreadable(_) | KeyStoreError::Rejected { .. })) => {
                 let when = if base == 0 { "the backup".to_owned() } else { Timestamp(base).to_string() };
                 let remedy = match self.key_store.transit_address.is_empty() {
                     true => "add it to the master key file as its last line",

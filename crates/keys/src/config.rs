@@ -11,7 +11,7 @@ use trunkline_runtime_stores::{COMPANIES, StoreError, Stores};
 
 use super::cipher::{DataKey, random};
 use super::master::{MasterKey, read_master_keys, unusable, write_master_keys};
-use super::transit::Transit;
+use super::transit::{TokenSource, Transit};
 use super::{KeyStore, KeyStoreError};
 
 /// The folder of the default key store, in a data directory.
@@ -36,10 +36,16 @@ pub struct KeyStoreConfig {
     pub transit_key: String,
     /// Where the transit engine is mounted. Without it, `transit`.
     pub transit_mount: String,
-    /// The token for the server.
+    /// The server's namespace, if it has any.
+    pub transit_namespace: String,
+    /// The token for the server. A process renews it.
     pub transit_token: Secret,
-    /// A file with the token, in place of `transit_token`. It is read for each request, so an agent can renew it.
+    /// A file with the token, in place of `transit_token`. It is read for each request, so an agent can replace it.
     pub transit_token_file: PathBuf,
+    /// Sign in with this role of the Kubernetes auth method. `transit_token_file` then has the token of the service account.
+    pub transit_role: String,
+    /// Where that auth method is mounted. Without it, `kubernetes`.
+    pub transit_auth_mount: String,
     /// A PEM file with the certificate authorities of the server. Without it, those of the system.
     pub transit_ca_file: PathBuf,
     /// The address of a storage service with the interface of S3. Without it, that of Amazon.
@@ -83,7 +89,10 @@ impl KeyStoreConfig {
         let has_token = !self.transit_token.reveal().is_empty();
         let (has_token_file, has_ca_file) = (is_set(&self.transit_token_file), is_set(&self.transit_ca_file));
         if self.transit_address.is_empty() {
-            let others = has_token || has_token_file || has_ca_file || !self.transit_key.is_empty();
+            let others = has_token
+                || has_token_file
+                || has_ca_file
+                || !(self.transit_key.is_empty() && self.transit_role.is_empty());
             return if others {
                 Err("transit_address: is needed with the other transit settings".to_owned())
             } else {
@@ -111,6 +120,29 @@ impl KeyStoreConfig {
         if has_token == has_token_file {
             return Err("transit_token: set either this or key_store.transit_token_file".to_owned());
         }
+        let namespace = self.transit_namespace.trim_matches('/');
+        if !namespace.is_empty() && !namespace.split('/').all(is_name) {
+            return Err("transit_namespace: expected a path such as admin/trunkline".to_owned());
+        }
+        let auth_mount = if self.transit_auth_mount.is_empty() {
+            "kubernetes"
+        } else {
+            self.transit_auth_mount.trim_matches('/')
+        };
+        if !auth_mount.split('/').all(is_name) {
+            return Err("transit_auth_mount: expected a path such as kubernetes".to_owned());
+        }
+        let token = match (self.transit_role.is_empty(), has_token) {
+            (true, true) => TokenSource::Setting(self.transit_token.clone()),
+            (true, false) => TokenSource::File(self.transit_token_file.clone()),
+            (false, true) => return Err("transit_role: needs key_store.transit_token_file".to_owned()),
+            (false, false) => TokenSource::SignIn {
+                mount: auth_mount.to_owned(),
+                role: self.transit_role.clone(),
+                jwt_file: self.transit_token_file.clone(),
+                session: Default::default(),
+            },
+        };
         let client = match has_ca_file {
             true => HttpClient::with_authorities(&self.transit_ca_file)
                 .map_err(|reason| format!("transit_ca_file: {reason}"))?,
@@ -118,10 +150,11 @@ impl KeyStoreConfig {
         };
         Ok(Some(Transit {
             client,
-            mount_url: format!("{address}/v1/{mount}"),
+            address: address.to_owned(),
+            namespace: namespace.to_owned(),
+            mount: mount.to_owned(),
             key: self.transit_key.clone(),
-            token: self.transit_token.clone(),
-            token_file: self.transit_token_file.clone(),
+            token,
         }))
     }
 

@@ -32,6 +32,7 @@ mod tree;
 mod versions;
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -93,6 +94,9 @@ pub enum KeyStoreError {
     /// An object cannot be decrypted or parsed.
     #[error("{0} of the key store is damaged, or under another master key")]
     Unreadable(String),
+    /// The transit engine does not decrypt a company key, and says why.
+    #[error("the transit key does not open {path} of the key store: {reason}")]
+    Rejected { path: String, reason: String },
 }
 
 impl From<KeyStoreError> for StoreError {
@@ -102,9 +106,11 @@ impl From<KeyStoreError> for StoreError {
             KeyStoreError::NotConfigured | KeyStoreError::Refused(_) | KeyStoreError::Replaced => {
                 Self::Refused(error.to_string())
             }
-            KeyStoreError::MasterKey(_) | KeyStoreError::Unreadable(_) => Self::Refused(format!(
-                "{error}; give this process the cluster's master key, or run `trunkline recover --only keys --from BACKUP`"
-            )),
+            KeyStoreError::MasterKey(_) | KeyStoreError::Unreadable(_) | KeyStoreError::Rejected { .. } => {
+                Self::Refused(format!(
+                    "{error}; give this process the cluster's master key, or run `trunkline recover --only keys --from BACKUP`"
+                ))
+            }
         }
     }
 }
@@ -173,6 +179,25 @@ impl Inner {
         result
     }
 
+    async fn follow(&self, component: &Component) -> Infallible {
+        let (mut seen, mut failing) = (None, false);
+        loop {
+            match self.poll(&mut seen).await {
+                Ok(()) => {
+                    failing = false;
+                    component.ready();
+                }
+                Err(error) => {
+                    if !std::mem::replace(&mut failing, true) {
+                        tracing::warn!(%error, "could not use the key store; calls go on with the keys in memory");
+                    }
+                    component.ready_with(error.to_string());
+                }
+            }
+            drop(tokio::time::timeout(POLL_INTERVAL, self.wake.notified()).await);
+        }
+    }
+
     /// One round of [`KeyStore::maintain`]. `seen` is the change token and the time of the last full synchronisation.
     async fn poll(&self, seen: &mut Option<(Option<Bytes>, Instant)>) -> Result<(), KeyStoreError> {
         let token = self.objects.change_token().await?;
@@ -235,26 +260,20 @@ impl KeyStore {
         Ok(objects.fingerprints(None).await?)
     }
 
-    /// Stores the trees that this process generates, and follows the changes of others. Never returns. One task of a process
-    /// runs it. An outage is a remark of `component`, and never makes the process unready.
+    /// Stores the trees that this process generates, follows the changes of others, and renews Vault's token. Never returns. One task
+    /// of a process runs it. An outage is a remark of `component`, and never makes the process unready.
     pub async fn maintain(self, component: Component) {
         component.ready();
         let Some(inner) = self.0 else { return std::future::pending().await };
-        let (mut seen, mut failing) = (None, false);
-        loop {
-            match inner.poll(&mut seen).await {
-                Ok(()) => {
-                    failing = false;
-                    component.ready();
-                }
-                Err(error) => {
-                    if !std::mem::replace(&mut failing, true) {
-                        tracing::warn!(%error, "could not use the key store; calls go on with the keys in memory");
-                    }
-                    component.ready_with(error.to_string());
-                }
+        let renewals = async {
+            match &inner.objects.master.transit {
+                Some(transit) => transit.keep_token().await,
+                None => std::future::pending().await,
             }
-            drop(tokio::time::timeout(POLL_INTERVAL, inner.wake.notified()).await);
+        };
+        tokio::select! {
+            never = Box::pin(renewals) => match never {},
+            never = Box::pin(inner.follow(&component)) => match never {},
         }
     }
 

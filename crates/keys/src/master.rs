@@ -28,8 +28,7 @@ impl MasterKey {
     pub async fn open(&self, path: &str, wrapped: &[u8]) -> Result<DataKey, KeyStoreError> {
         let key = match (wrapped.starts_with(CIPHERTEXT_PREFIX), &self.transit) {
             (true, Some(transit)) => {
-                let plain = transit.decrypt(wrapped).await?;
-                plain.and_then(|it| Some(it.strip_prefix(path.as_bytes())?.to_vec()))
+                transit.decrypt(path, wrapped).await?.strip_prefix(path.as_bytes()).map(<[u8]>::to_vec)
             }
             (true, None) => {
                 let reason =

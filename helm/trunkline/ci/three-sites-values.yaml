@@ -9,7 +9,7 @@ serviceAccount: {create: true, annotations: {eks.amazonaws.com/role-arn: "arn:aw
 archive: {bucket: "s3://trunkline-archive"}
 keyStore:
   bucket: "s3://trunkline-keys"
-  transit: {address: "https://vault.vault:8200", tokenSecret: trunkline-vault}
+  transit: {address: "https://vault.vault:8200", role: trunkline}
 recordings: {bucket: "s3://trunkline-recordings", keySecret: trunkline-recordings}
 backup: {bucket: "s3://trunkline-backups"}
 agentState: {replicas: 5, priorityClassName: calls}

@@ -114,8 +114,8 @@
 {{- if and (not $keys) (or $keyStore.masterKeySecret $transit.address) }}
 {{- fail "keyStore.bucket: a master key needs a key store; name its bucket, or sharedBucket" }}
 {{- end }}
-{{- if ne (empty $transit.address) (empty $transit.tokenSecret) }}
-{{- fail "keyStore.transit: an address needs a tokenSecret, and a tokenSecret an address" }}
+{{- if ne (len (compact (list $transit.tokenSecret $transit.role))) (len (compact (list $transit.address))) }}
+{{- fail "keyStore.transit: an address needs a tokenSecret or a role, not both, and either needs an address" }}
 {{- end }}
 {{- if and $stores.messages (not $keys) }}
 {{- fail "channels.bucket: messages are encrypted, so set keyStore too" }}

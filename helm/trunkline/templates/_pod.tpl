@@ -123,7 +123,7 @@ spec:
   {{- . | nindent 2 }}
   {{- end }}
   {{- range $nth, $folder := keys $secrets | sortAlpha }}
-  - {name: files-{{ $nth }}, secret: {secretName: {{ index $secrets $folder }}, defaultMode: 0440}}
+  - {name: files-{{ $nth }}, {{ include "trunkline.filesSource" (list $root $folder (index $secrets $folder)) }}}
   {{- end }}
   {{- with include "trunkline.volumes" (list $root .service) }}
   {{- trim . | nindent 2 }}

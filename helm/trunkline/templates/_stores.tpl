@@ -41,6 +41,8 @@
 {{- if $transit.address }}
 {{- $_ := merge $keys (dict "transit_address" $transit.address "transit_key" ($transit.key | default "trunkline")
   "transit_mount" ($transit.mount | default "transit") "transit_token_file" "/files/transit_token/token") }}
+{{- with $transit.role }}{{ $_ := merge $keys (dict "transit_role" . "transit_auth_mount" ($transit.authMount | default "kubernetes")) }}{{ end }}
+{{- with $transit.namespace }}{{ $_ := set $keys "transit_namespace" . }}{{ end }}
 {{- if $transit.caSecret }}{{ $_ := set $keys "transit_ca_file" "/files/transit_ca/ca.crt" }}{{ end }}
 {{- end }}
 {{- $_ := set $sections "key_store" $keys }}
@@ -71,7 +73,7 @@ name, so these folders cannot be those of a service's `files`.
 {{- $all := dict
   "key-store" (dig "keys" "secret" "" $stores)
   "master_key" $keyStore.masterKeySecret
-  "transit_token" ($keyStore.transit).tokenSecret
+  "transit_token" (or ($keyStore.transit).tokenSecret ($keyStore.transit).role)
   "transit_ca" ($keyStore.transit).caSecret
   "messages" ($stores.messages).secret
   "recordings_bucket" ($stores.recordings).secret
@@ -86,4 +88,14 @@ name, so these folders cannot be those of a service's `files`.
 {{- if and $secret (contains (printf "\"/files/%s/" $folder) $text) }}{{ $_ := set $named $folder $secret }}{{ end }}
 {{- end }}
 {{- toJson $named }}
+{{- end }}
+
+{{/* The source of a volume below /files: (list $ FOLDER SECRET). To sign in to Vault, a pod gets a token that only Vault accepts. */}}
+{{- define "trunkline.filesSource" -}}
+{{- $transit := ((index . 0).Values.keyStore).transit | default dict }}
+{{- if and (eq (index . 1) "transit_token") $transit.role -}}
+projected: {defaultMode: 0440, sources: [{serviceAccountToken: {audience: {{ $transit.audience | default "vault" | quote }}, path: token}}]}
+{{- else -}}
+secret: {secretName: {{ index . 2 }}, defaultMode: 0440}
+{{- end }}
 {{- end }}

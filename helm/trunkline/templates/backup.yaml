@@ -58,7 +58,7 @@ spec:
   - {name: settings, configMap: {name: {{ include "trunkline.name" $root }}}}
   - {name: scratch, {{ .scratch | default "emptyDir: {}" }}}
   {{- range $nth, $folder := keys $secrets | sortAlpha }}
-  - {name: files-{{ $nth }}, secret: {secretName: {{ index $secrets $folder }}, defaultMode: 0440}}
+  - {name: files-{{ $nth }}, {{ include "trunkline.filesSource" (list $root $folder (index $secrets $folder)) }}}
   {{- end }}
   {{- with include "trunkline.volumes" (list $root $certificate) }}
   {{- trim . | nindent 2 }}
