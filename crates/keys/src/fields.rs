@@ -6,6 +6,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use futures::stream::{BoxStream, FuturesUnordered, StreamExt as _};
 use sha2::{Digest as _, Sha256};
 use trunkline_model::contact::{PersonalMap, map_number};
 use trunkline_model::facts::{AgentFact, AnyFact, ContactFact, Recorded};
@@ -190,6 +191,23 @@ impl KeyStore {
         *values = sealed;
         map_personal(values, &mut |_, text| self.open_cached(text).unwrap_or_default());
         Ok(())
+    }
+
+    /// As [`KeyStore::open_all`] for each of `many`. Those whose trees are in memory come first, in their order, and the others are
+    /// read at the same time, so a key store that is silent holds up only these, and only once.
+    pub fn open_each<'a, T: Clone + Send + 'a>(
+        &'a self,
+        many: impl IntoIterator<Item = T>,
+        map_personal: fn(&mut T, PersonalMap<'_>),
+    ) -> BoxStream<'a, (T, Result<(), KeyStoreError>)> {
+        let open = |sealed: T| async move {
+            let mut opened = sealed.clone();
+            match self.open_all(&mut opened, map_personal).await {
+                Ok(()) => (opened, Ok(())),
+                Err(error) => (sealed, Err(error)),
+            }
+        };
+        many.into_iter().map(open).collect::<FuturesUnordered<_>>().boxed()
     }
 
     /// Opens the personal fields of a fact.

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use futures::StreamExt as _;
 use tokio::sync::watch;
 use tracing::info;
 use trunkline_model::facts::{AgentFact, ContactFact, Outcome, ReleaseOutcome};
@@ -138,8 +139,9 @@ async fn fence(
         let mut live = known.of(lane);
         let elsewhere = known.elsewhere(lane).filter(|contact_id| lives(contact_id)).cloned();
         left.moved.extend(elsewhere.chain(written).filter(|contact_id| !live.has(contact_id)));
-        for (contact_id, contact) in live.take().filter(|(contact_id, _)| !lives(contact_id)) {
-            let contact = sealed::open(node, &contact_id, contact).await;
+        let mut contacts =
+            sealed::open_each(node, live.take().filter(|(contact_id, _)| !lives(contact_id)).collect());
+        while let Some((contact_id, contact)) = contacts.next().await {
             let at = contact.lost_at(renewed_at);
             if let Some(facts) = handed_to_channels(node, &contact_id, &contact, at) {
                 writer.append(&Outcome { epoch: lease.epoch, consumed: Vec::new(), facts }).await?;

@@ -3,9 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::stream::{BoxStream, StreamExt as _};
 use tracing::warn;
 use trunkline_media_rules::LiveContact;
 use trunkline_model::vocabulary::ContactId;
+use trunkline_runtime_keys::KeyStoreError;
 
 use crate::call::fact_stream::FactStream;
 use crate::call::{self, CallStart};
@@ -16,22 +18,30 @@ use crate::node::writer::LeasedWriter;
 /// The pause before the key store is asked again for the number of a callback.
 const RETRY_AFTER: Duration = Duration::from_secs(2);
 
-/// The contact with its numbers and dialogs in the clear.
+/// The contacts with their numbers and dialogs in the clear. A node holds the keys of recent days, so live calls come at once, and
+/// older callbacks when the key store has answered.
 ///
-/// A node holds the keys of recent days, so this fails only for a process that started during an outage of the key store. The
-/// contact then lacks those values, so a call cannot go on. A callback keeps them sealed, see [`waits_for_keys`].
-pub(crate) async fn open(node: &Node, contact_id: &ContactId, mut contact: LiveContact) -> LiveContact {
+/// If it does not, the contact lacks those values, so a call cannot go on. A callback keeps them sealed, see [`waits_for_keys`].
+pub(crate) fn open_each(
+    node: &Node,
+    contacts: Vec<(ContactId, LiveContact)>,
+) -> BoxStream<'_, (ContactId, LiveContact)> {
     let keys = &node.platform.keys;
-    let mut opened = contact.clone();
-    let Err(error) = keys.open_all(&mut opened, LiveContact::map_personal).await else { return opened };
-    warn!(%contact_id, %error, "could not decrypt a recovered contact");
-    let callback = contact.kept().is_some();
-    contact.map_personal(&mut |kind, text| match keys.open_cached(text) {
-        Some(opened) => opened,
-        None if callback && kind != "sip_dialog" => text.to_owned(),
-        None => String::new(),
-    });
-    contact
+    let opened = keys.open_each(contacts, |(_, contact), map| contact.map_personal(map));
+    let salvage =
+        move |((contact_id, mut contact), result): ((ContactId, LiveContact), Result<(), KeyStoreError>)| {
+            if let Err(error) = result {
+                warn!(%contact_id, %error, "could not decrypt a recovered contact");
+                let callback = contact.kept().is_some();
+                contact.map_personal(&mut |kind, text| match keys.open_cached(text) {
+                    Some(opened) => opened,
+                    None if callback && kind != "sip_dialog" => text.to_owned(),
+                    None => String::new(),
+                });
+            }
+            (contact_id, contact)
+        };
+    opened.map(salvage).boxed()
 }
 
 /// Whether the contact is a callback whose number could not be opened.

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::StreamExt as _;
 use futures::future::join_all;
 use tracing::info;
 use trunkline_media_rules::Absence;
@@ -45,8 +46,8 @@ pub(crate) async fn take_over(node: &Arc<Node>, standby: &Standby, from: &NodeId
     let renewed_at = node.neighbours.lock().last_alive_at(from, lease.previous_renewed_at);
     let alive_at = renewed_at.or_else(|| contacts.iter().map(|(_, it)| it.last_at).max());
     let (mut under_way, mut taken) = (Vec::new(), BTreeSet::new());
-    for (contact_id, live) in contacts {
-        let live = sealed::open(node, &contact_id, live).await;
+    let mut contacts = sealed::open_each(node, contacts);
+    while let Some((contact_id, live)) = contacts.next().await {
         let lost = Lost { contact_id: &contact_id, live: &live, from, at: live.lost_at(alive_at) };
         if live.leaves_voicemail() && !absence.disk_lost() {
             hang_up(node, live.stranded_dialogs(node.now()));
