@@ -157,6 +157,7 @@ impl BackupRun {
         // Before the stores are listed, so that each file that it names was written by then.
         let identities = Identities::read(&self.log, cluster).await?;
         let inventory = self.inventory().await?;
+        inventory.erasures.damage().for_each(|sentence| eprintln!("trunkline: {sentence}"));
         let mut failures = Vec::new();
         for name in StoreName::ALL {
             let copied =

@@ -16,6 +16,8 @@ use super::{failed_at, journal_failed};
 pub(super) struct Erasures {
     /// The names of the records that were read.
     names: BTreeSet<String>,
+    /// By name, what is wrong with those that were found damaged.
+    damaged: BTreeMap<String, String>,
     by_company: BTreeMap<String, Vec<Erasure>>,
     contacts: BTreeSet<String>,
 }
@@ -23,8 +25,15 @@ pub(super) struct Erasures {
 impl Erasures {
     pub(super) async fn read_journal(&mut self, journal: &Journal) -> Result<(), Failure> {
         for name in journal.names(JournalKind::Erasure).await.map_err(journal_failed)? {
-            if self.names.insert(name.clone()) {
-                self.add(journal.read(JournalKind::Erasure, &name).await.map_err(journal_failed)?);
+            if self.names.contains(&name) {
+                continue;
+            }
+            match journal.read(JournalKind::Erasure, &name).await {
+                Err(error) if error.damaged => drop(self.damaged.entry(name).or_insert(error.to_string())),
+                read => {
+                    self.add(read.map_err(journal_failed)?);
+                    self.names.insert(name);
+                }
             }
         }
         Ok(())
@@ -35,18 +44,37 @@ impl Erasures {
         for name in place.walk(folder).await.map_err(failed_at("the key store"))?.into_keys() {
             let path = format!("{folder}/{name}");
             if !self.names.contains(&name) {
-                let json = place.get(&path).await.map_err(failed_at(&path))?;
-                let damaged = |error| {
-                    Failure::world(format!(
-                        "the erasure record {path} is damaged: {error}; replace it from another copy, or move it away and repeat that \
-                         erasure from your own records"
-                    ))
-                };
-                self.add(serde_json::from_slice(&json).map_err(damaged)?);
-                self.names.insert(name);
+                match Erasure::from_record(&name, place.get(&path).await.map_err(failed_at(&path))?) {
+                    Some(erasure) => {
+                        self.add(erasure);
+                        self.names.insert(name);
+                    }
+                    None => {
+                        self.damaged.entry(name).or_insert(format!("the erasure record {path} is damaged"));
+                    }
+                }
             }
         }
         Ok(())
+    }
+
+    /// A sentence for each damaged record that was met.
+    pub(super) fn damage(&self) -> impl Iterator<Item = String> {
+        self.damaged.iter().map(|(name, finding)| match self.names.contains(name) {
+            true => format!("{finding}; another copy of it was used"),
+            false => format!("{finding}; no other copy is at hand: bring one, or move it away and repeat that erasure from your own records"),
+        })
+    }
+
+    /// Fails when a record has no sound copy, because a restore would undo its erasure.
+    pub(super) fn whole(self) -> Result<Self, Failure> {
+        let lost = self
+            .damaged
+            .keys()
+            .zip(self.damage())
+            .find(|(name, _)| !self.names.contains(*name))
+            .map(|it| it.1);
+        lost.map_or(Ok(self), |sentence| Err(Failure::world(sentence)))
     }
 
     /// Reads the journal of a backup, and the records in its copy of the key store.

@@ -69,7 +69,7 @@ impl RestoreTarget<'_> {
         if let Some(backup) = backup {
             erasures.read_backup(backup, self.cluster).await?;
         }
-        Ok(erasures)
+        erasures.whole()
     }
 
     async fn inventory(&self, backup: &Backup, log: &SharedLog) -> Result<Inventory, Failure> {

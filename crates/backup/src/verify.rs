@@ -191,7 +191,7 @@ pub(super) async fn check_files(
     check_journal(backup, cluster).await?;
     let (mut erasures, base) = (Erasures::default(), generation.run);
     erasures.read_backup(backup, cluster).await?;
-    let inventory = Box::pin(Inventory::read(log, erasures)).await?;
+    let inventory = Box::pin(Inventory::read(log, erasures.whole()?)).await?;
     let (catalog, identities) = (Catalog::load(backup, base).await?, Identities::read(log, cluster).await?);
     for kind in [StoreKind::Archive, StoreKind::Journal] {
         identities.check_copy(backup, kind).await.map_err(|error| {

@@ -8,11 +8,13 @@ use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 use trunkline_model::stores::{CUSTOMERS, KeyPath, MessagePath, THREADS, message_of};
 use trunkline_model::vocabulary::{CallerDigest, CompanyId, ContactId, PhoneNumber, Timestamp};
 use trunkline_runtime::id_generator::time_of;
+use trunkline_runtime_log::archive::checksum;
 
 use super::fields::{caller_leaf, contact_leaf};
 use super::objects::{ERASURES, TreeName, TreeUse};
@@ -60,6 +62,11 @@ pub struct Erasure {
 }
 
 impl Erasure {
+    /// Reads the record that the key store has under `name`; `None` when it is damaged.
+    pub fn from_record(name: &str, file: Bytes) -> Option<Self> {
+        serde_json::from_slice::<Self>(&checksum::strip(file).ok()?).ok().filter(|it| it.erasure_id == name)
+    }
+
     /// Adds the person's part of another customer's thread.
     pub fn add_part(&mut self, thread_id: String, deleted: Vec<String>, redacted: Vec<String>) {
         for (lists, ids) in [(&mut self.messages, deleted), (&mut self.redacted_messages, redacted)] {
@@ -125,11 +132,25 @@ pub(super) struct ErasureIndex {
     ids_until_ms: BTreeMap<String, i64>,
     customers: BTreeSet<String>,
     dedup_digests: BTreeSet<String>,
+    /// The names of the records that could not be read.
+    damaged: BTreeSet<String>,
+}
+
+impl ErasureIndex {
+    /// What an operator is told while a record is damaged.
+    pub fn remark(&self) -> Option<String> {
+        Some(format!(
+            "{} erasure record(s) are damaged, such as {ERASURES}/{}; reporting writes them again from the journal, and without one `trunkline recover --only keys` does",
+            self.damaged.len(),
+            self.damaged.first()?
+        ))
+    }
 }
 
 impl Inner {
     fn index(&self, erasure: Erasure) {
         let mut index = self.erasures.write();
+        index.damaged.remove(&erasure.erasure_id);
         if index.by_id.contains_key(&erasure.erasure_id) {
             return;
         }
@@ -149,24 +170,36 @@ impl Inner {
         index.by_id.insert(erasure.erasure_id.clone(), Arc::new(erasure));
     }
 
+    /// Skips a damaged record: its keys are destroyed already, and it must not hide the others.
     pub(super) async fn read_erasures(&self) -> Result<(), KeyStoreError> {
-        for name in self.objects.list_large(ERASURES).await? {
+        let names: BTreeSet<String> = self.objects.list_large(ERASURES).await?.into_iter().collect();
+        self.erasures.write().damaged.retain(|name| names.contains(name));
+        for name in names {
             if self.erasures.read().by_id.contains_key(&name) {
                 continue;
             }
-            let path = format!("{ERASURES}/{name}");
-            if let Some(json) = self.objects.get(&path).await? {
-                self.index(serde_json::from_slice(&json).map_err(|_| KeyStoreError::Unreadable(path))?);
+            let Some(file) = self.objects.get(&format!("{ERASURES}/{name}")).await? else { continue };
+            if let Some(erasure) = Erasure::from_record(&name, file) {
+                self.index(erasure);
+            } else if self.erasures.write().damaged.insert(name.clone()) {
+                tracing::error!(erasure_id = name, "an erasure record is damaged, and is skipped");
             }
         }
         Ok(())
     }
 
-    async fn record(&self, erasure: &Erasure) -> Result<(), KeyStoreError> {
-        let json = serde_json::to_vec(erasure).expect("an erasure has only text and numbers");
-        self.objects.put_new(&format!("{ERASURES}/{}", erasure.erasure_id), json).await?;
+    /// Stores a record, unless a sound one is there. Returns whether it replaced a damaged one.
+    async fn record(&self, erasure: &Erasure) -> Result<bool, KeyStoreError> {
+        let (name, path) = (&erasure.erasure_id, format!("{ERASURES}/{}", erasure.erasure_id));
+        let file = checksum::add(serde_json::to_vec(erasure).expect("an erasure has only text and numbers"))
+            .to_vec();
+        let damaged = !self.objects.put_new(&path, file.clone()).await?
+            && self.objects.get(&path).await?.and_then(|it| Erasure::from_record(name, it)).is_none();
+        if damaged {
+            self.objects.replace(&path, file).await?;
+        }
         self.index(erasure.clone());
-        Ok(())
+        Ok(damaged)
     }
 
     /// Tells the other processes that a company's trees changed, and drops the old ones from this one's memory.
@@ -313,7 +346,7 @@ impl KeyStore {
         inner.publish(company).await
     }
 
-    /// Applies an erasure of the journal: stores its record if the key store lacks it, and destroys all its keys. A repeat
+    /// Applies an erasure of the journal: stores its record if the key store lacks a sound one, and destroys all its keys. A repeat
     /// changes nothing.
     pub async fn apply(&self, erasure: &Erasure) -> Result<(), KeyStoreError> {
         let (inner, company) = (self.inner()?, erasure.company_id.as_str());
@@ -327,7 +360,7 @@ impl KeyStore {
                 }
             }
         }
-        inner.record(erasure).await?;
+        let repaired = inner.record(erasure).await?;
         let changed = inner.destroy(erasure).await?;
         let threads = erasure.threads.iter().map(|id| format!("threads.{id}"));
         let mut names: Vec<String> =
@@ -341,7 +374,7 @@ impl KeyStore {
                 inner.objects.remove(&path).await?;
             }
         }
-        if missing || changed { inner.publish(company).await } else { Ok(()) }
+        if missing || repaired || changed { inner.publish(company).await } else { Ok(()) }
     }
 
     /// Destroys those keys of an erasure that still exist: after an interruption, a late upload or a restored backup.

@@ -185,7 +185,10 @@ impl Inner {
             match self.poll(&mut seen).await {
                 Ok(()) => {
                     failing = false;
-                    component.ready();
+                    match self.erasures.read().remark() {
+                        Some(remark) => component.ready_with(remark),
+                        None => component.ready(),
+                    }
                 }
                 Err(error) => {
                     if !std::mem::replace(&mut failing, true) {

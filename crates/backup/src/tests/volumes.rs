@@ -56,3 +56,23 @@ async fn a_run_that_never_ends_fails() {
     let failure = Timeout { seconds: 0 }.limit(std::future::pending()).await.unwrap_err();
     assert_eq!(failure.message, "the run has not ended after 0 s; give it longer with --timeout");
 }
+
+#[tokio::test]
+async fn a_damaged_erasure_record_stops_no_backup_and_a_restore_only_without_another_copy() {
+    let site = Site::new();
+    let (keys, sealed) = site.seal().await;
+    Box::pin(keys.erase(&company(), erasure(), &[])).await.unwrap();
+    site.write("data/keys/store/erasures/1", "{");
+    site.back_up(30, &[]).await.unwrap();
+    for failure in [site.verify().await.unwrap_err(), site.restore("new").await.unwrap_err()] {
+        assert!(failure.contains("keys/erasures/1 is damaged; no other copy"), "{failure}");
+    }
+    site.backup.archive(CLUSTER).journal().write(JournalKind::Erasure, "1", &erasure()).await.unwrap();
+    site.restore("new").await.unwrap();
+    let restored = local(&site.path("new"));
+    restored.read_erasures().await.unwrap();
+    assert_eq!(
+        (restored.erasures().len(), open(&restored, &sealed).await),
+        (1, ["", "ctc_b"].map(String::from))
+    );
+}
