@@ -22,11 +22,10 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_log::archive::Snapshots;
 use trunkline_runtime_log::{LogError, SharedLog};
 
 use crate::database::{
-    DatabaseError, DatabaseFile, FileCopies, LazyDownload, Schema, UploadedCopy, are_logged,
+    DatabaseError, DatabaseFile, FileCopies, LazyDownload, Schema, StoredCopy, UploadedCopy, are_logged,
     discard_unfinished, is_downloading, log_ends, rebuild_path,
 };
 use crate::owner::{ColdStandby, OwnerSpec, hold};
@@ -338,9 +337,8 @@ async fn in_time<T>(reading: impl Future<Output = Result<T, LogError>>) -> Resul
 }
 
 /// In doubt the copy is used: the service still compares its positions with the logs.
-async fn is_of_lost_history(log: &SharedLog, snapshots: &Snapshots, name: &str) -> bool {
-    let logged =
-        async { in_time(are_logged(log, crate::database::copied_ends(snapshots, name).await?)).await };
+async fn is_of_lost_history(log: &SharedLog, copy: &StoredCopy, name: &str) -> bool {
+    let logged = async { in_time(are_logged(log, copy.ends().await?)).await };
     !logged.await.unwrap_or_else(|reason| {
         tracing::warn!(name, reason, "copy of a store could not be compared with the logs");
         true
@@ -355,11 +353,18 @@ async fn download<S: Schema>(platform: &Platform, spec: &DatabaseSpec) -> Option
     let snapshots = platform.log.snapshots().filter(|_| !path.exists())?;
     for version in (S::VERSION_READ_MIN..=S::VERSION).rev() {
         let name = format!("{}.v{version}", spec.copy_name);
-        if Box::pin(is_of_lost_history(&platform.log, &snapshots, &name)).await {
-            tracing::warn!(name, "copy of a store has records that the logs lack; the logs are read again");
-            continue;
-        }
-        match crate::database::fetch_file(&snapshots, &name, path).await {
+        let begun = async {
+            let Some(copy) = StoredCopy::usable(&snapshots, &name).await? else { return Ok(None) };
+            if is_of_lost_history(&platform.log, &copy, &name).await {
+                tracing::warn!(
+                    name,
+                    "copy of a store has records that the logs lack; the logs are read again"
+                );
+                return Ok(None);
+            }
+            copy.download(path).map(Some)
+        };
+        match Box::pin(begun).await {
             Ok(Some(download)) => {
                 tracing::info!(name, "store begins with a copy");
                 return Some(download);

@@ -16,7 +16,8 @@ use std::time::{Duration, Instant};
 
 use redb::{Database, TableDefinition, TableError, WriteTransaction};
 
-pub(crate) use self::copies::{FileCopies, UploadedCopy, copied_ends, fetch_file};
+pub use self::copies::{CopyState, check_copies};
+pub(crate) use self::copies::{FileCopies, StoredCopy, UploadedCopy};
 pub use self::error::{DatabaseError, RowError};
 pub use self::file::{DatabaseFile, RebuildSignal};
 pub(crate) use self::lazy_download::{LazyDownload, discard_unfinished};

@@ -29,6 +29,11 @@ impl Snapshots {
         self.0.place.replace(&self.path(name), content).await
     }
 
+    /// The names of all files.
+    pub async fn names(&self) -> Result<Vec<String>, PlaceError> {
+        Ok(self.0.place.walk(&format!("{}/snapshots", self.0.root())).await?.into_keys().collect())
+    }
+
     /// Deletes the files in a folder.
     pub async fn remove_folder(&self, name: &str) -> Result<(), PlaceError> {
         let folder = self.path(name);
