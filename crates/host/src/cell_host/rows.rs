@@ -3,7 +3,6 @@
 //! A row's checksum also covers its key and the store's name, so a row of another service or cell counts as damage.
 
 use std::cell::RefCell;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -16,13 +15,12 @@ use trunkline_model::kernel::rows::{Order, Rows, RowsMut};
 use trunkline_runtime::health::Component;
 
 use crate::database::host::DatabaseService;
-use crate::database::{DatabaseError, DatabaseFile, Schema, is_downloading, open_database};
+use crate::database::{DatabaseError, DatabaseFile, Schema, check_pages, is_downloading};
 use crate::sources::Marks;
 
 const ROWS: TableDefinition<&str, &[u8]> = TableDefinition::new("rows");
 /// The row with the positions up to which the logs are read and folded.
 pub(super) const MARKS: &str = "marks";
-const CHECK_CACHE_BYTES: usize = 1 << 20;
 
 type Result<T> = std::result::Result<T, DatabaseError<RowSchema>>;
 
@@ -222,18 +220,9 @@ async fn blocking<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + '
     tokio::task::spawn_blocking(work).await.unwrap_or(Err(DatabaseError::Panicked))
 }
 
-/// Checks each page of a closed file against the checksum that its parent has for it. Only this finds a page that is whole, but stale
-/// or in the wrong place. Reads all of the file. What redb can repair is an earlier commit, with its marks, and is as good.
-fn check_pages(path: &Path) -> Result<()> {
-    guarded(|| open_database(path, CHECK_CACHE_BYTES)?.check_integrity()).map(drop)
-}
-
-/// Redb may panic on a damaged page. A panic of the rules is a bug, and is not caught.
+/// For this schema, so that callers need not name it.
 fn guarded<T, E: Into<redb::Error>>(work: impl FnOnce() -> std::result::Result<T, E>) -> Result<T> {
-    match catch_unwind(AssertUnwindSafe(work)) {
-        Ok(done) => done.map_err(|error| DatabaseError::database("use", error)),
-        Err(_) => Err(DatabaseError::Panicked),
-    }
+    crate::database::guarded(work)
 }
 
 fn row_seed(store_seed: u32, key: &str) -> u32 {

@@ -1,5 +1,6 @@
 //! Errors of databases and their rows.
 
+use std::io::ErrorKind;
 use std::marker::PhantomData;
 use std::path::{Path, PathBuf};
 
@@ -55,7 +56,12 @@ impl<S: Schema> DatabaseError<S> {
     pub fn is_damage(&self) -> bool {
         match self {
             Self::Row { .. } | Self::Panicked => true,
-            Self::Database { source, .. } => matches!(**source, redb::Error::Corrupted(_)),
+            Self::Database { source, .. } => match &**source {
+                redb::Error::Corrupted(_) => true,
+                // A file that is cut off, or begins with something else.
+                redb::Error::Io(it) => matches!(it.kind(), ErrorKind::UnexpectedEof | ErrorKind::InvalidData),
+                _ => false,
+            },
             Self::Version(_) | Self::Closed | Self::Replaced | Self::File { .. } => false,
         }
     }

@@ -36,7 +36,7 @@ impl RebuildSignal {
         result
     }
 
-    pub(crate) async fn requested(&self) {
+    pub async fn requested(&self) {
         self.0.notified().await;
     }
 }

@@ -10,6 +10,7 @@
 //! An owner also measures every period that was published under earlier counting rules, or that began before the store was
 //! rebuilt, a few in each round. Years of imported months are likewise published a few in each round.
 
+mod rebuild;
 mod revisions;
 mod source;
 mod tail;
@@ -99,6 +100,15 @@ pub(crate) fn begin(
         folded: folded.clone(),
         component,
     };
+    let (rebuilds, ended) =
+        (rebuild::when_requested(platform.log.clone(), config.clone(), published.clone()), shutdown.clone());
+    shutdown.spawn_thread("reporting/published", async move {
+        tokio::select! {
+            biased;
+            () = ended.begun() => {}
+            never = Box::pin(rebuilds) => match never {},
+        }
+    });
     let group = shutdown.clone();
     each_cell(&platform.log, shutdown, move |cell| {
         if !template.config.serves(cell) {

@@ -1,13 +1,14 @@
 //! Every revision of the published figures, on disk, in a file of its own beside the report store.
 //!
 //! Only the index of periods, [`Published`], is in memory. The file holds exactly the records of the reports log up to its
-//! marks; if lost or damaged, it is rebuilt from that log.
+//! marks; if lost or damaged, it is rebuilt from that log, at a start or beside the one in use.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::{Mutex, MutexGuard, RwLock};
 use prost::Message;
 use redb::{
     Database, Durability, ReadableDatabase, ReadableTable, TableDefinition, TableError, WriteTransaction,
@@ -19,7 +20,8 @@ use trunkline_proto::convert;
 use trunkline_proto::reports::v1 as wire;
 use trunkline_reporting_rules::{Outline, Published};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_host::database::{open_database, quarantine};
+use trunkline_runtime::files::rename_into_place;
+use trunkline_runtime_host::database::{RebuildSignal, check_pages, open_database, quarantine, rebuild_path};
 use trunkline_runtime_log::FenceState;
 
 use crate::rows::{RowError, WatermarkRow, seal, unseal};
@@ -95,7 +97,11 @@ pub(crate) struct Revisions(Arc<Shared>);
 
 struct Shared {
     path: PathBuf,
-    db: Database,
+    /// Written only to replace the file.
+    db: RwLock<Database>,
+    /// The last record of each cell that was applied since the file was opened.
+    taken: Mutex<BTreeMap<Cell, Position>>,
+    rebuild: RebuildSignal,
     published: Mutex<Published>,
     /// Cells whose log has not been read to its end yet.
     unread: Mutex<BTreeSet<Cell>>,
@@ -107,7 +113,7 @@ impl Revisions {
     /// # Errors
     /// When not even an empty one can be made.
     pub(crate) fn open(path: &Path) -> Result<Self, DatabaseError> {
-        match std::panic::catch_unwind(|| Self::read(path)) {
+        match catch_unwind(|| check_pages(path).and_then(|()| Self::read(path))) {
             Ok(Ok(opened)) => return Ok(opened),
             Ok(Err(error)) => {
                 let reason = error_chain(&error);
@@ -121,7 +127,8 @@ impl Revisions {
         Self::read(path)
     }
 
-    fn read(path: &Path) -> Result<Self, DatabaseError> {
+    /// Opens the file without checking its pages.
+    pub(super) fn read(path: &Path) -> Result<Self, DatabaseError> {
         let db = open_database(path, CACHE_BYTES).map_err(failed("open"))?;
         let write = begin(&db, Durability::Immediate)?;
         write.open_table(REVISIONS).map_err(failed::<TableError>("make"))?;
@@ -151,7 +158,45 @@ impl Revisions {
         }
         write.commit().map_err(failed("write"))?;
         let (path, published) = (path.to_owned(), Mutex::new(published));
-        Ok(Self(Arc::new(Shared { path, db, published, unread: Mutex::default() })))
+        let (taken, rebuild, unread) = Default::default();
+        Ok(Self(Arc::new(Shared { path, db: RwLock::new(db), taken, rebuild, published, unread })))
+    }
+
+    /// Damage that `work` meets has the file rebuilt.
+    fn with_db<T>(
+        &self,
+        work: impl FnOnce(&Database) -> Result<T, DatabaseError>,
+    ) -> Result<T, DatabaseError> {
+        let db = self.0.db.read();
+        self.0
+            .rebuild
+            .watch(catch_unwind(AssertUnwindSafe(|| work(&db))).unwrap_or(Err(DatabaseError::Panicked)))
+    }
+
+    pub(crate) fn rebuild(&self) -> &RebuildSignal {
+        &self.0.rebuild
+    }
+
+    /// An empty file beside this one.
+    pub(super) fn successor(&self) -> Result<Self, DatabaseError> {
+        let path = rebuild_path(&self.0.path);
+        // An interrupted rebuild may have left one.
+        let _ = std::fs::remove_file(&path);
+        Self::read(&path)
+    }
+
+    /// Goes on with the file of the successor, unless that lacks a record which this one has taken: its readers are past it.
+    pub(super) fn replace_by(&self, successor: &Self) -> Result<bool, DatabaseError> {
+        let (mut db, reached) = (self.0.db.write(), successor.0.taken.lock().clone());
+        if self.0.taken.lock().iter().any(|(cell, taken)| reached.get(cell) < Some(taken)) {
+            return Ok(false);
+        }
+        successor.with_db(|db| begin(db, Durability::Immediate)?.commit().map_err(failed("write")))?;
+        rename_into_place(&successor.0.path, &self.0.path)
+            .map_err(|error| DatabaseError::file(&self.0.path, error))?;
+        std::mem::swap(&mut *db, &mut *successor.0.db.write());
+        std::mem::swap(&mut *self.published(), &mut *successor.published());
+        Ok(true)
     }
 
     /// Deletes the file and starts empty. Blocks.
@@ -186,9 +231,11 @@ impl Revisions {
     }
 
     pub(super) fn mark(&self, cell: Cell) -> Result<Mark, DatabaseError> {
-        let read = self.0.db.begin_read().map_err(failed("read"))?;
-        let marks = read.open_table(MARKS).map_err(failed("read"))?;
-        marks.get(cell.0).map_err(failed("read"))?.map_or(Ok(Mark::default()), |row| mark_of(row.value()))
+        self.with_db(|db| {
+            let read = db.begin_read().map_err(failed("read"))?;
+            let marks = read.open_table(MARKS).map_err(failed("read"))?;
+            marks.get(cell.0).map_err(failed("read"))?.map_or(Ok(Mark::default()), |row| mark_of(row.value()))
+        })
     }
 
     /// Applies a record of the reports log atomically. `fence` is the reader's fencing state after it. A duplicate changes
@@ -200,7 +247,13 @@ impl Revisions {
         fence: &FenceState,
         durability: Durability,
     ) -> Result<(), DatabaseError> {
-        self.write(cell, delivered, fence, durability)?;
+        self.with_db(|db| {
+            Self::write(db, cell, delivered, fence, durability)?;
+            let mut taken = self.0.taken.lock();
+            let last = taken.entry(cell).or_insert(delivered.position);
+            *last = delivered.position.max(*last);
+            Ok(())
+        })?;
         // The owner and the follower apply the same records. Whichever finds a record already written must not continue before
         // it is folded, or the owner would use a sequence number twice. Folding it twice changes nothing.
         let mut published = self.published();
@@ -209,13 +262,13 @@ impl Revisions {
     }
 
     fn write(
-        &self,
+        db: &Database,
         cell: Cell,
         delivered: &Delivered<ReportFact>,
         fence: &FenceState,
         durability: Durability,
     ) -> Result<(), DatabaseError> {
-        let write = begin(&self.0.db, durability)?;
+        let write = begin(db, durability)?;
         {
             let mut marks = write.open_table(MARKS).map_err(failed("write"))?;
             let before = marks.get(cell.0).map_err(failed("read"))?.map(|it| mark_of(it.value()));
@@ -269,17 +322,19 @@ impl Revisions {
         period: &str,
         at: Timestamp,
     ) -> Result<Option<(Timestamp, wire::FiguresPublished)>, DatabaseError> {
-        let read = self.0.db.begin_read().map_err(failed("read"))?;
-        let revisions = read.open_table(REVISIONS).map_err(failed("read"))?;
-        let key = |revision| (company_id.as_str(), period, revision);
-        for entry in revisions.range(key(0)..=key(u32::MAX)).map_err(failed("read"))?.rev() {
-            let (_, row) = entry.map_err(failed("read"))?;
-            let row: RevisionRow = unseal(row.value()).map_err(bad_row(period))?;
-            if row.recorded_at <= at.0 {
-                return Ok(row.figures.map(|it| (Timestamp(row.recorded_at), it)));
+        self.with_db(|db| {
+            let read = db.begin_read().map_err(failed("read"))?;
+            let revisions = read.open_table(REVISIONS).map_err(failed("read"))?;
+            let key = |revision| (company_id.as_str(), period, revision);
+            for entry in revisions.range(key(0)..=key(u32::MAX)).map_err(failed("read"))?.rev() {
+                let (_, row) = entry.map_err(failed("read"))?;
+                let row: RevisionRow = unseal(row.value()).map_err(bad_row(period))?;
+                if row.recorded_at <= at.0 {
+                    return Ok(row.figures.map(|it| (Timestamp(row.recorded_at), it)));
+                }
             }
-        }
-        Ok(None)
+            Ok(None)
+        })
     }
 }
 
@@ -371,7 +426,11 @@ mod tests {
         let figures = day.decide(None, Measurement::default(), day.to + LATE_MS, None).unwrap();
         let outcome = FactRecorder::default().outcome(0, [ReportFact::FiguresPublished(figures)]);
         let delivered = Delivered { position: Position(1), lane: String::new(), outcome };
-        revisions.write(Cell(0), &delivered, &FenceState::new(), Durability::Immediate).unwrap();
+        revisions
+            .with_db(|db| {
+                Revisions::write(db, Cell(0), &delivered, &FenceState::new(), Durability::Immediate)
+            })
+            .unwrap();
         revisions.take(Cell(0), &delivered, &FenceState::new(), Durability::Immediate).unwrap();
         assert_eq!(revisions.published().next_sequence(Cell(0), &day.company_id), 2);
     }

@@ -354,3 +354,34 @@ async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrad
         world.folds.iter().for_each(JoinHandle::abort);
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn damaged_published_figures_are_read_from_their_log_again_at_a_start_and_in_use() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::new(dir.path()).await;
+    let [call, next_day] = ["c1", "c2"].map(samples::call);
+    world.contacts.write(0, [call.arrived(), call.requested(), call.ended(ContactEndCause::Completed)]).await;
+    world.contacts.write(24 * HOUR, [next_day.arrived(), next_day.requested()]).await;
+    let (published, owner) = world.own(1);
+    let day = revision_of(&published, DAY, 1).await;
+    owner.abort();
+    drop((owner.await, published));
+    let damage = |path: &Path| {
+        let mut bytes = std::fs::read(path).unwrap();
+        let found: Vec<_> = (0..bytes.len()).filter(|at| bytes[*at..].starts_with(b"abandoned")).collect();
+        found.into_iter().for_each(|at| bytes[at] = b'A');
+        std::fs::write(path, bytes).unwrap();
+    };
+    let path = dir.path().join("published-1.redb");
+    damage(&path);
+    std::fs::copy(&path, dir.path().join("published-2.redb")).unwrap();
+    assert_eq!(world.kept(2).newest_figures(&call.company_id, DAY).unwrap(), None, "a start sets it aside");
+
+    let in_use = Revisions::read(&path).unwrap();
+    assert!(in_use.newest_figures(&call.company_id, DAY).unwrap_err().is_damage());
+    tokio::spawn(rebuild::when_requested(world.platform.log.clone(), Default::default(), in_use.clone()));
+    while in_use.newest_figures(&call.company_id, DAY).is_err() {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+    assert_eq!(in_use.newest_figures(&call.company_id, DAY).unwrap(), Some(day));
+}
