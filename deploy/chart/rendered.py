@@ -111,7 +111,7 @@ def allowed_calls():
     for package, rows in re.findall(r'\("trunkline\.(\w+)\.v1\.\w+", &\[(.*?)(?=\n    \("trunkline|\Z)', table, re.DOTALL):
         for callers in re.findall(r"\(&\[([\w, ]+)\]", rows):
             for caller in callers.split(", "):
-                for called in ["billing", "reporting"] if package == "stores" else [hosts.get(package, package)]:
+                for called in ["billing", "reporting", "channels", "dialler", "quality", "workforce"] if package == "stores" else [hosts.get(package, package)]:
                     yield caller.replace("AgentState", "agent-state").lower(), called
 
 

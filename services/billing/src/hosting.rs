@@ -78,6 +78,7 @@ impl HostedLedger {
 impl ServedDatabase for HostedLedger {
     fn summary(&self) -> Result<DatabaseSummary, DatabaseFailure> {
         let store = self.store();
+        store.check()?;
         Ok(store.rebuild().watch(store.summary(self.platform.log.cell_count()))?)
     }
 

@@ -61,10 +61,13 @@ use crate::privacy::PrivacyApi;
 use crate::publisher::Revisions;
 use crate::service::{ReportingApi, ScriptApi};
 use crate::store::{DatabaseError, ReportSchema, Store};
+use crate::summary::ServedReports;
 pub use crate::summary::summary_of_file;
 
 /// The report store, in a data directory.
 pub const STORE_FILE: &str = "reporting/store.redb";
+/// The published figures, in a data directory.
+pub const PUBLISHED_FILE: &str = "reporting/published.redb";
 
 /// Why reporting stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
@@ -97,11 +100,11 @@ pub fn run(
         let dir = platform.data_dir.join("reporting");
         let path = platform.data_dir.join(STORE_FILE);
         let host = hosting::host(&platform, &config, &shutdown, path.clone()).await;
-        let opened = path.clone();
+        let (opened, published) = (path.clone(), platform.data_dir.join(PUBLISHED_FILE));
         let (published, (store, book)) = tokio::task::spawn_blocking(move || {
             // The store of releases before redb; the logs have everything that was in it.
             let _ = std::fs::remove_dir_all(dir.join("state"));
-            let published = Revisions::open(&dir.join("published.redb"))?;
+            let published = Revisions::open(&published)?;
             Ok::<_, DatabaseError>((published, Store::open_or_quarantine(&opened)?))
         })
         .await??;
@@ -127,6 +130,7 @@ pub fn run(
         publisher::begin(&platform, &config, &shutdown, &address, figures, &component, &published);
         let (log, clock) = (platform.log.clone(), platform.clock.clone());
         let awaited = anew.then(|| catch_up.clone());
+        let served = ServedReports { book: book.clone(), published: published.clone() };
         let reports =
             ReportingApi::new(book.clone(), log, &platform, clock, config.clone(), published, awaited);
         let source =
@@ -144,7 +148,7 @@ pub fn run(
             });
         }
         let admin =
-            DatabaseAdmin::new::<ReportSchema>(&platform, &path, &hosting::copy_name(&config), book.clone());
+            DatabaseAdmin::new::<ReportSchema>(&platform, &path, &hosting::copy_name(&config), served);
         let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
             .add_service(ScriptServiceServer::new(ScriptApi::new(reports.clone(), &platform)))
             .add_service(ActivitySpanServiceServer::new(reports.clone()))

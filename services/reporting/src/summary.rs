@@ -11,6 +11,7 @@ use trunkline_runtime_log::SharedLog;
 
 use crate::book::ReportState;
 use crate::follow::SharedBook;
+use crate::publisher::Revisions;
 use crate::store::{DatabaseError, Store, StoreSnapshot};
 use crate::{ReportingError, is_ahead};
 
@@ -28,8 +29,33 @@ pub async fn summary_of_file(
     Ok(Some(tokio::task::spawn_blocking(move || summary(&SharedBook::new(book))).await??))
 }
 
+/// The report store, and the published figures beside it.
+pub(crate) struct ServedReports {
+    pub book: SharedBook,
+    pub published: Revisions,
+}
+
+impl ServedDatabase for ServedReports {
+    fn summary(&self) -> Result<DatabaseSummary, DatabaseFailure> {
+        let summary = self.book.summary();
+        match self.published.check().map_err(DatabaseFailure::from) {
+            Err(DatabaseFailure::Damaged(reason)) => {
+                Err(DatabaseFailure::Damaged(format!("in its published figures: {reason}")))
+            }
+            checked => summary.and_then(|it| checked.map(|()| it)),
+        }
+    }
+
+    fn request_rebuild(&self) -> Result<(), String> {
+        self.published.rebuild().request();
+        self.book.request_rebuild()
+    }
+}
+
 impl ServedDatabase for SharedBook {
     fn summary(&self) -> Result<DatabaseSummary, DatabaseFailure> {
+        let store = self.lock().store().cloned();
+        store.map_or(Ok(()), |it| it.file.check())?;
         Ok(summary(self)?)
     }
 

@@ -124,8 +124,8 @@ impl Target {
             Identity::Billing => addresses(&endpoints.billing),
             Identity::Directory => addresses(&endpoints.directory),
             Identity::Reporting => addresses(&endpoints.reporting),
-            Identity::Dialler => Vec::new(),
-            _ => endpoints.routing,
+            Identity::Routing => endpoints.routing,
+            _ => Vec::new(),
         };
         let configured: Vec<String> = own.iter().cloned().chain(configured).collect();
         let voters: Vec<String> = endpoints.agent_state.into_iter().chain(here("agent-state")).collect();

@@ -92,7 +92,7 @@ enum Command {
     Export(inspect::export::ExportArgs),
     /// Import another ACD's call history into the logs of a data directory, for a company of their own.
     Import(reports::import::ImportArgs),
-    /// Check the invariants of the cluster over its logs, and compare the stores of reporting and billing with them.
+    /// Check the invariants of the cluster over its logs, and the databases of the services.
     Verify(inspect::verify::VerifyArgs),
     /// Rebuild the stores of reporting or billing from the logs, while the old ones answer.
     Rebuild(databases::rebuild::RebuildArgs),

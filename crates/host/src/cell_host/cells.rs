@@ -9,12 +9,14 @@ use parking_lot::Mutex;
 use tonic::Status;
 use tonic::service::Routes;
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, LogName};
+use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, ServeError, status_of};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 
+use super::check::RowCheck;
 use super::follower::Follower;
 use super::rows::{RowDatabase, RowSchema};
 use super::{CellError, CellService, HostSettings, ServiceSpec, owner};
@@ -35,6 +37,7 @@ struct CellRoles<S: CellService> {
     settings: HostSettings,
     health: Component,
     store_health: Component,
+    check: RowCheck,
     roles: Mutex<BTreeMap<Cell, CellState<S::Port>>>,
 }
 
@@ -82,6 +85,7 @@ impl<S: CellService> Cells<S> {
         let health = service.platform.health.component(S::SPEC.name);
         let store_health = service.platform.health.component(format!("{}/store", S::SPEC.name).leak());
         Self(Arc::new(CellRoles {
+            check: RowCheck::new(service.platform.node_id.clone()),
             service: Arc::new(service),
             settings,
             health,
@@ -107,6 +111,7 @@ impl<S: CellService> Cells<S> {
             let (cells, group) = (self.clone(), shutdown.clone());
             each_cell(&platform.log, shutdown, move |cell| cells.spawn(cell, lease.clone(), &group));
         }
+        let routes = routes.add_service(StoreServiceServer::new(self.0.check.clone()));
         platform.serve(listener, platform.audit_direct_calls(name, routes, shutdown), shutdown).await
     }
 
@@ -212,7 +217,8 @@ impl<S: CellService> Cells<S> {
         };
         let host = DatabaseHost::prepare::<RowSchema>(platform, shutdown, spec).await;
         let rows = RowDatabase::open(path_of(version), &store_name, settings.cache_bytes).await?;
-        let store = host.host(rows.clone());
+        let store = Arc::new(host.host(rows.clone()));
+        self.0.check.add(cell, &store);
         let idle = |reason| match reason {
             IdleReason::NotReady(reason) => self.set(cell, CellState::NotReady(reason)),
             IdleReason::OwnedElsewhere { .. } => {

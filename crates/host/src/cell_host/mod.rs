@@ -10,12 +10,14 @@
 //! | fence the lane, and confirm that appended records count | `lane.rs` |
 //! | fold each record once | `follower.rs` |
 //! | the file of rows, which [`crate::database::host`] checkpoints and copies | `rows.rs` |
+//! | check those files for `trunkline verify` | `check.rs` |
 //! | a tenure's handle for requests and workers | `port.rs` |
 //! | keep suppressions in the journal, and apply them after a recovery | `journal.rs` |
 //! | what the request handlers of the services share | `request.rs` |
 //! | run a service in its own tests | `testing.rs` |
 
 mod cells;
+mod check;
 mod context;
 mod follower;
 mod journal;

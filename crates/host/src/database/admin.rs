@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
-use redb::ReadOnlyDatabase;
+use redb::{ReadOnlyDatabase, TableError, WriteTransaction};
 use tokio::task::JoinError;
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status};
@@ -20,7 +20,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
 
 pub use super::summary::{DatabaseSummary, DayDifference};
-use crate::database::{DatabaseError, DatabaseFile, Schema, rebuild_path};
+use crate::database::{DatabaseError, DatabaseFile, Schema, check_pages, rebuild_path};
 use crate::platform::Platform;
 
 const STORE_DAMAGED: &str = "STORE_DAMAGED";
@@ -96,6 +96,22 @@ pub fn is_rebuilding(path: &Path) -> bool {
 /// Whether a process has the database at `path` open. Blocks.
 pub fn is_open(path: &Path) -> bool {
     matches!(ReadOnlyDatabase::open(path), Err(redb::DatabaseError::DatabaseAlreadyOpen))
+}
+
+/// Checks every page of a private copy of any database. Blocks.
+pub fn check_file(path: &Path) -> Result<(), DatabaseFailure> {
+    #[derive(Debug)]
+    struct AnySchema;
+    impl Schema for AnySchema {
+        const NAME: &'static str = "file";
+        const VERSION: u8 = 0;
+        const VERSION_READ_MIN: u8 = 0;
+
+        fn create_tables(_: &WriteTransaction) -> Result<(), TableError> {
+            Ok(())
+        }
+    }
+    Ok(check_pages::<AnySchema>(path)?)
 }
 
 /// Asks a process for the summary of its database.

@@ -14,7 +14,7 @@ use tokio::sync::Notify;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::files::rename_into_place;
 
-use super::{DatabaseError, META, Schema, VERSION_KEY, open_database, quarantine};
+use super::{DatabaseError, META, Schema, VERSION_KEY, check_pages_in_use, open_database, quarantine};
 
 /// The page cache of a database that has no setting for it, in bytes.
 const CACHE_BYTES: usize = 6 << 20;
@@ -183,6 +183,14 @@ impl<S: Schema> DatabaseFile<S> {
         let held = self.db()?.begin_write().map_err(|error| DatabaseError::<S>::database("copy", error))?;
         std::fs::copy(self.path(), path).map_err(|error| DatabaseError::<S>::file(path, error))?;
         held.abort().map_err(|error| DatabaseError::database("copy", error))
+    }
+
+    /// Checks every page, and asks for a rebuild if one is damaged.
+    pub fn check(&self) -> Result<(), DatabaseError<S>> {
+        let session = self.session();
+        let checked = check_pages_in_use(&*session.db()?, self.path());
+        // The writers of a file that has replaced this one did not wait for the copy.
+        self.rebuild().watch(session.db().and(checked))
     }
 
     /// Reopens the database after a failure, from which redb cannot recover in place. It then holds what was durable. Does

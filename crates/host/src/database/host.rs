@@ -26,7 +26,7 @@ use trunkline_runtime_log::{LogError, SharedLog};
 
 use crate::database::{
     DatabaseError, DatabaseFile, FileCopies, LazyDownload, Schema, StoredCopy, UploadedCopy, are_logged,
-    discard_unfinished, is_downloading, log_ends, rebuild_path,
+    check_path, discard_unfinished, is_downloading, log_ends, rebuild_path,
 };
 use crate::owner::{ColdStandby, OwnerSpec, hold};
 use crate::platform::Platform;
@@ -213,6 +213,20 @@ impl<T: DatabaseService> HostedDatabase<T> {
 
     async fn checkpoint(&self) -> Result<(), DatabaseError<T::Schema>> {
         self.exclusively(|service| async move { service.checkpoint().await }).await
+    }
+
+    /// Makes a copy on this disk and deletes it, for a service whose [`DatabaseService::copy_to`] checks the copy.
+    pub async fn check(&self) -> Result<(), DatabaseError<T::Schema>> {
+        if is_downloading(&self.spec.path) {
+            return Ok(());
+        }
+        let copy = check_path(&self.spec.path);
+        self.exclusively(|service| async move {
+            let checked = service.copy_to(copy.clone()).await;
+            let _ = std::fs::remove_file(copy);
+            checked
+        })
+        .await
     }
 
     async fn keep(&self) -> DatabaseError<T::Schema> {

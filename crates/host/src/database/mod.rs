@@ -23,8 +23,8 @@ pub use self::error::{DatabaseError, RowError};
 pub use self::file::{DatabaseFile, RebuildSignal};
 pub(crate) use self::lazy_download::{LazyDownload, discard_unfinished};
 pub(crate) use self::log_ends::{are_logged, log_ends};
-pub use self::pages::check_pages;
-pub(crate) use self::pages::guarded;
+pub use self::pages::{check_pages, check_pages_in_use};
+pub(crate) use self::pages::{check_path, guarded};
 
 /// Single values by name. Every database has this table.
 pub const META: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");

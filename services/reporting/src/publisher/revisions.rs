@@ -21,7 +21,9 @@ use trunkline_proto::reports::v1 as wire;
 use trunkline_reporting_rules::{Outline, Published};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::files::rename_into_place;
-use trunkline_runtime_host::database::{RebuildSignal, check_pages, open_database, quarantine, rebuild_path};
+use trunkline_runtime_host::database::{
+    RebuildSignal, check_pages, check_pages_in_use, open_database, quarantine, rebuild_path,
+};
 use trunkline_runtime_log::FenceState;
 
 use crate::rows::{RowError, WatermarkRow, seal, unseal};
@@ -171,6 +173,11 @@ impl Revisions {
         self.0
             .rebuild
             .watch(catch_unwind(AssertUnwindSafe(|| work(&db))).unwrap_or(Err(DatabaseError::Panicked)))
+    }
+
+    /// Checks every page.
+    pub(crate) fn check(&self) -> Result<(), DatabaseError> {
+        self.with_db(|db| check_pages_in_use(db, &self.0.path))
     }
 
     pub(crate) fn rebuild(&self) -> &RebuildSignal {

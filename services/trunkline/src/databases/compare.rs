@@ -1,7 +1,5 @@
 //! Compares the databases of reporting and billing with the logs, each at the position that it has reached.
 
-use std::fs::Permissions;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 use trunkline_billing::BillingError;
@@ -9,18 +7,17 @@ use trunkline_invariants::{History, recount};
 use trunkline_reporting::ReportingError;
 use trunkline_runtime::error_chain;
 use trunkline_runtime_host::database::admin::{
-    DatabaseFailure, DatabaseSummary, DayDifference, fetch_summary, is_open,
+    DatabaseFailure, DatabaseSummary, DayDifference, fetch_summary,
 };
 use trunkline_runtime_log::SharedLog;
 
+use super::integrity::{checked_copy, is_stopped, stale_address};
 use super::processes::{DatabaseKind, find};
-use crate::endpoints::Addresses;
 use crate::history::Source;
 
 /// The name and the promise of this check.
 pub(crate) const NAME: &str = "stores_match_logs";
-pub(crate) const PROMISE: &str =
-    "the stores that reports and running invoices come from equal a recount of the logs";
+pub(crate) const PROMISE: &str = "the stores that reports and running invoices come from equal a recount of the logs, and no database is damaged";
 
 /// One database as it was read.
 pub(crate) struct DatabaseReading {
@@ -39,25 +36,28 @@ pub(crate) struct Comparison {
     pub uncompared_count: usize,
 }
 
+impl Comparison {
+    pub(super) fn skip(&mut self, name: &str, reason: &str) {
+        self.uncompared_count += 1;
+        self.remarks.push(format!("{name} was not compared: {reason}"));
+    }
+}
+
 /// Reads the databases of all processes that answer, and those in the data directory that no process has open. Call it before the logs
 /// are read, so that they have every record that a database has.
 pub(crate) async fn read(source: &Source, log: &SharedLog) -> Vec<DatabaseReading> {
     let mut readings = Vec::new();
     for kind in [DatabaseKind::Reporting, DatabaseKind::Billing] {
         let (store, path) = (kind.store_name(), source.data.join(kind.file()));
-        let opened = path.clone();
-        // A file on which the database panics is not open.
-        let stopped =
-            path.exists() && !tokio::task::spawn_blocking(move || is_open(&opened)).await.unwrap_or(false);
+        let stopped = is_stopped(&path).await;
         let mut stale = None;
         if stopped {
             let summary = read_file(kind, log, &path).await;
             readings.push(DatabaseReading { kind, name: format!("the {store} {}", path.display()), summary });
-            // Another process may have the address of one that was killed.
-            stale = Addresses::read(&source.data).and_then(|it| it.service(kind.service().name())).ok();
+            stale = stale_address(kind.service(), source);
         }
         // An exported copy of the logs names no process.
-        let processes = find(kind, &[], source, stale.as_deref()).await.unwrap_or_default();
+        let processes = find(kind.service(), &[], source, stale.as_deref()).await.unwrap_or_default();
         if processes.is_empty() && !stopped {
             readings.push(DatabaseReading {
                 kind,
@@ -81,23 +81,12 @@ pub(crate) async fn read(source: &Source, log: &SharedLog) -> Vec<DatabaseReadin
     readings
 }
 
-/// Reads a private copy: opening a database changes its file, and would keep its process from starting.
 async fn read_file(
     kind: DatabaseKind,
     log: &SharedLog,
     path: &Path,
 ) -> Result<DatabaseSummary, DatabaseFailure> {
-    let not_copied =
-        |error: std::io::Error| DatabaseFailure::Unavailable(format!("could not copy it: {error}"));
-    let dir =
-        tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir().map_err(not_copied)?;
-    let copy = dir.path().join("store.redb");
-    let changed_at = || std::fs::metadata(path).and_then(|it| it.modified()).map_err(not_copied);
-    let before = changed_at()?;
-    std::fs::copy(path, &copy).map_err(not_copied)?;
-    if changed_at()? != before || path.with_extension("coming").exists() {
-        return Err(DatabaseFailure::Unavailable("it is being written or downloaded".to_owned()));
-    }
+    let (_dir, copy) = checked_copy(path).await?;
     let summary = match kind {
         DatabaseKind::Reporting => {
             trunkline_reporting::summary_of_file(log, &copy).await.map_err(|error| match error {
@@ -128,8 +117,8 @@ pub(crate) fn compare(readings: Vec<DatabaseReading>, history: &History, source:
         };
         let remark = match found {
             Err(reason) => {
-                comparison.uncompared_count += 1;
-                format!("{name} was not compared: {reason}")
+                comparison.skip(&name, &reason);
+                continue;
             }
             Ok(found) if found.is_empty() => format!("{name} agrees with the logs"),
             Ok(found) => {

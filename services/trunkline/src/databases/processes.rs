@@ -67,13 +67,12 @@ impl DatabaseProcess {
 
 /// The `named` processes, or else all that are known, but for the one at `except`. Each comes once, with its state.
 pub(super) async fn find(
-    kind: DatabaseKind,
+    service: Identity,
     named: &[String],
     source: &Source,
     except: Option<&str>,
 ) -> Result<Vec<(DatabaseProcess, Result<GetStoreResponse, Status>)>, Failure> {
-    let target =
-        Target::find(kind.service(), named, (&source.data, source.config.as_deref()), WORK_TIME_MAX)?;
+    let target = Target::find(service, named, (&source.data, source.config.as_deref()), WORK_TIME_MAX)?;
     let known =
         target.owners.processes().await.into_iter().filter(|(address, _)| Some(address.as_str()) != except);
     let known: Vec<_> = known.map(|(address, channel)| DatabaseProcess { address, channel }).collect();

@@ -40,7 +40,7 @@ pub(crate) struct RebuildArgs {
 pub(crate) async fn run(args: RebuildArgs) -> Result<(), Failure> {
     let (kind, key, author) = (args.service, args.key.read()?, author(args.author.as_ref()));
     let (name, mut begun, mut failed) = (kind.store_name(), Vec::new(), Vec::new());
-    for (process, state) in find(kind, &args.server, &args.source, None).await? {
+    for (process, state) in find(kind.service(), &args.server, &args.source, None).await? {
         let asked = match state {
             Ok(_) => request(kind, &process, key.clone(), &author).await,
             Err(status) => Err(status),

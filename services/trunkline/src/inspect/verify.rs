@@ -5,7 +5,7 @@ use trunkline_invariants::{INVARIANTS, RecoveryCut};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime_log::history::{Recovery, recoveries};
 
-use crate::databases::compare;
+use crate::databases::{compare, integrity};
 use crate::{Failure, history, table};
 
 #[derive(Args)]
@@ -13,7 +13,7 @@ pub(crate) struct VerifyArgs {
     /// Print JSON instead of a table.
     #[arg(long)]
     json: bool,
-    /// Also fail when a store of reporting or billing could not be compared.
+    /// Also fail when a database could not be checked.
     #[arg(long)]
     require_stores: bool,
     #[command(flatten)]
@@ -48,7 +48,8 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
         }
         note(invariant.name, invariant.promise, found);
     }
-    let stores = compare::compare(stores, &history, &args.source);
+    let mut stores = compare::compare(stores, &history, &args.source);
+    Box::pin(integrity::check(&args.source, &log, &mut stores)).await;
     note(compare::NAME, compare::PROMISE, stores.violations);
     if args.json {
         println!(

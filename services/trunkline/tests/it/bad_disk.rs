@@ -129,6 +129,21 @@ fn verify_fails_on_damaged_stores_and_passes_after_their_rebuild() {
         assert_eq!((code, said.matches("agrees with the logs").count()), (Some(0), 2), "{said}");
     };
     agree();
+    for folder in ["billing", "channels", "dialler", "quality", "reporting", "workforce"] {
+        let paths = fs::read_dir(data.join(folder)).unwrap().map(|it| it.unwrap().path());
+        let files: Vec<_> = paths.filter(|it| it.extension().is_some_and(|it| it == "redb")).collect();
+        assert_eq!(files.len(), if folder == "reporting" { 2 } else { 1 }, "{folder}");
+        for file in files {
+            let whole = fs::read(&file).unwrap();
+            fs::write(&file, &whole[..whole.len() / 2]).unwrap();
+            let (code, stdout, _) = run(&["verify"]);
+            assert!(
+                code == Some(1) && stdout.contains(&format!("{}: it is damaged", file.display())),
+                "{stdout}"
+            );
+            fs::write(&file, whole).unwrap();
+        }
+    }
     for file in ["reporting/store.redb", "billing/ledger.redb"] {
         let mut bytes = fs::read(data.join(file)).unwrap();
         for at in 0..bytes.len() {
@@ -151,6 +166,10 @@ fn verify_fails_on_damaged_stores_and_passes_after_their_rebuild() {
         assert_eq!(code, Some(0), "{stdout}{stderr}");
     }
     assert_eq!(cluster.equals_replay(), hashes);
+    until("the check of the running services", || {
+        let (code, stdout, _) = run(&["verify", "--require-stores"]);
+        hold(code == Some(0) && stdout.matches("is intact").count() == 4, stdout)
+    });
     cluster.stop();
     agree();
 }
