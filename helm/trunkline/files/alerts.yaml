@@ -144,12 +144,12 @@ groups:
   - alert: TrunklineStoreRefused
     expr: max by (namespace, store) (trunkline_store_refused) == 1
     labels: {severity: critical}
-    annotations: {summary: "The store of {{ $labels.store }} in {{ $labels.namespace }} is refused: it is empty or foreign, or the master key is wrong"}
+    annotations: {summary: "The store of {{ $labels.store }} in {{ $labels.namespace }} is refused: it is empty, foreign or unfit, or the master key is wrong"}
   - alert: TrunklineStoreAway
     expr: max by (namespace, store) (trunkline_store_away) == 1
     for: 5m
     labels: {severity: warning}
-    annotations: {summary: "The store of {{ $labels.store }} in {{ $labels.namespace }} cannot be reached"}
+    annotations: {summary: "The store of {{ $labels.store }} in {{ $labels.namespace }} cannot be reached or written"}
   - alert: TrunklineBackupOld
     expr: max by (namespace) (trunkline_backup_age_seconds) > 26 * 3600
     for: 5m
