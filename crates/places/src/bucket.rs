@@ -8,39 +8,100 @@ use std::time::{Duration, SystemTime};
 use async_trait::async_trait;
 use bytes::Bytes;
 use futures::TryStreamExt as _;
+use http::{Method, Request, StatusCode};
 use object_store::aws::{AmazonS3, Checksum};
 use object_store::path::Path;
+use object_store::signer::{SignedUrlOptions, Signer as _};
 use object_store::{Error, GetOptions, ObjectMeta, ObjectStore, ObjectStoreExt as _, PutMode};
-use trunkline_buckets::{BucketSettings, ClientOptions, SettingsError, connect_with};
+use trunkline_buckets::{BucketSettings, ClientOptions, connect_with};
+use trunkline_https::HttpClient;
 use trunkline_runtime::error_chain;
 
-use super::{PARTIAL, Place, PlaceError, is_foreign};
+use super::{Deletion, PARTIAL, Place, PlaceError, is_foreign};
+
+/// The version id of an object that was written while versioning was off.
+const NO_VERSION: &str = "null";
+/// As long as S3 lets two clocks differ.
+const URL_VALID: Duration = Duration::from_secs(900);
 
 /// A folder in a bucket of Amazon S3, or of a service with the same interface.
-#[derive(Debug)]
 pub(crate) struct Bucket {
     client: AmazonS3,
     /// Uploads once the bucket has asked for a checksum, as one with Object Lock does.
     checksum_client: AmazonS3,
     needs_checksum: AtomicBool,
+    /// Deletes single versions, which the library cannot. `None` where the operator may want them kept.
+    version_client: Option<HttpClient>,
+    silence_max: Duration,
     folder: Path,
 }
 
 impl Bucket {
     /// Builds a bucket client; no request is made.
-    pub fn new(settings: BucketSettings<'_>, silence_max: Duration) -> Result<Self, SettingsError> {
-        let connect = |checksum| connect_with(settings, ClientOptions { silence_max, checksum });
-        let (client, checksum_client) = (connect(None)?, connect(Some(Checksum::SHA256))?);
+    pub fn new(
+        settings: BucketSettings<'_>,
+        deletion: Deletion,
+        silence_max: Duration,
+    ) -> Result<Self, String> {
+        let connect = |checksum| {
+            connect_with(settings, ClientOptions { silence_max, checksum }).map_err(|it| error_chain(&it))
+        };
         Ok(Self {
-            client,
-            checksum_client,
+            client: connect(None)?,
+            checksum_client: connect(Some(Checksum::SHA256))?,
             needs_checksum: AtomicBool::new(false),
+            version_client: (deletion == Deletion::Required)
+                .then(HttpClient::new)
+                .transpose()
+                .map_err(|it| it.to_string())?,
+            silence_max,
             folder: Path::from(settings.folder),
         })
     }
 
     fn path(&self, path: &str) -> Path {
         Path::from_iter(self.folder.parts().chain(Path::from(path).parts()))
+    }
+
+    /// The id of an object from a time when versioning was on. Even after its suspension, a deletion or an upload would only hide it.
+    async fn version_to_erase(&self, path: &Path) -> Result<Option<String>, PlaceError> {
+        if self.version_client.is_none() {
+            return Ok(None);
+        }
+        match self.client.head(path).await {
+            Err(Error::NotFound { .. }) => Ok(None),
+            found => Ok(found.map_err(failed("find"))?.version.filter(|it| it != NO_VERSION)),
+        }
+    }
+
+    /// Returns `false` for a service that names versions and keeps none.
+    async fn erase_version(&self, path: &Path, version: &str) -> Result<bool, PlaceError> {
+        let Some(client) = &self.version_client else { return Ok(false) };
+        let refused = |reason| PlaceError::Failed { action: "delete a version of", reason };
+        let options = SignedUrlOptions::default().with_query([("versionId", version)]);
+        let url = self
+            .client
+            .signed_url_opts(Method::DELETE, path, URL_VALID, &options)
+            .await
+            .map_err(failed("delete"))?;
+        let request =
+            Request::delete(url.as_str()).body(Bytes::new()).map_err(|it| refused(it.to_string()))?;
+        match Box::pin(client.send(request, self.silence_max, 1 << 20))
+            .await
+            .map_err(|it| refused(error_chain(&it)))?
+            .status()
+        {
+            status if status.is_success() || status == StatusCode::NOT_FOUND => Ok(true),
+            StatusCode::NOT_IMPLEMENTED => Ok(false),
+            status => Err(refused(status.to_string())),
+        }
+    }
+
+    async fn delete(&self, path: &Path) -> Result<(), PlaceError> {
+        match self.client.delete(path).await {
+            Err(Error::NotFound { .. }) => Ok(()),
+            removed => removed.map_err(failed("delete")),
+        }
     }
 
     async fn put(&self, path: &str, content: Bytes, mode: PutMode) -> Result<(), Error> {
@@ -136,22 +197,35 @@ impl Place for Bucket {
     }
 
     async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError> {
-        self.put(path, content, PutMode::Overwrite).await.map_err(failed("write"))
+        let location = self.path(path);
+        let replaced = self.version_to_erase(&location).await?;
+        self.put(path, content, PutMode::Overwrite).await.map_err(failed("write"))?;
+        match replaced {
+            // A service may give every upload the same id.
+            Some(old) if self.version_to_erase(&location).await?.as_ref() != Some(&old) => {
+                self.erase_version(&location, &old).await.map(drop)
+            }
+            _ => Ok(()),
+        }
     }
 
     async fn remove(&self, path: &str) -> Result<(), PlaceError> {
-        match self.client.delete(&self.path(path)).await {
-            Err(Error::NotFound { .. }) => Ok(()),
-            removed => removed.map_err(failed("delete")),
+        let (path, mut erased) = (self.path(path), None);
+        // Each deletion brings the version before it back.
+        while let Some(version) = self.version_to_erase(&path).await?.filter(|it| Some(it) != erased.as_ref())
+            && self.erase_version(&path, &version).await?
+        {
+            erased = Some(version);
         }
+        self.delete(&path).await
     }
 
     /// Asks for the deleted version, which needs no right to read the bucket's settings. Some services name versions and keep none.
     async fn destroy(&self, path: &str) -> Result<bool, PlaceError> {
         let location = self.path(path);
         let version = self.client.head(&location).await.map_err(failed("delete"))?.version;
-        self.remove(path).await?;
-        let version = version.filter(|it| it != "null");
+        self.delete(&location).await?;
+        let version = version.filter(|it| it != NO_VERSION);
         match (
             self.client
                 .get_opts(&location, GetOptions { version: version.clone(), ..GetOptions::default() })
@@ -224,7 +298,7 @@ mod tests {
             access_key_id,
             secret_access_key,
         };
-        Bucket::new(settings, trunkline_buckets::SILENCE_MAX).unwrap()
+        Bucket::new(settings, Deletion::Optional, trunkline_buckets::SILENCE_MAX).unwrap()
     }
 
     #[tokio::test]

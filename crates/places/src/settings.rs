@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use trunkline_buckets::{BucketSettings, SILENCE_MAX};
 use trunkline_runtime::config::Secret;
-use trunkline_runtime::error_chain;
 
 use super::breaker::Breaker;
 use super::bucket::Bucket;
@@ -51,9 +50,10 @@ pub fn place(named: &str, key: BucketKey<'_>, deletion: Deletion) -> Result<Opti
             access_key_id: key.access_key_id,
             secret_access_key: key.secret_access_key.reveal(),
         },
+        deletion,
         SILENCE_MAX,
     );
-    Ok(Some(guarded(bucket.map_err(|error| wrong(&error_chain(&error)))?, deletion)))
+    Ok(Some(guarded(bucket.map_err(|reason| wrong(&reason))?, deletion)))
 }
 
 /// An existing folder. No request is made.

@@ -8,7 +8,7 @@ use futures::TryStreamExt as _;
 use object_store::aws::{AmazonS3, AwsAuthorizer, AwsCredential};
 use object_store::client::HttpRequestBody;
 use object_store::path::Path;
-use object_store::{ObjectStore as _, ObjectStoreExt as _};
+use object_store::{GetOptions, ObjectStore as _, ObjectStoreExt as _};
 use rustix::process::{Pid, Signal, kill_process};
 use trunkline_buckets::{BucketSettings, SILENCE_MAX, connect};
 use trunkline_https::HttpClient;
@@ -89,7 +89,7 @@ impl Minio {
     }
 
     fn place(&self, bucket: &str, deletion: Deletion) -> impl Place {
-        guarded(Bucket::new(settings(&self.endpoint, bucket, ""), SILENCE_MAX).unwrap(), deletion)
+        guarded(Bucket::new(settings(&self.endpoint, bucket, ""), deletion, SILENCE_MAX).unwrap(), deletion)
     }
 }
 
@@ -101,7 +101,7 @@ impl Drop for Minio {
 
 impl Backend for Minio {
     fn open(&self, name: &str, silence_max: Duration) -> impl Place + use<> {
-        Bucket::new(settings(&self.endpoint, "lake", name), silence_max).unwrap()
+        Bucket::new(settings(&self.endpoint, "lake", name), Deletion::Required, silence_max).unwrap()
     }
 
     async fn plant(&self, name: &str, path: &str) {
@@ -144,9 +144,29 @@ async fn versioning_and_object_lock_are_refused_where_deletion_is_required() {
         );
         assert_eq!(minio.place(bucket, Deletion::Optional).put_new("piece", Bytes::new()).await, Ok(true));
     }
+    let mut versions = Vec::new();
+    for name in ["erased", "erased", "masked"] {
+        versions.push((
+            Path::from(name),
+            minio.client.put(&Path::from(name), "secret".into()).await.unwrap().version,
+        ));
+    }
     let suspended = "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>";
     minio.put("lake?versioning", None, suspended).await.unwrap();
     assert_eq!(minio.place("lake", Deletion::Required).put_new("key", Bytes::new()).await, Ok(true));
+    let place = minio.place("lake", Deletion::Required);
+    assert_eq!(
+        (place.remove("erased").await, place.replace("masked", "silence".into()).await),
+        (Ok(()), Ok(()))
+    );
+    for (path, version) in versions {
+        let found = minio.client.get_opts(&path, GetOptions { version, ..GetOptions::default() }).await;
+        assert!(
+            matches!(found, Err(object_store::Error::NotFound { .. })),
+            "{path} from before the suspension"
+        );
+    }
+    assert_eq!(place.get("masked").await.unwrap(), "silence");
     let absent = minio.place("absent", Deletion::Required).put_new("key", Bytes::new()).await;
     assert!(absent.unwrap_err().to_string().contains("NoSuchBucket"));
 }
