@@ -162,7 +162,11 @@ impl BackupRun {
         for name in StoreName::ALL {
             let copied =
                 Box::pin(self.copy_store(name, &mut catalog, last_good, &identities, &inventory)).await;
-            failures.extend(copied.err().map(|it| it.message));
+            if let Err(failure) = copied {
+                // If the backup's own place has fallen silent, the other stores need not be waited for.
+                lock.check().await.inspect_err(|_| eprintln!("trunkline: {}", failure.message))?;
+                failures.push(failure.message);
+            }
         }
         lock.check().await?;
         catalog.save(backup).await?;

@@ -268,6 +268,9 @@ fn in_backup(backup: &Backup, refusal: &str) -> Failure {
 }
 
 fn unreadable(error: KeyStoreError) -> Failure {
+    if matches!(error, KeyStoreError::Unavailable(_)) {
+        return Failure::world(format!("could not check the keys of the backup: {error}"));
+    }
     Failure::world(format!(
         "the keys of the backup do not open: {error}; after a rotation of the master key, run `trunkline backup`"
     ))
