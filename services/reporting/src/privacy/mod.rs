@@ -25,7 +25,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
 use trunkline_runtime_host::platform::{Platform, stored_fields};
-use trunkline_runtime_keys::{ErasedContact, Erasure};
+use trunkline_runtime_keys::{ErasedContact, Erasure, KeyStoreError};
 use trunkline_runtime_log::archive::Journal;
 
 use self::address::Address;
@@ -223,7 +223,18 @@ impl PrivacyApi {
         numbers: &[PhoneNumber],
     ) -> Result<(), Status> {
         journal::write(&self.journal, erasure).await?;
-        Box::pin(self.reports.keys.erase(&company.company_id, erasure.clone(), numbers)).await?;
+        match Box::pin(self.reports.keys.erase(&company.company_id, erasure.clone(), numbers)).await {
+            Err(KeyStoreError::Unavailable(_) | KeyStoreError::Refused(_))
+                if self.journal.is_configured() =>
+            {
+                let id = &erasure.erasure_id;
+                let message = format!(
+                    "the key store cannot be used now; the journal has the erasure {id}, which is completed when it is back"
+                );
+                return Err(status_of(RejectionKind::Unavailable, "KEY_STORE_UNAVAILABLE", message));
+            }
+            erased => erased?,
+        }
         let request = EraseCustomerRequest {
             company_id: erasure.company_id.clone(),
             address: address.to_owned(),
