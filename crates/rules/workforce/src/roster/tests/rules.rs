@@ -169,4 +169,6 @@ fn the_calendar_feed_has_the_agents_published_shifts_in_utc() {
         lines,
         ["DTSTART:20270326T080000Z", "DESCRIPTION:Break 13:00-13:30", "DTSTART:20270328T070000Z"]
     );
+    // A calendar that has the shift would show it twice under another UID.
+    assert!(feed.contains("\r\nUID:agt_anna-2027-03-26@trunkline\r\n"), "{feed}");
 }
