@@ -37,7 +37,7 @@ use trunkline_model::vocabulary::{Millis, RINGS_MAX};
 /// The highest feature level that this version supports. A rule that changes the outcome of an existing command applies only
 /// from a given level, which a command in the log raises. So a log is replayed under the rules that decided it, and replicas of
 /// two versions never diverge. Level 0 has the rules of the first version.
-pub const FEATURE_LEVEL: u32 = 12;
+pub const FEATURE_LEVEL: u32 = 13;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
@@ -95,6 +95,9 @@ pub const FEATURE_LEVEL_PAUSES: u32 = 11;
 
 /// From this level on, a pause of the leader extends wrap-ups too.
 pub const FEATURE_LEVEL_PAUSED_WRAP_UPS: u32 = 12;
+
+/// From this level on, a repeated request for a reservation is recognised also after a pause has extended the offer.
+pub const FEATURE_LEVEL_PAUSED_RETRIES: u32 = 13;
 
 /// A longer gap before [`Action::Resume`] is an outage. An election is shorter, and an idle leader ticks more often.
 pub const OUTAGE_AFTER: Millis = Millis::from_secs(5);

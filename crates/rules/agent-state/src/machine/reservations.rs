@@ -5,7 +5,10 @@ use crate::agent::{Agent, DecisionContext, Reservation, Stage, StandBy, WrapUpDr
 use crate::command::Wish;
 use crate::lease::{Lease, media_resource, routing_resource};
 use crate::reply::{CommandResult, Rejection, Reply, WishAnswer};
-use crate::{FEATURE_LEVEL_REACHABILITY, RESERVATION_LEN_MAX, RING_COUNT_MAX, WISH_COUNT_MAX, token};
+use crate::{
+    FEATURE_LEVEL_PAUSED_RETRIES, FEATURE_LEVEL_REACHABILITY, RESERVATION_LEN_MAX, RING_COUNT_MAX,
+    WISH_COUNT_MAX, token,
+};
 use trunkline_model::facts::ReleaseOutcome;
 use trunkline_model::vocabulary::{AgentId, CampaignId, Cell, Channel, ContactId, Epoch, NodeId, OfferId};
 
@@ -49,7 +52,13 @@ impl Machine {
             return Err(Rejection::UnknownQueue);
         }
         let agent = self.known(&agent_id)?;
-        if let Some(held) = agent.held().find(|it| it.wish == wish) {
+        // The pause that has lost the first answer has also moved the deadline.
+        let extended = |held: &Wish| {
+            self.state.feature_level >= FEATURE_LEVEL_PAUSED_RETRIES
+                && held.expires_at > wish.expires_at
+                && Wish { expires_at: wish.expires_at, ..held.clone() } == wish
+        };
+        if let Some(held) = agent.held().find(|it| it.wish == wish || extended(&it.wish)) {
             return Ok(held.token);
         }
         if let Some(rejection) = agent.unavailable(wish.channel, &self.state.roster.channels(&agent_id)) {

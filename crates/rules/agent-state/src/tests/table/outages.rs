@@ -132,6 +132,23 @@ fn an_answer_after_a_pause_is_accepted_and_the_log_has_the_new_deadline() {
 }
 
 #[test]
+fn a_repeated_request_gets_its_token_after_a_pause_from_its_feature_level_on() {
+    let repeated = |feature_level, contact| {
+        let mut world = before_a_pause();
+        world.machine = Machine::from_state(State { feature_level, ..world.machine.state().clone() });
+        world.go(&[(4_000, Action::Resume { paused: Millis(2_500), restarted: None })]);
+        let reply = world.at(4_001, reserve(&[wish("anna", contact, "main", 20_000)]));
+        story(&world, &reply)
+    };
+    let level = crate::FEATURE_LEVEL_PAUSED_RETRIES;
+    expect![[r#"
+        Reserved { answers: [WishAnswer { offer_id: ofr_c-anna, granted: Ok(6144) }] }
+        Reserved { answers: [WishAnswer { offer_id: ofr_d-anna, granted: Err(AlreadyReserved { offer_id: ofr_c-anna }) }] }
+        Reserved { answers: [WishAnswer { offer_id: ofr_c-anna, granted: Err(AlreadyReserved { offer_id: ofr_c-anna }) }] }
+    "#]].assert_eq(&[repeated(level, "c"), repeated(level, "d"), repeated(level - 1, "c")].concat());
+}
+
+#[test]
 fn a_wrap_up_lasts_longer_by_a_pause_from_its_feature_level_on() {
     let after_a_pause = |feature_level| {
         let mut world = World::after(&[wrapping_up(), vec![(14_000, Action::Expire)]].concat());
