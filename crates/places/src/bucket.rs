@@ -200,13 +200,19 @@ impl Place for Bucket {
         let location = self.path(path);
         let replaced = self.version_to_erase(&location).await?;
         self.put(path, content, PutMode::Overwrite).await.map_err(failed("write"))?;
-        match replaced {
-            // A service may give every upload the same id.
-            Some(old) if self.version_to_erase(&location).await?.as_ref() != Some(&old) => {
-                self.erase_version(&location, &old).await.map(drop)
-            }
-            _ => Ok(()),
+        let Some(old) = replaced else { return Ok(()) };
+        // A service that names versions and ignores their ids would delete the new content instead.
+        let options = GetOptions { version: Some(old.clone()), head: true, ..GetOptions::default() };
+        let kept = match self.client.get_opts(&location, options).await {
+            Ok(found) => found.meta.version.as_ref() == Some(&old),
+            Err(Error::NotFound { .. }) => false,
+            Err(error) if error_chain(&error).contains("501 Not Implemented") => false,
+            Err(error) => return Err(failed("find")(error)),
+        };
+        if kept && self.version_to_erase(&location).await?.as_ref() != Some(&old) {
+            self.erase_version(&location, &old).await?;
         }
+        Ok(())
     }
 
     async fn remove(&self, path: &str) -> Result<(), PlaceError> {
@@ -265,10 +271,15 @@ mod tests {
     /// A bucket whose mock server sends these responses (status and body) and then refuses connections.
     /// It answers 400 to an upload without a checksum if the response has the status 0.
     async fn answering(answers: Vec<(u16, String)>) -> Bucket {
+        answering_with(Deletion::Optional, answers).await
+    }
+
+    /// Each response names a new version.
+    async fn answering_with(deletion: Deletion, answers: Vec<(u16, String)>) -> Bucket {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let endpoint = &format!("http://{}", listener.local_addr().unwrap());
         tokio::spawn(async move {
-            for (status, body) in answers {
+            for (nth, (status, body)) in answers.into_iter().enumerate() {
                 let (mut stream, _) = listener.accept().await.unwrap();
                 let mut lines = BufReader::new(&mut stream).lines();
                 let mut has_checksum = false;
@@ -283,7 +294,7 @@ mod tests {
                     400
                 };
                 let head = format!(
-                    "HTTP/1.1 {status} X\r\netag: 1\r\nconnection: close\r\ncontent-length: {}",
+                    "HTTP/1.1 {status} X\r\netag: 1\r\nx-amz-version-id: {nth}\r\nconnection: close\r\ncontent-length: {}",
                     body.len()
                 );
                 stream.write_all(format!("{head}\r\n\r\n{body}").as_bytes()).await.unwrap();
@@ -298,7 +309,7 @@ mod tests {
             access_key_id,
             secret_access_key,
         };
-        Bucket::new(settings, Deletion::Optional, trunkline_buckets::SILENCE_MAX).unwrap()
+        Bucket::new(settings, deletion, trunkline_buckets::SILENCE_MAX).unwrap()
     }
 
     #[tokio::test]
@@ -319,6 +330,13 @@ mod tests {
                 .await;
         assert_eq!(bucket.put_new("a", Bytes::new()).await, Ok(true));
         assert_eq!(bucket.replace("b", Bytes::new()).await, Ok(()));
+    }
+
+    #[tokio::test]
+    async fn no_version_is_deleted_where_a_request_for_it_gets_another() {
+        // A fourth request would be refused.
+        let bucket = answering_with(Deletion::Required, vec![(200, String::new()); 3]).await;
+        assert_eq!(bucket.replace("a", Bytes::new()).await, Ok(()));
     }
 
     #[tokio::test]
