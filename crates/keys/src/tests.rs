@@ -326,18 +326,26 @@ async fn a_stored_value_opens_with_its_stored_keys() {
     assert_eq!(keys.open(value).await.unwrap(), "");
 }
 
-#[tokio::test]
-async fn a_value_whose_tree_is_in_memory_waits_for_no_other() {
+#[test]
+fn a_value_whose_tree_is_in_memory_waits_for_no_other() {
     use futures::{FutureExt as _, StreamExt as _};
-    let dir = tempfile::tempdir().unwrap();
-    let (earlier, keys) = (process(dir.path()), process(dir.path()));
-    let callback = seal(&earlier, "ctc_a", Timestamp(NOON.0 - 7 * DAY_MS), "callback");
-    earlier.flush().await.unwrap();
-    let calls = ["first", "second"].map(|text| seal(&keys, "ctc_b", NOON, text));
-    let mut opened =
-        keys.open_each([callback].into_iter().chain(calls), |text, map| *text = map("caller", text));
-    for expected in ["first", "second"] {
-        assert_eq!(opened.next().now_or_never(), Some(Some((expected.to_owned(), Ok(())))));
-    }
-    assert_eq!(opened.next().await, Some(("callback".to_owned(), Ok(()))));
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().max_blocking_threads(1).enable_all().build().unwrap();
+    runtime.block_on(async {
+        let dir = tempfile::tempdir().unwrap();
+        let (earlier, keys) = (process(dir.path()), process(dir.path()));
+        let callback = seal(&earlier, "ctc_a", Timestamp(NOON.0 - 7 * DAY_MS), "callback");
+        earlier.flush().await.unwrap();
+        let calls = ["first", "second"].map(|text| seal(&keys, "ctc_b", NOON, text));
+        // While this has the only thread, the key store is silent.
+        let (release, released) = std::sync::mpsc::channel::<()>();
+        tokio::task::spawn_blocking(move || released.recv());
+        let mut opened =
+            keys.open_each([callback].into_iter().chain(calls), |text, map| *text = map("caller", text));
+        for expected in ["first", "second"] {
+            assert_eq!(opened.next().now_or_never(), Some(Some((expected.to_owned(), Ok(())))));
+        }
+        drop(release);
+        assert_eq!(opened.next().await, Some(("callback".to_owned(), Ok(()))));
+    });
 }
