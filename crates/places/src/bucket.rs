@@ -1,7 +1,7 @@
 //! A place in a bucket.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime};
 
@@ -17,10 +17,12 @@ use trunkline_buckets::{BucketSettings, ClientOptions, connect_with};
 use trunkline_https::HttpClient;
 use trunkline_runtime::error_chain;
 
-use super::{Deletion, PARTIAL, Place, PlaceError, is_foreign};
+use super::{Deletion, PARTIAL, Place, PlaceError, Visitor, is_foreign};
 
 /// The version id of an object that was written while versioning was off.
 const NO_VERSION: &str = "null";
+/// The objects in a page of a listing. Leaving a listing wastes the rest of its page.
+const PAGE_LEN: usize = 1_000;
 /// As long as S3 lets two clocks differ.
 const URL_VALID: Duration = Duration::from_secs(900);
 
@@ -170,13 +172,26 @@ impl Place for Bucket {
         Ok(names)
     }
 
-    async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
-        let folder = self.path(folder);
-        let files = self.client.list(Some(&folder)).try_filter_map(|object| {
-            let path = own_path(&folder, &object).filter(|it| !it.ends_with(PARTIAL));
-            std::future::ready(Ok(path.map(|it| (it, format!("{} {}", object.size, object.last_modified)))))
-        });
-        files.try_collect().await.map_err(failed("list"))
+    async fn scan(&self, folder: &str, visitor: Arc<dyn Visitor>) -> Result<(), PlaceError> {
+        let prefix = self.path(folder);
+        let (mut objects, mut skipped_count) = (self.client.list(Some(&prefix)), 0);
+        while let Some(object) = objects.try_next().await.map_err(failed("list"))? {
+            let Some(path) = own_path(&prefix, &object) else { continue };
+            if !visitor.skips(&path) {
+                skipped_count = 0;
+                let visited = visitor.visit(&path, &format!("{} {}", object.size, object.last_modified));
+                visited.map_err(|error| PlaceError::Failed { action: "list", reason: error.to_string() })?;
+                continue;
+            }
+            skipped_count += 1;
+            if skipped_count >= PAGE_LEN
+                && let Some(next) = visitor.resumes_at(&path).filter(|it| *it > path)
+            {
+                let offset = self.path(&format!("{folder}/{next}"));
+                (objects, skipped_count) = (self.client.list_with_offset(Some(&prefix), &offset), 0);
+            }
+        }
+        Ok(())
     }
 
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {

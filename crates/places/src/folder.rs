@@ -1,6 +1,5 @@
 //! A place that is a folder: on a disk of its own, or shared over the network.
 
-use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder, DirEntry, File, Metadata};
 use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::ops::Range;
@@ -15,7 +14,7 @@ use rustix::fs::{Mode, OFlags};
 use trunkline_buckets::SILENCE_MAX;
 
 use super::threads::{Progress, Threads};
-use super::{PARTIAL, Place, PlaceError, is_foreign};
+use super::{PARTIAL, Place, PlaceError, Visitor, is_foreign};
 
 /// Each part of this size is one step of a large file.
 const PART_BYTES: usize = 4 << 20;
@@ -83,21 +82,13 @@ impl Place for Folder {
         self.names(folder, move |name| range.contains(name), count_max).await
     }
 
-    async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
-        self.on("list", folder, |root, folder, progress| {
+    async fn scan(&self, folder: &str, visitor: Arc<dyn Visitor>) -> Result<(), PlaceError> {
+        self.on("list", folder, move |root, folder, progress| {
             fs::metadata(root)?;
-            let mut files = BTreeMap::new();
-            each_file(
-                folder,
-                progress,
-                |path| !is_partial(path),
-                |path, it| {
-                    let name = path.strip_prefix(folder).unwrap_or(path).to_string_lossy().into_owned();
-                    files.insert(name, format!("{} {}.{}", it.len(), it.mtime(), it.mtime_nsec()));
-                    Ok(())
-                },
-            )?;
-            Ok(files)
+            let wanted = |name: &str| !visitor.skips(name);
+            each_file(folder, progress, wanted, |name, _, it| {
+                visitor.visit(name, &format!("{} {}.{}", it.len(), it.mtime(), it.mtime_nsec()))
+            })
         })
         .await
     }
@@ -146,7 +137,8 @@ impl Place for Folder {
 
     async fn remove_partial(&self, folder: &str, age: Duration) -> Result<(), PlaceError> {
         self.on("clean", folder, move |_, folder, progress| {
-            each_file(folder, progress, is_partial, |path, it| {
+            let wanted = |name: &str| name.ends_with('/') || name.ends_with(PARTIAL);
+            each_file(folder, progress, wanted, |_, path, it| {
                 // The file server's clock may be ahead.
                 if it.modified()?.elapsed().unwrap_or_default() >= age {
                     if_there(fs::remove_file(path))?;
@@ -167,14 +159,10 @@ impl Place for Folder {
                     .map_err(at(path)),
             };
             close(folder, &fs::metadata(folder)?)?;
-            each_file(folder, progress, |_| true, close)
+            each_file(folder, progress, |_| true, |_, path, it| close(path, it))
         })
         .await
     }
-}
-
-fn is_partial(path: &Path) -> bool {
-    path.as_os_str().as_encoded_bytes().ends_with(PARTIAL.as_bytes())
 }
 
 fn if_there<T>(result: io::Result<T>) -> io::Result<Option<T>> {
@@ -198,25 +186,37 @@ fn entries(folder: &Path, progress: &Progress) -> io::Result<impl Iterator<Item 
     Ok(entries.map(|entry| progress.step().and(entry)).filter(own))
 }
 
-/// Visits the `wanted` files below a folder. The others cost no request to a file server.
+/// Visits the `wanted` files below a folder, with their names from there on. The name of a folder ends with `/`. What is not wanted
+/// costs no request to a file server.
 fn each_file(
     folder: &Path,
     progress: &Progress,
-    wanted: impl Fn(&Path) -> bool,
-    mut visit: impl FnMut(&Path, &Metadata) -> io::Result<()>,
+    wanted: impl Fn(&str) -> bool,
+    mut visit: impl FnMut(&str, &Path, &Metadata) -> io::Result<()>,
 ) -> io::Result<()> {
-    let mut open = vec![folder.to_owned()];
-    while let Some(folder) = open.pop() {
+    let mut open = vec![(String::new(), folder.to_owned())];
+    while let Some((mut name, folder)) = open.pop() {
+        let len = name.len();
         for entry in entries(&folder, progress)? {
             let entry = entry?;
-            let path = entry.path();
-            if !wanted(&path) && entry.file_type().is_ok_and(|it| it.is_file()) {
+            name.truncate(len);
+            name.push_str(&entry.file_name().to_string_lossy());
+            let kind = entry.file_type().ok();
+            if kind.is_some_and(|it| it.is_file()) && !wanted(&name) {
                 continue;
             }
-            match if_there(fs::metadata(&path)).map_err(at(&path))? {
-                Some(it) if it.is_dir() => open.push(path),
-                Some(it) if it.is_file() && wanted(&path) => visit(&path, &it)?,
-                _ => {}
+            let path = entry.path();
+            let found = match kind.is_some_and(|it| it.is_dir()) {
+                true => None,
+                false => match if_there(fs::metadata(&path)).map_err(at(&path))? {
+                    None => continue,
+                    found => found.filter(|it| !it.is_dir()),
+                },
+            };
+            match found {
+                None => open.extend(Some(format!("{name}/")).filter(|it| wanted(it)).map(|it| (it, path))),
+                Some(it) if it.is_file() && wanted(&name) => visit(&name, &path, &it)?,
+                Some(_) => {}
             }
         }
     }

@@ -1,7 +1,7 @@
 //! A place as the program uses it: probed before it is written, and behind a breaker.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -9,7 +9,7 @@ use bytes::Bytes;
 
 use super::breaker::Breaker;
 use super::probe::Probe;
-use super::{Place, PlaceError};
+use super::{Place, PlaceError, Visitor};
 
 /// Reads and deletions need no probe, so the files of a refused place can be moved away and erased.
 pub(crate) struct GuardedPlace<P> {
@@ -33,8 +33,8 @@ impl<P: Place> Place for GuardedPlace<P> {
         self.breaker.pass(self.place.list_range(folder, range, count_max)).await
     }
 
-    async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
-        self.breaker.pass(self.place.walk(folder)).await
+    async fn scan(&self, folder: &str, visitor: Arc<dyn Visitor>) -> Result<(), PlaceError> {
+        self.breaker.pass(self.place.scan(folder, visitor)).await
     }
 
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {

@@ -22,11 +22,14 @@ mod tests;
 mod threads;
 
 use std::collections::BTreeMap;
+use std::io;
 use std::ops::Range;
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use parking_lot::Mutex;
 
 pub use self::folder::Folder;
 pub use self::probe::Deletion;
@@ -35,13 +38,48 @@ pub use self::settings::{BucketKey, folder, place};
 /// No write takes as long, so a partial file of this age is that of a killed process.
 pub const PARTIAL_AGE_MAX: Duration = Duration::from_secs(600);
 /// Ends the name of a file that is being written.
-const PARTIAL: &str = ".partial";
+pub const PARTIAL: &str = ".partial";
 
 /// Whether a file system, a file server or a desktop made this entry, as `lost+found`, `.snapshot` or `@eaDir`.
 fn is_foreign(name: &str) -> bool {
     name.is_empty()
         || name.starts_with(['.', '#', '$', '@', '~'])
         || ["lost+found", "System Volume Information"].contains(&name)
+}
+
+/// Whether the text of an error says that a disk or a quota is full.
+pub fn says_full(error: &str) -> bool {
+    let system =
+        [rustix::io::Errno::NOSPC, rustix::io::Errno::DQUOT].map(|it| io::Error::from(it).to_string());
+    system.iter().map(String::as_str).chain(["StorageFull", "QuotaExceeded"]).any(|it| error.contains(it))
+}
+
+/// Gets the files of [`Place::scan`], by their paths below its folder.
+pub trait Visitor: Send + Sync + 'static {
+    /// Whether to leave out a file, or a folder, whose path then ends with `/`. That saves its requests.
+    fn skips(&self, _path: &str) -> bool {
+        false
+    }
+
+    /// A path that sorts after a skipped one, and before the next that is wanted. A bucket goes on there.
+    fn resumes_at(&self, _skipped: &str) -> Option<String> {
+        None
+    }
+
+    /// `version` changes when the file does, and begins with its size in bytes and a space.
+    fn visit(&self, path: &str, version: &str) -> io::Result<()>;
+}
+
+#[derive(Default)]
+struct CompleteFiles(Mutex<BTreeMap<String, String>>);
+
+impl Visitor for CompleteFiles {
+    fn visit(&self, path: &str, version: &str) -> io::Result<()> {
+        if !path.ends_with(PARTIAL) {
+            self.0.lock().insert(path.to_owned(), version.to_owned());
+        }
+        Ok(())
+    }
 }
 
 /// A folder or bucket. Paths are relative, with `/` between their parts.
@@ -60,12 +98,19 @@ pub trait Place: Send + Sync + 'static {
         Ok(self.list(folder).await?.into_iter().filter(|it| range.contains(it)).take(count_max).collect())
     }
 
-    /// Every complete file below a folder, by its path there, with a text that changes when the file does.
+    /// Visits the files below a folder in no order, also partial ones, without holding their list in memory.
     ///
     /// # Errors
-    /// When the place cannot be read, or is of a kind that cannot be walked.
-    async fn walk(&self, _folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
+    /// When the place cannot be read, or is of a kind that cannot be scanned.
+    async fn scan(&self, _folder: &str, _visitor: Arc<dyn Visitor>) -> Result<(), PlaceError> {
         Err(PlaceError::Failed { action: "walk", reason: "it is neither a folder nor a bucket".to_owned() })
+    }
+
+    /// Every complete file below a folder, by its path there, with its version.
+    async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
+        let files = Arc::<CompleteFiles>::default();
+        self.scan(folder, files.clone()).await?;
+        Ok(std::mem::take(&mut files.0.lock()))
     }
 
     /// A whole file.

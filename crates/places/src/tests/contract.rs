@@ -1,6 +1,5 @@
 //! The rules of a place. [`check`] runs them all on one kind.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +13,7 @@ use trunkline_buckets::SILENCE_MAX;
 use crate::breaker::Breaker;
 use crate::guarded::GuardedPlace;
 use crate::probe::{KEEPS_DELETED, LISTS_LATE, OVERWRITES, Probe};
-use crate::{Deletion, PARTIAL_AGE_MAX, Place, PlaceError};
+use crate::{Deletion, PARTIAL_AGE_MAX, Place, PlaceError, Visitor};
 
 const TEXT: Bytes = Bytes::from_static(b"text");
 
@@ -82,6 +81,29 @@ async fn a_large_file_and_a_long_listing_come_back_whole(backend: &impl Backend)
         place.list_range("many", "0005".to_owned().."1008".to_owned(), usize::MAX).await.unwrap().len(),
         1_003
     );
+    let ends = Arc::<Ends>::default();
+    place.scan("many", ends.clone()).await.unwrap();
+    ends.0.lock().sort();
+    assert_eq!(*ends.0.lock(), ["0000", "1008", "1009"]);
+}
+
+/// Skips more than a page.
+#[derive(Default)]
+struct Ends(Mutex<Vec<String>>);
+
+impl Visitor for Ends {
+    fn skips(&self, path: &str) -> bool {
+        ("0001".."1008").contains(&path)
+    }
+
+    fn resumes_at(&self, _: &str) -> Option<String> {
+        Some("1007z".to_owned())
+    }
+
+    fn visit(&self, path: &str, _: &str) -> std::io::Result<()> {
+        self.0.lock().push(path.to_owned());
+        Ok(())
+    }
 }
 
 async fn foreign_entries_are_ignored_and_old_partial_files_removed(backend: &impl Backend) {
@@ -216,8 +238,8 @@ impl<P: Place> Place for Faulty<P> {
         self.0.list_range(folder, range, if self.has(Fault::ListsLate) { 0 } else { count_max }).await
     }
 
-    async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
-        self.0.walk(folder).await
+    async fn scan(&self, folder: &str, visitor: Arc<dyn Visitor>) -> Result<(), PlaceError> {
+        self.0.scan(folder, visitor).await
     }
 
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {
