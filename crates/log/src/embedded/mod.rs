@@ -17,6 +17,7 @@ mod partition;
 mod quarantine;
 mod read_only;
 mod retention;
+mod seek;
 mod segment;
 mod stream;
 mod writer;

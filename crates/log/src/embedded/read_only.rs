@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 use super::open::{Identity, OpenError};
 use super::segment::{self, SEGMENT_HEADER_LEN, SurveyError};
 use super::stream::{Cursor, Step};
-use super::{quarantine, retention};
+use super::{quarantine, retention, seek};
 use crate::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream, Stored};
 
 /// How often a reader at the end polls the file for growth.
@@ -87,11 +87,15 @@ fn begin(dir: &Path, log: LogName, cell: Cell) -> Result<u64, LogError> {
     retention::begin(dir).map_err(|error| survey_error(log, cell, error))
 }
 
-/// A cursor at the first record of the last segment that begins at or before `next`.
-fn cursor(dir: &Path, log: LogName, cell: Cell, next: u64) -> Result<Cursor, LogError> {
+/// A cursor at or before the record `next`, in its segment.
+async fn cursor(dir: &Path, log: LogName, cell: Cell, next: u64) -> Result<Cursor, LogError> {
     let bases = segment::list(dir).map_err(|error| survey_error(log, cell, error))?;
-    let base = bases.into_iter().rfind(|base| *base <= next).unwrap_or(0);
-    Ok(Cursor::new(log, cell, dir.to_owned(), (base, base, SEGMENT_HEADER_LEN)))
+    let (base, folder) = (bases.into_iter().rfind(|base| *base <= next).unwrap_or(0), dir.to_owned());
+    let search = move || (next > base).then(|| seek::from_end(&folder, base, next));
+    // The reader meets an error of the search again, and says where.
+    let found = tokio::task::spawn_blocking(search).await.ok().flatten().and_then(Result::ok).flatten();
+    let (position, offset) = found.unwrap_or((base, SEGMENT_HEADER_LEN));
+    Ok(Cursor::new(log, cell, dir.to_owned(), (base, position, offset)))
 }
 
 /// A cursor at the first record of a partition.
@@ -120,7 +124,7 @@ impl EventLog for ReadOnlyLog {
             ReadFrom::After(position) => position.0 + 1,
         };
         let awaited = self.awaited(log, &dir);
-        let cursor = if awaited { first(&dir, log, cell) } else { cursor(&dir, log, cell, next)? };
+        let cursor = if awaited { first(&dir, log, cell) } else { cursor(&dir, log, cell, next).await? };
         let mut stream = PollingStream { cursor, awaited };
         while stream.cursor.next < next {
             if stream.look().await?.is_none() {
@@ -136,7 +140,7 @@ impl EventLog for ReadOnlyLog {
         if self.awaited(log, &dir) {
             return Ok(None);
         }
-        let mut stream = PollingStream { cursor: cursor(&dir, log, cell, u64::MAX)?, awaited: false };
+        let mut stream = PollingStream { cursor: cursor(&dir, log, cell, u64::MAX).await?, awaited: false };
         while stream.look().await?.is_some() {}
         Ok(stream.cursor.next.checked_sub(1).map(Position))
     }

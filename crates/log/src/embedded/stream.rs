@@ -133,7 +133,7 @@ impl Cursor {
 }
 
 /// Reads `len` bytes of a segment, or as many as it has, and removes their whitening.
-fn read_window(file: &File, base: u64, offset: u64, len: usize) -> io::Result<Vec<u8>> {
+pub fn read_window(file: &File, base: u64, offset: u64, len: usize) -> io::Result<Vec<u8>> {
     let mut bytes = vec![0; len];
     let mut filled = 0;
     while filled < len {
