@@ -36,7 +36,7 @@ impl<T: AsyncRead + AsyncWrite + Debug + Send + Sync + Unpin> Stream for T {}
 /// Opens connections, but only to addresses that its rule allows. Cheap to clone.
 #[derive(Clone)]
 pub struct Dialer {
-    allowed: Arc<dyn Fn(IpAddr) -> bool + Send + Sync>,
+    refusal: Arc<dyn Fn(IpAddr) -> Option<ProviderError> + Send + Sync>,
     http: HttpClient,
     tls: TlsConnector,
     pub(crate) private_roots: Arc<[CertificateDer<'static>]>,
@@ -48,11 +48,21 @@ impl Dialer {
         allowed: impl Fn(IpAddr) -> bool + Send + Sync + 'static,
         private_roots: Vec<CertificateDer<'static>>,
     ) -> Result<Self, rustls::Error> {
-        let allowed: Arc<dyn Fn(IpAddr) -> bool + Send + Sync> = Arc::new(allowed);
-        let rule = Arc::clone(&allowed);
-        let http = HttpClient::restricted(move |ip| match rule(ip) {
-            true => Ok(()),
-            false => Err(io::Error::new(io::ErrorKind::PermissionDenied, forbidden(ip))),
+        Self::refusing(Arc::new(move |ip| (!allowed(ip)).then(|| forbidden(ip))), private_roots)
+    }
+
+    /// A dialer that opens no connection, and gives this reason.
+    pub fn closed(reason: String) -> Result<Self, rustls::Error> {
+        Self::refusing(Arc::new(move |_| Some(ProviderError::misconfigured(reason.clone()))), Vec::new())
+    }
+
+    fn refusing(
+        refusal: Arc<dyn Fn(IpAddr) -> Option<ProviderError> + Send + Sync>,
+        private_roots: Vec<CertificateDer<'static>>,
+    ) -> Result<Self, rustls::Error> {
+        let rule = Arc::clone(&refusal);
+        let http = HttpClient::restricted(move |ip| {
+            rule(ip).map_or(Ok(()), |error| Err(io::Error::new(io::ErrorKind::PermissionDenied, error)))
         })?;
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
@@ -63,17 +73,14 @@ impl Dialer {
             .with_safe_default_protocol_versions()?
             .with_root_certificates(roots)
             .with_no_client_auth();
-        Ok(Self { allowed, http, tls: Arc::new(tls).into(), private_roots: private_roots.into() })
+        Ok(Self { refusal, http, tls: Arc::new(tls).into(), private_roots: private_roots.into() })
     }
 
     /// The addresses of a server. The caller connects to these, so that a second lookup cannot lead elsewhere.
     pub(crate) async fn resolve(&self, server: &ServerUrl) -> Result<Vec<SocketAddr>, ProviderError> {
         let lookup = tokio::net::lookup_host((server.host.as_str(), server.port));
         let found: Vec<SocketAddr> = server.connecting(lookup).await?.collect();
-        match found.iter().find(|it| !(self.allowed)(it.ip())) {
-            Some(address) => Err(forbidden(address.ip())),
-            None => Ok(found),
-        }
+        found.iter().find_map(|it| (self.refusal)(it.ip())).map_or(Ok(found), Err)
     }
 
     /// Connects, with TLS if the URL's scheme asks for it from the start.

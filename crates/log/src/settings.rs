@@ -170,8 +170,11 @@ impl LogSettings {
         }
     }
 
-    /// The archive of a cluster; `None` when none is named.
+    /// The archive of a cluster; `None` when none is named, and for a rehearsal.
     pub fn archive(&self, cluster: &str) -> Option<Archive> {
+        if trunkline_runtime::rehearsal::original_of(cluster).is_some() {
+            return None;
+        }
         // `check` has already rejected invalid settings.
         self.place().ok().flatten().map(|place| Archive::new(place, cluster))
     }

@@ -8,7 +8,7 @@ use axum::extract::Request;
 use axum::middleware::map_request;
 use http::Uri;
 use tonic::metadata::MetadataValue;
-use tonic::service::Routes;
+use tonic::service::{InterceptorLayer, Routes};
 use tonic::transport::server::TcpIncoming;
 use tonic::transport::{Channel, Endpoint, Server};
 use tonic::{Code, Status};
@@ -18,6 +18,7 @@ use tonic_health::pb::health_client::HealthClient;
 
 use self::in_process::Registration;
 use crate::health::Health;
+use crate::rehearsal;
 use crate::shutdown::Shutdown;
 use crate::tls::{self, ConnectionInfo, Identity, Mode, Tls};
 
@@ -95,7 +96,8 @@ pub async fn serve_as(
         .http2_max_local_error_reset_streams(None)
         .http2_keepalive_interval(Some(ALIVE_EVERY))
         .http2_keepalive_timeout(Some(ALIVE_WITHIN))
-        .trace_fn(|request| tracing::debug_span!("rpc", method = request.uri().path()));
+        .trace_fn(|request| tracing::debug_span!("rpc", method = request.uri().path()))
+        .layer(InterceptorLayer::new(refuse_rehearsal));
     let server = async {
         match tls {
             Some(tls) => {
@@ -124,6 +126,15 @@ pub async fn serve_as(
             Ok(())
         }
     }
+}
+
+/// A rehearsal whose settings name the real voters would take their leases and reserve their agents.
+fn refuse_rehearsal(request: tonic::Request<()>) -> Result<tonic::Request<()>, Status> {
+    let agent = request.metadata().get("user-agent").map_or(&[][..], MetadataValue::as_bytes);
+    if agent.starts_with(rehearsal::USER_AGENT.as_bytes()) && rehearsal::check().is_ok() {
+        return Err(Status::unavailable("this is the real cluster; give the rehearsal its own `endpoints`"));
+    }
+    Ok(request)
 }
 
 /// Where tonic looks for the addresses of a connection.
@@ -196,7 +207,13 @@ const GIVEN_UP_COUNT_MAX: usize = 1_024;
 
 fn endpoint(address: &str, deadline: Duration) -> Endpoint {
     let uri = uri_of(address).unwrap_or_else(|| Uri::from_static("http://address.invalid:1"));
-    Endpoint::from(uri)
+    let endpoint = match rehearsal::check() {
+        Ok(()) => Endpoint::from(uri),
+        Err(_) => {
+            Endpoint::from(uri).user_agent(rehearsal::USER_AGENT).expect("it has only letters and a hyphen")
+        }
+    };
+    endpoint
         .connect_timeout(CONNECT_TIME_MAX)
         .timeout(deadline)
         .tcp_nodelay(true)

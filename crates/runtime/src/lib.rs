@@ -13,6 +13,7 @@ pub mod network;
 pub mod paging;
 pub mod password;
 pub mod pause;
+pub mod rehearsal;
 pub mod retry;
 pub mod shutdown;
 pub mod table;

@@ -9,11 +9,12 @@ use super::outbound::Binding;
 use super::peer::{Peer, Transport};
 use super::stack::Stack;
 use super::tcp;
-use trunkline_runtime::deadline;
+use trunkline_runtime::{deadline, rehearsal};
 
 impl Stack {
     /// Opens a connection to a peer, if it is reached on one and has none. For a peer at another home node, checks its flow.
     pub async fn connect(&self, peer: &Peer) -> Result<(), String> {
+        rehearsal::check().map_err(|error| error.to_string())?;
         if let Some(home) = &peer.home {
             let checked = self.0.relay.send(home, peer, None).await;
             return checked.map(drop).map_err(|status| status.message().to_owned());
@@ -55,6 +56,7 @@ impl Stack {
     /// # Errors
     /// When the text is no SIP URI, no name has an address that the node can reach, or TLS is not set up.
     pub async fn resolve_all(&self, uri: &str) -> Result<Vec<Peer>, String> {
+        rehearsal::check().map_err(|error| error.to_string())?;
         let uri = Uri::parse(uri).filter(|uri| uri.scheme != "tel").ok_or("not a sip: URI")?;
         let transport = Transport::of(&uri);
         if transport == Transport::Tls && self.0.certificates.is_none() {

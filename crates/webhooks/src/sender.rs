@@ -112,6 +112,7 @@ impl Sender {
 }
 
 fn may_connect(allowed: &[Network], ip: IpAddr, tls: bool) -> io::Result<()> {
+    trunkline_runtime::rehearsal::check()?;
     let reason = match is_public(ip) {
         _ if allowed.iter().any(|network| network.contains(ip)) => return Ok(()),
         true if tls => return Ok(()),

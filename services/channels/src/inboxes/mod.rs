@@ -54,7 +54,11 @@ impl Inboxes {
         let allowed = config.networks().map_err(io::Error::other)?;
         let webhooks = Sender::new(allowed.clone())?;
         let rule = move |ip| is_public(ip) || allowed.iter().any(|network| network.contains(ip));
-        let dialer = Dialer::new(rule, Vec::new()).map_err(io::Error::other)?;
+        let dialer = match trunkline_runtime::rehearsal::check() {
+            Ok(()) => Dialer::new(rule, Vec::new()),
+            Err(reason) => Dialer::closed(reason.to_string()),
+        };
+        let dialer = dialer.map_err(io::Error::other)?;
         Ok(Self { dialer, webhooks, health: InboxHealth::new(platform) })
     }
 

@@ -163,6 +163,7 @@ fn read(body: &[u8]) -> Result<Customer, String> {
 }
 
 fn may_connect(allowed: &[Network], ip: IpAddr, cleartext_token: bool) -> io::Result<()> {
+    trunkline_runtime::rehearsal::check()?;
     let reason = match is_public(ip) {
         _ if allowed.iter().any(|network| network.contains(ip)) => return Ok(()),
         true if !cleartext_token => return Ok(()),

@@ -46,8 +46,8 @@ pub(super) async fn work(port: Port, stage: SpeechStage) {
     let mut retries = Retries::default();
     loop {
         if stage == SpeechStage::Transcription && recogniser.is_none() && !config.url.is_empty() {
-            let client =
-                HttpClient::new().inspect_err(|error| tracing::error!(%error, "could not set up TLS"));
+            let client = HttpClient::restricted(|_| trunkline_runtime::rehearsal::check())
+                .inspect_err(|error| tracing::error!(%error, "could not set up TLS"));
             recogniser =
                 client.ok().map(|it| Arc::new(Recogniser::new(SpeechServer::new(it, config.clone()))));
         }

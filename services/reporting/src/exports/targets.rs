@@ -58,6 +58,7 @@ impl Targets {
         let gone =
             |what: &str| Failure { reason: format!("{what} is not in the settings any more"), passing: true };
         let wrong = |error: &dyn std::error::Error| Failure { reason: error_chain(error), passing: false };
+        trunkline_runtime::rehearsal::check().map_err(|error| wrong(&error))?;
         let Some(delivery) = record.deliveries.get(place) else { return Ok(()) };
         let order = &record.order;
         let (name, media_type) = (order.file_name(), order.format().media_type());
