@@ -13,12 +13,13 @@ use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 use trunkline_model::stores::{CUSTOMERS, KeyPath, MessagePath, THREADS, message_of};
 use trunkline_model::vocabulary::{CallerDigest, CompanyId, ContactId, PhoneNumber, Timestamp};
+use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::time_of;
 use trunkline_runtime_log::archive::checksum;
 
 use super::fields::{caller_leaf, contact_leaf};
 use super::objects::{ERASURES, TreeName, TreeUse};
-use super::{Inner, KeyStore, KeyStoreError, NO_COMPANY, POLL_INTERVAL, day_of};
+use super::{FinishedMark, Inner, KeyStore, KeyStoreError, NO_COMPANY, POLL_INTERVAL, day_of};
 
 /// The pause before a service repeats its part of an erasure.
 const RETRY_AFTER: Duration = Duration::from_secs(5);
@@ -122,7 +123,7 @@ pub struct ErasedContact {
 /// The erasures that a process has read.
 #[derive(Default)]
 pub(super) struct ErasureIndex {
-    by_id: BTreeMap<String, Arc<Erasure>>,
+    pub by_id: BTreeMap<String, Arc<Erasure>>,
     contacts: BTreeSet<String>,
     /// How many erased contacts arrived on each day, by company.
     days: BTreeMap<String, BTreeMap<u32, usize>>,
@@ -133,10 +134,18 @@ pub(super) struct ErasureIndex {
     customers: BTreeSet<String>,
     dedup_digests: BTreeSet<String>,
     /// The names of the records that could not be read.
-    damaged: BTreeSet<String>,
+    pub damaged: BTreeSet<String>,
+    /// How many of the records the pack is known to have.
+    pub packed_count: usize,
 }
 
 impl ErasureIndex {
+    /// Given the names of all records, leaves those that are still to be read.
+    pub fn keep_unread(&mut self, names: &mut BTreeSet<String>) {
+        self.damaged.retain(|name| names.contains(name));
+        names.retain(|name| !self.by_id.contains_key(name));
+    }
+
     /// What an operator is told while a record is damaged.
     pub fn remark(&self) -> Option<String> {
         Some(format!(
@@ -148,7 +157,7 @@ impl ErasureIndex {
 }
 
 impl Inner {
-    fn index(&self, erasure: Erasure) {
+    pub(super) fn index(&self, erasure: Erasure) {
         let mut index = self.erasures.write();
         index.damaged.remove(&erasure.erasure_id);
         if index.by_id.contains_key(&erasure.erasure_id) {
@@ -168,24 +177,6 @@ impl Inner {
             index.companies.entry(erasure.company_id.clone()).or_default().insert(erasure.erased_at_ms);
         }
         index.by_id.insert(erasure.erasure_id.clone(), Arc::new(erasure));
-    }
-
-    /// Skips a damaged record: its keys are destroyed already, and it must not hide the others.
-    pub(super) async fn read_erasures(&self) -> Result<(), KeyStoreError> {
-        let names: BTreeSet<String> = self.objects.list_large(ERASURES).await?.into_iter().collect();
-        self.erasures.write().damaged.retain(|name| names.contains(name));
-        for name in names {
-            if self.erasures.read().by_id.contains_key(&name) {
-                continue;
-            }
-            let Some(file) = self.objects.get(&format!("{ERASURES}/{name}")).await? else { continue };
-            if let Some(erasure) = Erasure::from_record(&name, file) {
-                self.index(erasure);
-            } else if self.erasures.write().damaged.insert(name.clone()) {
-                tracing::error!(erasure_id = name, "an erasure record is damaged, and is skipped");
-            }
-        }
-        Ok(())
     }
 
     /// Stores a record, unless a sound one is there. Returns whether it replaced a damaged one.
@@ -219,14 +210,26 @@ impl KeyStore {
     }
 
     /// Runs a service's part of every erasure, also of those from before this call, until it has succeeded once. The newest comes
-    /// first, and one that fails holds up no other. `part` completes "could not …" in the log. Never returns.
+    /// first, and one that fails holds up no other. `part` completes "could not …" in the log. A part that makes requests needs a `mark`,
+    /// which spares it those that an earlier process has finished. Never returns.
     pub async fn follow_erasures<E: Display, F: Future<Output = Result<(), E>>>(
         &self,
         part: &'static str,
+        mark: Option<FinishedMark>,
         finish: impl Fn(Arc<Erasure>) -> F,
     ) {
         let Some(inner) = &self.0 else { return std::future::pending().await };
-        let (mut seen, mut warned) = (BTreeSet::new(), BTreeSet::new());
+        let (mut seen, mut warned, mut marked) = (BTreeSet::new(), BTreeSet::new(), None);
+        if let Some(mark) = &mark {
+            marked = Box::pin(mark.read(inner)).await;
+        }
+        if let Some(finished) = &marked {
+            let ids: Vec<String> = inner.erasures.read().by_id.keys().take(finished.count).cloned().collect();
+            // Unless an earlier one has come since the mark was compared.
+            if ids.last() == Some(&finished.through) {
+                seen.extend(ids);
+            }
+        }
         let (mut due, mut failed, mut retry_at) = (Vec::new(), Vec::new(), Instant::now());
         loop {
             let known_count = inner.erasures.read().by_id.len();
@@ -234,6 +237,17 @@ impl KeyStore {
                 due.extend(self.erasures().into_iter().filter(|it| seen.insert(it.erasure_id.clone())));
             }
             let Some(erasure) = due.pop() else {
+                let next = marked.as_ref().filter(|_| failed.is_empty()).and_then(|it| {
+                    let index = inner.erasures.read();
+                    it.after(index.by_id.values().rev(), Clock::system().now())
+                        .filter(|_| index.by_id.len() == seen.len())
+                });
+                // The store's health says why a write fails.
+                if let Some((mark, next)) = mark.as_ref().zip(next)
+                    && Box::pin(mark.write(&next)).await.is_ok()
+                {
+                    marked = Some(next);
+                }
                 tokio::time::sleep(POLL_INTERVAL).await;
                 if Instant::now() >= retry_at {
                     due.extend(failed.drain(..).rev());

@@ -5,6 +5,7 @@
 //! | `fields.rs` | seals and opens the personal fields of facts |
 //! | `sealed_log.rs` | checks that no append has such a field in the clear |
 //! | `erasure.rs` | destroys keys, and has each service do its part of an erasure |
+//! | `finished.rs`, `pack.rs` | spare a start the erasures that a service has finished, and a request for each record |
 //! | `cache.rs` | the trees in a process's memory, with which calls go on during an outage |
 //! | `objects.rs` | the objects in the folder or bucket |
 //! | `versions.rs` | the company keys |
@@ -18,10 +19,12 @@ mod config;
 mod coverage;
 mod erasure;
 mod fields;
+mod finished;
 #[cfg(test)]
 mod identity_tests;
 mod master;
 mod objects;
+mod pack;
 #[cfg(test)]
 mod rotation_tests;
 mod sealed_log;
@@ -54,8 +57,10 @@ pub use self::cipher::{DataKey, DigestKey};
 pub use self::config::{KEYS_DIR, KeyStoreConfig};
 use self::erasure::ErasureIndex;
 pub use self::erasure::{ErasedContact, Erasure};
+pub use self::finished::FinishedMark;
 use self::master::MasterKey;
 use self::objects::KeyObjects;
+pub use self::pack::{PACK, read_records};
 pub use self::sealed_log::SealedLog;
 use self::versions::{CompanyKey, OpenedKeys};
 
@@ -142,6 +147,7 @@ struct Inner {
     objects: KeyObjects,
     companies: RwLock<BTreeMap<String, Arc<CompanyKeys>>>,
     erasures: RwLock<ErasureIndex>,
+    reading_erasures: tokio::sync::Mutex<()>,
     /// Wakes [`KeyStore::maintain`] when a tree is to be stored.
     wake: Notify,
 }
@@ -225,6 +231,7 @@ impl KeyStore {
             objects,
             companies: RwLock::default(),
             erasures: RwLock::default(),
+            reading_erasures: tokio::sync::Mutex::default(),
             wake: Notify::new(),
         })))
     }
@@ -355,6 +362,25 @@ impl KeyStore {
     ) -> Result<Option<DataKey>, KeyStoreError> {
         let (path, wrapping) = self.named(company_id, kind, id).await?;
         self.inner()?.objects.named_key(&path, &wrapping).await
+    }
+
+    /// As [`KeyStore::key`], but it never makes a company key.
+    pub async fn stored_key(
+        &self,
+        company: &str,
+        kind: &str,
+        id: &str,
+    ) -> Result<Option<DataKey>, KeyStoreError> {
+        let (objects, path) = (&self.inner()?.objects, KeyPath::Named { company, kind, id }.to_string());
+        let Some(sealed) = objects.get(&path).await? else { return Ok(None) };
+        let key = Box::pin(objects.open(company, &path, &sealed)).await?.and_then(|it| it.try_into().ok());
+        key.map(|it| Some(DataKey(it))).ok_or(KeyStoreError::Unreadable(path))
+    }
+
+    /// Whether `content` is a key tree that the company's key opens under `path`. Writes nothing.
+    pub async fn opens_tree(&self, company: &str, path: &str, content: &[u8]) -> Result<bool, KeyStoreError> {
+        let plain = Box::pin(self.inner()?.objects.open(company, path, content)).await?;
+        Ok(plain.is_some_and(|it| tree::KeyTree::from_bytes(&it).is_some()))
     }
 
     /// Destroys a key. Does nothing when there is none.

@@ -6,6 +6,8 @@
 //! trees/<company>/<use>-<day>-<id>-<revision>    a key tree, under the company key
 //! keys/<company>/<kind>.<id>                     a named key, under the company key
 //! erasures/<id>                                  the contacts that one erasure covers, as JSON
+//! erasures.json                                  a copy of those records in one object
+//! erasures-finished.<service>                    how far a service has done its part
 //! changed                                        a random token, replaced after each change of trees or erasures
 //! ```
 

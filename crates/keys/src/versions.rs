@@ -104,7 +104,11 @@ impl KeyObjects {
 
     /// Reads the versions that were added since.
     pub async fn read_new_versions(&self, key: &CompanyKey) -> Result<(), KeyStoreError> {
-        while Box::pin(self.version(&key.company, self.next_version(&key.company))).await?.is_some() {}
+        self.read_versions_of(&key.company).await
+    }
+
+    async fn read_versions_of(&self, company: &str) -> Result<(), KeyStoreError> {
+        while Box::pin(self.version(company, self.next_version(company))).await?.is_some() {}
         Ok(())
     }
 
@@ -154,12 +158,23 @@ impl KeyObjects {
     /// Reads and decrypts an object under any version; `None` when there is no such object.
     pub async fn get_sealed(&self, key: &CompanyKey, path: &str) -> Result<Option<Vec<u8>>, KeyStoreError> {
         let Some(sealed) = self.get(path).await? else { return Ok(None) };
-        let open = || self.versions(&key.company).values().rev().find_map(|it| it.open(path, &sealed));
+        let plain = self.open(&key.company, path, &sealed).await?;
+        plain.map(Some).ok_or_else(|| KeyStoreError::Unreadable(path.to_owned()))
+    }
+
+    /// `None` when no version of the company's key opens it.
+    pub async fn open(
+        &self,
+        company: &str,
+        path: &str,
+        sealed: &[u8],
+    ) -> Result<Option<Vec<u8>>, KeyStoreError> {
+        let open = || self.versions(company).values().rev().find_map(|it| it.open(path, sealed));
         if let Some(plain) = open() {
             return Ok(Some(plain));
         }
-        self.read_new_versions(key).await?;
-        open().map(Some).ok_or_else(|| KeyStoreError::Unreadable(path.to_owned()))
+        self.read_versions_of(company).await?;
+        Ok(open())
     }
 
     /// Opens every company key, and compares them with `named`. Returns their fingerprints by name.

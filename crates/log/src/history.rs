@@ -133,11 +133,18 @@ pub struct Recovery {
     pub skipped_numbers: BTreeMap<String, (u64, u64)>,
     /// Whether the cluster may have done something that the logs no longer show.
     pub records_lost: bool,
+    /// Whether the history before it may still run elsewhere. The new one then has a journal of its own in `backup.place`.
+    pub branched: bool,
     /// What the command said, line by line.
     pub report: Vec<String>,
 }
 
 impl Recovery {
+    /// The recovery whose report a record of the directory log has.
+    pub fn of(record: &Record) -> Option<serde_json::Result<Self>> {
+        header(record, REPORT).filter(|_| record.lane == RECOVERY_LANE).map(serde_json::from_str)
+    }
+
     /// How many records of the earlier history a partition kept.
     pub fn kept_count(&self, log: LogName, cell: Cell) -> u64 {
         self.kept_counts.get(&format!("{log}/{cell}")).copied().unwrap_or_default()
@@ -180,14 +187,14 @@ pub async fn recoveries(log: &SharedLog) -> Result<Vec<Recovery>, LogError> {
     let mut stream = log.read(name, cell, ReadFrom::Start).await?;
     loop {
         let Stored { position, record } = stream.next().await?;
-        if let Some(report) = header(&record, REPORT).filter(|_| record.lane == RECOVERY_LANE) {
+        if let Some(recovery) = Recovery::of(&record) {
             let undecodable = |error: serde_json::Error| LogError::Undecodable {
                 log: name,
                 cell,
                 position,
                 reason: error.to_string(),
             };
-            found.push(serde_json::from_str(report).map_err(undecodable)?);
+            found.push(recovery.map_err(undecodable)?);
         }
         if position >= end {
             return Ok(found);

@@ -149,6 +149,11 @@ impl CheckedStore {
         Some(named.cloned().unwrap_or(NamedStore { marker, keys: BTreeMap::new() }))
     }
 
+    /// As [`crate::NamedStores::last_recovery`]; `None` when the log cannot be read soon.
+    pub async fn last_recovery(&self) -> Option<String> {
+        Some(self.log.caught_up().await?.last_recovery.clone())
+    }
+
     /// Whether the place or the log has shown a successor of the store that this process first used. Makes no request.
     pub fn is_replaced(&self) -> bool {
         let (stores, seen) = (self.log.named(), self.seen.lock().clone());

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
-use trunkline_runtime_log::history::fence;
+use trunkline_runtime_log::history::{Recovery, fence};
 use trunkline_runtime_log::{LogError, ReadFrom, Record, RecordStream, SharedLog, whole};
 
 use super::{Marker, StoreError, StoreKind};
@@ -52,6 +52,10 @@ pub struct NamedStores {
     stores: BTreeMap<StoreKind, NamedStore>,
     /// Whether the log names a store of another cluster, as a copy from `trunkline export` does.
     pub(super) exported: bool,
+    /// The history that the last recovery began; empty without one.
+    pub last_recovery: String,
+    /// The histories that recoveries have branched, oldest first.
+    pub branches: Vec<String>,
 }
 
 impl NamedStores {
@@ -84,8 +88,18 @@ impl NamedStores {
         self.stores.get(&kind)
     }
 
-    /// Returns whether the record is about a store of the cluster.
+    /// The history whose journal in `backup.place` is the cluster's; empty for the first.
+    pub fn branch(&self) -> &str {
+        self.branches.last().map_or("", String::as_str)
+    }
+
+    /// Returns whether the record is about a store of the cluster, or a recovery.
     pub(super) fn fold(&mut self, cluster: &str, record: &Record) -> bool {
+        if let Some(Ok(recovery)) = Recovery::of(record) {
+            self.branches.extend(recovery.branched.then(|| recovery.history_id.clone()));
+            self.last_recovery = recovery.history_id;
+            return true;
+        }
         let json = record.headers.iter().find(|(name, _)| record.lane == LANE && name == HEADER);
         // A later release may name other kinds of stores.
         let Some(Ok(StoreRecord { marker, keys })) = json.map(|(_, json)| serde_json::from_str(json)) else {

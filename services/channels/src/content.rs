@@ -113,7 +113,7 @@ impl ContentStore {
         }
     }
 
-    fn place(&self) -> Result<&Arc<dyn Place>, ContentError> {
+    pub fn place(&self) -> Result<&Arc<dyn Place>, ContentError> {
         self.place.as_ref().ok_or(ContentError::NoPlace)
     }
 

@@ -9,7 +9,7 @@ use futures::future::try_join_all;
 use trunkline_channels_rules::{Index, ThreadRecord};
 use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, ThreadId, Timestamp};
 use trunkline_runtime::telemetry::names;
-use trunkline_runtime_keys::Erasure;
+use trunkline_runtime_keys::{Erasure, FinishedMark};
 
 use crate::content::ContentError;
 use crate::lost_threads;
@@ -33,11 +33,21 @@ pub(crate) async fn maintain(port: Port) {
     }
 }
 
-/// Applies each erasure of the key store once in a tenure, so that logs from an older backup bring no thread back.
+/// Applies each erasure of the key store once in a history, so that logs from an older backup bring no thread back.
 pub(crate) async fn repeat_recorded(port: Port) {
     let (port, keys) = (&port, &port.platform().keys);
-    keys.follow_erasures("erase threads", |it| async move { Box::pin(finish(port, &it)).await.map(drop) })
-        .await;
+    let name = format!("channels-{}", port.cell());
+    let mark = port
+        .content()
+        .place()
+        .ok()
+        .map(|it| FinishedMark::new(it.clone(), &name).and_own(&port.platform().data_dir));
+    keys.follow_erasures(
+        "erase threads",
+        mark,
+        |it| async move { Box::pin(finish(port, &it)).await.map(drop) },
+    )
+    .await;
 }
 
 /// Does this cell's part of an erasure, from the record alone. Returns how many threads were not erased before.

@@ -9,7 +9,7 @@ use crate::port::Port;
 /// Applies each erasure once, until the tenure ends.
 pub(crate) async fn repeat_recorded(port: Port) {
     let (port, keys) = (&port, &port.context().platform.keys);
-    keys.follow_erasures("close erased leads", |it| async move { finish(port, &it).await }).await;
+    keys.follow_erasures("close erased leads", None, |it| async move { finish(port, &it).await }).await;
 }
 
 async fn finish(port: &Port, erasure: &Erasure) -> Result<(), Status> {

@@ -59,7 +59,7 @@ async fn a_follower_gets_each_erasure_newest_first_and_a_failed_one_again() {
     record("ers_2").await;
     let (sender, mut attempts) = tokio::sync::mpsc::unbounded_channel();
     let away = std::cell::Cell::new(true);
-    let followed = keys.follow_erasures("test", |erasure| {
+    let followed = keys.follow_erasures("test", None, |erasure| {
         sender.send(erasure.erasure_id.clone()).unwrap();
         std::future::ready(if away.replace(false) { Err("away") } else { Ok(()) })
     });
@@ -98,4 +98,84 @@ async fn a_record_alone_destroys_its_keys_in_a_store_that_lacks_it() {
     assert_eq!(other.key_ids(&company_id, "threads").await.unwrap(), ["thr_ben"]);
     assert!(other.key_ids(&company_id, "customers").await.unwrap().is_empty());
     assert!(other.is_customer_erased("cmp_a", "cus_anna") && !other.is_customer_erased("cmp_a", "cus_ben"));
+}
+
+/// The ids that a new process gives to a service, until its mark reaches `last`.
+async fn repeated_at_start(dir: &std::path::Path, node: &str, last: &str) -> Vec<String> {
+    let (keys, own) = (KeyStore::local(dir).unwrap(), dir.join(node));
+    std::fs::create_dir_all(&own).unwrap();
+    keys.read_erasures().await.unwrap();
+    let (mark, ids) =
+        (FinishedMark::in_folder(dir, "test").and_own(&own), std::cell::RefCell::new(Vec::new()));
+    let followed = keys.follow_erasures("test", Some(mark), |erasure| {
+        ids.borrow_mut().push(erasure.erasure_id.clone());
+        std::future::ready(Ok::<_, String>(()))
+    });
+    let has_last = |dir: &std::path::Path| {
+        std::fs::read_to_string(dir.join("erasures-finished.test")).is_ok_and(|it| it.contains(last))
+    };
+    let marked = async {
+        while ids.borrow().is_empty() || !has_last(dir) || !has_last(&own) {
+            tokio::task::yield_now().await;
+        }
+    };
+    tokio::select! {
+        () = Box::pin(followed) => panic!("it never returns"),
+        () = Box::pin(marked) => {}
+    }
+    ids.take()
+}
+
+#[tokio::test]
+async fn a_start_repeats_only_the_erasures_that_this_node_may_not_have_finished() {
+    let dir = tempfile::tempdir().unwrap();
+    let keys = KeyStore::local(dir.path()).unwrap();
+    let record = async |name: &str| {
+        let erasure = Erasure { erasure_id: name.to_owned(), erased_at_ms: 1, ..of_anna() };
+        keys.apply(&erasure).await.unwrap();
+    };
+    let start = async |node, last| Box::pin(repeated_at_start(dir.path(), node, last)).await;
+    record("ers_2").await;
+    assert_eq!(start("a", "ers_2").await, ["ers_2"]);
+    record("ers_3").await;
+    assert_eq!(start("new", "ers_3").await, ["ers_3"]);
+    record("ers_4").await;
+    assert_eq!(start("a", "ers_4").await, ["ers_4", "ers_3"], "it was down, and may have files to upload");
+    record("ers_1").await;
+    record("ers_5").await;
+    assert_eq!(start("a", "ers_5").await.len(), 5, "one was recorded late");
+}
+
+#[test]
+fn the_last_erasures_of_the_last_day_are_not_marked() {
+    let erasures = |old: usize, recent: usize| {
+        let at = |nth| if nth < old { 0 } else { NOON.0 };
+        let made =
+            |nth| Erasure { erasure_id: format!("{nth:03}"), erased_at_ms: at(nth), ..Erasure::default() };
+        (0..old + recent).rev().map(|nth| Arc::new(made(nth))).collect::<Vec<_>>()
+    };
+    let marked =
+        |all: Vec<_>| crate::finished::Finished::default().after(all.iter(), NOON).map(|it| it.count);
+    assert_eq!([erasures(0, 3), erasures(2, 3), erasures(2, 150)].map(marked), [None, Some(2), Some(52)]);
+}
+
+#[tokio::test]
+async fn a_start_reads_the_pack_instead_of_its_records_and_only_those_that_are_there() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = |name: &str| dir.path().join("keys/store").join(name);
+    let started = async || {
+        let keys = KeyStore::local(dir.path()).unwrap();
+        keys.read_erasures().await.map(|()| keys).unwrap()
+    };
+    std::fs::create_dir_all(path("erasures")).unwrap();
+    for nth in 0..80 {
+        let erasure = Erasure { erasure_id: nth.to_string(), ..of_anna() };
+        std::fs::write(path(&format!("erasures/{nth}")), serde_json::to_vec(&erasure).unwrap()).unwrap();
+    }
+    started().await.pack_erasures().await.unwrap();
+    std::fs::write(path("erasures/1"), "only the pack has it").unwrap();
+    std::fs::remove_file(path("erasures/2")).unwrap();
+    assert_eq!(started().await.erasures().len(), 79);
+    std::fs::write(path(crate::PACK), "{").unwrap();
+    assert_eq!(started().await.erasures().len(), 78);
 }

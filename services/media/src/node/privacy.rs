@@ -34,13 +34,15 @@ pub(crate) async fn maintain(node: Arc<Node>) {
         }
     };
     let recordings = &node.recordings;
-    let deletions = node.platform.keys.follow_erasures("delete erased recordings", |erasure| async move {
-        let count = recordings.delete_erased(&erasure).await?;
-        if count > 0 {
-            info!(erasure_id = erasure.erasure_id, count, "deleted the recordings of an erasure");
-        }
-        Ok::<_, String>(())
-    });
+    let mark = recordings.finished_mark().and_own(&node.platform.data_dir);
+    let deletions =
+        node.platform.keys.follow_erasures("delete erased recordings", Some(mark), |erasure| async move {
+            let count = recordings.delete_erased(&erasure).await?;
+            if count > 0 {
+                info!(erasure_id = erasure.erasure_id, count, "deleted the recordings of an erasure");
+            }
+            Ok::<_, String>(())
+        });
     tokio::select! {
         () = keys => {}
         () = deletions => {}

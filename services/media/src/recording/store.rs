@@ -19,7 +19,7 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 use trunkline_runtime::config::Secret;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::{CAMPAIGN_CONTACT, contact_prefixes, time_of};
-use trunkline_runtime_keys::Erasure;
+use trunkline_runtime_keys::{Erasure, FinishedMark};
 use trunkline_runtime_places::{BucketKey, place};
 use trunkline_runtime_places::{Deletion, Place, PlaceError};
 use trunkline_runtime_stores::{StoreKind, Stores};
@@ -238,6 +238,10 @@ impl RecordingStore {
             Err(error) if error.kind() == io::ErrorKind::NotFound => self.uploaded(name).await,
             Err(error) => Err(PlaceError::Failed { action: "read", reason: error.to_string() }),
         }
+    }
+
+    pub fn finished_mark(&self) -> FinishedMark {
+        FinishedMark::new(self.0.place.clone(), "media")
     }
 
     pub(super) fn place(&self) -> &dyn Place {

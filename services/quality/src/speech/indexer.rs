@@ -17,7 +17,7 @@ use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechResult, each_result, transcripts};
 use trunkline_runtime::id_generator::{contact_prefixes, time_of};
-use trunkline_runtime_keys::Erasure;
+use trunkline_runtime_keys::{Erasure, FinishedMark};
 use trunkline_speech::search::entry;
 
 use super::worker::POLL_INTERVAL;
@@ -198,8 +198,9 @@ pub(super) async fn index_key(context: &Context, company_id: &CompanyId) -> Resu
 
 /// Applies erasures and retention to the index of the process, also while it owns no cell. Never returns.
 pub(crate) async fn prune(context: Arc<Context>) {
+    let mark = Some(FinishedMark::in_folder(&context.platform.data_dir, "quality"));
     let erased =
-        context.platform.keys.follow_erasures("remove erased transcripts from the index", |erasure| {
+        context.platform.keys.follow_erasures("remove erased transcripts from the index", mark, |erasure| {
             let context = Arc::clone(&context);
             blocking(move || erase(&context, &erasure).map_err(Status::from))
         });

@@ -1,12 +1,12 @@
 //! Destroys the keys that retention ends, completes interrupted erasures, and removes erased data from export files.
 
-use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use tonic::{Response, Status};
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 use trunkline_reporting_api::v1::ListContactsRequest;
 use trunkline_runtime::health::Component;
+use trunkline_runtime_keys::FinishedMark;
 
 use super::{PrivacyApi, journal};
 use crate::service::unreadable;
@@ -35,17 +35,27 @@ impl PrivacyApi {
         let followed =
             journal::follow(self.journal.clone(), self.reports.keys.clone(), self.reports.clock.clone());
         let (exports, ready) = (&self.exports, &caught_up);
-        let rewritten = self.reports.keys.follow_erasures("rewrite export files", |erasure| async move {
-            while !ready.is_ready() {
-                tokio::time::sleep(INTERVAL).await;
-            }
-            exports.rewrite(erasure).await.then_some(()).ok_or("a file is being written, or cannot be")
+        let rewritten =
+            self.reports.keys.follow_erasures("rewrite export files", None, |erasure| async move {
+                while !ready.is_ready() {
+                    tokio::time::sleep(INTERVAL).await;
+                }
+                exports.rewrite(erasure).await.then_some(()).ok_or("a file is being written, or cannot be")
+            });
+        let keys = &self.reports.keys;
+        let mark = keys.place().map(|it| FinishedMark::new(it, "reporting"));
+        let completed = keys.follow_erasures("destroy erased keys", mark, |erasure| async move {
+            keys.complete(&erasure).await
         });
-        tokio::join!(Box::pin(followed), Box::pin(rewritten), Box::pin(self.keep_up(ready)));
+        tokio::join!(
+            Box::pin(followed),
+            Box::pin(rewritten),
+            Box::pin(completed),
+            Box::pin(self.keep_up(ready))
+        );
     }
 
     async fn keep_up(&self, caught_up: &Component) {
-        let mut completed = BTreeSet::new();
         let mut retained_at: Option<Instant> = None;
         loop {
             tokio::time::sleep(INTERVAL).await;
@@ -56,7 +66,7 @@ impl PrivacyApi {
                 if retained_at.replace(Instant::now()).is_none() {
                     tokio::spawn(self.clone().open_numbers());
                 }
-                if let Err(status) = self.destroy_keys(&mut completed).await {
+                if let Err(status) = self.destroy_keys().await {
                     tracing::warn!(
                         reason = status.message(),
                         "could not destroy the keys that are no longer kept"
@@ -90,15 +100,10 @@ impl PrivacyApi {
         }
     }
 
-    /// `completed` has the erasures that this process has checked before.
-    async fn destroy_keys(&self, completed: &mut BTreeSet<String>) -> Result<(), Status> {
+    async fn destroy_keys(&self) -> Result<(), Status> {
         let (keys, now) = (&self.reports.keys, self.reports.clock.now());
-        for erasure in keys.erasures() {
-            if !completed.contains(&erasure.erasure_id) || now.since(Timestamp(erasure.erased_at_ms)) < RECENT
-            {
-                keys.complete(&erasure).await?;
-                completed.insert(erasure.erasure_id.clone());
-            }
+        for erasure in keys.erasures().iter().filter(|it| now.since(Timestamp(it.erased_at_ms)) < RECENT) {
+            keys.complete(erasure).await?;
         }
         let companies = self.reports.blocking(move |it| Ok(it.book.lock().kept(now))).await?.into_inner();
         for (company_id, days) in companies {
@@ -109,7 +114,8 @@ impl PrivacyApi {
                 keys.expire(Some(&company_id), first_kept, &contacts).await?;
             }
         }
-        Ok(keys.expire(None, now - UNKNOWN_KEPT, &[]).await?)
+        keys.expire(None, now - UNKNOWN_KEPT, &[]).await?;
+        Ok(keys.pack_erasures().await?)
     }
 
     /// `None` when this process does not have the company's contacts.
