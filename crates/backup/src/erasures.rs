@@ -2,12 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_model::stores::{ERASURES, KeyPath, MessagePath, RecordingPath, TreeUse};
+use futures::StreamExt as _;
+use trunkline_model::stores::{ERASURES, KeyPath, MessagePath, RecordingPath, TreeName, TreeUse};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::command::Failure;
-use trunkline_runtime_keys::Erasure;
+use trunkline_runtime_keys::{Erasure, read_records};
 use trunkline_runtime_log::archive::{Journal, JournalKind};
-use trunkline_runtime_places::Place;
+use trunkline_runtime_places::{PARTIAL, Place};
 
+use super::catalog::COPY_COUNT;
 use super::generations::Backup;
 use super::stores::StoreName;
 use super::{failed_at, journal_failed};
@@ -18,20 +21,37 @@ pub(super) struct Erasures {
     names: BTreeSet<String>,
     /// By name, what is wrong with those that were found damaged.
     damaged: BTreeMap<String, String>,
-    by_company: BTreeMap<String, Vec<Erasure>>,
-    contacts: BTreeSet<String>,
+    all: Vec<Erasure>,
+    /// The places in `all` of the erasures that name a contact, a thread or a customer.
+    by_id: BTreeMap<String, Vec<usize>>,
+    by_company: BTreeMap<String, CompanyErasures>,
+}
+
+#[derive(Default)]
+struct CompanyErasures {
+    /// The places of those that cover by time.
+    of_everyone: Vec<usize>,
+    last_at: Timestamp,
+}
+
+/// The contacts, threads and customers that an erasure names.
+pub(super) fn named_ids(erasure: &Erasure) -> impl Iterator<Item = &String> {
+    let Erasure { contacts, threads, customers, messages, redacted_messages, .. } = erasure;
+    let contacts = contacts.iter().map(|it| &it.contact_id);
+    contacts.chain(threads).chain(customers).chain(messages.keys()).chain(redacted_messages.keys())
 }
 
 impl Erasures {
     pub(super) async fn read_journal(&mut self, journal: &Journal) -> Result<(), Failure> {
-        for name in journal.names(JournalKind::Erasure).await.map_err(journal_failed)? {
-            if self.names.contains(&name) {
-                continue;
-            }
-            match journal.read(JournalKind::Erasure, &name).await {
+        let mut names = journal.names(JournalKind::Erasure).await.map_err(journal_failed)?;
+        names.retain(|it| !self.names.contains(it));
+        let read = |name: String| async move { (journal.read(JournalKind::Erasure, &name).await, name) };
+        let mut entries = futures::stream::iter(names).map(read).buffered(COPY_COUNT);
+        while let Some((entry, name)) = entries.next().await {
+            match entry {
                 Err(error) if error.damaged => drop(self.damaged.entry(name).or_insert(error.to_string())),
-                read => {
-                    self.add(read.map_err(journal_failed)?);
+                entry => {
+                    self.add(entry.map_err(journal_failed)?);
                     self.names.insert(name);
                 }
             }
@@ -39,19 +59,20 @@ impl Erasures {
         Ok(())
     }
 
-    /// Reads the records in a folder of a key store, or of its copy.
-    pub(super) async fn read_folder(&mut self, place: &dyn Place, folder: &str) -> Result<(), Failure> {
-        for name in place.walk(folder).await.map_err(failed_at("the key store"))?.into_keys() {
-            let path = format!("{folder}/{name}");
-            if !self.names.contains(&name) {
-                match Erasure::from_record(&name, place.get(&path).await.map_err(failed_at(&path))?) {
-                    Some(erasure) => {
-                        self.add(erasure);
-                        self.names.insert(name);
-                    }
-                    None => {
-                        self.damaged.entry(name).or_insert(format!("the erasure record {path} is damaged"));
-                    }
+    /// Reads the records of a key store, or of its copy below `root`.
+    pub(super) async fn read_store(&mut self, place: &dyn Place, root: &str) -> Result<(), Failure> {
+        let folder = format!("{root}{ERASURES}");
+        let names = place.list(&folder).await.map_err(failed_at("the key store"))?.into_iter();
+        let names = names.filter(|it| !self.names.contains(it) && !it.ends_with(PARTIAL)).collect();
+        for record in Box::pin(read_records(place, root, names)).await.map_err(failed_at(&folder))? {
+            match record {
+                Ok(erasure) => {
+                    self.names.insert(erasure.erasure_id.clone());
+                    self.add(erasure);
+                }
+                Err(name) => {
+                    let finding = format!("the erasure record {folder}/{name} is damaged");
+                    self.damaged.entry(name).or_insert(finding);
                 }
             }
         }
@@ -77,23 +98,39 @@ impl Erasures {
         lost.map_or(Ok(self), |sentence| Err(Failure::world(sentence)))
     }
 
-    /// Reads the journal of a backup, and the records in its copy of the key store.
-    pub(super) async fn read_backup(&mut self, backup: &Backup, cluster: &str) -> Result<(), Failure> {
-        self.read_journal(&backup.archive(cluster).journal()).await?;
-        self.read_folder(&*backup.place, &format!("{}/{ERASURES}", StoreName::Keys.folder())).await
+    /// Reads the journals, and the records in a backup's copy of the key store.
+    pub(super) async fn read_rest(
+        &mut self,
+        journals: &[Journal],
+        backup: Option<&Backup>,
+    ) -> Result<(), Failure> {
+        for journal in journals {
+            self.read_journal(journal).await?;
+        }
+        match backup {
+            Some(backup) => self.read_store(&*backup.place, &format!("{}/", StoreName::Keys.folder())).await,
+            None => Ok(()),
+        }
     }
 
     pub(super) fn add(&mut self, erasure: Erasure) {
-        self.contacts.extend(erasure.contacts.iter().map(|it| it.contact_id.clone()));
-        self.by_company.entry(erasure.company_id.clone()).or_default().push(erasure);
+        let (place, company) =
+            (self.all.len(), self.by_company.entry(erasure.company_id.clone()).or_default());
+        company.of_everyone.extend((erasure.everyone || erasure.ids_until_ms > 0).then_some(place));
+        company.last_at = company.last_at.max(Timestamp(erasure.erased_at_ms));
+        named_ids(&erasure).for_each(|id| self.by_id.entry(id.clone()).or_default().push(place));
+        self.all.push(erasure);
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &Erasure> {
-        self.by_company.values().flatten()
+        self.all.iter()
     }
 
-    fn of_company(&self, company: &str) -> &[Erasure] {
-        self.by_company.get(company).map(Vec::as_slice).unwrap_or_default()
+    /// A company's erasures that name an id, or cover by time.
+    fn about(&self, company: &str, id: &str) -> impl Iterator<Item = &Erasure> {
+        let of_everyone = self.by_company.get(company).into_iter().flat_map(|it| &it.of_everyone);
+        let places = self.by_id.get(id).into_iter().flatten().chain(of_everyone);
+        places.map(|place| &self.all[*place]).filter(move |it| it.company_id == company)
     }
 
     /// Whether an erasure removes a file of a store.
@@ -101,19 +138,23 @@ impl Erasures {
         match store {
             StoreName::Keys => match KeyPath::parse(path) {
                 Some(KeyPath::Tree { company, name, .. }) => {
-                    self.of_company(company).iter().any(|it| it.destroys_tree(name))
+                    self.about(company, "").any(|it| it.destroys_tree(name))
                 }
-                Some(KeyPath::Named { company, .. }) => {
-                    self.of_company(company).iter().any(|it| it.destroys_key(path))
+                Some(KeyPath::Named { company, id, .. }) => {
+                    self.about(company, id).any(|it| it.destroys_key(path))
                 }
                 _ => false,
             },
-            StoreName::Messages => MessagePath::parse(path).is_some_and(|object| {
-                self.of_company(object.company()).iter().any(|it| it.deletes_message(path))
-            }),
+            StoreName::Messages => match MessagePath::parse(path) {
+                Some(
+                    MessagePath::Thread { company, thread: id, .. }
+                    | MessagePath::Customer { company, customer: id },
+                ) => self.about(company, id).any(|it| it.deletes_message(path)),
+                _ => false,
+            },
             StoreName::Recordings => RecordingPath::parse(path).is_some_and(|file| {
-                self.contacts.contains(file.contact)
-                    || self.of_company(file.company).iter().any(|it| it.covers_by_time(file.contact))
+                self.by_id.contains_key(file.contact)
+                    || self.about(file.company, "").any(|it| it.covers_by_time(file.contact))
             }),
         }
     }
@@ -123,28 +164,37 @@ impl Erasures {
     pub(super) fn change(&self, store: StoreName, path: &str) -> bool {
         match (store, KeyPath::parse(path), MessagePath::parse(path)) {
             (StoreName::Keys, Some(KeyPath::Tree { company, name, .. }), _) => {
-                name.usage == TreeUse::Callers && !self.of_company(company).is_empty()
+                name.usage == TreeUse::Callers && self.by_company.contains_key(company)
             }
-            (StoreName::Messages, _, Some(object)) => {
-                self.of_company(object.company()).iter().any(|it| it.redacts(object))
+            (StoreName::Messages, _, Some(object @ MessagePath::Thread { company, thread, .. })) => {
+                self.about(company, thread).any(|it| it.redacts(object))
             }
             _ => false,
         }
     }
 
-    /// Whether a file is a tree of callers' digests from before an erasure, because the `copies` beside it lack that erasure's record.
-    pub(super) fn outdate<T>(&self, path: &str, copies: &BTreeMap<&str, T>) -> bool {
-        let Some(KeyPath::Tree { company, name, .. }) = KeyPath::parse(path) else { return false };
-        name.usage == TreeUse::Callers
-            && self.of_company(company).iter().any(|it| {
-                let record = KeyPath::Erasure { id: &it.erasure_id }.to_string();
-                !it.contacts.is_empty() && !copies.contains_key(record.as_str())
-            })
+    /// Whether an erasure may have made a revision of a key tree. A contact's keys are also in the tree of the next day.
+    pub(super) fn may_revise(&self, company: &str, tree: TreeName) -> bool {
+        let tree_before = TreeName { day: tree.day.saturating_sub(2), ..tree };
+        self.by_company.get(company).is_some_and(|it| tree_before.ends_by(it.last_at))
+    }
+
+    /// The companies whose trees of callers' digests are from before an erasure, because the `copies` beside them lack its record.
+    pub(super) fn outdated<T>(&self, copies: &BTreeMap<&str, T>) -> BTreeSet<&str> {
+        let lacked = |it: &&Erasure| {
+            !copies.contains_key(KeyPath::Erasure { id: &it.erasure_id }.to_string().as_str())
+        };
+        self.iter()
+            .filter(|it| !it.contacts.is_empty())
+            .filter(lacked)
+            .map(|it| it.company_id.as_str())
+            .collect()
     }
 
     /// Whether a file leads from an address to an erased customer. Only its content tells: a person who writes again has the same path.
     pub(super) fn cover_address(&self, path: &str, content: &[u8]) -> bool {
         let Some(MessagePath::Address { company, .. }) = MessagePath::parse(path) else { return false };
-        self.of_company(company).iter().any(|it| it.covers(&String::from_utf8_lossy(content)))
+        let customer = String::from_utf8_lossy(content);
+        self.about(company, &customer).any(|it| it.covers(&customer))
     }
 }

@@ -3,8 +3,10 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use futures::{StreamExt as _, TryStreamExt as _};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::command::Failure;
 use trunkline_runtime_log::archive::{Archive, RecoveryPoint, checksum};
 use trunkline_runtime_log::settings::LogSettings;
@@ -12,20 +14,32 @@ use trunkline_runtime_places::Deletion;
 use trunkline_runtime_places::place;
 use trunkline_runtime_places::{Place, PlaceError};
 
+use super::catalog::COPY_COUNT;
 use super::config::BackupConfig;
 use super::failed_at;
 
 pub(super) const MANIFEST: &str = "backup.json";
 pub(super) const VERIFIED: &str = "verified.json";
+/// It is there from a failed check until the next good run, which therefore compares everything.
+pub(super) const CHECK_FAILED: &str = "check-failed.json";
 const GENERATIONS: &str = "generations";
+/// A gap between two runs counts as time if it is at most this long, or at most so many times the gap before it.
+const GAP_MAX: Millis = Millis(2 * Millis::DAY.0);
+const GAP_TIMES_MAX: i64 = 3;
 
 /// The file `backup.json`. Only a good run writes it, so a backup that has it can be restored.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Manifest {
     pub cluster: String,
     /// The recovery point of the newest generation, in Unix ms. Earlier releases wrote none.
     #[serde(default)]
     pub backed_up_at_ms: Option<i64>,
+    /// The history that may write here: see [`crate::branches`].
+    #[serde(default)]
+    pub branch: String,
+    /// [`crate::branches::installation`] of the last good run.
+    #[serde(default)]
+    pub installation: String,
 }
 
 /// The file `verified.json`: the last check that passed.
@@ -39,8 +53,13 @@ pub(super) struct Verified {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Generation {
-    /// When the run began, in Unix ms. No two runs have the same.
+    /// Greater than that of every earlier run. Earlier releases took it for the run's time.
     pub run: i64,
+    began_at_ms: Option<i64>,
+    /// The time since the generation before.
+    gap_ms: i64,
+    /// The sum of the gaps until here that were taken for jumps of the clock.
+    jumps_ms: i64,
     pub point: RecoveryPoint,
     pub stores: Vec<StoreTotals>,
 }
@@ -55,9 +74,29 @@ pub(super) struct StoreTotals {
 }
 
 impl Generation {
+    /// The generation of a run that began at `now`. Also returns the gap since `last`, unless that counts as time.
+    pub(super) fn after(last: Option<&Self>, run: i64, now: Timestamp) -> (Self, Option<Millis>) {
+        let first = Self { run, began_at_ms: Some(now.0), ..Self::default() };
+        let Some(last) = last else { return (first, None) };
+        let gap = now.since(last.began_at());
+        let jump = Some(gap).filter(|it| !(0..=GAP_MAX.0.max(GAP_TIMES_MAX * last.gap_ms)).contains(&it.0));
+        (Self { gap_ms: gap.0, jumps_ms: last.jumps_ms + jump.map_or(0, |it| it.0), ..first }, jump)
+    }
+
+    pub(super) fn began_at(&self) -> Timestamp {
+        Timestamp(self.began_at_ms.unwrap_or(self.run))
+    }
+
+    /// Whether this one is older than `keep_days` at the time of a `later` one.
+    pub(super) fn expires_by(&self, later: &Self, keep_days: u32) -> bool {
+        let age_ms = later.began_at().since(self.began_at()).0 - (later.jumps_ms - self.jumps_ms);
+        age_ms >= i64::from(keep_days) * Millis::DAY.0
+    }
+
     pub(super) fn id(&self) -> String {
-        let at = jiff::Timestamp::from_millisecond(self.run).unwrap_or_default();
-        format!("{}-{:03}", at.strftime("%Y%m%d-%H%M%S"), self.run.rem_euclid(1_000))
+        let at_ms = self.began_at().0;
+        let at = jiff::Timestamp::from_millisecond(at_ms).unwrap_or_default();
+        format!("{}-{:03}", at.strftime("%Y%m%d-%H%M%S"), at_ms.rem_euclid(1_000))
     }
 
     pub(super) fn path(&self) -> String {
@@ -157,10 +196,10 @@ impl Backup {
 
     /// Oldest first. The backup of an earlier release has none.
     pub(super) async fn generations(&self) -> Result<Vec<Generation>, Failure> {
-        let mut generations = Vec::new();
-        for name in self.place.walk(GENERATIONS).await.map_err(failed_at(&self.name))?.into_keys() {
-            generations.extend(self.read::<Generation>(&format!("{GENERATIONS}/{name}")).await?);
-        }
+        let names = self.place.walk(GENERATIONS).await.map_err(failed_at(&self.name))?.into_keys();
+        let read = |name| async move { self.read::<Generation>(&format!("{GENERATIONS}/{name}")).await };
+        let found: Vec<_> = futures::stream::iter(names).map(read).buffered(COPY_COUNT).try_collect().await?;
+        let mut generations: Vec<Generation> = found.into_iter().flatten().collect();
         generations.sort_by_key(|it| it.run);
         Ok(generations)
     }

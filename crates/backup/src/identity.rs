@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use trunkline_runtime::command::Failure;
+use trunkline_runtime::rehearsal;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_stores::{COMPANIES, MARKER, Marker, NamedStore, NamedStores, StoreError, StoreKind};
 
@@ -23,6 +24,15 @@ pub(super) fn refused(error: StoreError) -> Failure {
     Failure::world(error.to_string())
 }
 
+/// The refusal of a store that is not a rehearsal's own.
+pub(super) fn taken(store: &Store) -> Failure {
+    Failure::usage(format!(
+        "the store of {} is in use; a rehearsal needs an empty place of its own in {}",
+        store.name,
+        store.name.setting()
+    ))
+}
+
 /// The marker of a store; `None` when it has none. Refuses that of another cluster.
 pub(super) async fn own_marker(store: &Store, cluster: &str) -> Result<Option<Marker>, Failure> {
     if store.is_absent() {
@@ -30,6 +40,7 @@ pub(super) async fn own_marker(store: &Store, cluster: &str) -> Result<Option<Ma
     }
     Marker::read(&*store.place, cluster, kind(store.name)).await.map_err(|error| match error {
         StoreError::Away(_) => refused(error),
+        StoreError::Refused(_) if rehearsal::original_of(cluster).is_some() => taken(store),
         StoreError::Refused(_) => Failure::usage(format!(
             "the store of {} has a {MARKER} that is not that of cluster {cluster}, as after the start of a new installation; stop its processes, \
              and empty the store or name another in {}",
@@ -41,7 +52,7 @@ pub(super) async fn own_marker(store: &Store, cluster: &str) -> Result<Option<Ma
 
 pub(super) struct Identities {
     cluster: String,
-    named: NamedStores,
+    pub named: NamedStores,
 }
 
 impl Identities {
@@ -81,8 +92,8 @@ impl Identities {
         let Some(named) = self.named(store).filter(|_| store.name == StoreName::Keys) else {
             return Err(refusal);
         };
-        let present = store.walk().await?;
-        let lacking = named.keys.keys().find(|name| !present.contains_key(&format!("{COMPANIES}/{name}")));
+        let present = store.list(COMPANIES).await?;
+        let lacking = named.keys.keys().find(|name| !present.contains(*name));
         let Some(name) = lacking else { return Err(refusal) };
         Err(Failure::world(format!(
             "the key store lacks the key {name}, which the log names, and {} has no sound copy of it; restore the keys from a newer \
@@ -149,6 +160,10 @@ impl Identities {
     ) -> Result<(), Failure> {
         let marker = match (self.named(store), copies.get(MARKER)) {
             (Some(named), _) => Some(named.marker.to_bytes()),
+            (None, _) if rehearsal::original_of(&self.cluster).is_some() => {
+                let marked = store.name != StoreName::Recordings || !store.is_local();
+                marked.then(|| Marker::new(&self.cluster, kind(store.name)).to_bytes())
+            }
             (None, Some(copy)) => copy.salvage(backup).await?,
             (None, None) => None,
         };

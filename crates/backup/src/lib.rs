@@ -1,20 +1,24 @@
 //! `trunkline backup` and `trunkline recover` (ADR 0063).
 //!
 //! ```text
-//! <backup>/backup.json            the cluster, and the time of the newest generation
+//! <backup>/backup.json            the cluster, the history that writes here, and the time of the newest generation
 //! <backup>/generations/<id>.json  a good run: its recovery point and totals
-//! <backup>/catalog.json           every copy below, with its digest and the runs that saw it
+//! <backup>/catalog.json           a summary of each shard, and where the next run goes on
+//! <backup>/catalog/<store>/       the shards: every copy below, with its digest and the runs that saw it
 //! <backup>/<cluster>/             an archive of the logs, with its recovery point and the journal
 //! <backup>/objects/<name>/        messages and recordings
 //! <backup>/keys/                  the key store
 //! <backup>/files/                 the identity and the keys of an all-in-one process
 //! <backup>/versions/              later contents of files in those three
 //! <backup>/verified.json          the last check that passed
+//! <backup>/check-failed.json      asks the next run to compare everything
 //! <backup>/locks/                 the command that works on it
 //! ```
 
+mod acknowledged;
 mod age;
 mod backup;
+mod branches;
 mod catalog;
 mod config;
 mod erasures;
@@ -22,13 +26,10 @@ mod generations;
 mod identity;
 mod inventory;
 mod lock;
-mod losses;
-mod masking;
-mod numbers;
+mod opener;
 mod places;
-mod recover;
+mod progress;
 mod restore;
-mod store_restore;
 mod stores;
 #[cfg(test)]
 mod tests;
@@ -46,11 +47,12 @@ use trunkline_runtime_log::settings::{LogSettings, settings};
 use trunkline_runtime_log::{LogError, SharedLog};
 use trunkline_runtime_places::PlaceError;
 
+pub use self::acknowledged::acknowledged;
 pub use self::age::export as export_ages;
 pub use self::backup::{BackupArgs, run as backup};
 pub use self::config::BackupConfig;
 use self::places::ArchivePlaces;
-pub use self::recover::{RecoverArgs, run as recover};
+pub use self::restore::{RecoverArgs, run as recover};
 
 /// The settings of the cluster.
 #[derive(Args)]
@@ -112,9 +114,13 @@ impl ClusterSettings {
     }
 
     /// The journal that the cluster writes, and then the archive's, which it wrote before `backup.place` was set.
-    fn journals(&self, cluster: &str) -> Result<Vec<Journal>, Failure> {
-        let backups = self.backup.place().map_err(Failure::usage)?.map(|place| Archive::new(place, cluster));
-        Ok(backups.iter().chain(&self.log.archive(cluster)).map(Archive::journal).collect())
+    fn journals(&self, cluster: &str, branch: &str) -> Result<Vec<Journal>, Failure> {
+        let own = self
+            .backup
+            .place()
+            .map_err(Failure::usage)?
+            .map(|it| Archive::new(it, cluster).journal_of(branch));
+        Ok(own.into_iter().chain(self.log.archive(cluster).map(|it| it.journal())).collect())
     }
 }
 

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 use trunkline_runtime::command::Failure;
-use trunkline_runtime_places::PlaceError;
+use trunkline_runtime_places::{PlaceError, says_full};
 
 use super::failed_at;
 use super::generations::Backup;
@@ -26,6 +26,8 @@ pub(super) struct BackupLock {
     number: u64,
     stop: tokio::sync::oneshot::Sender<()>,
     renewals: JoinHandle<()>,
+    /// Whether the holder before was killed.
+    pub inherited: bool,
 }
 
 fn path(number: u64) -> String {
@@ -63,7 +65,7 @@ impl BackupLock {
                     for old in older {
                         backup.remove(&path(old)).await?;
                     }
-                    return Ok(Self::hold(backup, number));
+                    return Ok(Self { inherited: content != RELEASED, ..Self::hold(backup, number) });
                 }
                 continue;
             }
@@ -88,7 +90,7 @@ impl BackupLock {
                 drop(place.replace(&path(number), count.to_string().into()).await);
             }
         });
-        Self { backup: backup.clone(), number, stop, renewals }
+        Self { backup: backup.clone(), number, stop, renewals, inherited: false }
     }
 
     /// Fails when another command took this one for dead.
@@ -103,7 +105,14 @@ impl BackupLock {
         drop(self.stop);
         // A renewal that is under way must not follow the release.
         drop(self.renewals.await);
-        // Otherwise the lock expires.
-        drop(self.backup.place.replace(&path(self.number), Bytes::from_static(RELEASED)).await);
+        let (place, path) = (&self.backup.place, path(self.number));
+        // A full disk still takes a deletion. Otherwise the lock expires.
+        if place
+            .replace(&path, Bytes::from_static(RELEASED))
+            .await
+            .is_err_and(|it| says_full(&it.to_string()))
+        {
+            drop(place.remove(&path).await);
+        }
     }
 }

@@ -6,8 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::ValueEnum;
-use futures::{StreamExt as _, TryStreamExt as _};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use trunkline_channels::ChannelsConfig;
 use trunkline_media::{RecordingKeys, RecordingsConfig};
 use trunkline_model::stores::{ERASURES, KeyPath, TreeName};
@@ -18,13 +17,14 @@ use trunkline_runtime::config::Settings;
 use trunkline_runtime::files::write_secret;
 use trunkline_runtime_keys::{KeyStore, KeyStoreConfig, KeyStoreError};
 use trunkline_runtime_log::settings::LogKind;
-use trunkline_runtime_places::{Deletion, Place};
-use trunkline_runtime_stores::{COMPANIES, MARKER};
+use trunkline_runtime_places::{Deletion, PARTIAL, Place};
+use trunkline_runtime_stores::COMPANIES;
 
-use super::catalog::{COPY_COUNT, Catalog, FileCopy};
+use super::catalog::{Catalog, FileCopy, ShardFile};
 use super::erasures::Erasures;
 use super::generations::Backup;
-use super::inventory::{Inventory, pattern};
+use super::inventory::Inventory;
+use super::progress::{Progress, Tally};
 use super::{failed_at, usage};
 
 pub(super) const FILES_FOLDER: &str = "files";
@@ -38,7 +38,8 @@ pub(super) const UNFINISHED: &str = "restore-unfinished";
 pub(super) const CHANGE_TOKEN: &str = "changed";
 pub(super) const NO_RECORDINGS: &str = "not included: recordings and voicemails, which lie on the media nodes unless media.recordings.place is set";
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub(super) enum StoreName {
     Keys,
     Messages,
@@ -82,16 +83,6 @@ impl fmt::Display for StoreName {
     }
 }
 
-/// What a restore did with a store.
-#[derive(Default)]
-pub(super) struct Filled {
-    pub added: Vec<String>,
-    /// The files of which the backup has no sound copy.
-    pub lost: BTreeSet<String>,
-    /// Lines of the report.
-    pub remarks: Vec<String>,
-}
-
 /// A folder or bucket of the cluster.
 pub(super) struct Store {
     pub name: StoreName,
@@ -111,106 +102,43 @@ impl Store {
         self.local.as_ref().is_some_and(|dir| !dir.is_dir())
     }
 
-    /// Its files, with their versions.
-    pub(super) async fn walk(&self) -> Result<BTreeMap<String, String>, Failure> {
+    /// The names of the complete files in one of its folders.
+    pub(super) async fn list(&self, folder: &str) -> Result<BTreeSet<String>, Failure> {
         if self.is_absent() {
-            return Ok(BTreeMap::new());
+            return Ok(BTreeSet::new());
         }
-        self.place.walk("").await.map_err(failed_at(self.name.setting()))
+        let names = self.place.list(folder).await.map_err(failed_at(self.name.setting()))?;
+        Ok(names.into_iter().filter(|it| !it.ends_with(PARTIAL)).collect())
+    }
+
+    /// Makes its folder in the data directory.
+    pub(super) fn make(&self) -> std::io::Result<()> {
+        self.local.as_ref().map_or(Ok(()), std::fs::create_dir_all)
     }
 
     pub(super) async fn write(&self, path: &str, content: Vec<u8>) -> Result<(), Failure> {
-        if let Some(dir) = &self.local {
-            std::fs::create_dir_all(dir)?;
-        }
+        self.make()?;
         self.place.replace(path, content.into()).await.map_err(failed_at(self.name.setting()))
     }
 
     pub(super) async fn remove(&self, path: &str) -> Result<(), Failure> {
         self.place.remove(path).await.map_err(failed_at(self.name.setting()))
     }
-
-    /// Adds the copies that the store lacks, except its marker and the damaged ones. Overwrites nothing.
-    pub(super) async fn fill(
-        &self,
-        backup: &Backup,
-        copies: &BTreeMap<&str, &FileCopy>,
-        erasures: &Erasures,
-    ) -> Result<Filled, Failure> {
-        if let Some(dir) = &self.local {
-            std::fs::create_dir_all(dir)?;
-        }
-        // Any revision of a key tree in the store is at least as new as the backup's.
-        let present: BTreeSet<String> =
-            self.walk().await?.keys().map(|path| pattern(self.name, path)).collect();
-        let mut lacking: Vec<(String, FileCopy)> =
-            copies.iter().map(|(path, copy)| ((*path).to_owned(), (*copy).clone())).collect();
-        lacking.retain(|(path, _)| path != MARKER && !present.contains(&pattern(self.name, path)));
-        let mut filled = Filled::default();
-        filled.remarks.extend(Box::pin(leave_out_unreadable_keys(backup, &mut lacking)).await?);
-        // Each result is a path, and whether the backup has a sound copy.
-        let add = |(path, copy): (String, FileCopy)| async move {
-            let Some(content) = copy.salvage(backup).await? else { return Ok(Some((path, false))) };
-            if erasures.cover_address(&path, &content) {
-                return Ok(None);
-            }
-            let put = self.place.put_new(&path, content).await;
-            Ok::<_, Failure>(put.map_err(failed_at(self.name.setting()))?.then_some((path, true)))
-        };
-        let results: Vec<Option<(String, bool)>> =
-            futures::stream::iter(lacking).map(add).buffer_unordered(COPY_COUNT).try_collect().await?;
-        for (path, sound) in results.into_iter().flatten() {
-            if sound {
-                filled.added.push(path);
-            } else {
-                filled.lost.insert(path);
-            }
-        }
-        Ok(filled)
-    }
 }
 
-/// Takes out of `lacking` what a lost company key encrypts: after `accept-loss keys`, an object that does not open would fail its
-/// company's requests for good. Returns the line of the report.
-async fn leave_out_unreadable_keys(
-    backup: &Backup,
-    lacking: &mut Vec<(String, FileCopy)>,
-) -> Result<Option<String>, Failure> {
-    let (folder, mut lost) = (format!("{COMPANIES}/"), Vec::new());
-    for (path, copy) in lacking.iter() {
-        if let Some(name) = path.strip_prefix(folder.as_str())
-            && copy.salvage(backup).await?.is_none()
-        {
-            lost.push(name.to_owned());
-        }
-    }
-    let count = lacking.len();
-    lacking.retain(|(path, _)| match KeyPath::parse(path) {
-        Some(KeyPath::Tree { company, .. }) => !lost.iter().any(|it| it.split('.').next() == Some(company)),
-        // A rotation encrypts the trees again, and leaves the named keys under the earlier versions.
-        Some(KeyPath::Named { company, .. }) => !lost.iter().any(|it| it == company),
-        _ => true,
-    });
-    let count = count - lacking.len();
-    Ok((count > 0).then(|| {
-        format!("not restored: {count} files of keys that need the company keys {}", lost.join(", "))
-    }))
-}
-
-/// The copies of a store that a restore from the run `base` takes: none that is erased, and the newest revision of each key tree.
+/// The copies of a shard that a restore from the run `base` takes: none that is erased, and the newest revision of each key tree.
 pub(super) fn restorable<'a>(
-    catalog: &'a Catalog,
-    store: StoreName,
+    (store, file): (StoreName, &'a ShardFile),
     base: i64,
     inventory: &Inventory,
 ) -> BTreeMap<&'a str, &'a FileCopy> {
-    let mut copies = catalog.select(store.folder(), base);
+    let mut copies = file.copies.select(base);
     let newest = Revisions::of(copies.keys().copied());
-    copies.retain(|path, _| !newest.supersede(path) && !inventory.is_erased(store, path));
+    copies.retain(|path, _| !newest.supersede(path) && !inventory.is_erased(store, &file.named, path));
     copies
 }
 
-/// The newest revision of each key tree. Only an erasure or retention makes a new one, and the older ones hold the destroyed keys.
+/// The newest revision of each key tree. An erasure, retention or a rotation makes a new one, and the older ones hold what that ended.
 pub(super) struct Revisions(BTreeMap<(String, TreeName), u32>);
 
 impl Revisions {
@@ -347,7 +275,7 @@ impl Stores {
     /// Adds the erasure records of the key store.
     pub(super) async fn read_erasures(&self, erasures: &mut Erasures) -> Result<(), Failure> {
         match self.get(StoreName::Keys).filter(|it| !it.is_absent()) {
-            Some(keys) => erasures.read_folder(&*keys.place, ERASURES).await,
+            Some(keys) => erasures.read_store(&*keys.place, "").await,
             None => Ok(()),
         }
     }
@@ -355,23 +283,21 @@ impl Stores {
     /// Applies erasures to the key store: all of them to one that was restored, otherwise those that it has no record of. Returns how many.
     pub(super) async fn apply(&self, erasures: &Erasures, restored: bool) -> Result<usize, Failure> {
         let Some(store) = self.get(StoreName::Keys) else { return Ok(0) };
-        let files = store.walk().await?;
+        let (companies, records) = (store.list(COMPANIES).await?, store.list(ERASURES).await?);
         // An empty store has nothing to erase, and must stay empty until it is restored.
-        let has_keys = restored || files.keys().any(|path| path.starts_with("companies/"));
-        // Changing a tree whose company key is lost would make a second key. The restore of that key repeats the erasure.
-        let lacks_key = |company: &str| {
-            let trees = format!("{}/", KeyPath::trees_of(company));
-            !files.contains_key(&format!("{COMPANIES}/{company}"))
-                && files.keys().any(|path| path.starts_with(&trees))
-        };
-        let due: Vec<_> = erasures
+        let has_keys = restored || !companies.is_empty();
+        let mut due: Vec<_> = erasures
             .iter()
-            .filter(|it| {
-                has_keys
-                    && (restored || !files.contains_key(&KeyPath::Erasure { id: &it.erasure_id }.to_string()))
-                    && !lacks_key(&it.company_id)
-            })
+            .filter(|it| has_keys && (restored || !records.contains(&it.erasure_id)))
             .collect();
+        let keyless: BTreeSet<&String> =
+            due.iter().map(|it| &it.company_id).filter(|it| !companies.contains(*it)).collect();
+        for company in keyless {
+            // Changing a tree whose company key is lost would make a second key. The restore of that key repeats the erasure.
+            if !store.list(&KeyPath::trees_of(company)).await?.is_empty() {
+                due.retain(|it| it.company_id != *company);
+            }
+        }
         if !due.is_empty() {
             let refused = |reason: String| {
                 Failure::world(format!(
@@ -379,7 +305,9 @@ impl Stores {
                 ))
             };
             let keys = self.open_keys().map_err(refused)?;
-            for erasure in &due {
+            let mut progress = Progress::new();
+            for (nth, erasure) in due.iter().enumerate() {
+                progress.say(|| format!("repeated {nth} of {} erasures", due.len()));
                 Box::pin(keys.apply(erasure)).await.map_err(|error| refused(error.to_string()))?;
             }
         }
@@ -397,10 +325,10 @@ impl Stores {
         backup: &Backup,
         catalog: &Catalog,
         base: i64,
-    ) -> Result<BTreeSet<String>, Failure> {
-        let mut lost = BTreeSet::new();
+    ) -> Result<Tally, Failure> {
+        let mut lost = Tally::default();
         let Some(data) = &self.data else { return Ok(lost) };
-        let copies = catalog.select(FILES_FOLDER, base);
+        let copies = catalog.own_files.copies.select(base);
         for (name, copy) in
             copies.into_iter().filter(|(name, _)| names.contains(name) && !data.join(name).exists())
         {
@@ -418,7 +346,7 @@ impl Stores {
                         path.display()
                     )));
                 }
-                lost.insert(name.to_owned());
+                lost.extend([name.to_owned()]);
                 continue;
             };
             std::fs::create_dir_all(path.parent().unwrap_or(&path))?;
@@ -432,7 +360,7 @@ impl Stores {
 /// since, the company keys are under more than one. `None` when a copy is damaged.
 async fn master_keys(backup: &Backup, catalog: &Catalog, base: i64) -> Result<Option<String>, Failure> {
     let mut lines: Vec<String> = Vec::new();
-    for version in catalog.since(&format!("{FILES_FOLDER}/{MASTER_KEY}"), base) {
+    for version in catalog.own_files.copies.since(MASTER_KEY, base) {
         let Some(content) = version.salvage(backup).await? else { return Ok(None) };
         for line in String::from_utf8_lossy(&content).lines() {
             let line = format!("{line}\n");

@@ -1,6 +1,6 @@
 //! `trunkline backup verify`: restores a backup into a scratch folder, and checks it. It needs nothing of the cluster.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs::{File, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
@@ -9,27 +9,29 @@ use std::sync::Arc;
 use clap::Args;
 use futures::{StreamExt as _, TryStreamExt as _};
 use tempfile::TempDir;
-use trunkline_media::RecordingKeys;
-use trunkline_model::stores::{KeyPath, MessagePath, RecordingPath, THREADS};
-use trunkline_model::vocabulary::{CompanyId, ThreadId, Timestamp};
+use trunkline_model::stores::{KeyPath, THREADS};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::command::Failure;
 use trunkline_runtime::error_chain;
-use trunkline_runtime_keys::{Erasure, KeyStore, KeyStoreError};
+use trunkline_runtime_keys::{Erasure, KeyStoreError};
 use trunkline_runtime_log::OpenLog;
-use trunkline_runtime_log::archive::{JournalKind, RecoveryPoint};
+use trunkline_runtime_log::archive::{Journal, JournalKind, RecoveryPoint};
 use trunkline_runtime_log::settings::LogSettings;
 use trunkline_runtime_log::{EmbeddedLog, SharedLog};
-use trunkline_runtime_stores::StoreKind;
+use trunkline_runtime_stores::{COMPANIES, StoreError, StoreKind};
 
-use super::catalog::{COPY_COUNT, Catalog, FileCopy};
+use super::acknowledged::among;
+use super::catalog::{BackedUpStore, COPY_COUNT, Catalog, FileCopy, LogNotes, Shard, memory_for};
 use super::erasures::Erasures;
-use super::generations::{Backup, Generation, VERIFIED, Verified};
+use super::generations::{Backup, CHECK_FAILED, Generation, VERIFIED, Verified};
 use super::identity::Identities;
 use super::inventory::{Inventory, UPLOAD_TIME_MAX};
 use super::lock::BackupLock;
-use super::restore::{differences, first_damage, restore, shortfall};
-use super::stores::{FILES, FILES_FOLDER, NO_RECORDINGS, StoreName, Stores, restorable};
+use super::opener::Opener;
+use super::progress::{Progress, Tally};
+use super::restore::logs::{differences, first_damage, restore, shortfall};
+use super::stores::{FILES, NO_RECORDINGS, StoreName, Stores, restorable};
 use super::{ClusterArgs, Timeout, failed, failed_at, journal_failed};
 
 const SCRATCH_PREFIX: &str = "trunkline-verify-";
@@ -48,6 +50,9 @@ pub(super) struct BackupVerifyArgs {
     /// temporary folder.
     #[arg(long, value_name = "DIR")]
     scratch: Option<PathBuf>,
+    /// Acknowledge the violations that the logs have now, so that they fail no later check.
+    #[arg(long)]
+    acknowledge: bool,
     #[command(flatten)]
     pub timeout: Timeout,
     #[command(flatten)]
@@ -56,7 +61,7 @@ pub(super) struct BackupVerifyArgs {
 
 pub(super) async fn run(
     args: BackupVerifyArgs,
-    check_invariants: impl AsyncFnOnce(&SharedLog) -> Result<(), Failure>,
+    check_invariants: impl AsyncFnOnce(&SharedLog) -> Result<Vec<String>, Failure>,
 ) -> Result<(), Failure> {
     let (settings, mut rest) = args.cluster.read()?;
     let backup = Backup::named(args.from.as_deref(), &settings.backup, &settings.log)?;
@@ -79,12 +84,31 @@ pub(super) async fn run(
     };
     let restored = Box::pin(restored).await;
     if let Some(lock) = lock {
+        if let Err(failure) = &restored {
+            // The failure is reported in any case.
+            drop(backup.write(CHECK_FAILED, &serde_json::json!({ "reason": failure.message })).await);
+        }
         lock.release().await;
     }
     let (generation, log) = restored?;
     let checked = Box::pin(check_invariants(&log.shared())).await;
     log.close().await;
-    checked?;
+    let violations = checked?;
+    let mut journals = vec![backup.journal(&cluster).await?];
+    // A process without `backup.place` in its settings reads them there.
+    journals.extend(settings.log.archive(&cluster).filter(|_| args.acknowledge).map(|it| it.journal()));
+    let known = among(&journals, &violations, args.acknowledge).await?;
+    let (old, new): (Vec<_>, Vec<_>) = violations.iter().partition(|it| known.contains(*it));
+    new.iter().for_each(|violation| println!("{violation}"));
+    if !old.is_empty() {
+        println!("acknowledged: {} violation(s)", old.len());
+    }
+    if !new.is_empty() {
+        return Err(Failure::world(format!(
+            "the logs of the backup have {} violation(s) of the promises; once you have dealt with them, --acknowledge lets later checks pass",
+            new.len()
+        )));
+    }
     let id = if generation.run == 0 { "of an earlier release".to_owned() } else { generation.id() };
     println!("generation {id} of cluster {cluster} can be restored");
     if recorded {
@@ -157,14 +181,15 @@ pub(super) async fn restore_logs(
 }
 
 /// Reads every entry of the journal, and the invoice numbers.
-async fn check_journal(backup: &Backup, cluster: &str) -> Result<(), Failure> {
-    let archive = backup.archive(cluster);
-    let (journal, mut count) = (archive.journal(), 0);
+async fn check_journal(backup: &Backup, cluster: &str, journal: &Journal) -> Result<(), Failure> {
+    let (archive, mut count) = (backup.archive(cluster), 0);
     for kind in JournalKind::ALL {
         for name in journal.names(kind).await.map_err(journal_failed)? {
             let read = match kind {
                 JournalKind::Erasure => journal.read::<Erasure>(kind, &name).await.map(drop),
-                JournalKind::Suppression => journal.read::<serde_json::Value>(kind, &name).await.map(drop),
+                JournalKind::Suppression | JournalKind::Acknowledgement => {
+                    journal.read::<serde_json::Value>(kind, &name).await.map(drop)
+                }
             };
             read.map_err(|error| Failure::world(format!("in {}, {error}", backup.name)))?;
             count += 1;
@@ -180,7 +205,7 @@ async fn check_journal(backup: &Backup, cluster: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Restores the key store, and reads every other file. Messages and recordings are decrypted if their keys are at hand.
+/// Reads every file, and decrypts those whose keys are at hand.
 pub(super) async fn check_files(
     backup: &Backup,
     cluster: &str,
@@ -188,78 +213,130 @@ pub(super) async fn check_files(
     stores: &Stores,
     log: &SharedLog,
 ) -> Result<(), Failure> {
-    check_journal(backup, cluster).await?;
-    let (mut erasures, base) = (Erasures::default(), generation.run);
-    erasures.read_backup(backup, cluster).await?;
-    let inventory = Box::pin(Inventory::read(log, erasures.whole()?)).await?;
-    let (catalog, identities) = (Catalog::load(backup, base).await?, Identities::read(log, cluster).await?);
+    let (journal, mut erasures) = (backup.journal(cluster).await?, Erasures::default());
+    check_journal(backup, cluster, &journal).await?;
+    Box::pin(erasures.read_rest(&[journal], Some(backup))).await?;
+    let inventory = Box::pin(Inventory::read(log, erasures.whole()?, Clock::system().now())).await?;
+    // The logs go on to the last run, which may have been killed before it copied their files.
+    let mut notes = LogNotes::default();
+    notes.until = generation.point.clone();
+    Box::pin(notes.read_on(log)).await?;
+    let (catalog, identities) = (Catalog::load(backup).await?, Identities::read(log, cluster).await?);
     for kind in [StoreKind::Archive, StoreKind::Journal] {
         identities.check_copy(backup, kind).await.map_err(|error| {
             Failure::world(format!("{}; {BACK_UP_AGAIN}", in_backup(backup, &error.to_string()).message))
         })?;
     }
-    read_all(backup, &catalog.select(FILES_FOLDER, base)).await?;
-    stores.restore_files(&FILES, backup, &catalog, base).await?;
+    for copy in catalog.own_files.copies.select(generation.run).into_values() {
+        copy.read(backup).await?;
+    }
+    stores.restore_files(&FILES, backup, &catalog, generation.run).await?;
 
-    let mut keys = None;
+    let mut check = FileCheck { generation, inventory, identities, stores, opener: Opener::default() };
     for name in [StoreName::Keys, StoreName::Messages, StoreName::Recordings] {
-        let copies = restorable(&catalog, name, base, &inventory);
-        if name == StoreName::Recordings
-            && copies.is_empty()
-            && generation.stores.iter().all(|it| it.name != "recordings")
-        {
-            println!("{NO_RECORDINGS}");
-            continue;
-        }
-        let uploaded_until = Timestamp(generation.point.at_ms) - UPLOAD_TIME_MAX;
-        let mut missing = inventory.missing(name, copies.keys().copied(), &BTreeSet::new(), uploaded_until);
-        missing.retain(|it| !catalog.is_given_up(name, it));
-        if let Some(first) = missing.first() {
-            return Err(Failure::world(format!(
-                "{} lacks {} files of {name} that its logs name, such as {first}; run `trunkline backup`",
-                backup.name,
-                missing.len()
-            )));
-        }
-        match stores.get(name).filter(|_| name == StoreName::Keys && !copies.is_empty()) {
-            Some(store) => {
-                read_all(backup, &copies).await?;
-                Box::pin(store.fill(backup, &copies, &inventory.erasures)).await?;
-                identities.mark(store, backup, &copies).await?;
-                identities.check(store).await.map_err(|it| in_backup(backup, &it.message))?;
-                keys = open_trees(stores, &copies).await?;
-                if let Some(keys) = &keys {
-                    keys.check_fingerprints(identities.named(store))
-                        .await
-                        .map_err(|it| in_backup(backup, &it.to_string()))?;
+        let from = BackedUpStore::list(backup, name, &catalog, &notes).await?;
+        if name == StoreName::Recordings {
+            if from.is_empty() && generation.stores.iter().all(|it| it.name != "recordings") {
+                println!("{NO_RECORDINGS}");
+                continue;
+            }
+            match stores.recording_keys() {
+                Err(reason) if !from.is_empty() => {
+                    println!("not checked: whether the recordings open, because {reason}")
                 }
-            }
-            None if name == StoreName::Recordings => {
-                let keys = stores.recording_keys();
-                if let (Err(reason), false) = (&keys, copies.is_empty()) {
-                    println!("not checked: whether the recordings open, because {reason}");
-                }
-                let checks = futures::stream::iter(&copies)
-                    .map(|(path, copy)| check_recording(backup, path, copy, keys.as_ref().ok()));
-                checks.buffer_unordered(COPY_COUNT).try_collect::<()>().await?;
-            }
-            None => {
-                let checks = futures::stream::iter(&copies)
-                    .map(|(path, copy)| check_message(backup, path, copy, keys.as_ref()));
-                checks.buffer_unordered(COPY_COUNT).try_collect::<()>().await?;
+                keys => check.opener.recording_keys = keys.ok(),
             }
         }
-        println!("read: {} files of {name}", copies.len());
+        println!("read: {} files of {name}", Box::pin(check.store(&from)).await?);
     }
     Ok(())
 }
 
-/// Fails on a damaged or missing copy, which a restore passes over.
-async fn read_all(backup: &Backup, copies: &BTreeMap<&str, &FileCopy>) -> Result<(), Failure> {
-    let reads: Vec<_> = copies.values().map(|copy| copy.read(backup)).collect();
-    let mut reads = futures::stream::iter(reads).buffer_unordered(COPY_COUNT);
-    while reads.try_next().await?.is_some() {}
-    Ok(())
+struct FileCheck<'a> {
+    generation: &'a Generation,
+    inventory: Inventory,
+    identities: Identities,
+    /// In the scratch folder.
+    stores: &'a Stores,
+    opener: Opener,
+}
+
+impl FileCheck<'_> {
+    /// Returns the number of files.
+    async fn store(&mut self, from: &BackedUpStore<'_>) -> Result<usize, Failure> {
+        let (backup, name, mut shards) = (from.backup, from.name, from.shards());
+        let uploaded_until = Timestamp(self.generation.point.at_ms) - UPLOAD_TIME_MAX;
+        let (mut count, mut missing, mut progress) = (0, Tally::default(), Progress::new());
+        shards.insert(Shard::Root);
+        for (nth, shard) in shards.iter().copied().enumerate() {
+            progress.say(|| format!("read {} % of the backup's {name}", nth * 100 / shards.len()));
+            let file = from.read(shard).await?;
+            let copies = restorable((name, &file), self.generation.run, &self.inventory);
+            missing.extend(
+                self.inventory
+                    .missing((name, &file), copies.keys().copied(), &BTreeSet::new(), uploaded_until)
+                    .0,
+            );
+            let checks = futures::stream::iter(&copies).map(|(path, copy)| self.file(from, path, copy));
+            checks.buffer_unordered(COPY_COUNT).try_collect::<()>().await?;
+            count += copies.len();
+            if let Some(store) = self
+                .stores
+                .get(name)
+                .filter(|_| (name, shard) == (StoreName::Keys, Shard::Root) && !from.is_empty())
+            {
+                store.make()?;
+                self.identities.mark(store, backup, &copies).await?;
+                self.identities.check(store).await.map_err(|it| in_backup(backup, &it.message))?;
+                match self.stores.open_keys() {
+                    Ok(keys) => {
+                        let checked = keys.check_fingerprints(self.identities.named(store)).await;
+                        checked.map_err(|it| match it {
+                            StoreError::Away(reason) => {
+                                Failure::world(format!("could not check the keys of the backup: {reason}"))
+                            }
+                            StoreError::Refused(reason) => unreadable(&in_backup(backup, &reason).message),
+                        })?;
+                        self.opener.keys = Some(keys);
+                    }
+                    Err(reason) => println!("not checked: whether the keys open, because {reason}"),
+                }
+            }
+        }
+        match missing.first() {
+            Some(first) => Err(Failure::world(format!(
+                "{} lacks {} files of {name} that its logs name, such as {first}; run `trunkline backup`",
+                backup.name, missing.count
+            ))),
+            None => Ok(count),
+        }
+    }
+
+    /// Fails on a damaged or missing copy, which a restore passes over. Restores the keys that open other files.
+    async fn file(&self, from: &BackedUpStore<'_>, path: &str, copy: &FileCopy) -> Result<(), Failure> {
+        let _memory = memory_for(copy.byte_count).await;
+        let (name, content) = (from.name, copy.read(from.backup).await?);
+        let opens_others = path.starts_with(COMPANIES)
+            || matches!(KeyPath::parse(path), Some(KeyPath::Named { kind: THREADS, .. }));
+        if let Some(store) = self.stores.get(name).filter(|_| name == StoreName::Keys && opens_others) {
+            return store.write(path, content.to_vec()).await;
+        }
+        match (Box::pin(self.opener.opens(name, path, &content)).await, name) {
+            (Ok(None | Some(true)), _) => Ok(()),
+            (Err(error @ KeyStoreError::Unavailable(_)), _) => {
+                Err(Failure::world(format!("could not check the keys of the backup: {error}")))
+            }
+            (Err(error), _) => Err(unreadable(&error.to_string())),
+            (_, StoreName::Keys) => Err(unreadable(&KeyStoreError::Unreadable(path.to_owned()).to_string())),
+            (_, StoreName::Messages) => {
+                Err(Failure::world(format!("{path} of the backup does not open with its thread's key")))
+            }
+            (_, StoreName::Recordings) => Err(Failure::world(format!(
+                "the recording {path} of the backup does not open; give this command a media.recordings.key_file with every key that was \
+                 in use, or replace the damaged file in its store"
+            ))),
+        }
+    }
 }
 
 /// The finding of a store's refusal. Its remedy is for the cluster's own store.
@@ -267,76 +344,8 @@ fn in_backup(backup: &Backup, refusal: &str) -> Failure {
     Failure::world(format!("in {}, {}", backup.name, refusal.split(';').next().unwrap_or_default()))
 }
 
-fn unreadable(error: KeyStoreError) -> Failure {
-    if matches!(error, KeyStoreError::Unavailable(_)) {
-        return Failure::world(format!("could not check the keys of the backup: {error}"));
-    }
+fn unreadable(finding: &str) -> Failure {
     Failure::world(format!(
-        "the keys of the backup do not open: {error}; after a rotation of the master key, run `trunkline backup`"
+        "the keys of the backup do not open: {finding}; after a rotation of the master key, run `trunkline backup`"
     ))
-}
-
-/// Opens every key tree. `None` when the master key is not at hand.
-async fn open_trees(
-    stores: &Stores,
-    copies: &BTreeMap<&str, &FileCopy>,
-) -> Result<Option<KeyStore>, Failure> {
-    let keys = match stores.open_keys() {
-        Ok(keys) => keys,
-        Err(reason) => {
-            println!("not checked: whether the keys open, because {reason}");
-            return Ok(None);
-        }
-    };
-    let companies = copies.keys().filter_map(|path| match KeyPath::parse(path)? {
-        KeyPath::Tree { company, .. } => Some(company),
-        _ => None,
-    });
-    for company in companies.collect::<BTreeSet<_>>() {
-        if let Ok(company_id) = CompanyId::parse(company) {
-            Box::pin(keys.load(&company_id, Timestamp(0)..=Timestamp(i64::MAX))).await.map_err(unreadable)?;
-        }
-    }
-    Ok(Some(keys))
-}
-
-async fn check_recording(
-    backup: &Backup,
-    path: &str,
-    copy: &FileCopy,
-    keys: Option<&RecordingKeys>,
-) -> Result<(), Failure> {
-    let content = copy.read(backup).await?;
-    // A node that was killed may have left an empty file.
-    let encrypted = RecordingPath::parse(path).is_some() && !content.is_empty();
-    if encrypted && keys.is_some_and(|keys| keys.open(path, &content).is_err()) {
-        return Err(Failure::world(format!(
-            "the recording {path} of the backup does not open; give this command a media.recordings.key_file with every key that was \
-             in use, or replace the damaged file in its store"
-        )));
-    }
-    Ok(())
-}
-
-async fn check_message(
-    backup: &Backup,
-    path: &str,
-    copy: &FileCopy,
-    keys: Option<&KeyStore>,
-) -> Result<(), Failure> {
-    let content = copy.read(backup).await?;
-    let (Some(keys), Some(MessagePath::Thread { company, thread, .. })) = (keys, MessagePath::parse(path))
-    else {
-        return Ok(());
-    };
-    let (Ok(company_id), true) = (CompanyId::parse(company), ThreadId::parse(thread).is_ok()) else {
-        return Ok(());
-    };
-    // Without a key, no log names the thread.
-    match Box::pin(keys.key(&company_id, THREADS, thread)).await.map_err(unreadable)? {
-        Some(key) if key.open(path, &content).is_none() => {
-            Err(Failure::world(format!("{path} of the backup does not open with its thread's key")))
-        }
-        _ => Ok(()),
-    }
 }

@@ -11,6 +11,7 @@ use trunkline_runtime::health::{Component, Health};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Gauge, Telemetry, names};
 use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::archive::{Archive, Journal};
 use trunkline_runtime_places::Place;
 
 use super::follower::Follower;
@@ -123,6 +124,16 @@ impl Stores {
         });
         shared.spawn(shared.clone().watch(store.clone(), check, shared.health_of(kind)));
         store
+    }
+
+    /// The journal in `backup.place` that is this history's.
+    pub fn open_journal(&self, place: Arc<dyn Place>, cluster: &str) -> Journal {
+        let archive = Archive::new(self.open(StoreKind::Journal, place, Vec::new()), cluster);
+        let Some(log) = self.0.as_ref().map(|it| it.log.clone()) else { return archive.journal() };
+        archive.journal_following(move || {
+            let log = log.clone();
+            Box::pin(async move { Some(log.caught_up().await?.branch().to_owned()) })
+        })
     }
 
     /// When an operator last accepted the loss of the key store. The digests from before then match nothing.

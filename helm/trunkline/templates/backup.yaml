@@ -28,6 +28,7 @@ spec:
     {{ .command }}
     env:
     - {name: TRUNKLINE_DATA_DIR, value: /data}
+    - {name: TMPDIR, value: /scratch}
     {{- if not $job }}
     # For `trunkline topics create` on a new Kafka.
     - {name: KAFKA_REPLICAS, value: {{ quote $root.Values.kafka.replicas }}}

@@ -94,7 +94,9 @@ async fn give_up_entries(journals: &[Journal], yes: bool) -> Result<usize, Journ
             for name in journal.names(kind).await? {
                 let read = match kind {
                     JournalKind::Erasure => journal.read::<Erasure>(kind, &name).await.map(drop),
-                    JournalKind::Suppression => journal.read::<IgnoredAny>(kind, &name).await.map(drop),
+                    JournalKind::Suppression | JournalKind::Acknowledgement => {
+                        journal.read::<IgnoredAny>(kind, &name).await.map(drop)
+                    }
                 };
                 match read {
                     Err(error) if error.damaged => {
@@ -145,8 +147,14 @@ pub(crate) async fn run(args: AcceptLossArgs) -> Result<(), Failure> {
     let StoreSettings { log: section, setting, place } = args.read()?;
     let cluster = section.cluster_of_log(&args.source.data).await?;
     if kind == StoreKind::Journal {
-        let archives = [place.clone().map(|it| Archive::new(it, &cluster)), section.archive(&cluster)];
-        let journals: Vec<_> = archives.iter().flatten().map(Archive::journal).collect();
+        if trunkline_runtime::rehearsal::original_of(&cluster).is_some() {
+            return Err(Failure::usage("this cluster is a rehearsal, which has no journal"));
+        }
+        let named = NamedStores::read(&section.open_to_read(&args.source.data).await?, &cluster).await;
+        let named = named.map_err(|error| Failure::world(error.to_string()))?;
+        let own = place.clone().map(|it| Archive::new(it, &cluster).journal_of(named.branch()));
+        let journals: Vec<_> =
+            own.into_iter().chain(section.archive(&cluster).map(|it| it.journal())).collect();
         let count =
             give_up_entries(&journals, args.yes).await.map_err(|error| Failure::world(error.to_string()))?;
         if count > 0 {

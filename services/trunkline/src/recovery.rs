@@ -49,7 +49,7 @@ pub(crate) async fn ask_voters(data: &Path, config: Option<&Path>) -> Result<(St
 }
 
 /// The backup of a running cluster ends in the middle of contacts, which explains what it would explain after a restore.
-pub(crate) async fn check_invariants(log: &SharedLog) -> Result<(), Failure> {
+pub(crate) async fn check_invariants(log: &SharedLog) -> Result<Vec<String>, Failure> {
     let history = history::read(log).await?;
     let partitions =
         LogName::ALL.into_iter().flat_map(|name| (0..log.cell_count()).map(move |cell| (name, Cell(cell))));
@@ -61,15 +61,8 @@ pub(crate) async fn check_invariants(log: &SharedLog) -> Result<(), Failure> {
     let cuts = earlier.iter().map(|it| crate::inspect::verify::cut(it, log.cell_count())).chain([end]);
     let explained: Vec<_> = cuts.map(|it| it.explained(&history)).collect();
     let found = INVARIANTS.iter().flat_map(|it| (it.check)(&history));
-    let violations: Vec<_> =
-        found.filter(|violation| !explained.iter().any(|it| it.covers(violation))).collect();
-    violations.iter().for_each(|violation| println!("{violation}"));
-    if !violations.is_empty() {
-        let count = violations.len();
-        return Err(Failure::world(format!(
-            "the logs of the backup have {count} violation(s) of the promises"
-        )));
-    }
+    let violations = found.filter(|violation| !explained.iter().any(|it| it.covers(violation)));
+    let violations = violations.map(|it| it.to_string()).collect();
     println!("checked: {} invariants", INVARIANTS.len());
-    Ok(())
+    Ok(violations)
 }

@@ -1,5 +1,7 @@
-//! Backups, checks and restores of an all-in-one process whose logs have no facts.
+//! Backups, checks and restores of an all-in-one process whose logs have few facts.
 
+mod cost;
+mod generations;
 mod volumes;
 
 use std::path::{Path, PathBuf};
@@ -13,30 +15,32 @@ use tempfile::TempDir;
 use trunkline_media::RecordingKeys;
 use trunkline_media_api::v1::AudioSpan;
 use trunkline_model::facts::quality::QualityFact;
-use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, Epoch, LogName, Millis, Timestamp};
+use trunkline_model::samples::FactRecorder;
+use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, Epoch, LogName, Millis, Position, Timestamp};
+use trunkline_proto::convert::WireFact;
 use trunkline_quality_api::v1::Transcript;
-use trunkline_runtime::clock::Clock;
+use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::command::Failure;
 use trunkline_runtime::config::Settings;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_runtime_keys::{ErasedContact, Erasure, KeyStore};
 use trunkline_runtime_log::archive::{Archiver, JournalKind};
+use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::settings::{LogKind, LogSettings};
 use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, Record, SharedLog};
 use trunkline_runtime_places::{Folder, Place as _};
 
 use super::ClusterSettings;
 use super::backup::BackupRun;
-use super::catalog::Catalog;
+use super::catalog::{Catalog, Shard};
 use super::config::BackupConfig;
 use super::erasures::Erasures;
 use super::generations::{Backup, MANIFEST, Manifest, VERIFIED, Verified};
-use super::inventory::Inventory;
+use super::identity::Identities;
 use super::lock::BackupLock;
-use super::masking::fill_masked;
-use super::restore::{differences, first_damage, repair};
-use super::store_restore::RestoreTarget;
+use super::restore::logs::{differences, first_damage, repair};
+use super::restore::stores::RestoreTarget;
 use super::stores::{StoreName, Stores};
 use super::verify::{check_files, restore_logs};
 
@@ -54,17 +58,18 @@ struct Site {
     dir: TempDir,
     backup: Backup,
     log: SharedLog,
+    clock: (Clock, ManualClock),
 }
 
 impl Site {
     fn new() -> Self {
         let dir = TempDir::new().unwrap();
-        std::fs::create_dir(dir.path().join("backup")).unwrap();
+        ["backup", "data"].iter().for_each(|it| std::fs::create_dir(dir.path().join(it)).unwrap());
         let backup =
             Backup { name: "backup".to_owned(), place: Arc::new(Folder::new(dir.path().join("backup"))) };
         let log =
             Arc::new(EmbeddedLog::open(EmbeddedOptions::new(dir.path().join("log"), CLUSTER, 1)).unwrap().0);
-        Self { dir, backup, log }
+        Self { dir, backup, log, clock: Clock::manual(NOON) }
     }
 
     fn path(&self, path: &str) -> PathBuf {
@@ -80,25 +85,48 @@ impl Site {
         ok(Stores::of(&mut Settings::new(), LogKind::Embedded, &self.path(data)))
     }
 
-    fn run(&self, keep_days: u32, given_up: &[StoreName]) -> BackupRun {
+    /// A run that begins a second after the last. It sweeps one shard.
+    async fn run(&self, keep_days: u32, given_up: &[StoreName]) -> BackupRun {
         let mut settings = ClusterSettings::default();
         settings.backup.keep_days = keep_days;
-        let (backup, log, cluster) = (self.backup.clone(), self.log.clone(), CLUSTER.to_owned());
-        BackupRun { backup, settings, log, cluster, stores: self.stores("data"), given_up: given_up.to_vec() }
+        self.pass(Millis::from_secs(1));
+        BackupRun {
+            backup: self.backup.clone(),
+            settings,
+            log: self.log.clone(),
+            cluster: CLUSTER.to_owned(),
+            stores: self.stores("data"),
+            identities: ok(Identities::read(&self.log, CLUSTER).await),
+            given_up: given_up.to_vec(),
+            take_over: false,
+            clock: self.clock.0.clone(),
+            began_at: self.clock.0.now(),
+            swept_count_min: Some(1),
+        }
+    }
+
+    fn pass(&self, time: Millis) {
+        self.clock.1.advance(time);
     }
 
     async fn back_up(&self, keep_days: u32, given_up: &[StoreName]) -> Result<(), String> {
-        let run = self.run(keep_days, given_up);
-        let lock = ok(BackupLock::take(&self.backup).await);
-        let made = Box::pin(run.make(&lock)).await;
-        lock.release().await;
-        made.map_err(|it| it.message)
+        Box::pin(self.run(keep_days, given_up).await.make()).await.map_err(|it| it.message)
+    }
+
+    /// Appends facts that happen now, under a new epoch.
+    async fn append<F: WireFact>(&self, facts: impl IntoIterator<Item = F>) {
+        let epoch = Epoch(self.log.end(F::LOG, Cell(0)).await.unwrap().map_or(1, |it| it.0 + 2));
+        let (mut writer, _) = FactWriter::<F>::open(&self.log, Cell(0), "test", epoch).await.unwrap();
+        let mut outcome = FactRecorder::default().outcome(self.clock.0.now().0, facts);
+        outcome.epoch = epoch;
+        writer.append(&outcome).unwrap().await.unwrap();
     }
 
     async fn restore(&self, data: &str) -> Result<Vec<String>, String> {
         let (settings, stores) = (ClusterSettings::default(), self.stores(data));
         let target = RestoreTarget { settings: &settings, cluster: CLUSTER, stores: &stores };
-        Box::pin(target.restore_all(&self.backup, &self.log)).await.map_err(|it| it.message)
+        let journals = [self.backup.archive(CLUSTER).journal()];
+        Box::pin(target.restore_all(&self.backup, &journals, &self.log)).await.map_err(|it| it.message)
     }
 
     async fn verify(&self) -> Result<(), String> {
@@ -170,6 +198,17 @@ fn erasure() -> Erasure {
     }
 }
 
+fn masking() -> QualityFact {
+    QualityFact::TranscriptStored {
+        company_id: company(),
+        contact_id: ContactId::parse("ctc_a").unwrap(),
+        recording: 1,
+        model: String::new(),
+        masked_count: 1,
+        phrases: Vec::new(),
+    }
+}
+
 async fn open(keys: &KeyStore, sealed: &[String; 2]) -> [String; 2] {
     [Box::pin(keys.open(&sealed[0])).await.unwrap(), Box::pin(keys.open(&sealed[1])).await.unwrap()]
 }
@@ -231,8 +270,9 @@ async fn a_restore_names_the_copies_that_are_not_sound_and_takes_the_others() {
     assert!(site.verify().await.is_err());
 
     // The share goes away after the catalog was read, and leaves its mount point.
-    let catalog = ok(Catalog::load(&site.backup, 0).await);
-    let copies = catalog.select("objects/recordings", 0);
+    let (name, catalog) = (StoreName::Recordings, ok(Catalog::load(&site.backup).await));
+    let file = ok(catalog.read_shard(&site.backup, name, Shard::of(name, RECORDING_NAME)).await);
+    let copies = file.copies.select(0);
     std::fs::remove_dir_all(site.path("backup")).unwrap();
     std::fs::create_dir(site.path("backup")).unwrap();
     let failure = copies.values().next().unwrap().salvage(&site.backup).await.unwrap_err().message;
@@ -353,47 +393,42 @@ async fn the_lock_of_a_killed_command_is_taken_over() {
 }
 
 #[tokio::test]
-async fn a_deleted_file_and_its_generation_stay_for_keep_days() {
+async fn the_metrics_are_the_ages_of_the_last_backup_and_of_its_check_or_else_of_the_cluster() {
     let site = Site::new();
-    site.write(&format!("data/{RECORDING}"), "audio");
-    site.back_up(30, &[]).await.unwrap();
-    std::fs::remove_file(site.path("data").join(RECORDING)).unwrap();
-    for (day_count, recording_count) in [(29, 1), (2, 0)] {
-        // No run begins before the one before it.
-        let mut catalog = ok(Catalog::load(&site.backup, 0).await);
-        catalog.run += day_count * Millis::DAY.0;
-        ok(catalog.save(&site.backup).await);
-        site.back_up(30, &[]).await.unwrap();
-        assert_eq!(site.recordings().await.len(), recording_count);
-        assert_eq!(ok(site.backup.generations().await).len(), 2);
-    }
-}
-
-#[tokio::test]
-async fn the_metrics_are_the_ages_of_the_last_backup_and_of_its_check() {
-    let site = Site::new();
-    let manifest = Manifest { cluster: CLUSTER.to_owned(), backed_up_at_ms: Some(NOON.0 - 90_000) };
-    ok(site.backup.write(MANIFEST, &manifest).await);
+    site.append([trunkline_model::facts::DirectoryFact::RevisionWithdrawn { effective_at: NOON }]).await;
+    site.pass(Millis::from_secs(500));
+    let ages_at_start = async || {
+        let place = format!("file://{}", site.path("backup").display());
+        let (config, telemetry) = (BackupConfig { place, ..BackupConfig::default() }, Telemetry::off());
+        let ages =
+            || [names::BACKUP_AGE, names::BACKUP_VERIFIED_AGE].map(|it| telemetry.gauge(it, &[]).value());
+        let set = async {
+            while ages() == [0, 0] {
+                tokio::task::yield_now().await;
+            }
+        };
+        let own = (site.log.clone(), CLUSTER.to_owned());
+        tokio::select! {
+            () = Box::pin(super::age::export(config, own, telemetry.clone(), site.clock.0.clone(), Shutdown::new())) => {}
+            () = set => {}
+        }
+        ages()
+    };
+    let manifest = |cluster: &str| Manifest {
+        cluster: cluster.to_owned(),
+        backed_up_at_ms: Some(NOON.0 + 410_000),
+        ..Manifest::default()
+    };
+    assert_eq!(ages_at_start().await, [500, 500]);
+    ok(site.backup.write(MANIFEST, &manifest(CLUSTER)).await);
+    assert_eq!(ages_at_start().await, [90, 500]);
     ok(site
         .backup
-        .write(VERIFIED, &Verified { generation: String::new(), verified_at_ms: NOON.0 - 7_000 })
+        .write(VERIFIED, &Verified { generation: String::new(), verified_at_ms: NOON.0 + 493_000 })
         .await);
-    let config = BackupConfig {
-        place: format!("file://{}", site.path("backup").display()),
-        ..BackupConfig::default()
-    };
-    let (telemetry, (clock, _hands)) = (Telemetry::off(), Clock::manual(NOON));
-    let ages = || [names::BACKUP_AGE, names::BACKUP_VERIFIED_AGE].map(|it| telemetry.gauge(it, &[]).value());
-    let set = async {
-        while ages() == [0, 0] {
-            tokio::task::yield_now().await;
-        }
-    };
-    tokio::select! {
-        () = super::age::export(config, telemetry.clone(), clock, Shutdown::new()) => {}
-        () = set => {}
-    }
-    assert_eq!(ages(), [90, 7]);
+    assert_eq!(ages_at_start().await, [90, 7]);
+    ok(site.backup.write(MANIFEST, &manifest("another")).await);
+    assert_eq!(ages_at_start().await, [500, 500]);
 }
 
 #[tokio::test]
@@ -430,7 +465,8 @@ async fn the_check_finds_a_changed_character_in_whatever_a_restore_reads() {
     for (file, from, to) in [
         ("test/journal/erasures/1", "cmp_b", "cmp_c"),
         ("test/numbers/sel_a.00000000000000000007", "7", "6"),
-        ("catalog.json", "cmp_a", "cmp_c"),
+        ("catalog.json", "test", "best"),
+        ("catalog/keys/root.json", "cmp_a", "cmp_c"),
         ("files/media/recordings/key", "07", "06"),
     ] {
         let path = format!("backup/{file}");
@@ -442,7 +478,7 @@ async fn the_check_finds_a_changed_character_in_whatever_a_restore_reads() {
     }
 
     // The backup has faithfully copied the damage of the store.
-    site.write(&format!("data/{RECORDING}"), "no recording");
+    site.write(&format!("data/{RECORDING}0"), "no recording");
     site.back_up(30, &[]).await.unwrap();
     assert!(site.verify().await.unwrap_err().contains("does not open"));
 }
@@ -479,12 +515,15 @@ async fn damaged_pieces_are_written_again_from_the_log_and_never_from_another_hi
         assert!(first_damage(&empty.log, &archive).await.unwrap().is_some());
         let before = site.backup.place.walk("").await.unwrap();
         for other in [&forked.log, &empty.log] {
-            let refusal = Box::pin(repair(other, &archive, "backup")).await.unwrap_err().message;
+            let refusal = Box::pin(repair(other, (&archive, "backup"), (LOG, Cell(0)), Position(0)))
+                .await
+                .unwrap_err()
+                .message;
             assert!(refusal.contains("the log does not have its records"), "{refusal}");
         }
         assert_eq!(site.backup.place.walk("").await.unwrap(), before);
 
-        ok(Box::pin(repair(&site.log, &archive, "backup")).await);
+        ok(Box::pin(repair(&site.log, (&archive, "backup"), (LOG, Cell(0)), Position(0))).await);
         let archiver =
             Archiver::new(site.log.clone(), archive.clone(), Clock::manual(Timestamp(0)).0, Millis::DAY);
         assert_eq!(archiver.sync().await, []);
@@ -500,26 +539,15 @@ async fn a_recording_from_before_its_masking_is_masked_by_a_restore_and_leaves_e
     let (spoken, masked) = ([1_u8; 48], [[1_u8; 16], [0xff; 16], [1; 16]].concat());
     site.record("", &spoken);
     site.back_up(30, &[]).await.unwrap();
-    let mut inventory = Inventory::default();
-    let stored = QualityFact::TranscriptStored {
-        company_id: company(),
-        contact_id: ContactId::parse("ctc_a").unwrap(),
-        recording: 1,
-        model: String::new(),
-        masked_count: 1,
-        phrases: Vec::new(),
-    };
-    inventory.fold_quality(stored, Clock::system().now());
+    site.append([masking()]).await;
 
-    let (stores, recording) = (site.stores("data"), site.path("data").join(RECORDING));
+    let recording = site.path("data").join(RECORDING);
     let restore = async || {
         std::fs::remove_file(&recording).unwrap();
-        let catalog = ok(Catalog::load(&site.backup, 0).await);
-        let (store, copies) =
-            (stores.get(StoreName::Recordings).unwrap(), catalog.select("objects/recordings", 0));
-        let filled = ok(Box::pin(fill_masked(&stores, store, (&site.backup, &copies), &inventory)).await);
+        site.write("data/media/recordings/shelf/restore-unfinished", "");
+        let report = site.restore("data").await.unwrap();
         let audio = site.recording_keys().open(RECORDING_NAME, &std::fs::read(&recording).unwrap()).unwrap();
-        (audio, filled.remarks.concat())
+        (audio, report.into_iter().filter(|it| it.starts_with("not ")).collect::<String>())
     };
     let (audio, remarks) = Box::pin(restore()).await;
     assert!(audio == spoken && remarks.starts_with("not masked: 1 recordings"), "{remarks}");
@@ -527,11 +555,11 @@ async fn a_recording_from_before_its_masking_is_masked_by_a_restore_and_leaves_e
     site.record(".transcript", &transcript.encode_to_vec());
     assert_eq!(Box::pin(restore()).await, (masked.clone(), String::new()));
 
-    let first = ok(site.backup.generation(None).await);
+    let first = ok(site.backup.generations().await)[0].run;
     site.back_up(30, &[]).await.unwrap();
-    let mut catalog = ok(Catalog::load(&site.backup, 0).await);
-    catalog.run = ok(site.backup.generation(None).await).run;
-    assert_eq!(ok(Box::pin(site.run(30, &[]).prune(&mut catalog, &[], &inventory)).await), 1);
-    let copy = ok(catalog.select("objects/recordings", first.run)[RECORDING_NAME].read(&site.backup).await);
+    let (name, catalog) = (StoreName::Recordings, ok(Catalog::load(&site.backup).await));
+    let file = ok(catalog.read_shard(&site.backup, name, Shard::of(name, RECORDING_NAME)).await);
+    let copy = ok(file.copies.select(first)[RECORDING_NAME].read(&site.backup).await);
     assert_eq!(site.recording_keys().open(RECORDING_NAME, &copy).unwrap(), masked);
+    assert!(!site.path("backup/objects/recordings").join(RECORDING_NAME).exists());
 }

@@ -42,7 +42,9 @@ pub fn check(history: &History) -> Vec<Violation> {
         let booked: Millis =
             sheets.get(agent_id).into_iter().flat_map(|it| it.booked.values()).copied().sum();
         if booked != wall_clock {
-            let message = format!("{booked} are booked, the sessions took {wall_clock}");
+            // Only the difference, which later sessions do not change, so that it can be acknowledged.
+            let message =
+                format!("the booked time differs from that of the sessions by {}", booked - wall_clock);
             found.push(Violation::of(INVARIANT.name, agent_id, message));
         }
     }

@@ -42,6 +42,8 @@ pub struct Archiver {
 #[derive(Default)]
 struct ArchiveProgress {
     cursors: BTreeMap<(LogName, Cell), Cursor>,
+    /// From [`Archiver::resume`].
+    sound_ends: Vec<PartitionEnd>,
     history_id: String,
     point: Option<RecoveryPoint>,
 }
@@ -101,6 +103,12 @@ impl Archiver {
         }
     }
 
+    /// Spares the next pass the files of the partitions that still end at `sound_ends`, which the caller knows to be archived and
+    /// intact. It also spares it the search for the history, unless `history_id` is empty.
+    pub fn resume(&self, sound_ends: Vec<PartitionEnd>, history_id: String) {
+        *self.known.lock() = ArchiveProgress { sound_ends, history_id, ..ArchiveProgress::default() };
+    }
+
     pub fn recovery_point(&self) -> Option<RecoveryPoint> {
         self.known.lock().point.clone()
     }
@@ -129,9 +137,22 @@ impl Archiver {
                 partitions.push((log, cell, self.log.end(log, cell).await));
             }
         }
+        let sound_ends = std::mem::take(&mut self.known.lock().sound_ends);
         for (log, cell, end) in partitions.into_iter().rev() {
             let archived = async {
-                let Some(cursor) = self.extend(log, cell, end?).await? else { return Ok(()) };
+                let end = end?;
+                let same = |it: &&PartitionEnd| {
+                    (it.log.as_str(), it.cell, Some(Position(it.position))) == (log.as_str(), cell.0, end)
+                };
+                if let Some(sound) = sound_ends.iter().find(same)
+                    && let Some(record) = record_at(&self.log, log, cell, Position(sound.position)).await?
+                    && digest(&record) == sound.digest
+                {
+                    copied_count += 1;
+                    ends.push(sound.clone());
+                    return Ok(());
+                }
+                let Some(cursor) = self.extend(log, cell, end).await? else { return Ok(()) };
                 copied_count += 1;
                 let last = cursor.last.clone();
                 self.known.lock().cursors.insert((log, cell), cursor);

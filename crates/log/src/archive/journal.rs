@@ -4,9 +4,11 @@
 //! only. Applying one twice has no further effect.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use trunkline_runtime_places::PlaceError;
@@ -23,15 +25,18 @@ pub enum JournalKind {
     Erasure,
     /// An opt-out, a do-not-call entry or a withdrawn consent.
     Suppression,
+    /// Violations in old data that an operator has acknowledged.
+    Acknowledgement,
 }
 
 impl JournalKind {
-    pub const ALL: [Self; 2] = [Self::Erasure, Self::Suppression];
+    pub const ALL: [Self; 3] = [Self::Erasure, Self::Suppression, Self::Acknowledgement];
 
     fn folder(self) -> &'static str {
         match self {
             Self::Erasure => "erasures",
             Self::Suppression => "suppressions",
+            Self::Acknowledgement => "acknowledgements",
         }
     }
 }
@@ -47,22 +52,46 @@ pub struct JournalError {
 
 /// The journal of a cluster. Cheap to clone. The default is no journal: it accepts every entry and keeps none.
 #[derive(Clone, Default)]
-pub struct Journal(Option<Archive>);
+pub struct Journal(Option<(Archive, Branch)>);
+
+/// The history whose entries a journal has: empty for the first, and `None` while that is unknown.
+type Branch = Arc<dyn Fn() -> BoxFuture<'static, Option<String>> + Send + Sync>;
 
 impl Archive {
     /// The journal in this archive or backup.
     pub fn journal(&self) -> Journal {
-        Journal(Some(self.clone()))
+        self.journal_of("")
     }
 
-    fn journal_folder(&self, kind: JournalKind) -> String {
-        format!("{}/journal/{}", self.root(), kind.folder())
+    /// The journal of a history that a recovery has [branched](crate::history::Recovery::branched), or with an empty id the first one.
+    pub fn journal_of(&self, branch: &str) -> Journal {
+        let branch = branch.to_owned();
+        self.journal_following(move || Box::pin(std::future::ready(Some(branch.clone()))))
+    }
+
+    /// As [`Archive::journal_of`], for a process that may not have read its log yet.
+    pub fn journal_following(
+        &self,
+        branch: impl Fn() -> BoxFuture<'static, Option<String>> + Send + Sync + 'static,
+    ) -> Journal {
+        Journal(Some((self.clone(), Arc::new(branch))))
     }
 }
 
 impl Journal {
     pub fn is_configured(&self) -> bool {
         self.0.is_some()
+    }
+
+    /// The archive and the path of one of the journal's folders; `None` without a journal.
+    async fn folder(&self, name: &str) -> Result<Option<(&Archive, String)>, JournalError> {
+        let Some((archive, branch)) = &self.0 else { return Ok(None) };
+        let unknown = || failed(name, &"the directory log, which names the journal, is not read yet");
+        let path = match branch().await.ok_or_else(unknown)?.as_str() {
+            "" => format!("{}/journal/{name}", archive.root()),
+            branch => format!("{}/journal/branches/{branch}/{name}", archive.root()),
+        };
+        Ok(Some((archive, path)))
     }
 
     /// Writes an entry durably. An existing entry of that name stays as it is, so a request can be repeated.
@@ -81,22 +110,22 @@ impl Journal {
     }
 
     async fn put(&self, kind: JournalKind, name: &str, json: Bytes) -> Result<(), JournalError> {
-        let Some(archive) = &self.0 else { return Ok(()) };
-        let path = format!("{}/{name}", archive.journal_folder(kind));
+        let Some((archive, folder)) = self.folder(kind.folder()).await? else { return Ok(()) };
+        let path = format!("{folder}/{name}");
         in_time(&path, archive.place.put_new(&path, json)).await.map(drop)
     }
 
     /// The path of an entry, and its unchecked content.
     async fn get(&self, kind: JournalKind, name: &str) -> Result<(String, Bytes), JournalError> {
-        let archive = self.0.as_ref().ok_or_else(|| failed(name, &PlaceError::Missing))?;
-        let path = format!("{}/{name}", archive.journal_folder(kind));
+        let (archive, folder) =
+            self.folder(kind.folder()).await?.ok_or_else(|| failed(name, &PlaceError::Missing))?;
+        let path = format!("{folder}/{name}");
         let json = in_time(&path, archive.place.get(&path)).await?;
         Ok((path, json))
     }
 
     pub async fn names(&self, kind: JournalKind) -> Result<BTreeSet<String>, JournalError> {
-        let Some(archive) = &self.0 else { return Ok(BTreeSet::new()) };
-        let folder = archive.journal_folder(kind);
+        let Some((archive, folder)) = self.folder(kind.folder()).await? else { return Ok(BTreeSet::new()) };
         // Without a deadline of its own: the list grows with the cluster's age.
         let names = archive.place.list(&folder).await.map_err(|error| failed(&folder, &error))?;
         // A folder also lists files that are being written.
@@ -117,9 +146,9 @@ impl Journal {
 
     /// Moves an entry to the folder `damaged`, where nothing reads it.
     pub async fn set_aside(&self, kind: JournalKind, name: &str) -> Result<(), JournalError> {
-        let Some(archive) = &self.0 else { return Ok(()) };
+        let Some((archive, folder)) = self.folder("damaged").await? else { return Ok(()) };
         let (path, json) = self.get(kind, name).await?;
-        let aside = format!("{}/journal/damaged/{name}", archive.root());
+        let aside = format!("{folder}/{name}");
         in_time(&aside, archive.place.put_new(&aside, json)).await?;
         in_time(&path, archive.place.remove(&path)).await
     }
@@ -158,8 +187,6 @@ async fn in_time<T>(
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use super::*;
     use trunkline_runtime_places::Folder;
 

@@ -6,6 +6,7 @@
 //! <place>/<cluster>/recent/point.json            the recovery point
 //! <place>/<cluster>/numbers/<seller>.<number>    invoice numbers that were handed out
 //! <place>/<cluster>/journal/<kind>/<name>        the journal: erasures and opt-outs
+//! <place>/<cluster>/journal/branches/<history>/  the same, of a history that was restored beside this one
 //! <place>/<cluster>/store.json                   the marker that the log names (ADR 0062)
 //! ```
 //! [`Archiver`] copies records into pieces, and lets the log delete them later. [`WholeLog`] reads archive and log as one.
@@ -39,6 +40,7 @@ pub use archiver::{Archiver, round_pause};
 pub use journal::{Journal, JournalError, JournalKind};
 pub use mirror::Mirror;
 pub use recovery_point::{PartitionEnd, RecoveryPoint, record_at, record_count};
+pub use repair::PartitionFiles;
 pub use restore::ArchiveReader;
 pub use snapshots::Snapshots;
 pub use whole::WholeLog;

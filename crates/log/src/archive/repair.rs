@@ -9,7 +9,27 @@ use super::recovery_point::digest;
 use super::{Archive, archive_error, patiently, record_at, record_count};
 use crate::{LogError, ReadFrom, SharedLog};
 
+/// The files of a partition as the place lists them. A file's version changes when it does.
+#[derive(Debug, Clone, Default)]
+pub struct PartitionFiles {
+    /// The first position and the version of each piece, ascending.
+    pub pieces: Vec<(Position, String)>,
+    /// The version of the recent records; empty without any.
+    pub recent: String,
+}
+
 impl Archive {
+    /// Reads no file.
+    pub async fn files(&self, log: LogName, cell: Cell) -> Result<PartitionFiles, PlaceError> {
+        let pieces = self.place.walk(&self.folder(log, cell)).await?.into_iter();
+        let pieces =
+            pieces.filter_map(|(name, it)| Some((Position(name.strip_suffix(".piece")?.parse().ok()?), it)));
+        let path = self.recent_path(log, cell);
+        let (folder, name) = path.rsplit_once('/').unwrap_or_default();
+        let recent = self.place.walk(folder).await?.remove(name).unwrap_or_default();
+        Ok(PartitionFiles { pieces: pieces.collect(), recent })
+    }
+
     /// A file of a partition, unchecked; `None` when there is none.
     async fn file(&self, log: LogName, cell: Cell, path: &str) -> Result<Option<Bytes>, LogError> {
         match patiently(|| self.place.get(path)).await {

@@ -1,5 +1,7 @@
 //! `trunkline verify`: checks the promises over the logs, and the served stores against them.
 
+use std::collections::BTreeSet;
+
 use clap::Args;
 use trunkline_invariants::{INVARIANTS, RecoveryCut};
 use trunkline_model::vocabulary::{Cell, LogName};
@@ -16,6 +18,9 @@ pub(crate) struct VerifyArgs {
     /// Also fail when a database could not be checked.
     #[arg(long)]
     require_stores: bool,
+    /// Acknowledge the violations that the logs have now, so that they fail no later check. The journal keeps them.
+    #[arg(long)]
+    acknowledge: bool,
     #[command(flatten)]
     source: history::Source,
 }
@@ -36,6 +41,7 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
         checks.push(serde_json::json!({"invariant": name, "violations": &found}));
         violations.extend(found);
     };
+    let mut by_invariant = Vec::new();
     for invariant in INVARIANTS {
         let mut found = Vec::new();
         for violation in (invariant.check)(&history) {
@@ -46,6 +52,20 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
                 None => found.push(violation.to_string()),
             }
         }
+        by_invariant.push(found);
+    }
+    let (settings, found) =
+        ((args.source.data.as_path(), args.source.config.as_deref()), by_invariant.concat());
+    let acknowledged =
+        match Box::pin(trunkline_backup::acknowledged(settings, &log, &found, args.acknowledge)).await {
+            Err(failure) if !args.acknowledge => {
+                eprintln!("trunkline: could not read which violations are acknowledged: {}", failure.message);
+                BTreeSet::new()
+            }
+            known => known?,
+        };
+    for (invariant, mut found) in INVARIANTS.iter().zip(by_invariant) {
+        found.retain(|it| !acknowledged.contains(it));
         note(invariant.name, invariant.promise, found);
     }
     let mut stores = compare::compare(stores, &history, &args.source);
@@ -54,11 +74,14 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
     if args.json {
         println!(
             "{}",
-            serde_json::json!({"violation_count": violations.len(), "checks": checks, "explained": explained, "stores": stores.remarks})
+            serde_json::json!({"violation_count": violations.len(), "checks": checks, "explained": explained, "acknowledged": acknowledged, "stores": stores.remarks})
         );
     } else {
         print!("{}", table::render(&["invariant", "violations", "promise"], &rows));
         explained.iter().chain(&violations).chain(&stores.remarks).for_each(|line| println!("{line}"));
+        if !acknowledged.is_empty() {
+            println!("acknowledged: {} violation(s), which --json lists", acknowledged.len());
+        }
     }
     match violations.len() {
         0 if args.require_stores && stores.uncompared_count > 0 => {

@@ -18,6 +18,7 @@ use trunkline_runtime::deadline;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::rehearsal;
 use trunkline_runtime::shutdown::{Drain, Shutdown};
 use trunkline_runtime::telemetry::{self, Telemetry};
 use trunkline_runtime::tls::expiry;
@@ -154,6 +155,15 @@ pub(crate) async fn run(
         () = ops_stage.begun() => return failed.take().map_or(Ok(()), Err),
         log = Box::pin(opened) => log?,
     };
+    let original = rehearsal::original_of(&cluster);
+    let _rehearsal = original.map(|original| {
+        rehearsal::isolate();
+        let component = health.component("rehearsal");
+        component.ready_with(format!(
+            "this is a copy of {original}, and reaches no trunk, phone, mailbox or other system"
+        ));
+        component
+    });
     let goes_on = services.iter().all(|service| service.goes_on_without_log());
     ops_stage.spawn_endless("log", logs::watch(log.clone(), log_health, goes_on));
 
@@ -241,11 +251,12 @@ pub(crate) async fn run(
                 start(&stage, name, &failed, $of::run(config, listener, platform, shutdown));
             }};
         }
-        if *service == Service::Directory {
+        if *service == Service::Directory && original.is_none() {
             let (backup, clock) = (config.backup.clone(), platform.clock.clone());
+            let own = (platform.log.clone(), cluster.clone());
             stage.spawn(
                 "backup metrics",
-                trunkline_backup::export_ages(backup, telemetry.clone(), clock, stage.clone()),
+                trunkline_backup::export_ages(backup, own, telemetry.clone(), clock, stage.clone()),
             );
         }
         if *service == Service::Directory

@@ -7,6 +7,7 @@ use trunkline_backup::BackupConfig;
 use trunkline_directory_api::v1::store_identity_service_client::StoreIdentityServiceClient;
 use trunkline_directory_api::v1::{KeyFingerprint, RecordStoreRequest};
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::rehearsal;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owner_client::{self, OwnerClient};
@@ -49,18 +50,20 @@ pub(crate) fn archive(stores: &Stores, unchecked: &Archive, cluster: &str) -> Ar
 }
 
 /// The journal: in `backup.place`, otherwise in the checked `archive`, otherwise none. A process whose services do not use it has
-/// none: it need not have the share, and must not mark the mount point.
+/// none: it need not have the share, and must not mark the mount point. Nor has a rehearsal.
 pub(crate) fn journal(
     stores: &Stores,
     (backup, archive): (&BackupConfig, Option<&Archive>),
     cluster: &str,
     services: &[Service],
 ) -> Result<Journal, String> {
-    if !services.iter().any(|it| matches!(it, Service::Channels | Service::Dialler | Service::Reporting)) {
+    let used =
+        services.iter().any(|it| matches!(it, Service::Channels | Service::Dialler | Service::Reporting));
+    if !used || rehearsal::original_of(cluster).is_some() {
         return Ok(Journal::default());
     }
     Ok(match backup.place()? {
-        Some(place) => Archive::new(stores.open(StoreKind::Journal, place, Vec::new()), cluster).journal(),
+        Some(place) => stores.open_journal(place, cluster),
         None => archive.map(Archive::journal).unwrap_or_default(),
     })
 }

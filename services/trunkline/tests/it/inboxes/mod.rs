@@ -7,6 +7,7 @@ mod notices;
 #[path = "../../../../../crates/connectors/tests/peers/mod.rs"]
 mod peers;
 pub(crate) mod provider;
+mod rehearsals;
 mod results;
 mod stores;
 mod threads;

@@ -9,14 +9,15 @@ use trunkline_runtime::command::Failure;
 use trunkline_runtime_log::archive::{Archive, RecoveryPoint, record_at, record_count};
 use trunkline_runtime_log::{AppendTicket, LogError, ReadFrom, Record, SharedLog};
 
-use super::failed;
+use crate::failed;
+use crate::progress::Progress;
 
 /// Appends under way at a time.
 const UNDER_WAY_MAX: usize = 512;
 /// How many of a partition's last records are read for their times and inputs.
 const LAST_COUNT: u64 = 4_096;
 
-pub(super) fn partitions(log: &SharedLog) -> Vec<(LogName, Cell)> {
+pub(crate) fn partitions(log: &SharedLog) -> Vec<(LogName, Cell)> {
     LogName::ALL
         .into_iter()
         .flat_map(|name| (0..log.cell_count()).map(move |cell| (name, Cell(cell))))
@@ -25,7 +26,7 @@ pub(super) fn partitions(log: &SharedLog) -> Vec<(LogName, Cell)> {
 
 /// A partition in the log and in an archive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Difference {
+pub(crate) struct Difference {
     pub name: LogName,
     pub cell: Cell,
     pub log_count: u64,
@@ -36,13 +37,13 @@ pub(super) struct Difference {
 
 impl Difference {
     /// Whether each has records that the other lacks.
-    pub(super) fn forked(&self) -> bool {
+    pub(crate) fn forked(&self) -> bool {
         self.common_count < self.log_count.min(self.archive_count)
     }
 }
 
 /// The partitions in which the archive has records that the plain `log` lacks.
-pub(super) async fn differences(log: &SharedLog, archive: &Archive) -> Result<Vec<Difference>, LogError> {
+pub(crate) async fn differences(log: &SharedLog, archive: &Archive) -> Result<Vec<Difference>, LogError> {
     let mut found = Vec::new();
     for (name, cell) in partitions(log) {
         let (log_count, archive_count) =
@@ -68,7 +69,7 @@ pub(super) async fn differences(log: &SharedLog, archive: &Archive) -> Result<Ve
 }
 
 /// The first partition of which neither the plain `log` nor any of `archives` has all that `point` promises, as a phrase.
-pub(super) async fn shortfall(
+pub(crate) async fn shortfall(
     log: &SharedLog,
     archives: &[&Archive],
     point: &RecoveryPoint,
@@ -87,7 +88,7 @@ pub(super) async fn shortfall(
 }
 
 /// The first damaged file of a backup's logs that a restore into `log` would read.
-pub(super) async fn first_damage(log: &SharedLog, backup: &Archive) -> Result<Option<LogError>, LogError> {
+pub(crate) async fn first_damage(log: &SharedLog, backup: &Archive) -> Result<Option<LogError>, LogError> {
     for (name, cell) in partitions(log) {
         // The log's last record is compared with the backup's.
         let from = Position(record_count(log, name, cell).await?.saturating_sub(1));
@@ -98,12 +99,15 @@ pub(super) async fn first_damage(log: &SharedLog, backup: &Archive) -> Result<Op
     Ok(None)
 }
 
-/// Writes the damaged pieces of the backup in the place `to` again from the whole `log`.
-pub(super) async fn repair(log: &SharedLog, backup: &Archive, to: &str) -> Result<(), Failure> {
-    for (name, cell) in partitions(log) {
-        let Some(damage) = backup.first_damage(name, cell, Position(0)).await.map_err(failed)? else {
-            continue;
-        };
+/// Writes the damaged pieces of a partition of the backup in the place `to` again from the whole `log`. It looks for them `from` a
+/// position on.
+pub(crate) async fn repair(
+    log: &SharedLog,
+    (backup, to): (&Archive, &str),
+    (name, cell): (LogName, Cell),
+    from: Position,
+) -> Result<(), Failure> {
+    if let Some(damage) = backup.first_damage(name, cell, from).await.map_err(failed)? {
         backup.repair(log, name, cell).await.map_err(|error| {
             Failure::world(format!(
                 "in {to}, {damage}, and it could not be repaired: {error}; replace the file from another copy of the backup, or \
@@ -116,7 +120,7 @@ pub(super) async fn repair(log: &SharedLog, backup: &Archive, to: &str) -> Resul
 }
 
 /// Appends records that must land at consecutive positions.
-pub(super) struct Appender<'a> {
+pub(crate) struct Appender<'a> {
     log: &'a SharedLog,
     name: LogName,
     cell: Cell,
@@ -124,11 +128,11 @@ pub(super) struct Appender<'a> {
 }
 
 impl<'a> Appender<'a> {
-    pub(super) fn new(log: &'a SharedLog, name: LogName, cell: Cell) -> Self {
+    pub(crate) fn new(log: &'a SharedLog, name: LogName, cell: Cell) -> Self {
         Self { log, name, cell, under_way: VecDeque::new() }
     }
 
-    pub(super) async fn append(&mut self, position: Position, record: Record) -> Result<(), Failure> {
+    pub(crate) async fn append(&mut self, position: Position, record: Record) -> Result<(), Failure> {
         loop {
             if self.under_way.len() < UNDER_WAY_MAX {
                 match self.log.append(self.name, self.cell, record.clone()) {
@@ -144,7 +148,7 @@ impl<'a> Appender<'a> {
     }
 
     /// Waits until everything is durable.
-    pub(super) async fn finish(&mut self) -> Result<(), Failure> {
+    pub(crate) async fn finish(&mut self) -> Result<(), Failure> {
         while let Some((expected, ticket)) = self.under_way.pop_front() {
             if ticket.await.map_err(failed)? != expected {
                 let (name, cell) = (self.name, self.cell);
@@ -158,16 +162,17 @@ impl<'a> Appender<'a> {
 }
 
 /// Appends what the archive has beyond the log's end.
-pub(super) async fn restore(
+pub(crate) async fn restore(
     log: &SharedLog,
     archive: &Archive,
     difference: &Difference,
 ) -> Result<(), Failure> {
-    let Difference { name, cell, log_count, .. } = *difference;
+    let Difference { name, cell, log_count, archive_count, .. } = *difference;
     let mut reader = archive.reader(name, cell, Position(log_count)).await.map_err(failed)?;
-    let mut appender = Appender::new(log, name, cell);
+    let (mut appender, mut progress) = (Appender::new(log, name, cell), Progress::new());
     while let Some(records) = reader.next().await.map_err(failed)? {
         for stored in records {
+            progress.say(|| format!("restored {name}/{cell} up to {} of {archive_count}", stored.position));
             appender.append(stored.position, stored.record).await?;
         }
     }
@@ -176,7 +181,7 @@ pub(super) async fn restore(
 
 /// What the last records of all partitions say.
 #[derive(Debug, Default)]
-pub(super) struct LastRecords {
+pub(crate) struct LastRecords {
     pub recorded_at: Timestamp,
     /// The highest epoch.
     pub epoch: u64,
@@ -184,7 +189,7 @@ pub(super) struct LastRecords {
     pub consumed_counts: BTreeMap<(LogName, Cell), u64>,
 }
 
-pub(super) async fn last_records(whole: &SharedLog) -> Result<LastRecords, LogError> {
+pub(crate) async fn last_records(whole: &SharedLog) -> Result<LastRecords, LogError> {
     let mut last = LastRecords::default();
     for (name, cell) in partitions(whole) {
         let Some(end) = whole.end(name, cell).await? else { continue };

@@ -3,6 +3,14 @@
 //! The command writes only to the log, the archive, the journal and the stores, so it runs wherever those can be reached. It appends
 //! what the log lacks, records what is lost, and begins a new history. The voters take that up by themselves, with or without their data.
 
+mod fill;
+mod journals;
+pub(crate) mod logs;
+mod losses;
+mod masking;
+mod numbers;
+pub(crate) mod stores;
+
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -13,24 +21,25 @@ use trunkline_runtime::command::Failure;
 use trunkline_runtime::command::author;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::table;
+use trunkline_runtime::{rehearsal, table};
 use trunkline_runtime_log::OpenLog;
-use trunkline_runtime_log::archive::{Archive, JournalKind, RecoveryPoint, record_count};
+use trunkline_runtime_log::archive::{Archive, RecoveryPoint, record_count};
 use trunkline_runtime_log::history::{Recovery, lane_end, recoveries};
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
 use trunkline_runtime_log::{EmbeddedLog, KafkaLog, OpenError, SharedLog};
 use trunkline_runtime_stores::StoreKind;
 
-use super::generations::{Backup, MANIFEST, Manifest};
-use super::identity::own_marker;
-use super::losses::{Interrupted, paused_line};
-use super::numbers::{self, UsedNumbers};
-use super::restore::{
+use self::journals::Journals;
+use self::logs::{
     Appender, Difference, differences, first_damage, last_records, partitions, restore, shortfall,
 };
-use super::store_restore::RestoreTarget;
-use super::stores::{StoreName, Stores};
-use super::{ClusterArgs, ClusterSettings, failed, failed_at, journal_failed};
+use self::losses::{Interrupted, paused_line};
+use self::numbers::UsedNumbers;
+use self::stores::RestoreTarget;
+use crate::generations::{Backup, MANIFEST, Manifest};
+use crate::identity::own_marker;
+use crate::stores::{StoreName, Stores};
+use crate::{ClusterArgs, ClusterSettings, failed, failed_at};
 
 /// A new history's epochs begin at the seconds since 2020 times this rate, which no group of voters commits on average. They are
 /// therefore above those of every earlier history, also of one that only a spool or a store remembers.
@@ -51,6 +60,10 @@ pub struct RecoverArgs {
     /// With `--only`: take each file as this generation has it, from `trunkline backup list`. Default: the newest.
     #[arg(long, value_name = "ID", requires = "only")]
     generation: Option<String>,
+    /// Restore the backup as a copy that can harm nothing. It needs an empty log and empty stores, writes to no journal, backup or
+    /// archive, and reaches no trunk, phone, mailbox or other system.
+    #[arg(long, conflicts_with_all = ["only", "keep_log", "cluster_id", "list"])]
+    rehearsal: bool,
     /// Say what would be done, and append nothing.
     #[arg(long)]
     dry_run: bool,
@@ -128,6 +141,7 @@ pub async fn run(
         sources.push(Source::open(&settings.log.archive, archive).await?);
     }
     let cell_count = sources.iter().filter_map(|it| Some(it.point.as_ref()?.cell_count)).max().unwrap_or(0);
+    let cluster = if args.rehearsal { rehearsal::id_of(&cluster) } else { cluster };
     settings.log.cluster.clone_from(&cluster);
     let log = open(&mut settings.log, &args, cell_count).await?;
     let plain = log.shared();
@@ -141,7 +155,11 @@ pub async fn run(
                 backup.name
             )));
         }
-        if args.from.is_none() && backup.is_some() && !needs_backup(&plain, &sources).await? {
+        if args.from.is_none()
+            && !args.rehearsal
+            && backup.is_some()
+            && !needs_backup(&plain, &sources).await?
+        {
             backup = None;
             sources.remove(0);
         }
@@ -198,6 +216,13 @@ async fn identify(
             (wanted, backup) = (Some(manifest.cluster), Some(configured));
         }
     }
+    if args.rehearsal && backup.is_none() {
+        return Err(Failure::usage(
+            "a rehearsal restores a backup; set backup.place, or name one with --from",
+        ));
+    }
+    let of_log =
+        wanted.as_deref().map(|it| if args.rehearsal { rehearsal::id_of(it) } else { it.to_owned() });
     let section = &settings.log;
     let dir = args.cluster.data.join(LOG_DIR);
     let own = match section.kind {
@@ -206,16 +231,18 @@ async fn identify(
         }
         LogKind::Kafka => {
             let found = KafkaLog::cluster_of(&section.kafka()).await;
-            let old = wanted.as_deref().unwrap_or("OLD_ID");
+            let old = of_log.as_deref().unwrap_or("OLD_ID");
             let advice =
                 format!("on a new Kafka, first run `trunkline topics create --set log.cluster={old}`");
             Some(found.map_err(|error| Failure::world(format!("{error}; {advice}")))?)
         }
     };
-    match (own, wanted) {
-        (Some(own), Some(wanted)) if own != wanted => Err(Failure::usage(format!(
-            "the log belongs to cluster {own}, not to {wanted}; recover into an empty data directory, or into topics created with `log.cluster={wanted}`"
-        ))),
+    if let Some((own, id)) = own.as_ref().zip(of_log).filter(|(own, id)| *own != id) {
+        return Err(Failure::usage(format!(
+            "the log belongs to cluster {own}, not to {id}; recover into an empty data directory, or into topics created with `log.cluster={id}`"
+        )));
+    }
+    match (wanted, own) {
         (Some(cluster), _) | (None, Some(cluster)) => Ok((backup, cluster)),
         (None, None) => Err(Failure::usage(format!(
             "there is no log in {}; name a backup with --from, or the cluster's folder in `log.archive` with --cluster-id",
@@ -260,7 +287,7 @@ async fn recover(
     (found, log_is_older): (String, bool),
 ) -> Result<(), Failure> {
     let section = &target.settings.log;
-    let archive = sources.last().filter(|_| !section.archive.is_empty());
+    let archive = sources.last().filter(|_| !section.archive.is_empty() && !args.rehearsal);
     let archives: Vec<&Archive> = sources.iter().map(|it| &it.archive).collect();
     let mut plan: Vec<(&Source, Difference)> = Vec::new();
     for source in sources {
@@ -356,11 +383,15 @@ async fn recover(
     }
     let whole = section.whole(log.clone(), &section.cluster);
     let places = target.settings.places(&whole, target.cluster).await?;
+    let journals = Box::pin(Journals::find(target, backup, &whole)).await?;
     if let Some(backup) = backup {
-        recovery.report.extend(Box::pin(target.restore_all(backup, &whole)).await?);
+        recovery.report.extend(Box::pin(target.restore_all(backup, &journals.all, &whole)).await?);
+        // The cluster's own archive refuses the earlier history from now on.
+        let has_archive = archive.and_then(|it| it.point.as_ref()).is_some_and(|it| it.at_ms > 0);
+        recovery.branched = !args.rehearsal && !has_archive && journals.may_be_in_use;
     } else if recovery.records_lost {
         places.check(StoreKind::Journal).await?;
-        let count = target.stores.apply(&target.erasures(None).await?, false).await?;
+        let count = target.stores.apply(&target.erasures(&journals.all, None).await?, false).await?;
         recovery.report.push(format!("repeated: {count} erasures"));
     }
 
@@ -372,11 +403,17 @@ async fn recover(
         false => format!("kept: the whole log, up to {until}"),
     });
     recovery.report.extend(Interrupted::read(&whole).await.map_err(failed)?.lines(until));
-    if recovery.records_lost {
-        recovery.report.push(merge_journals(target, sources, until).await?);
+    if args.rehearsal {
+        recovery.report.push(format!(
+            "rehearsal: the cluster {} writes to no journal, backup or archive, and reaches no trunk, phone, mailbox or other system",
+            target.cluster
+        ));
+    } else if recovery.records_lost {
+        let lines = Box::pin(journals.merge(target, &recovery, until)).await?;
+        recovery.report.extend(lines);
         recovery.report.push(paused_line(&whole).await?);
     }
-    if backup.is_some() {
+    if backup.is_some() && !args.rehearsal {
         recovery.report.extend(Box::pin(places.mark_restored(&whole)).await?);
     }
     recovery.skipped_numbers = used.missing_in(&whole).await.map_err(failed)?;
@@ -404,38 +441,6 @@ async fn recover(
         recovery.history_id
     );
     Ok(())
-}
-
-/// Copies the journals of the sources into the cluster's, which the services apply when they start. Returns the line of the report.
-async fn merge_journals(
-    target: &RestoreTarget<'_>,
-    sources: &[Source],
-    until: Timestamp,
-) -> Result<String, Failure> {
-    let Some(own) = target.settings.journals(target.cluster)?.into_iter().next() else {
-        let mut count = 0;
-        for source in sources {
-            count +=
-                source.archive.journal().names(JournalKind::Suppression).await.map_err(journal_failed)?.len();
-        }
-        let unused = match count {
-            0 => String::new(),
-            count => format!(
-                "; the backup's journal has {count} opt-outs, which count once backup.place names the backup"
-            ),
-        };
-        return Ok(format!(
-            "no journal: repeat the erasures, opt-outs, do-not-call entries and withdrawn consents since {until} from your own records{unused}"
-        ));
-    };
-    for source in sources {
-        source.archive.journal().copy_to(&own).await.map_err(journal_failed)?;
-    }
-    let erasure_count = own.names(JournalKind::Erasure).await.map_err(journal_failed)?.len();
-    let opt_out_count = own.names(JournalKind::Suppression).await.map_err(journal_failed)?.len();
-    Ok(format!(
-        "journal: {erasure_count} erasures, and {opt_out_count} opt-outs, which the services apply when they start"
-    ))
 }
 
 /// What a source has and the log lacks. Refuses a fork unless the log is to be kept.
@@ -481,7 +486,7 @@ async fn used_numbers(
             Err(error) => return Err(Failure::world(error_chain(&error))),
         }
     }
-    Ok((used, noted || has_ledger || args.no_later_invoices, newer))
+    Ok((used, noted || has_ledger || args.no_later_invoices || args.rehearsal, newer))
 }
 
 fn print_plan(plan: &[(&Source, Difference)], keep_log: bool) {

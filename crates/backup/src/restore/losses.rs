@@ -11,7 +11,7 @@ use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::history::AGENTS_LANE;
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
-use super::inventory::each_fact;
+use crate::failed;
 
 /// Conversations that began at most this long before the agents log ends are looked up in it. Clocks differ by far less.
 const LOOK_BACK: Millis = Millis::from_secs(600);
@@ -95,14 +95,22 @@ impl Interrupted {
 /// The line about the campaigns that a loss of records pauses: the dialler no longer knows whom they have called.
 pub(super) async fn paused_line(whole: &SharedLog) -> Result<String, Failure> {
     let mut campaigns = BTreeSet::new();
-    each_fact::<CampaignFact>(whole, |it| match it.fact {
-        CampaignFact::CampaignSwitched { campaign_id, running: true, .. } => {
-            _ = campaigns.insert(campaign_id)
-        }
-        CampaignFact::CampaignSwitched { campaign_id, .. } => _ = campaigns.remove(&campaign_id),
-        _ => {}
-    })
-    .await?;
+    for cell in (0..whole.cell_count()).map(Cell) {
+        let mut reader =
+            FactReader::<CampaignFact>::open(whole, cell, ReadFrom::Start).await.map_err(failed)?;
+        let fold = reader.fold_to_end(|delivered| {
+            for it in delivered.outcome.facts {
+                match it.fact {
+                    CampaignFact::CampaignSwitched { campaign_id, running: true, .. } => {
+                        _ = campaigns.insert(campaign_id)
+                    }
+                    CampaignFact::CampaignSwitched { campaign_id, .. } => _ = campaigns.remove(&campaign_id),
+                    _ => {}
+                }
+            }
+        });
+        fold.await.map_err(failed)?;
+    }
     let running =
         line("those that were running", &campaigns).unwrap_or_else(|| "none was running".to_owned());
     Ok(format!("paused: every campaign and notice, until a manager starts it again; {running}"))

@@ -1,0 +1,98 @@
+//! The journals that a recovery reads, and the one that its history writes.
+
+use trunkline_model::vocabulary::Timestamp;
+use trunkline_runtime::command::Failure;
+use trunkline_runtime::rehearsal;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::archive::{Journal, JournalKind};
+use trunkline_runtime_log::history::Recovery;
+
+use super::stores::RestoreTarget;
+use crate::branches::installation;
+use crate::generations::{Backup, MANIFEST, Manifest};
+use crate::identity::Identities;
+use crate::journal_failed;
+
+pub(super) struct Journals {
+    pub all: Vec<Journal>,
+    /// Whether the cluster that writes to `backup.place` may be another installation than this one.
+    pub may_be_in_use: bool,
+    /// That of the restored log.
+    branch: String,
+    /// The histories that were restored since the newest generation.
+    later: Vec<String>,
+}
+
+impl Journals {
+    pub async fn find(
+        target: &RestoreTarget<'_>,
+        backup: Option<&Backup>,
+        whole: &SharedLog,
+    ) -> Result<Self, Failure> {
+        let cluster = rehearsal::original_of(target.cluster).unwrap_or(target.cluster);
+        let branch = Identities::read(whole, target.cluster).await?.named.branch().to_owned();
+        let all = target.settings.journals(cluster, &branch)?;
+        let mut found = Self { all, may_be_in_use: false, branch, later: Vec::new() };
+        let Some(backup) = backup else { return Ok(found) };
+        let configured = Backup::configured(&target.settings.backup)?;
+        if let Some(configured) = &configured {
+            let (manifest, own) =
+                (configured.read::<Manifest>(MANIFEST).await?, installation(target.stores.data.as_deref()));
+            found.may_be_in_use = manifest
+                .is_some_and(|it| it.cluster == cluster && (own.is_empty() || it.installation != own));
+        }
+        for place in [backup].into_iter().chain(configured.as_ref().filter(|it| it.name != backup.name)) {
+            found.all.push(place.journal(cluster).await?);
+            for branch in place.later_branches(cluster).await? {
+                found.all.push(place.archive(cluster).journal_of(&branch));
+                found.later.push(branch);
+            }
+        }
+        Ok(found)
+    }
+
+    /// Copies them into the journal of the recovery's history, which the services apply when they start. Returns the lines of the report.
+    pub async fn merge(
+        &self,
+        target: &RestoreTarget<'_>,
+        recovery: &Recovery,
+        until: Timestamp,
+    ) -> Result<Vec<String>, Failure> {
+        let branch = if recovery.branched { &recovery.history_id } else { &self.branch };
+        let Some(own) = target.settings.journals(target.cluster, branch)?.into_iter().next() else {
+            let mut count = 0;
+            for journal in &self.all {
+                count += journal.names(JournalKind::Suppression).await.map_err(journal_failed)?.len();
+            }
+            let unused = match count {
+                0 => String::new(),
+                count => format!(
+                    "; the backup's journal has {count} opt-outs, which count once backup.place names the backup"
+                ),
+            };
+            return Ok(vec![format!(
+                "no journal: repeat the erasures, opt-outs, do-not-call entries and withdrawn consents since {until} from your own records{unused}"
+            )]);
+        };
+        for journal in &self.all {
+            journal.copy_to(&own).await.map_err(journal_failed)?;
+        }
+        let erasure_count = own.names(JournalKind::Erasure).await.map_err(journal_failed)?.len();
+        let opt_out_count = own.names(JournalKind::Suppression).await.map_err(journal_failed)?.len();
+        let later = match self.later.as_slice() {
+            [] => String::new(),
+            later => format!("; they include those of {}, restored since the last backup", later.join(", ")),
+        };
+        let mut lines = vec![format!(
+            "journal: {erasure_count} erasures, and {opt_out_count} opt-outs, which the services apply when they start{later}"
+        )];
+        if let Some(place) = Backup::configured(&target.settings.backup)?.filter(|_| recovery.branched) {
+            place.note_branch(target.cluster, branch).await?;
+            lines.push(format!(
+                "backups: {} is still the former cluster's; once that is gone for good, run `trunkline backup --take-over`",
+                place.name
+            ));
+        }
+        Ok(lines)
+    }
+}
