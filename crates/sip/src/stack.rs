@@ -20,6 +20,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::health::spawn_vital;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
+use trunkline_runtime::rehearsal;
 use trunkline_runtime::telemetry::{Counter, Telemetry, names};
 
 use super::addresses::{BindError, LocalAddresses, bind, bind_tcp};
@@ -321,6 +322,10 @@ impl Stack {
     }
 
     async fn send_transaction(&self, request: Message, target: Peer) -> ClientTransaction {
+        // A restored registration or dialog leads to a real phone or carrier, without a name to resolve.
+        if rehearsal::check().is_err() {
+            return ClientTransaction::failed(request, target);
+        }
         let Some(home) = target.home.clone() else { return self.send_local(request, target).await };
         let responses = self.0.relay.request(&home, &target, &request).await;
         ClientTransaction { request, target, responses }
@@ -344,7 +349,9 @@ impl Stack {
 
     /// Sends a keep-alive on a UDP flow, so that the phone's NAT keeps its binding.
     pub async fn ping(&self, phone: SocketAddr) {
-        if let Err(error) = self.0.addresses.near(phone.ip()).udp.send_to(keepalive::PING, phone).await {
+        if rehearsal::check().is_ok()
+            && let Err(error) = self.0.addresses.near(phone.ip()).udp.send_to(keepalive::PING, phone).await
+        {
             debug!(%error, "could not send a keep-alive");
         }
     }

@@ -95,3 +95,20 @@ async fn ten_thousand_small_messages_that_nobody_has_read_yet_close_no_connectio
     shutdown.begin();
     timeout(DRAIN_TIME_MAX * 3, server).await.expect("the server does not end").unwrap().unwrap();
 }
+
+#[tokio::test]
+async fn a_real_process_refuses_the_client_of_a_rehearsal() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let endpoint =
+        tonic::transport::Endpoint::from_shared(format!("http://{}", listener.local_addr().unwrap()))
+            .unwrap();
+    tokio::spawn(
+        async move { grpc::serve(listener, Routes::default(), &Health::new(), &Shutdown::new()).await },
+    );
+    for (agent, refusal) in [("trunkline", None), ("trunkline-rehearsal", Some(tonic::Code::Unavailable))] {
+        let channel = endpoint.clone().user_agent(agent).unwrap().connect_lazy();
+        let mut client = tonic_health::pb::health_client::HealthClient::new(channel);
+        let answer = client.check(tonic_health::pb::HealthCheckRequest::default()).await;
+        assert_eq!(answer.err().map(|it| it.code()), refusal);
+    }
+}
