@@ -229,6 +229,15 @@ impl LogSettings {
     /// # Errors
     /// When there is none, or it cannot be read.
     pub async fn open_to_read(&self, data: &Path) -> Result<SharedLog, ReadError> {
+        self.open_read_only(data, false).await
+    }
+
+    /// As [`LogSettings::open_to_read`], for a reader of what is new: see [`crate::ReadOnlyLog::seeking`].
+    pub async fn open_to_read_ends(&self, data: &Path) -> Result<SharedLog, ReadError> {
+        self.open_read_only(data, true).await
+    }
+
+    async fn open_read_only(&self, data: &Path, seeks: bool) -> Result<SharedLog, ReadError> {
         match self.kind {
             LogKind::Kafka => {
                 let mut options = self.kafka();
@@ -245,7 +254,7 @@ impl LogSettings {
                 }
                 let log = EmbeddedLog::open_read_only(&dir)?;
                 let cluster = log.cluster().to_owned();
-                Ok(self.whole(Arc::new(log), &cluster))
+                Ok(self.whole(Arc::new(if seeks { log.seeking() } else { log }), &cluster))
             }
         }
     }

@@ -26,14 +26,21 @@ pub struct ReadOnlyLog {
     cluster: String,
     cells: u32,
     logs: Vec<LogName>,
+    seeks: bool,
 }
 
 impl ReadOnlyLog {
     pub(super) fn open(dir: PathBuf) -> Result<Self, OpenError> {
         match Identity::read(&dir)? {
-            Some(Identity { cluster, cells, logs }) => Ok(Self { dir, cluster, cells, logs }),
+            Some(Identity { cluster, cells, logs }) => Ok(Self { dir, cluster, cells, logs, seeks: false }),
             None => Err(OpenError::NoLog { dir, reason: "it has no CLUSTER file".to_owned() }),
         }
+    }
+
+    /// Finds positions from the ends of the segments. It then reads little, and does not notice damage before them.
+    #[must_use]
+    pub fn seeking(self) -> Self {
+        Self { seeks: true, ..self }
     }
 
     pub fn cluster(&self) -> &str {
@@ -88,10 +95,15 @@ fn begin(dir: &Path, log: LogName, cell: Cell) -> Result<u64, LogError> {
 }
 
 /// A cursor at or before the record `next`, in its segment.
-async fn cursor(dir: &Path, log: LogName, cell: Cell, next: u64) -> Result<Cursor, LogError> {
+async fn cursor(
+    dir: &Path,
+    (log, cell): (LogName, Cell),
+    next: u64,
+    seeks: bool,
+) -> Result<Cursor, LogError> {
     let bases = segment::list(dir).map_err(|error| survey_error(log, cell, error))?;
     let (base, folder) = (bases.into_iter().rfind(|base| *base <= next).unwrap_or(0), dir.to_owned());
-    let search = move || (next > base).then(|| seek::from_end(&folder, base, next));
+    let search = move || (seeks && next > base).then(|| seek::from_end(&folder, base, next));
     // The reader meets an error of the search again, and says where.
     let found = tokio::task::spawn_blocking(search).await.ok().flatten().and_then(Result::ok).flatten();
     let (position, offset) = found.unwrap_or((base, SEGMENT_HEADER_LEN));
@@ -124,7 +136,11 @@ impl EventLog for ReadOnlyLog {
             ReadFrom::After(position) => position.0 + 1,
         };
         let awaited = self.awaited(log, &dir);
-        let cursor = if awaited { first(&dir, log, cell) } else { cursor(&dir, log, cell, next).await? };
+        let cursor = if awaited {
+            first(&dir, log, cell)
+        } else {
+            cursor(&dir, (log, cell), next, self.seeks).await?
+        };
         let mut stream = PollingStream { cursor, awaited };
         while stream.cursor.next < next {
             if stream.look().await?.is_none() {
@@ -140,7 +156,8 @@ impl EventLog for ReadOnlyLog {
         if self.awaited(log, &dir) {
             return Ok(None);
         }
-        let mut stream = PollingStream { cursor: cursor(&dir, log, cell, u64::MAX).await?, awaited: false };
+        let mut stream =
+            PollingStream { cursor: cursor(&dir, (log, cell), u64::MAX, self.seeks).await?, awaited: false };
         while stream.look().await?.is_some() {}
         Ok(stream.cursor.next.checked_sub(1).map(Position))
     }
