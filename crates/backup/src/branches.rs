@@ -5,18 +5,30 @@
 
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::command::Failure;
+use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::archive::{Journal, cluster_folder};
 use trunkline_runtime_stores::NamedStores;
 
-use super::failed_at;
 use super::generations::{Backup, MANIFEST, Manifest};
+use super::restore::logs::last_records;
+use super::{failed, failed_at};
 
 /// The file `<cluster>/restored/<history>.json`.
 #[derive(Serialize, Deserialize)]
 struct Restored {
     /// The run of the newest generation at that time. A later one shows that the cluster was not lost, or has a successor.
     newest_run: i64,
+    at_ms: i64,
+}
+
+/// A history that was restored from a backup.
+pub(super) struct Branch {
+    pub id: String,
+    pub restored_at: Timestamp,
+    /// Whether no generation was made since. It may then be the real cluster, so a restore repeats its erasures.
+    pub is_open: bool,
 }
 
 fn folder(cluster: &str) -> String {
@@ -68,19 +80,51 @@ impl Backup {
         Ok(self.archive(cluster).journal_of(&manifest.unwrap_or_default().branch))
     }
 
-    pub(super) async fn note_branch(&self, cluster: &str, branch: &str) -> Result<(), Failure> {
-        let restored = Restored { newest_run: self.generation(None).await?.run };
+    /// Refuses the timer of a lost cluster's machine: its generation would pass for a sign of life, and close the branch that has
+    /// replaced it. `runs` says that a process has the log open.
+    pub(super) async fn check_alive(
+        &self,
+        cluster: &str,
+        (log, named): (&SharedLog, &NamedStores),
+        runs: bool,
+    ) -> Result<(), Failure> {
+        let others = self
+            .branches(cluster)
+            .await?
+            .into_iter()
+            .filter(|it| it.is_open && !named.branches.contains(&it.id));
+        let Some(last) = others.max_by_key(|it| it.restored_at).filter(|_| !runs) else { return Ok(()) };
+        if last_records(log).await.map_err(failed)?.recorded_at > last.restored_at {
+            return Ok(());
+        }
+        Err(Failure::world(format!(
+            "{} was restored as {} at {}, and this cluster has done nothing since; if that one replaces it, stop this machine's backups; \
+             otherwise run `trunkline backup --take-over` here",
+            self.name, last.id, last.restored_at
+        )))
+    }
+
+    pub(super) async fn note_branch(
+        &self,
+        cluster: &str,
+        branch: &str,
+        at: Timestamp,
+    ) -> Result<(), Failure> {
+        let restored = Restored { newest_run: self.generation(None).await?.run, at_ms: at.0 };
         self.write(&format!("{}/{branch}.json", folder(cluster)), &restored).await
     }
 
-    /// The branches since the newest generation. Each may have been the real cluster, so a restore repeats its erasures.
-    pub(super) async fn later_branches(&self, cluster: &str) -> Result<Vec<String>, Failure> {
+    pub(super) async fn branches(&self, cluster: &str) -> Result<Vec<Branch>, Failure> {
         let (folder, mut branches) = (folder(cluster), Vec::new());
-        for name in self.place.walk(&folder).await.map_err(failed_at(&self.name))?.into_keys() {
+        let names = self.place.walk(&folder).await.map_err(failed_at(&self.name))?;
+        let newest_run = if names.is_empty() { 0 } else { self.generation(None).await?.run };
+        for name in names.into_keys() {
             let restored = self.read::<Restored>(&format!("{folder}/{name}")).await?;
-            if restored.map(|it| it.newest_run) == Some(self.generation(None).await?.run) {
-                branches.extend(name.strip_suffix(".json").map(str::to_owned));
-            }
+            branches.extend(restored.zip(name.strip_suffix(".json")).map(|(it, id)| Branch {
+                id: id.to_owned(),
+                restored_at: Timestamp(it.at_ms),
+                is_open: it.newest_run == newest_run,
+            }));
         }
         Ok(branches)
     }

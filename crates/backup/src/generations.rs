@@ -23,9 +23,8 @@ pub(super) const VERIFIED: &str = "verified.json";
 /// It is there from a failed check until the next good run, which therefore compares everything.
 pub(super) const CHECK_FAILED: &str = "check-failed.json";
 const GENERATIONS: &str = "generations";
-/// A gap between two runs counts as time if it is at most this long, or at most so many times the gap before it.
-const GAP_MAX: Millis = Millis(2 * Millis::DAY.0);
-const GAP_TIMES_MAX: i64 = 3;
+/// A gap between two runs counts as time if it is at most this long, or about as long as the gap before it, as on a weekly schedule.
+const GAP_MAX: Millis = Millis(4 * Millis::DAY.0);
 
 /// The file `backup.json`. Only a good run writes it, so a backup that has it can be restored.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -79,7 +78,8 @@ impl Generation {
         let first = Self { run, began_at_ms: Some(now.0), ..Self::default() };
         let Some(last) = last else { return (first, None) };
         let gap = now.since(last.began_at());
-        let jump = Some(gap).filter(|it| !(0..=GAP_MAX.0.max(GAP_TIMES_MAX * last.gap_ms)).contains(&it.0));
+        let is_usual = (gap.0 - last.gap_ms).abs() <= last.gap_ms / 8;
+        let jump = Some(gap).filter(|it| !is_usual && !(0..=GAP_MAX.0).contains(&it.0));
         (Self { gap_ms: gap.0, jumps_ms: last.jumps_ms + jump.map_or(0, |it| it.0), ..first }, jump)
     }
 
@@ -160,7 +160,7 @@ impl Backup {
                     json.and_then(|it| serde_json::from_slice(&it).map_err(|error| error.to_string()));
                 value.map(Some).map_err(|reason| {
                     Failure::world(format!(
-                        "{}/{path} is damaged: {reason}; while the cluster is whole, delete it and run `trunkline backup`; in a restore, take it from another copy of the backup",
+                        "{}/{path} is damaged: {reason}; while the cluster is whole, delete it and run `trunkline backup`; in a restore, take it from another copy of the backup, or move a file of the catalog away",
                         self.name
                     ))
                 })

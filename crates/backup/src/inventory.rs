@@ -18,7 +18,7 @@ use super::failed;
 use super::stores::StoreName;
 
 /// By how much the clock of a backup's machine may be ahead of a service's.
-const CLOCK_SKEW_MAX: Millis = Millis::from_secs(300);
+pub(super) const CLOCK_SKEW_MAX: Millis = Millis::from_secs(300);
 /// A finished recording may wait this long on its media node.
 pub(super) const UPLOAD_TIME_MAX: Millis = Millis::from_secs(3_600);
 

@@ -10,6 +10,7 @@ use trunkline_channels::ChannelsConfig;
 use trunkline_media::RecordingsConfig;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::config::ConfigError;
+use trunkline_runtime::rehearsal;
 use trunkline_runtime_keys::{Erasure, KeyStoreConfig};
 use trunkline_runtime_log::archive::{Archive, Journal, JournalError, JournalKind};
 use trunkline_runtime_log::settings::{LogKind, LogSettings, settings};
@@ -146,10 +147,10 @@ pub(crate) async fn run(args: AcceptLossArgs) -> Result<(), Failure> {
     };
     let StoreSettings { log: section, setting, place } = args.read()?;
     let cluster = section.cluster_of_log(&args.source.data).await?;
+    if matches!(kind, StoreKind::Journal | StoreKind::Archive) && rehearsal::original_of(&cluster).is_some() {
+        return Err(Failure::usage("this cluster is a rehearsal, which has no journal or archive"));
+    }
     if kind == StoreKind::Journal {
-        if trunkline_runtime::rehearsal::original_of(&cluster).is_some() {
-            return Err(Failure::usage("this cluster is a rehearsal, which has no journal"));
-        }
         let named = NamedStores::read(&section.open_to_read(&args.source.data).await?, &cluster).await;
         let named = named.map_err(|error| Failure::world(error.to_string()))?;
         let own = place.clone().map(|it| Archive::new(it, &cluster).journal_of(named.branch()));

@@ -17,7 +17,7 @@ use crate::erasures::{Erasures, named_ids};
 use crate::failed_at;
 use crate::generations::Generation;
 use crate::identity::refused;
-use crate::inventory::{Inventory, UPLOAD_TIME_MAX};
+use crate::inventory::{CLOCK_SKEW_MAX, Inventory, UPLOAD_TIME_MAX};
 use crate::opener::Opener;
 use crate::progress::{Progress, Tally};
 use crate::stores::{FILES, FILES_FOLDER, Store, StoreName};
@@ -42,6 +42,8 @@ pub(super) struct News {
     /// The hours that recent erasures concern; `None` when those may concern any.
     erased: Option<BTreeSet<Shard>>,
     has_erasures: bool,
+    /// Whether one is newer than the last good run. Its files may still be in their store, so that no listing shows it.
+    has_new_erasures: bool,
     /// Where the next run goes on, if this one is good.
     pub resumption: Resumption,
     everything: bool,
@@ -113,8 +115,20 @@ impl BackupRun {
         let (logs, erasure_count) = (notes.read.clone(), count_until(erasures_until_ms));
         let resumption =
             Resumption { logs, last_recovery, with_recordings, erasures_until_ms, erasure_count };
+        let has_new_erasures = !named
+            || recent.iter().any(|it| Timestamp(it.erased_at_ms) + CLOCK_SKEW_MAX > last_good.began_at());
         let everything = everything || whole || erased.is_none();
-        Ok(News { inventory, notes, whole, last_good, erased, has_erasures, resumption, everything })
+        Ok(News {
+            inventory,
+            notes,
+            whole,
+            last_good,
+            erased,
+            has_erasures,
+            has_new_erasures,
+            resumption,
+            everything,
+        })
     }
 
     /// Copies a store, unless it is not the cluster's, and fails if it lacks something.
@@ -270,7 +284,8 @@ impl BackupRun {
                 .is_some_and(|it| !it.pending && it.fingerprints == fingerprints);
             let noted =
                 applied_count.or(Some(&0).filter(|_| !news.whole)) == Some(&news.notes.count(name, *shard));
-            selection.has(*shard) && !(summarised && noted)
+            let erased = news.has_new_erasures && news.erased.as_ref().is_none_or(|it| it.contains(shard));
+            selection.has(*shard) && (!summarised || !noted || (erased && applied_count.is_none()))
         });
 
         let uploaded_until = if run.store.is_some() { self.began_at - UPLOAD_TIME_MAX } else { Timestamp(0) };

@@ -1,14 +1,15 @@
 //! Copies the logs, the invoice numbers and the journal.
 
 use sha2::{Digest as _, Sha256};
-use trunkline_model::vocabulary::Position;
+use trunkline_model::vocabulary::{Cell, Position};
 use trunkline_runtime::command::Failure;
 use trunkline_runtime_log::archive::{Archiver, PartitionFiles, RecoveryPoint};
+use trunkline_runtime_log::history::lane_end;
 
 use super::BackupRun;
 use crate::catalog::{ArchivedFiles, Catalog};
-use crate::restore::logs::{partitions, repair};
-use crate::{failed_at, journal_failed};
+use crate::restore::logs::{differences, partitions, repair};
+use crate::{failed, failed_at, journal_failed};
 
 /// The first `piece_count` pieces, with the recent records.
 fn summary(files: &PartitionFiles, piece_count: usize) -> ArchivedFiles {
@@ -20,6 +21,33 @@ fn summary(files: &PartitionFiles, piece_count: usize) -> ArchivedFiles {
 }
 
 impl BackupRun {
+    fn diverged(&self, partition: &str) -> Failure {
+        Failure::world(format!(
+            "{} has records of {partition} that this cluster lacks, as after a recovery, or because the cluster that it was restored from \
+             has made a backup since; if this cluster is to go on, run `trunkline backup --to NEW`, and move backup.place there",
+            self.backup.name
+        ))
+    }
+
+    /// Refuses the log of a machine whose cluster was recovered elsewhere, as its processes do. `last` is the backup's recovery point.
+    async fn check_archive(&self, last: &RecoveryPoint) -> Result<(), Failure> {
+        let Some(archive) = self.settings.log.archive(&self.cluster) else { return Ok(()) };
+        // An archive that is away fails the run later, when the logs are safe.
+        let Ok(Some(point)) = archive.recovery_point().await else { return Ok(()) };
+        let own = &self.identities.named.last_recovery;
+        // If the backup has that history already, the comparison of the records tells.
+        let known =
+            point.history_id.is_empty() || point.history_id == *own || point.history_id == last.history_id;
+        if !point.recovering
+            && (known || lane_end(&self.log, Cell(0)).await.map_err(failed)?.history_id == point.history_id)
+        {
+            return Ok(());
+        }
+        Err(Failure::world(
+            "log.archive belongs to another history: the cluster was recovered elsewhere, or its recovery has not ended; stop this machine's backups",
+        ))
+    }
+
     /// Reads only those of the backup's pieces that are not as the last run left them, unless it is to check `everything`.
     pub(super) async fn copy_logs(
         &self,
@@ -29,7 +57,12 @@ impl BackupRun {
         let (copy, to, section) = (self.backup.archive(&self.cluster), &self.backup.name, &self.settings.log);
         // A damaged one is written again.
         let last = copy.recovery_point().await.ok().flatten().unwrap_or_default();
-        let mut sound_ends = Vec::new();
+        Box::pin(self.check_archive(&last)).await?;
+        // Before anything is written: the partitions that have not diverged would get this history's records.
+        if let Some(end) = last.first_divergence(&self.log).await.map_err(failed)? {
+            return Err(self.diverged(&format!("{}/{}", end.log, end.cell)));
+        }
+        let (mut sound_ends, mut changed) = (Vec::new(), false);
         for (name, cell) in partitions(&self.log) {
             let files = copy.files(name, cell).await.map_err(failed_at(to))?;
             let known = catalog.archived.get(&format!("{name}/{cell}")).filter(|_| !everything);
@@ -40,8 +73,13 @@ impl BackupRun {
                 );
                 continue;
             }
+            changed = true;
             let from = known.and_then(|it| Some(files.pieces.get(it.piece_count.checked_sub(1)?)?.0));
             Box::pin(repair(&self.log, (&copy, to), (name, cell), from.unwrap_or(Position(0)))).await?;
+        }
+        // A killed run of another history may have gone beyond the recovery point.
+        if changed && let Some(found) = differences(&self.log, &copy).await.map_err(failed)?.first() {
+            return Err(self.diverged(&format!("{}/{}", found.name, found.cell)));
         }
         let archiver = Archiver::new(self.log.clone(), copy.clone(), self.clock.clone(), section.kept());
         // Only a recovery begins another history.
@@ -49,8 +87,7 @@ impl BackupRun {
         let history_id = Some(last.history_id).filter(|it| recovery.is_empty() || it == recovery);
         archiver.resume(sound_ends, history_id.unwrap_or_default());
         if let Some(error) = archiver.sync().await.first() {
-            let advice = "if the cluster was recovered since, begin a backup in another place";
-            return Err(Failure::world(format!("the backup is incomplete: {error}; {advice}")));
+            return Err(Failure::world(format!("the backup is incomplete: {error}")));
         }
         let point = archiver
             .recovery_point()

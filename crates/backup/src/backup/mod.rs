@@ -12,7 +12,8 @@ use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::command::Failure;
 use trunkline_runtime::{rehearsal, table};
-use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::settings::LOG_DIR;
+use trunkline_runtime_log::{EmbeddedLog, SharedLog};
 use trunkline_runtime_places::{PARTIAL_AGE_MAX, PlaceError, says_full};
 use trunkline_runtime_stores::StoreKind;
 
@@ -37,7 +38,7 @@ pub struct BackupArgs {
     /// Give up the files that a store lacks now, so that this backup and later ones succeed without them; may be repeated.
     #[arg(long, value_name = "STORE")]
     accept_loss: Vec<StoreName>,
-    /// After a restore: state that the cluster which wrote this backup is gone for good, so that this one continues it.
+    /// After a restore: state that this cluster is the one that goes on, so that it continues the backup.
     #[arg(long)]
     take_over: bool,
     #[command(flatten)]
@@ -78,7 +79,7 @@ pub async fn run(
 async fn back_up(args: BackupArgs) -> Result<(), Failure> {
     let (settings, mut rest) = args.cluster.read()?;
     let backup = Backup::named(args.to.as_deref(), &settings.backup, &settings.log)?;
-    let log = settings.log.open_to_read(&args.cluster.data).await?;
+    let log = settings.log.open_to_read_ends(&args.cluster.data).await?;
     let cluster = settings.log.cluster_of_log(&args.cluster.data).await?;
     if rehearsal::original_of(&cluster).is_some() {
         return Err(Failure::usage("this cluster is a rehearsal, of which no backup is made"));
@@ -183,8 +184,15 @@ impl BackupRun {
     /// Fails unless this history may write the backup.
     async fn manifest(&self) -> Result<Option<Manifest>, Failure> {
         let manifest = self.backup.read::<Manifest>(MANIFEST).await?;
-        let check = |it| self.backup.check_branch(it, &self.identities.named, self.take_over);
-        manifest.as_ref().map_or(Ok(()), check).map(|()| manifest)
+        if let Some(manifest) = &manifest {
+            self.backup.check_branch(manifest, &self.identities.named, self.take_over)?;
+        }
+        if !self.take_over {
+            let runs = self.stores.data.as_ref().is_some_and(|it| EmbeddedLog::in_use(&it.join(LOG_DIR)));
+            Box::pin(self.backup.check_alive(&self.cluster, (&self.log, &self.identities.named), runs))
+                .await?;
+        }
+        Ok(manifest)
     }
 
     /// Nothing is deleted before the generation is written, so a run that fails or is killed only adds to the backup.

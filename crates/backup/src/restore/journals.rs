@@ -1,6 +1,7 @@
 //! The journals that a recovery reads, and the one that its history writes.
 
 use trunkline_model::vocabulary::Timestamp;
+use trunkline_runtime::clock::Clock;
 use trunkline_runtime::command::Failure;
 use trunkline_runtime::rehearsal;
 use trunkline_runtime_log::SharedLog;
@@ -21,6 +22,8 @@ pub(super) struct Journals {
     branch: String,
     /// The histories that were restored since the newest generation.
     later: Vec<String>,
+    /// Those that were restored earlier and never took the backup over.
+    closed: Vec<(String, Journal)>,
 }
 
 impl Journals {
@@ -30,9 +33,10 @@ impl Journals {
         whole: &SharedLog,
     ) -> Result<Self, Failure> {
         let cluster = rehearsal::original_of(target.cluster).unwrap_or(target.cluster);
-        let branch = Identities::read(whole, target.cluster).await?.named.branch().to_owned();
+        let named = Identities::read(whole, target.cluster).await?.named;
+        let branch = named.branch().to_owned();
         let all = target.settings.journals(cluster, &branch)?;
-        let mut found = Self { all, may_be_in_use: false, branch, later: Vec::new() };
+        let mut found = Self { all, may_be_in_use: false, branch, later: Vec::new(), closed: Vec::new() };
         let Some(backup) = backup else { return Ok(found) };
         let configured = Backup::configured(&target.settings.backup)?;
         if let Some(configured) = &configured {
@@ -43,9 +47,14 @@ impl Journals {
         }
         for place in [backup].into_iter().chain(configured.as_ref().filter(|it| it.name != backup.name)) {
             found.all.push(place.journal(cluster).await?);
-            for branch in place.later_branches(cluster).await? {
-                found.all.push(place.archive(cluster).journal_of(&branch));
-                found.later.push(branch);
+            for branch in place.branches(cluster).await? {
+                let journal = place.archive(cluster).journal_of(&branch.id);
+                if branch.is_open {
+                    found.all.push(journal);
+                    found.later.push(branch.id);
+                } else if !named.branches.contains(&branch.id) {
+                    found.closed.push((branch.id, journal));
+                }
             }
         }
         Ok(found)
@@ -55,9 +64,26 @@ impl Journals {
     pub async fn merge(
         &self,
         target: &RestoreTarget<'_>,
-        recovery: &Recovery,
+        recovery: &mut Recovery,
         until: Timestamp,
     ) -> Result<Vec<String>, Failure> {
+        let mut lines = Vec::new();
+        if let Some(place) = Backup::configured(&target.settings.backup)?.filter(|_| recovery.branched) {
+            let name = &place.name;
+            // A restore must not depend on room in its backup.
+            lines.push(match self.begin_branch(&place, target.cluster, &recovery.history_id).await {
+                Ok(()) => format!(
+                    "backups: {name} is still the former cluster's; once that is gone for good, run `trunkline backup --take-over`"
+                ),
+                Err(failure) => {
+                    recovery.branched = false;
+                    format!(
+                        "shared: this cluster uses the former one's journal and backup, so that one must never start again; {}",
+                        failure.message
+                    )
+                }
+            });
+        }
         let branch = if recovery.branched { &recovery.history_id } else { &self.branch };
         let Some(own) = target.settings.journals(target.cluster, branch)?.into_iter().next() else {
             let mut count = 0;
@@ -83,16 +109,29 @@ impl Journals {
             [] => String::new(),
             later => format!("; they include those of {}, restored since the last backup", later.join(", ")),
         };
-        let mut lines = vec![format!(
+        lines.push(format!(
             "journal: {erasure_count} erasures, and {opt_out_count} opt-outs, which the services apply when they start{later}"
-        )];
-        if let Some(place) = Backup::configured(&target.settings.backup)?.filter(|_| recovery.branched) {
-            place.note_branch(target.cluster, branch).await?;
-            lines.push(format!(
-                "backups: {} is still the former cluster's; once that is gone for good, run `trunkline backup --take-over`",
-                place.name
-            ));
+        ));
+        for (id, journal) in &self.closed {
+            let mut count = 0;
+            for kind in [JournalKind::Erasure, JournalKind::Suppression] {
+                let (theirs, ours) = (journal.names(kind).await, own.names(kind).await);
+                count += theirs.map_err(journal_failed)?.difference(&ours.map_err(journal_failed)?).count();
+            }
+            lines.extend((count > 0).then(|| {
+                format!(
+                    "not applied: {count} erasures and opt-outs of {id}, which was restored and never took the backup over; if it served \
+                     customers, repeat them"
+                )
+            }));
         }
         Ok(lines)
+    }
+
+    async fn begin_branch(&self, place: &Backup, cluster: &str, id: &str) -> Result<(), Failure> {
+        for journal in &self.all {
+            journal.copy_to(&place.archive(cluster).journal_of(id)).await.map_err(journal_failed)?;
+        }
+        place.note_branch(cluster, id, Clock::system().now()).await
     }
 }

@@ -409,7 +409,7 @@ async fn recover(
             target.cluster
         ));
     } else if recovery.records_lost {
-        let lines = Box::pin(journals.merge(target, &recovery, until)).await?;
+        let lines = Box::pin(journals.merge(target, &mut recovery, until)).await?;
         recovery.report.extend(lines);
         recovery.report.push(paused_line(&whole).await?);
     }

@@ -99,6 +99,7 @@ impl Site {
         std::fs::remove_file(self.path(&format!("{folder}/{}", contact(hour_count, nth).1))).unwrap();
     }
 
+    /// Leaves the file in its store, as while the media nodes are down.
     async fn erase(&self, hour_count: i64, nth: u64) {
         let (contact_id, at_ms) = (contact(hour_count, nth).0, self.clock.0.now().0);
         let contacts =
@@ -110,7 +111,6 @@ impl Site {
             .write(JournalKind::Erasure, &erasure.erasure_id, &erasure)
             .await
             .unwrap();
-        self.lose(STORE, hour_count, nth);
     }
 }
 
@@ -210,6 +210,7 @@ async fn whatever_happens_to_the_catalog_a_good_run_leaves_exactly_the_files_tha
                 0 if !live.is_empty() => {
                     let erased = *live.iter().nth(pick % live.len()).unwrap();
                     site.erase(erased.0, erased.1).await;
+                    site.lose(STORE, erased.0, erased.1);
                     live.remove(&erased);
                 }
                 1 if !shards.is_empty() => {

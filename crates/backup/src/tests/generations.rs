@@ -38,6 +38,7 @@ async fn a_jump_of_the_clock_expires_nothing_and_a_weekly_schedule_does() {
     for (days, generation_counts) in [
         ([60, 0, 0, 0], [2, 3, 4, 5]),
         ([60, -60, 0, 0], [2, 3, 4, 5]),
+        ([20, 40, 0, 0], [2, 3, 4, 5]),
         ([-60, 60, 0, 0], [2, 3, 4, 5]),
         // Time counts again after the clock was set back.
         ([60, -60, 1, 2], [2, 3, 4, 2]),

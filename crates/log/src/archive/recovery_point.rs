@@ -78,6 +78,22 @@ pub async fn record_at(
 }
 
 impl RecoveryPoint {
+    /// The first end that `log` lacks, or at which it has another record.
+    pub async fn first_divergence(&self, log: &SharedLog) -> Result<Option<&PartitionEnd>, LogError> {
+        for end in &self.ends {
+            let (Some(name), cell) = (LogName::parse(&end.log), Cell(end.cell)) else { continue };
+            if cell.0 >= log.cell_count()
+                || record_count(log, name, cell).await? <= end.position
+                || record_at(log, name, cell, Position(end.position))
+                    .await?
+                    .is_some_and(|it| digest(&it) != end.digest)
+            {
+                return Ok(Some(end));
+            }
+        }
+        Ok(None)
+    }
+
     /// Why `log`, read without its archive, does not continue this point, as one sentence with the remedy; `None` when it does.
     /// A partition that cannot be read is skipped: its readers report that.
     pub async fn mismatch(&self, log: &SharedLog) -> Option<String> {

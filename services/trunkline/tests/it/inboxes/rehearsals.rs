@@ -1,15 +1,21 @@
-//! A backup that is restored elsewhere while its cluster goes on.
+//! A backup that is checked, or restored elsewhere while its cluster goes on.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::net::{TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use trunkline_model::samples::{self, FactRecorder};
+use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch};
+use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime_log::settings::{LOG_DIR, LogSettings};
+use trunkline_runtime_log::{EmbeddedLog, OpenLog, SharedLog};
 
 use crate::support::cluster::{Cluster, list, text, told, trunkline};
-use crate::support::{hold, until};
+use crate::support::{hold, now, until};
 
 /// The machines of one test, which share `backup.place`.
 struct Machines {
@@ -112,8 +118,20 @@ fn a_restored_copy_erases_only_in_itself_and_backs_up_once_it_takes_the_backup_o
 
     // So far the spare may be the real cluster.
     assert!(restore("third").contains("journal: 1 erasures") && !machines.has_key_of_ann("third"));
+    assert!(machines.run("real", &["backup"], 1).contains("has done nothing since"));
+    let real = machines.start("real", &[]);
     assert!(machines.run("real", &["backup"], 0).contains("deleted 0"));
-    assert!(restore("fourth").contains("journal: 0 erasures") && machines.has_key_of_ann("fourth"));
+    real.stop();
+    let before = files(&machines.dir.path().join("backup"));
+    assert!(machines.run("spare", &["backup", "--take-over"], 1).contains("has made a backup since"));
+    let mut after = files(&machines.dir.path().join("backup"));
+    after.retain(|path, content| {
+        before.get(path) != Some(content) && !path.parent().unwrap().ends_with("locks")
+    });
+    assert_eq!(Vec::from_iter(after.keys()), Vec::<&PathBuf>::new());
+    let report = restore("fourth");
+    assert!(report.contains("journal: 0 erasures") && report.contains("not applied: 1 erasures"), "{report}");
+    assert!(machines.has_key_of_ann("fourth"));
 
     machines.run("fourth", &["backup", "--take-over"], 0);
     machines.run("fourth", &["backup"], 0);
@@ -164,4 +182,56 @@ fn a_rehearsal_reaches_no_trunk_mailbox_backup_or_store_of_the_real_cluster() {
         "{untouched:?}"
     );
     assert!(files(&backup) == before && machines.has_key_of_ann("real") && !machines.has_key_of_ann("spare"));
+}
+
+#[test]
+fn the_timer_of_a_machine_whose_cluster_was_recovered_with_its_archive_writes_nothing() {
+    let machines = Machines::backed_up("", "");
+    std::fs::create_dir(machines.dir.path().join("archive")).unwrap();
+    let archive = format!("log.archive=file://{}", machines.dir.path().join("archive").display());
+    let real = machines.start("real", &[&archive]);
+    until("a recovery point", || {
+        let mut clusters = std::fs::read_dir(machines.dir.path().join("archive")).unwrap();
+        hold(clusters.any(|it| it.unwrap().path().join("recent/point.json").exists()), "none")
+    });
+    real.kill();
+    assert!(!machines.run("new", &["recover", "--set", &archive], 0).contains("--take-over"));
+    assert!(machines.run("real", &["backup", "--set", &archive], 1).contains("recovered elsewhere"));
+    machines.run("new", &["backup", "--set", &archive], 0);
+    machines.run("real", &["backup", "--set", &archive], 1);
+}
+
+#[test]
+fn an_acknowledged_violation_fails_neither_check_and_a_later_one_fails_both() {
+    let machines = Machines::backed_up("", "");
+    let data = machines.dir.path().join("real");
+    std::fs::write(
+        data.join("trunkline.toml"),
+        format!("[backup]\nplace = 'file://{}/backup'\n", machines.dir.path().display()),
+    )
+    .unwrap();
+    let end_unknown_contact = |name: &str| {
+        now(async || {
+            let cluster = EmbeddedLog::cluster_of(&data.join(LOG_DIR)).unwrap().unwrap();
+            let log = Arc::new(EmbeddedLog::open(LogSettings::default().embedded(&data, cluster)).unwrap().0);
+            let shared: SharedLog = log.clone();
+            let (mut writer, _) = FactWriter::open(&shared, Cell(0), name, Epoch(1)).await.unwrap();
+            let ended = samples::call(name).ended(ContactEndCause::Completed);
+            writer.append(&FactRecorder::default().outcome(1, [ended])).unwrap().await.unwrap();
+            OpenLog::Embedded(log).close().await;
+        });
+    };
+    let verify = || told(&trunkline(&["verify", "--data", &data.display().to_string()])).0;
+    end_unknown_contact("first");
+    machines.run("real", &["backup"], 0);
+    assert!(machines.run("real", &["backup", "verify"], 1).contains("ContactEnded before ContactArrived"));
+    assert_eq!(verify(), Some(1));
+    machines.run("real", &["backup", "verify", "--acknowledge"], 0);
+    assert!(machines.run("real", &["backup", "verify"], 0).contains("acknowledged: 1 violation"));
+    assert_eq!(verify(), Some(0));
+
+    end_unknown_contact("second");
+    machines.run("real", &["backup"], 0);
+    assert!(!machines.run("real", &["backup", "verify"], 1).contains("first"));
+    assert_eq!(verify(), Some(1));
 }
