@@ -242,11 +242,15 @@ impl KeyStore {
                     it.after(index.by_id.values().rev(), Clock::system().now())
                         .filter(|_| index.by_id.len() == seen.len())
                 });
-                // The store's health says why a write fails.
-                if let Some((mark, next)) = mark.as_ref().zip(next)
-                    && Box::pin(mark.write(&next)).await.is_ok()
-                {
-                    marked = Some(next);
+                if let Some(((mark, finished), next)) = mark.as_ref().zip(marked.as_mut()).zip(next) {
+                    if finished.count > 0 && Box::pin(mark.is_deleted()).await {
+                        (finished.count, seen) = (0, BTreeSet::new());
+                        continue;
+                    }
+                    // The store's health says why a write fails.
+                    if Box::pin(mark.write(&next)).await.is_ok() {
+                        *finished = next;
+                    }
                 }
                 tokio::time::sleep(POLL_INTERVAL).await;
                 if Instant::now() >= retry_at {

@@ -86,6 +86,11 @@ impl FinishedMark {
         }
     }
 
+    /// Whether a restore or an operator has deleted the store's mark, to have every erasure repeated.
+    pub(super) async fn is_deleted(&self) -> bool {
+        self.store.get(&self.name).await == Err(PlaceError::Missing)
+    }
+
     pub(super) async fn write(&self, finished: &Finished) -> Result<(), PlaceError> {
         for place in self.own.iter().chain([&self.store]) {
             place.replace(&self.name, finished.to_bytes()).await?;

@@ -179,3 +179,28 @@ async fn a_start_reads_the_pack_instead_of_its_records_and_only_those_that_are_t
     std::fs::write(path(crate::PACK), "{").unwrap();
     assert_eq!(started().await.erasures().len(), 78);
 }
+
+#[tokio::test]
+async fn a_deleted_mark_is_not_written_again_before_every_erasure_is_repeated() {
+    let dir = tempfile::tempdir().unwrap();
+    let (keys, mark) = (KeyStore::local(dir.path()).unwrap(), dir.path().join("erasures-finished.test"));
+    let ids = std::cell::RefCell::new(Vec::new());
+    let followed =
+        keys.follow_erasures("test", Some(FinishedMark::in_folder(dir.path(), "test")), |erasure| {
+            ids.borrow_mut().push(erasure.erasure_id.clone());
+            std::future::ready(Ok::<_, String>(()))
+        });
+    let checked = async {
+        for name in ["ers_1", "ers_2"] {
+            keys.apply(&Erasure { erasure_id: name.to_owned(), erased_at_ms: 1, ..of_anna() }).await.unwrap();
+            while std::fs::remove_file(&mark).is_err() {
+                tokio::task::yield_now().await;
+            }
+        }
+    };
+    tokio::select! {
+        () = Box::pin(followed) => panic!("it never returns"),
+        () = Box::pin(checked) => {}
+    }
+    assert_eq!(ids.take(), ["ers_1", "ers_2", "ers_2", "ers_1"]);
+}
