@@ -81,10 +81,7 @@ impl LogNotes {
         self.read_log(log, Self::fold_thread).await?;
         if !self.without_recordings {
             self.read_log(log, Self::fold_contact).await?;
-            self.read_log(log, |notes, it: Recorded<QualityFact>| {
-                notes.fold_quality(it.fact, it.meta.occurred_at)
-            })
-            .await?;
+            self.read_log(log, Self::fold_quality).await?;
         }
         Ok(())
     }
@@ -167,14 +164,20 @@ impl LogNotes {
         self.note(StoreName::Recordings, contact_id.as_str(), note, recorded.meta.occurred_at)
     }
 
-    pub fn fold_quality(&mut self, fact: QualityFact, at: Timestamp) -> io::Result<()> {
-        let QualityFact::TranscriptStored { company_id, contact_id, recording, masked_count, .. } = fact
-        else {
-            return Ok(());
+    fn fold_quality(&mut self, recorded: Recorded<QualityFact>) -> io::Result<()> {
+        let (contact_id, masked) = match recorded.fact {
+            QualityFact::TranscriptStored {
+                company_id, contact_id, recording, masked_count: 1.., ..
+            } => {
+                let name = recording_pattern(company_id.as_str(), &contact_id, &recording.to_string());
+                (contact_id, Some(name))
+            }
+            QualityFact::TranscriptStored { contact_id, .. }
+            | QualityFact::RecordingAnalysed { contact_id, .. } => (contact_id, None),
+            _ => return Ok(()),
         };
-        let name = recording_pattern(company_id.as_str(), &contact_id, &recording.to_string());
-        let note = if masked_count > 0 { (MASKED, name.as_str()) } else { (TOUCHED, "") };
-        self.note(StoreName::Recordings, contact_id.as_str(), note, at)
+        let note = masked.as_deref().map_or((TOUCHED, ""), |it| (MASKED, it));
+        self.note(StoreName::Recordings, contact_id.as_str(), note, recorded.meta.occurred_at)
     }
 
     fn fold_thread(&mut self, recorded: Recorded<ThreadFact>) -> io::Result<()> {

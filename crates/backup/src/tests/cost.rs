@@ -142,9 +142,21 @@ async fn the_next_run_follows_a_fact_or_an_erasure_into_an_old_hour() {
     let site = Site::aged().await;
     site.leave_voicemail(101, 1).await;
     site.leave_voicemail(50, 1).await;
+    let (analysed, path) = contact(103, 0);
+    site.write(&format!("{STORE}/{path}.analysis"), "analysis");
+    let (company_id, contact_id, parts) = (company(), id(&analysed), Vec::new());
+    site.append([QualityFact::RecordingAnalysed {
+        company_id,
+        contact_id,
+        recording: 1,
+        parts,
+        transcript_requested: false,
+    }])
+    .await;
     site.erase(100, 0).await;
     site.back_up(30, &[]).await.unwrap();
     let copies = site.recordings().await;
+    assert_eq!(copies[0], "analysis");
     assert_eq!(
         [(101, 1), (50, 1), (100, 0)].map(|it| copies.contains(&contact(it.0, it.1).0)),
         [true, true, false]
