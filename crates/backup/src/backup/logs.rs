@@ -21,14 +21,6 @@ fn summary(files: &PartitionFiles, piece_count: usize) -> ArchivedFiles {
 }
 
 impl BackupRun {
-    fn diverged(&self, partition: &str) -> Failure {
-        Failure::world(format!(
-            "{} has records of {partition} that this cluster lacks, as after a recovery, or because the cluster that it was restored from \
-             has made a backup since; if this cluster is to go on, run `trunkline backup --to NEW`, and move backup.place there",
-            self.backup.name
-        ))
-    }
-
     /// Refuses the log of a machine whose cluster was recovered elsewhere, as its processes do. `last` is the backup's recovery point.
     async fn check_archive(&self, last: &RecoveryPoint) -> Result<(), Failure> {
         let Some(archive) = self.settings.log.archive(&self.cluster) else { return Ok(()) };
@@ -58,11 +50,9 @@ impl BackupRun {
         // A damaged one is written again.
         let last = copy.recovery_point().await.ok().flatten().unwrap_or_default();
         Box::pin(self.check_archive(&last)).await?;
-        // Before anything is written: the partitions that have not diverged would get this history's records.
-        if let Some(end) = last.first_divergence(&self.log).await.map_err(failed)? {
-            return Err(self.diverged(&format!("{}/{}", end.log, end.cell)));
-        }
-        let (mut sound_ends, mut changed) = (Vec::new(), false);
+        // Only a hint, because the point has no checksum.
+        let mut doubtful = last.first_divergence(&self.log).await.map_err(failed)?.is_some();
+        let mut sound_ends = Vec::new();
         for (name, cell) in partitions(&self.log) {
             let files = copy.files(name, cell).await.map_err(failed_at(to))?;
             let known = catalog.archived.get(&format!("{name}/{cell}")).filter(|_| !everything);
@@ -73,13 +63,18 @@ impl BackupRun {
                 );
                 continue;
             }
-            changed = true;
+            // A killed run of another history may have gone beyond the recovery point.
+            doubtful = true;
             let from = known.and_then(|it| Some(files.pieces.get(it.piece_count.checked_sub(1)?)?.0));
             Box::pin(repair(&self.log, (&copy, to), (name, cell), from.unwrap_or(Position(0)))).await?;
         }
-        // A killed run of another history may have gone beyond the recovery point.
-        if changed && let Some(found) = differences(&self.log, &copy).await.map_err(failed)?.first() {
-            return Err(self.diverged(&format!("{}/{}", found.name, found.cell)));
+        // Before the archiver writes: the partitions that have not diverged would get this history's records.
+        if doubtful && let Some(found) = differences(&self.log, &copy).await.map_err(failed)?.first() {
+            return Err(Failure::world(format!(
+                "{to} has records of {}/{} that this cluster lacks, as after a recovery, or because the cluster that it was restored from \
+                 has made a backup since; if this cluster is to go on, run `trunkline backup --to NEW`, and move backup.place there",
+                found.name, found.cell
+            )));
         }
         let archiver = Archiver::new(self.log.clone(), copy.clone(), self.clock.clone(), section.kept());
         // Only a recovery begins another history.

@@ -138,6 +138,16 @@ async fn a_run_with_nothing_new_reads_no_shard_piece_or_copy_and_lists_one_stret
 }
 
 #[tokio::test]
+async fn a_recovery_point_with_a_changed_digest_is_written_again() {
+    let (site, path) = (Site::aged().await, "backup/test/recent/point.json");
+    let read = || std::fs::read_to_string(site.path(path)).unwrap();
+    site.write(path, &read().replace(r#""digest": ""#, r#""digest": "rotten"#));
+    assert!(read().contains("rotten"));
+    site.back_up(30, &[]).await.unwrap();
+    assert!(!read().contains("rotten"));
+}
+
+#[tokio::test]
 async fn the_next_run_follows_a_fact_or_an_erasure_into_an_old_hour() {
     let site = Site::aged().await;
     site.leave_voicemail(101, 1).await;
