@@ -18,6 +18,8 @@ pub(super) struct Journals {
     pub all: Vec<Journal>,
     /// Whether the cluster that writes to `backup.place` may be another installation than this one.
     pub may_be_in_use: bool,
+    /// The branch that writes to `backup.place`; `None` while that has no backup of the cluster.
+    writer: Option<String>,
     /// That of the restored log.
     branch: String,
     /// The histories that were restored since the newest generation.
@@ -36,14 +38,17 @@ impl Journals {
         let named = Identities::read(whole, target.cluster).await?.named;
         let branch = named.branch().to_owned();
         let all = target.settings.journals(cluster, &branch)?;
-        let mut found = Self { all, may_be_in_use: false, branch, later: Vec::new(), closed: Vec::new() };
+        let mut found =
+            Self { all, may_be_in_use: false, writer: None, branch, later: Vec::new(), closed: Vec::new() };
         let Some(backup) = backup else { return Ok(found) };
         let configured = Backup::configured(&target.settings.backup)?;
         if let Some(configured) = &configured {
             let (manifest, own) =
                 (configured.read::<Manifest>(MANIFEST).await?, installation(target.stores.data.as_deref()));
-            found.may_be_in_use = manifest
-                .is_some_and(|it| it.cluster == cluster && (own.is_empty() || it.installation != own));
+            let manifest = manifest.filter(|it| it.cluster == cluster);
+            found.may_be_in_use =
+                manifest.as_ref().is_some_and(|it| own.is_empty() || it.installation != own);
+            found.writer = manifest.map(|it| it.branch);
         }
         for place in [backup].into_iter().chain(configured.as_ref().filter(|it| it.name != backup.name)) {
             found.all.push(place.journal(cluster).await?);
@@ -68,23 +73,24 @@ impl Journals {
         until: Timestamp,
     ) -> Result<Vec<String>, Failure> {
         let mut lines = Vec::new();
-        if let Some(place) = Backup::configured(&target.settings.backup)?.filter(|_| recovery.branched) {
-            let name = &place.name;
-            // A restore must not depend on room in its backup.
-            lines.push(match self.begin_branch(&place, target.cluster, &recovery.history_id).await {
-                Ok(()) => format!(
-                    "backups: {name} is still the former cluster's; once that is gone for good, run `trunkline backup --take-over`"
-                ),
-                Err(failure) => {
-                    recovery.branched = false;
-                    format!(
-                        "shared: this cluster uses the former one's journal and backup, so that one must never start again; {}",
-                        failure.message
-                    )
-                }
-            });
+        // A restore must not depend on room in its backup.
+        if let Some(place) = Backup::configured(&target.settings.backup)?.filter(|_| recovery.branched)
+            && let Err(failure) = self.begin_branch(&place, target.cluster, &recovery.history_id).await
+        {
+            recovery.branched = false;
+            lines.push(format!(
+                "shared: this cluster uses the former one's journal and backup, so that one must never start again; {}",
+                failure.message
+            ));
         }
         let branch = if recovery.branched { &recovery.history_id } else { &self.branch };
+        // Also when the log is that of an earlier branch, which the archive has brought back.
+        if self.writer.as_ref().is_some_and(|it| it != branch) {
+            lines.push(format!(
+                "backups: {} is still the former cluster's; once that is gone for good, run `trunkline backup --take-over`",
+                target.settings.backup.place
+            ));
+        }
         let Some(own) = target.settings.journals(target.cluster, branch)?.into_iter().next() else {
             let mut count = 0;
             for journal in &self.all {
