@@ -175,12 +175,13 @@ fn a_rehearsal_reaches_no_trunk_mailbox_backup_or_store_of_the_real_cluster() {
     });
     machines.erase_ann(&spare);
     assert!(machines.run("spare", &["backup"], 64).contains("is a rehearsal"));
+    assert!(machines.run("spare", &["accept-loss", "archive", "--yes"], 64).contains("is a rehearsal"));
+    let own = spare.sip();
     spare.stop();
-    let untouched = [carrier.recv(&mut [0; 1]).map(drop), mail.accept().map(drop)];
-    assert!(
-        untouched.iter().all(|it| it.as_ref().is_err_and(|it| it.kind() == ErrorKind::WouldBlock)),
-        "{untouched:?}"
-    );
+    // Another test may still send to a port that it had before.
+    let mut senders = std::iter::from_fn(|| carrier.recv_from(&mut [0; 1]).ok());
+    assert!(senders.all(|(_, sender)| sender != own));
+    assert_eq!(mail.accept().unwrap_err().kind(), ErrorKind::WouldBlock);
     assert!(files(&backup) == before && machines.has_key_of_ann("real") && !machines.has_key_of_ann("spare"));
 }
 
