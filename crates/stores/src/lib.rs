@@ -14,7 +14,7 @@
 //! A command reads [`NamedStores::read`] and calls [`check`]. Whatever fills a store writes the marker **last**, because processes
 //! use the store from then on. A backup of an earlier release has no marker: write that of [`NamedStore::marker`].
 //!
-//! In the key store only `store.json`, `changed` and the objects in `companies/` change under their names. A rotation encrypts the
+//! In the key store only the files at its root and the objects in `companies/` change under their names. A rotation encrypts the
 //! latter with another master key, and adds `companies/<company>.<version>`.
 
 mod checked;

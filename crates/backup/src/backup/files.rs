@@ -30,10 +30,10 @@ const RECENT: Millis = Millis::from_secs(6 * 3_600);
 const ERASURE_TIME_MAX: Millis = Millis::DAY;
 /// A sweep takes at most this long, and covers at least so many files of a store in each run.
 const SWEEP_TIME_MAX: Millis = Millis(6 * Millis::DAY.0);
-const SWEPT_COUNT_MIN: u64 = 50_000;
+pub(super) const SWEPT_COUNT_MIN: u64 = 50_000;
 
 /// What has happened since the last good run.
-pub(super) struct News {
+pub(super) struct Changes {
     pub inventory: Inventory,
     pub notes: LogNotes,
     /// Whether the notes begin with the first record, and so replace what the shards have.
@@ -84,12 +84,12 @@ impl BackupRun {
     }
 
     /// Call it before the stores are listed, so that each file that it names was written by then.
-    pub(super) async fn news(
+    pub(super) async fn changes(
         &self,
         catalog: &mut Catalog,
         last_good: Generation,
         everything: bool,
-    ) -> Result<News, Failure> {
+    ) -> Result<Changes, Failure> {
         let (last_recovery, with_recordings) =
             (self.identities.named.last_recovery.clone(), self.stores.get(StoreName::Recordings).is_some());
         catalog
@@ -118,7 +118,7 @@ impl BackupRun {
         let has_new_erasures = !named
             || recent.iter().any(|it| Timestamp(it.erased_at_ms) + CLOCK_SKEW_MAX > last_good.began_at());
         let everything = everything || whole || erased.is_none();
-        Ok(News {
+        Ok(Changes {
             inventory,
             notes,
             whole,
@@ -136,7 +136,7 @@ impl BackupRun {
         &self,
         name: StoreName,
         catalog: &mut Catalog,
-        news: &mut News,
+        changes: &mut Changes,
     ) -> Result<(), Failure> {
         let store = self.stores.get(name);
         if let Some(store) = store {
@@ -155,19 +155,19 @@ impl BackupRun {
 
         // Before and after: a rotation may replace the master key meanwhile.
         self.copy_own_files(&run, catalog).await?;
-        let (mut selection, sweep_from) = self.select(name, catalog, news);
+        let (mut selection, sweep_from) = self.select(name, catalog, changes);
         let (mut failed_count, mut revised_count) = (0, 0);
         let mut found = loop {
             // What the last pass still misses was neither erased nor revised meanwhile. It lists everything, to count all of it.
             let last = failed_count + 1 == PASS_COUNT_MAX;
-            news.notes.shards(name).for_each(|it| selection.add(it));
+            changes.notes.shards(name).for_each(|it| selection.add(it));
             let selection = if last { &Selection::default() } else { &selection };
             let giving_up = last && self.given_up.contains(&name);
-            let found = Box::pin(self.compare(&mut run, catalog, news, (selection, giving_up))).await?;
+            let found = Box::pin(self.compare(&mut run, catalog, changes, (selection, giving_up))).await?;
             if found.missing.count + found.damaged.count > 0 && !last {
                 failed_count += 1;
-                Box::pin(news.notes.read_on(&self.log)).await?;
-                news.inventory = self.inventory().await?;
+                Box::pin(changes.notes.read_on(&self.log)).await?;
+                changes.inventory = self.inventory().await?;
             } else if found.trees_changed && !last && revised_count < PASS_COUNT_MAX {
                 // A key tree changes its name with each revision, so one listing may have neither name.
                 revised_count += 1;
@@ -179,16 +179,16 @@ impl BackupRun {
         let summary = catalog.stores.entry(name).or_default();
         summary.sweep_from = sweep_from;
         for (shard, it) in
-            summary.shards.iter_mut().filter(|it| news.has_erasures && it.1.gone_after.is_some())
+            summary.shards.iter_mut().filter(|it| changes.has_erasures && it.1.gone_after.is_some())
         {
-            it.unpruned |=
-                !matches!(shard, Shard::Hour(_)) || news.erased.as_ref().is_none_or(|it| it.contains(shard));
+            it.unpruned |= !matches!(shard, Shard::Hour(_))
+                || changes.erased.as_ref().is_none_or(|it| it.contains(shard));
         }
 
         let own = &mut catalog.own_files;
         let key_file = name.key_file().filter(|file| {
             store.is_some_and(Store::is_local)
-                && own.copies.select(news.last_good.run).contains_key(file)
+                && own.copies.select(changes.last_good.run).contains_key(file)
                 && !own.copies.select(catalog.run).contains_key(file)
                 && !own.is_given_up(file)
         });
@@ -220,16 +220,15 @@ impl BackupRun {
     }
 
     /// Also returns where the next run's sweep begins.
-    fn select(&self, name: StoreName, catalog: &Catalog, news: &News) -> (Selection, u32) {
-        let (last_at, summary) = (news.last_good.began_at(), catalog.stores.get(&name));
+    fn select(&self, name: StoreName, catalog: &Catalog, changes: &Changes) -> (Selection, u32) {
+        let (last_at, summary) = (changes.last_good.began_at(), catalog.stores.get(&name));
         let from = hour_of(last_at.min(self.began_at) - RECENT);
         let old = summary.into_iter().flat_map(|it| it.shards.range(Shard::Hour(0)..Shard::Hour(from)));
         let total: u64 = old.clone().map(|(_, it)| it.file_count).sum();
         let share =
             self.began_at.since(last_at).0.clamp(0, SWEEP_TIME_MAX.0) as f64 / SWEEP_TIME_MAX.0 as f64;
-        let mut left =
-            self.swept_count_min.unwrap_or(SWEPT_COUNT_MIN).max((total as f64 * share).ceil() as u64);
-        if news.everything || self.given_up.contains(&name) || total <= left {
+        let mut left = self.swept_count_min.max((total as f64 * share).ceil() as u64);
+        if changes.everything || self.given_up.contains(&name) || total <= left {
             return (Selection::default(), 0);
         }
         let start = summary.map_or(0, |it| it.sweep_from);
@@ -247,7 +246,7 @@ impl BackupRun {
             .shards(name)
             .into_iter()
             .filter(|it| catalog.summary(name, *it).is_none_or(|it| it.pending));
-        unsettled.chain(news.erased.iter().flatten().copied()).for_each(|it| selection.add(it));
+        unsettled.chain(changes.erased.iter().flatten().copied()).for_each(|it| selection.add(it));
         (selection, end.unwrap_or(0))
     }
 
@@ -256,10 +255,10 @@ impl BackupRun {
         &self,
         run: &mut StoreRun<'_>,
         catalog: &mut Catalog,
-        news: &News,
+        changes: &Changes,
         (selection, giving_up): (&Selection, bool),
     ) -> Result<Findings, Failure> {
-        let (name, backup, inventory) = (run.name, &self.backup, &news.inventory);
+        let (name, backup, inventory) = (run.name, &self.backup, &changes.inventory);
         let files = match run.store {
             Some(store) => Listing::of_store(store, selection).await?,
             None => Listing::default(),
@@ -275,16 +274,17 @@ impl BackupRun {
             backup.remove(partial).await?;
         }
         let mut shards = catalog.shards(name);
-        shards.extend(files.shards().chain(stored.shards()).chain(news.notes.shards(name)));
+        shards.extend(files.shards().chain(stored.shards()).chain(changes.notes.shards(name)));
         shards.retain(|shard| {
             let (applied_count, fingerprints) =
                 (run.applied_counts.get(shard), (files.fingerprint(*shard), stored.fingerprint(*shard)));
             let summarised = catalog
                 .summary(name, *shard)
                 .is_some_and(|it| !it.pending && it.fingerprints == fingerprints);
-            let noted =
-                applied_count.or(Some(&0).filter(|_| !news.whole)) == Some(&news.notes.count(name, *shard));
-            let erased = news.has_new_erasures && news.erased.as_ref().is_none_or(|it| it.contains(shard));
+            let noted = applied_count.or(Some(&0).filter(|_| !changes.whole))
+                == Some(&changes.notes.count(name, *shard));
+            let erased =
+                changes.has_new_erasures && changes.erased.as_ref().is_none_or(|it| it.contains(shard));
             selection.has(*shard) && (!summarised || !noted || (erased && applied_count.is_none()))
         });
 
@@ -296,11 +296,11 @@ impl BackupRun {
             });
             let mut file = catalog.read_shard(backup, name, shard).await?;
             file.copies.compare_with_backup(stored.files(shard)?, catalog.run - 1);
-            if news.whole {
+            if changes.whole {
                 file.named = NamedFiles::default();
             }
-            news.notes.apply(name, shard, &mut file.named)?;
-            let earlier = file.copies.select(news.last_good.run).into_keys().map(str::to_owned).collect();
+            changes.notes.apply(name, shard, &mut file.named)?;
+            let earlier = file.copies.select(changes.last_good.run).into_keys().map(str::to_owned).collect();
             let mut present = files.files(shard)?;
             present.retain(|(path, _)| !inventory.is_erased(name, &file.named, path));
             let copier = Copier {
@@ -323,7 +323,7 @@ impl BackupRun {
             let summary = catalog.write_shard(backup, (name, shard), &file).await?;
             summary.pending = lacks || unmasked || (awaits && run.store.is_some());
             summary.unpruned = summary.gone_after.is_some();
-            run.applied_counts.insert(shard, news.notes.count(name, shard));
+            run.applied_counts.insert(shard, changes.notes.count(name, shard));
             found.trees_changed |=
                 copied.changed && name == StoreName::Keys && matches!(shard, Shard::Day(_));
             found.missing.extend(missing);

@@ -109,7 +109,7 @@ async fn back_up(args: BackupArgs) -> Result<(), Failure> {
         take_over: args.take_over,
         began_at: clock.now(),
         clock,
-        swept_count_min: None,
+        swept_count_min: files::SWEPT_COUNT_MIN,
     };
     if let Err(failure) = Box::pin(run.make()).await {
         if !says_full(&failure.message) {
@@ -165,8 +165,7 @@ pub(super) struct BackupRun {
     pub take_over: bool,
     pub clock: Clock,
     pub began_at: Timestamp,
-    /// Tests sweep fewer files than the default.
-    pub swept_count_min: Option<u64>,
+    pub swept_count_min: u64,
 }
 
 impl BackupRun {
@@ -218,11 +217,11 @@ impl BackupRun {
             backup.write(MANIFEST, &Manifest { branch: branch.clone(), ..manifest }).await?;
             println!("this cluster has taken {} over", backup.name);
         }
-        let mut news = Box::pin(self.news(&mut catalog, last_good, everything)).await?;
-        news.inventory.erasures.damage().for_each(|sentence| eprintln!("trunkline: {sentence}"));
+        let mut changes = Box::pin(self.changes(&mut catalog, last_good, everything)).await?;
+        changes.inventory.erasures.damage().for_each(|sentence| eprintln!("trunkline: {sentence}"));
         let mut failures = Vec::new();
         for name in StoreName::ALL {
-            if let Err(failure) = Box::pin(self.copy_store(name, &mut catalog, &mut news)).await {
+            if let Err(failure) = Box::pin(self.copy_store(name, &mut catalog, &mut changes)).await {
                 // If the backup's own place has fallen silent or is full, the other stores need not be waited for.
                 lock.check().await.inspect_err(|_| eprintln!("trunkline: {}", failure.message))?;
                 if says_full(&failure.message) {
@@ -239,7 +238,7 @@ impl BackupRun {
                 "no generation was made, and the earlier ones are kept: {last}"
             )));
         }
-        catalog.resumed = Some(news.resumption);
+        catalog.resumed = Some(changes.resumption);
         catalog.save(backup).await?;
 
         let (mut generation, jump) = Generation::after(generations.last(), catalog.run, self.began_at);
@@ -258,7 +257,7 @@ impl BackupRun {
             .write(MANIFEST, &Manifest { cluster: cluster.clone(), backed_up_at_ms, branch, installation })
             .await?;
         let deleted_count =
-            Box::pin(self.prune(&mut catalog, (&generations, &generation), &news.inventory)).await?;
+            Box::pin(self.prune(&mut catalog, (&generations, &generation), &changes.inventory)).await?;
         lock.check().await?;
         catalog.save(backup).await?;
         if everything {

@@ -262,7 +262,7 @@ impl RestoreTarget<'_> {
     }
 }
 
-/// Has the next start repeat every erasure in a store: a restored message may name a person who was erased from it since.
+/// Makes the services repeat every erasure in a store, because a restored message may be from before its redaction.
 async fn forget_finished(store: &Store) -> Result<(), Failure> {
     // `/` is the character after `.`.
     let marks = FinishedMark::PREFIX.to_owned()..FinishedMark::PREFIX.replace('.', "/");

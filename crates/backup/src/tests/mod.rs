@@ -101,7 +101,7 @@ impl Site {
             take_over: false,
             clock: self.clock.0.clone(),
             began_at: self.clock.0.now(),
-            swept_count_min: Some(1),
+            swept_count_min: 1,
         }
     }
 
