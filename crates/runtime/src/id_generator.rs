@@ -12,6 +12,15 @@ use crate::clock::Clock;
 
 /// Crockford's base 32 in lower case: no i, l, o, u.
 const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
+/// The value of each byte of [`ALPHABET`]. A backup reads the time of millions of names.
+const DIGITS: [Option<u8>; 256] = {
+    let (mut digits, mut value) = ([None; 256], 0);
+    while value < 32 {
+        digits[ALPHABET[value as usize] as usize] = Some(value);
+        value += 1;
+    }
+    digits
+};
 /// The random bits after the 48 bits of milliseconds.
 const RANDOM_MASK: u128 = (1 << 80) - 1;
 
@@ -146,13 +155,12 @@ pub fn time_of(name: &str) -> Option<Timestamp> {
             .ok()
             .map(Timestamp);
     }
-    let digit = |character: u8| ALPHABET.iter().position(|it| *it == character);
+    let digit = |character: u8| DIGITS[usize::from(character)];
     let name = name.rsplit('_').next()?;
     if name.len() != 26 || !name.bytes().all(|it| digit(it).is_some()) {
         return None;
     }
-    let ms =
-        name.bytes().take(10).try_fold(0_i64, |ms, it| Some(ms << 5 | i64::try_from(digit(it)?).ok()?))?;
+    let ms = name.bytes().take(10).try_fold(0_i64, |ms, it| Some(ms << 5 | i64::from(digit(it)?)))?;
     Some(Timestamp(ms))
 }
 
