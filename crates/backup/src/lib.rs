@@ -52,6 +52,7 @@ pub use self::age::export as export_ages;
 pub use self::backup::{BackupArgs, run as backup};
 pub use self::config::BackupConfig;
 use self::places::ArchivePlaces;
+pub use self::progress::Progress;
 pub use self::restore::{RecoverArgs, run as recover};
 
 /// The settings of the cluster.

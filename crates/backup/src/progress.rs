@@ -9,18 +9,20 @@ const INTERVAL: Duration = Duration::from_secs(10);
 /// How many files a line of a report names.
 const NAMED_COUNT_MAX: usize = 5;
 
-pub(crate) struct Progress(Deadline);
+pub struct Progress(Deadline);
 
-impl Progress {
-    pub fn new() -> Self {
+impl Default for Progress {
+    fn default() -> Self {
         Self(Deadline::after(INTERVAL))
     }
+}
 
+impl Progress {
     /// Prints the line if it is time for one.
     pub fn say(&mut self, line: impl FnOnce() -> String) {
         if self.0.passed() {
             eprintln!("trunkline: {}", line());
-            *self = Self::new();
+            *self = Self::default();
         }
     }
 }

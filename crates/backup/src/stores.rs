@@ -305,7 +305,7 @@ impl Stores {
                 ))
             };
             let keys = self.open_keys().map_err(refused)?;
-            let mut progress = Progress::new();
+            let mut progress = Progress::default();
             for (nth, erasure) in due.iter().enumerate() {
                 progress.say(|| format!("repeated {nth} of {} erasures", due.len()));
                 Box::pin(keys.apply(erasure)).await.map_err(|error| refused(error.to_string()))?;

@@ -266,7 +266,7 @@ impl FileCheck<'_> {
     async fn store(&mut self, from: &BackedUpStore<'_>) -> Result<usize, Failure> {
         let (backup, name, mut shards) = (from.backup, from.name, from.shards());
         let uploaded_until = Timestamp(self.generation.point.at_ms) - UPLOAD_TIME_MAX;
-        let (mut count, mut missing, mut progress) = (0, Tally::default(), Progress::new());
+        let (mut count, mut missing, mut progress) = (0, Tally::default(), Progress::default());
         shards.insert(Shard::Root);
         for (nth, shard) in shards.iter().copied().enumerate() {
             progress.say(|| format!("read {} % of the backup's {name}", nth * 100 / shards.len()));

@@ -289,7 +289,7 @@ impl BackupRun {
         });
 
         let uploaded_until = if run.store.is_some() { self.began_at - UPLOAD_TIME_MAX } else { Timestamp(0) };
-        let (mut found, mut progress) = (Findings::default(), Progress::new());
+        let (mut found, mut progress) = (Findings::default(), Progress::default());
         for (nth, shard) in shards.iter().copied().enumerate() {
             progress.say(|| {
                 format!("copied {} % of what is new in the store of {name}", nth * 100 / shards.len())

@@ -9,10 +9,10 @@ use parking_lot::Mutex;
 use trunkline_runtime::command::Failure;
 use trunkline_runtime_keys::{FinishedMark, PACK};
 use trunkline_runtime_places::{PARTIAL, Visitor};
+use trunkline_spill::Spill;
 
 use super::copies::{VERSIONS, versioned_path};
 use super::shard::{Selection, Shard};
-use super::spill::Spill;
 use crate::failed_at;
 use crate::generations::Backup;
 use crate::stores::{CHANGE_TOKEN, Store, StoreName, UNFINISHED};
@@ -28,7 +28,7 @@ pub(super) fn fingerprint_of(path: &str, detail: &str) -> u64 {
 #[derive(Default)]
 pub(crate) struct Listing {
     /// Each file's path in its store, with its version there, or with the name of its copy.
-    files: Spill<Shard>,
+    files: Spill<Shard, (String, String)>,
     fingerprints: BTreeMap<Shard, u64>,
     /// In a backup: the names of what killed runs left.
     pub partial: Vec<String>,
@@ -73,7 +73,7 @@ impl Visitor for Lister {
         let shard = Shard::of(self.store, path);
         let sum = listing.fingerprints.entry(shard).or_default();
         *sum = sum.wrapping_add(fingerprint_of(path, detail));
-        listing.files.push(shard, [path, detail])
+        listing.files.push(shard, &(path.to_owned(), detail.to_owned()))
     }
 }
 

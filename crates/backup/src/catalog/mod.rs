@@ -7,7 +7,6 @@ mod copies;
 mod listing;
 mod named;
 mod shard;
-mod spill;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +19,6 @@ pub(crate) use self::copies::{COPY_COUNT, Copier, Copies, FileCopy, VERSIONS, me
 pub(crate) use self::listing::Listing;
 pub(crate) use self::named::{LogNotes, LogsRead, NamedFiles};
 pub(crate) use self::shard::{Selection, Shard, hour_of};
-pub(crate) use self::spill::Spill;
 use crate::failed_at;
 use crate::generations::{Backup, StoreTotals};
 use crate::stores::{FILES_FOLDER, StoreName};

@@ -13,9 +13,9 @@ use trunkline_runtime::command::Failure;
 use trunkline_runtime_log::archive::RecoveryPoint;
 use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::{FenceState, LaneState, ReadFrom, SharedLog};
+use trunkline_spill::Spill;
 
 use super::shard::Shard;
-use super::spill::Spill;
 use crate::failed;
 use crate::progress::Progress;
 use crate::stores::StoreName;
@@ -58,7 +58,7 @@ struct PartitionRead {
 /// What the facts after a [`LogsRead`] say about files.
 #[derive(Default)]
 pub(crate) struct LogNotes {
-    notes: Spill<(StoreName, Shard)>,
+    notes: Spill<(StoreName, Shard), (String, String)>,
     pub read: LogsRead,
     /// Leaves out the recordings, where they lie on the media nodes.
     pub without_recordings: bool,
@@ -91,7 +91,7 @@ impl LogNotes {
         log: &SharedLog,
         fold: impl Fn(&mut Self, Recorded<F>) -> io::Result<()>,
     ) -> Result<(), Failure> {
-        let mut progress = Progress::new();
+        let mut progress = Progress::default();
         for cell in (0..log.cell_count()).map(Cell) {
             let key = format!("{}/{cell}", F::LOG);
             let known = self.read.partitions.get(&key);
@@ -131,7 +131,7 @@ impl LogNotes {
         if kind == FILE && self.beyond {
             return Ok(());
         }
-        self.notes.push((store, Shard::of_owner(owner)), [&format!("{kind}{text}"), &at.0.to_string()])
+        self.notes.push((store, Shard::of_owner(owner)), &(format!("{kind}{text}"), at.0.to_string()))
     }
 
     fn fold_contact(&mut self, recorded: Recorded<ContactFact>) -> io::Result<()> {

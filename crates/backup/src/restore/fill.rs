@@ -7,9 +7,10 @@ use trunkline_model::stores::{KeyPath, TreeUse};
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::command::Failure;
 use trunkline_runtime_stores::{COMPANIES, MARKER};
+use trunkline_spill::Spill;
 
 use super::masking::{MaskedAgain, Masking};
-use crate::catalog::{BackedUpStore, COPY_COUNT, FileCopy, Listing, Shard, Spill, memory_for};
+use crate::catalog::{BackedUpStore, COPY_COUNT, FileCopy, Listing, Shard, memory_for};
 use crate::failed_at;
 use crate::inventory::{Inventory, pattern};
 use crate::progress::{Progress, Tally};
@@ -34,8 +35,8 @@ pub(crate) struct Fill<'a> {
 pub(crate) struct Filled {
     /// The files of the backup that the store lacked.
     pub lacking_count: usize,
-    /// The paths of those that it has now, each with an empty text.
-    pub added: Spill<Shard>,
+    /// The paths of those that it has now.
+    pub added: Spill<Shard, String>,
     /// The files of which the backup has no sound copy.
     pub lost: Tally,
     /// What the logs name, and the store still lacks.
@@ -76,7 +77,7 @@ impl Fill<'_> {
     pub async fn run(&self, store: Option<&Store>) -> Result<Filled, Failure> {
         let (name, shards, mut filled) = (self.from.name, self.from.shards(), Filled::default());
         store.map_or(Ok(()), Store::make)?;
-        let mut progress = Progress::new();
+        let mut progress = Progress::default();
         for (nth, shard) in shards.iter().copied().enumerate() {
             progress.say(|| format!("went through {} % of the backup's {name}", nth * 100 / shards.len()));
             let file = self.from.read(shard).await?;
@@ -108,7 +109,7 @@ impl Fill<'_> {
                         }
                     }
                 }
-                added.iter().try_for_each(|path| filled.added.push(shard, [path, ""]))?;
+                added.iter().try_for_each(|path| filled.added.push(shard, path))?;
                 present.extend(added);
                 let company_key =
                     |path: &String| Some(path.strip_prefix(COMPANIES)?.strip_prefix('/')?.to_owned());

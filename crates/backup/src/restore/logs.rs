@@ -169,7 +169,7 @@ pub(crate) async fn restore(
 ) -> Result<(), Failure> {
     let Difference { name, cell, log_count, archive_count, .. } = *difference;
     let mut reader = archive.reader(name, cell, Position(log_count)).await.map_err(failed)?;
-    let (mut appender, mut progress) = (Appender::new(log, name, cell), Progress::new());
+    let (mut appender, mut progress) = (Appender::new(log, name, cell), Progress::default());
     while let Some(records) = reader.next().await.map_err(failed)? {
         for stored in records {
             progress.say(|| format!("restored {name}/{cell} up to {} of {archive_count}", stored.position));

@@ -236,9 +236,7 @@ impl RestoreTarget<'_> {
         for shard in filled.added.keys() {
             let mut named = NamedFiles::default();
             later.apply(name, shard, &mut named)?;
-            for (path, _) in
-                filled.added.get(shard)?.iter().filter(|it| inventory.is_erased(name, &named, &it.0))
-            {
+            for path in filled.added.get(shard)?.iter().filter(|it| inventory.is_erased(name, &named, it)) {
                 store.remove(path).await?;
                 count -= 1;
             }

@@ -25,7 +25,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("crates/audio", "model media-rules runtime"),
     (
         "crates/backup",
-        "model directory-rules agent-state-rules proto api runtime runtime-log runtime-places runtime-stores runtime-keys billing channels media",
+        "model directory-rules agent-state-rules proto api runtime runtime-log runtime-places runtime-stores runtime-keys spill billing channels media",
     ),
     ("crates/buckets", "https"),
     ("crates/connectors", "https"),
@@ -62,6 +62,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("crates/rules/workforce", "model directory-rules reporting-rules solver work"),
     ("crates/runtime", "model"),
     ("crates/sip", "model media-api runtime"),
+    ("crates/spill", "model"),
     ("crates/stores", "model runtime runtime-log runtime-places"),
     ("crates/tables", "model"),
     ("crates/tidy", ""),
