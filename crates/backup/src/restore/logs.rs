@@ -14,6 +14,8 @@ use crate::progress::Progress;
 
 /// Appends under way at a time.
 const UNDER_WAY_MAX: usize = 512;
+/// Likewise their bytes. The writer of each partition keeps a buffer as large as its largest batch.
+const UNDER_WAY_LEN_MAX: usize = 1 << 19;
 /// How many of a partition's last records are read for their times and inputs.
 const LAST_COUNT: u64 = 4_096;
 
@@ -125,20 +127,22 @@ pub(crate) struct Appender<'a> {
     name: LogName,
     cell: Cell,
     under_way: VecDeque<(Position, AppendTicket)>,
+    under_way_len: usize,
 }
 
 impl<'a> Appender<'a> {
     pub(crate) fn new(log: &'a SharedLog, name: LogName, cell: Cell) -> Self {
-        Self { log, name, cell, under_way: VecDeque::new() }
+        Self { log, name, cell, under_way: VecDeque::new(), under_way_len: 0 }
     }
 
     pub(crate) async fn append(&mut self, position: Position, record: Record) -> Result<(), Failure> {
         loop {
-            if self.under_way.len() < UNDER_WAY_MAX {
+            if self.under_way.len() < UNDER_WAY_MAX && self.under_way_len < UNDER_WAY_LEN_MAX {
                 match self.log.append(self.name, self.cell, record.clone()) {
                     Err(LogError::Overloaded { .. }) if !self.under_way.is_empty() => {}
                     ticket => {
                         self.under_way.push_back((position, ticket.map_err(failed)?));
+                        self.under_way_len += record.size();
                         return Ok(());
                     }
                 }
@@ -149,6 +153,7 @@ impl<'a> Appender<'a> {
 
     /// Waits until everything is durable.
     pub(crate) async fn finish(&mut self) -> Result<(), Failure> {
+        self.under_way_len = 0;
         while let Some((expected, ticket)) = self.under_way.pop_front() {
             if ticket.await.map_err(failed)? != expected {
                 let (name, cell) = (self.name, self.cell);
