@@ -61,7 +61,7 @@ pub(super) struct BackupVerifyArgs {
 
 pub(super) async fn run(
     args: BackupVerifyArgs,
-    check_invariants: impl AsyncFnOnce(&SharedLog) -> Result<Vec<String>, Failure>,
+    check_invariants: impl AsyncFnOnce(&SharedLog, &Path) -> Result<Vec<String>, Failure>,
 ) -> Result<(), Failure> {
     let (settings, mut rest) = args.cluster.read()?;
     let backup = Backup::named(args.from.as_deref(), &settings.backup, &settings.log)?;
@@ -91,7 +91,7 @@ pub(super) async fn run(
         lock.release().await;
     }
     let (generation, log) = restored?;
-    let checked = Box::pin(check_invariants(&log.shared())).await;
+    let checked = Box::pin(check_invariants(&log.shared(), scratch.path())).await;
     log.close().await;
     let violations = checked?;
     let mut journals = vec![backup.journal(&cluster).await?];

@@ -51,12 +51,25 @@ impl<F> Clone for LocatedFact<'_, F> {
 
 impl<F> Copy for LocatedFact<'_, F> {}
 
+impl RecordLocation {
+    pub(crate) fn of<F: LogFact>(cell: Cell, record: &Delivered<F>) -> Self {
+        Self { log: F::LOG, cell, position: record.position }
+    }
+}
+
 /// The facts of one log, by cell, position and order in the record.
-pub fn facts<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> impl Iterator<Item = LocatedFact<'_, F>> {
-    records.iter().flat_map(|(cell, record)| {
-        let place = RecordLocation { log: F::LOG, cell: *cell, position: record.position };
-        record.outcome.facts.iter().map(move |Recorded { meta, fact }| LocatedFact { place, meta, fact })
-    })
+pub(crate) fn facts<F: LogFact>(
+    records: &[(Cell, Delivered<F>)],
+) -> impl Iterator<Item = LocatedFact<'_, F>> {
+    records.iter().flat_map(|(cell, record)| facts_of(*cell, record))
+}
+
+pub(crate) fn facts_of<F: LogFact>(
+    cell: Cell,
+    record: &Delivered<F>,
+) -> impl Iterator<Item = LocatedFact<'_, F>> {
+    let place = RecordLocation::of(cell, record);
+    record.outcome.facts.iter().map(move |Recorded { meta, fact }| LocatedFact { place, meta, fact })
 }
 
 impl History {

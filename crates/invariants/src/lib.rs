@@ -1,15 +1,18 @@
 //! Checks the promises over the logs.
 //!
-//! Each file of [`checks`] states one promise and has a pure check that finds where a [`History`] breaks it.
-//! `trunkline verify` runs the checks over the logs of a cluster. `tests/it/planted.rs` shows that each check finds the
-//! violation that it is for.
+//! Each file of [`checks`] states one promise and finds where the logs break it. [`verify`] reads the logs once and gives them to all
+//! checks, in memory that does not grow with the logs. `tests/it/planted.rs` shows that each check finds the violation that it is for.
 
 pub mod checks;
-mod folds;
 mod history;
+mod logs;
 pub mod recount;
 mod recovered;
+mod verifier;
 
-pub use checks::{INVARIANTS, Invariant, Violation, check_all};
+pub use checks::{INVARIANTS, Invariant, Violation, check, check_all};
 pub use history::{History, LocatedFact, RecordLocation};
+pub use logs::{Logs, Partitions};
 pub use recovered::{Explained, RecoveryCut};
+pub use trunkline_spill::Scratch;
+pub use verifier::{Findings, verify};

@@ -2,11 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_model::facts::{BillingFact, ContactFact, Delivered, LogFact};
+use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, Delivered, LogFact};
 use trunkline_model::vocabulary::{Cell, LogName, Timestamp};
 
 use crate::checks::{Violation, streams_have_no_gaps};
-use crate::history::{History, RecordLocation, facts};
+use crate::history::{LocatedFact, RecordLocation, facts};
+use crate::verifier::Check;
+use crate::verifier::contacts::ContactPart;
 
 #[derive(Debug, Clone, Default)]
 pub struct RecoveryCut {
@@ -30,38 +32,55 @@ impl RecoveryCut {
     fn kept(&self, place: RecordLocation) -> bool {
         self.kept_counts.get(&(place.log, place.cell)).is_some_and(|count| place.position.0 < *count)
     }
+}
+
+/// Finds what a cut explains.
+pub(crate) struct Explainer<'a> {
+    cut: &'a RecoveryCut,
+    /// The time of the last kept fact of each partition of the agents log.
+    agents_end: BTreeMap<Cell, Timestamp>,
+    explained: &'a mut Explained,
+}
+
+impl<'a> Explainer<'a> {
+    pub fn start(cut: &'a RecoveryCut, explained: &'a mut Explained) -> Box<dyn Check + 'a> {
+        Box::new(Self { cut, agents_end: BTreeMap::new(), explained })
+    }
+}
+
+impl Check for Explainer<'_> {
+    fn agent_fact(&mut self, seen: LocatedFact<'_, AgentFact>, _: &mut Vec<Violation>) {
+        if self.cut.kept(seen.place) {
+            let end = self.agents_end.entry(seen.place.cell).or_default();
+            *end = seen.meta.occurred_at.max(*end);
+        }
+    }
 
     /// A contact was interrupted if the kept records know it, unless it ended before the kept agents log does.
-    pub fn explained(&self, history: &History) -> Explained {
+    fn contacts(&mut self, ContactPart { history, .. }: &ContactPart<'_>, _: &mut Vec<Violation>) {
         let mut mentions = Vec::new();
         mentions.extend(contacts_of(&history.contacts));
         mentions.extend(contacts_of(&history.agents));
         mentions.extend(contacts_of(&history.routing));
         mentions.extend(contacts_of(&history.billing));
-        let kept = mentions.iter().filter(|(place, _)| self.kept(*place));
+        let kept = mentions.iter().filter(|(place, _)| self.cut.kept(*place));
         let mut subjects: BTreeSet<String> = kept.map(|(_, contact_id)| (*contact_id).to_owned()).collect();
-        let mut agents_end: BTreeMap<Cell, Timestamp> = BTreeMap::new();
-        for seen in history.agent_facts().filter(|it| self.kept(it.place)) {
-            let end = agents_end.entry(seen.place.cell).or_default();
-            *end = seen.meta.occurred_at.max(*end);
-        }
-        for seen in history.contact_facts().filter(|it| self.kept(it.place)) {
+        for seen in history.contact_facts().filter(|it| self.cut.kept(it.place)) {
             if let ContactFact::ContactEnded { contact_id, .. } = seen.fact
-                && agents_end.get(&seen.place.cell).is_some_and(|end| seen.meta.occurred_at < *end)
+                && self.agents_end.get(&seen.place.cell).is_some_and(|end| seen.meta.occurred_at < *end)
             {
                 subjects.remove(contact_id.as_str());
             }
         }
         let places =
             mentions.iter().filter(|(_, contact_id)| subjects.contains(*contact_id)).map(|(place, _)| *place);
-        let places = places.collect();
+        self.explained.places.extend(places);
         let interrupted =
             |fact: &&BillingFact| fact.contact().is_some_and(|it| subjects.contains(it.as_str()));
         let items =
             history.billing_facts().map(|it| it.fact).filter(interrupted).filter_map(BillingFact::item_id);
-        let items: Vec<String> = items.map(ToString::to_string).collect();
-        subjects.extend(items);
-        Explained { subjects, places, skipped_numbers: self.skipped_numbers.clone() }
+        self.explained.subjects.extend(items.map(ToString::to_string));
+        self.explained.subjects.extend(subjects);
     }
 }
 
@@ -70,6 +89,11 @@ fn contacts_of<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> impl Iterator<It
 }
 
 impl Explained {
+    /// Without the contacts, which an [`Explainer`] adds.
+    pub(crate) fn of(cut: &RecoveryCut) -> Self {
+        Self { skipped_numbers: cut.skipped_numbers.clone(), ..Self::default() }
+    }
+
     /// Whether the violation follows from what the recovery lost. Streams go on without gap after a recovery, except that of a
     /// seller.
     pub fn covers(&self, violation: &Violation) -> bool {

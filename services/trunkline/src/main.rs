@@ -12,6 +12,7 @@ mod inspect;
 mod key;
 mod live;
 mod load;
+mod log_stream;
 mod logs;
 mod privacy;
 mod raft;

@@ -6,15 +6,16 @@ use std::time::Duration;
 
 use trunkline_agent_state::{LOG_MISMATCH, VOTERS_MISMATCH};
 use trunkline_agent_state_api::v1::ListLeasesRequest;
-use trunkline_invariants::{INVARIANTS, RecoveryCut};
+use trunkline_invariants::{Findings, INVARIANTS, RecoveryCut, verify};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::history::recoveries;
 
+use crate::Failure;
 use crate::key::KeyArgs;
+use crate::log_stream::LogStream;
 use crate::voters::VoterArgs;
-use crate::{Failure, history};
 
 /// How long and how often the voters are asked whether they serve: an election may be under way.
 const ASK_TIME_MAX: Duration = Duration::from_secs(2);
@@ -49,8 +50,7 @@ pub(crate) async fn ask_voters(data: &Path, config: Option<&Path>) -> Result<(St
 }
 
 /// The backup of a running cluster ends in the middle of contacts, which explains what it would explain after a restore.
-pub(crate) async fn check_invariants(log: &SharedLog) -> Result<Vec<String>, Failure> {
-    let history = history::read(log).await?;
+pub(crate) async fn check_invariants(log: &SharedLog, scratch: &Path) -> Result<Vec<String>, Failure> {
     let partitions =
         LogName::ALL.into_iter().flat_map(|name| (0..log.cell_count()).map(move |cell| (name, Cell(cell))));
     let end = RecoveryCut {
@@ -59,9 +59,12 @@ pub(crate) async fn check_invariants(log: &SharedLog) -> Result<Vec<String>, Fai
     };
     let earlier = recoveries(log).await.map_err(|error| Failure::world(error.to_string()))?;
     let cuts = earlier.iter().map(|it| crate::inspect::verify::cut(it, log.cell_count())).chain([end]);
-    let explained: Vec<_> = cuts.map(|it| it.explained(&history)).collect();
-    let found = INVARIANTS.iter().flat_map(|it| (it.check)(&history));
-    let violations = found.filter(|violation| !explained.iter().any(|it| it.covers(violation)));
+    let cuts: Vec<RecoveryCut> = cuts.collect();
+    let stream = LogStream::open(log, scratch).await?;
+    let Findings { violations, explained, remarks } =
+        stream.read(move |logs, scratch| verify(logs, INVARIANTS, &cuts, scratch)).await?;
+    remarks.iter().for_each(|line| println!("{line}"));
+    let violations = violations.iter().filter(|violation| !explained.iter().any(|it| it.covers(violation)));
     let violations = violations.map(|it| it.to_string()).collect();
     println!("checked: {} invariants", INVARIANTS.len());
     Ok(violations)

@@ -121,7 +121,7 @@ impl FactsAreThereOnce {
             return Err(format!("{missing} is not in the log, one of {count}"));
         }
         self.history.agents.sort_by_key(|(cell, record)| (*cell, record.position));
-        let found = OF_THE_LOG.iter().flat_map(|it| (it.check)(&self.history)).next();
+        let found = trunkline_invariants::check(&OF_THE_LOG, &self.history).into_iter().next();
         found.map_or(Ok(()), |violation| Err(violation.to_string()))
     }
 

@@ -29,7 +29,7 @@ pub(crate) fn called(history: &History, contact_id: &ContactId) -> Verdict {
 }
 
 pub(crate) fn end(history: &History) -> Result<(), Violation> {
-    let found = OF_THE_LOGS.iter().flat_map(|it| (it.check)(history)).next();
+    let found = trunkline_invariants::check(&OF_THE_LOGS, history).into_iter().next();
     found.map_or(Ok(()), |it| {
         let message = format!("{}: {}", it.subject, it.message);
         Err(Violation { invariant: it.invariant, message })

@@ -58,10 +58,12 @@ impl RoutingGoesOn {
 
     /// In the end nothing is open.
     pub(crate) fn end(&self, history: &History) -> Verdict {
-        let mut found = OF_THE_LOGS.iter().flat_map(|it| (it.check)(history));
-        let unfair = (served_in_order::INVARIANT.check)(history);
-        let mut unfair = unfair.into_iter().filter(|violation| !self.under_way(violation, history));
-        if let Some(violation) = found.next().or_else(|| unfair.next()) {
+        let invariants = [&OF_THE_LOGS[..], &[served_in_order::INVARIANT]].concat();
+        let excused =
+            |it: &Violation| it.invariant == served_in_order::INVARIANT.name && self.under_way(it, history);
+        if let Some(violation) =
+            trunkline_invariants::check(&invariants, history).iter().find(|it| !excused(it))
+        {
             return Err(violation.to_string());
         }
         match contacts_end_once::live(history).first() {

@@ -61,10 +61,10 @@ enum BackupCommand {
     Verify(BackupVerifyArgs),
 }
 
-/// `check_invariants` gets the logs that `backup verify` has restored, and returns their violations.
+/// `check_invariants` gets the logs that `backup verify` has restored and its scratch folder, and returns their violations.
 pub async fn run(
     args: BackupArgs,
-    check_invariants: impl AsyncFnOnce(&SharedLog) -> Result<Vec<String>, Failure>,
+    check_invariants: impl AsyncFnOnce(&SharedLog, &std::path::Path) -> Result<Vec<String>, Failure>,
 ) -> Result<(), Failure> {
     match args.command {
         Some(BackupCommand::List { from, cluster }) => return list(from.as_deref(), &cluster).await,

@@ -7,34 +7,44 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_billing_rules::rate;
-use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, ReleaseOutcome, WorkSpan};
+use trunkline_model::facts::{AgentFact, ContactFact, ReleaseOutcome, WorkSpan};
 use trunkline_model::vocabulary::{AgentId, ContactId, Millis, OfferId, QueueId, Timestamp};
 use trunkline_reporting_rules::{CountedVisit, stays};
-use trunkline_work::{Finished, Work, WorkActivity};
+use trunkline_work::{Work, WorkActivity};
 
 use super::{Invariant, Violation};
 use crate::history::History;
+use crate::verifier::Check;
+use crate::verifier::contacts::ContactPart;
+use crate::verifier::items::ItemPart;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "agent_time_agrees",
     promise: "agent time in reports = work slices = time measured for billing",
-    check,
+    start: |_| Box::new(AgentTime),
 };
 
 /// The handle time of each agent in each queue.
 type HandleTimes<'a> = BTreeMap<(&'a AgentId, &'a QueueId), Millis>;
 
-/// Compares the three for every finished contact.
-pub fn check(history: &History) -> Vec<Violation> {
-    let (reporting, finished) = history.reporting();
+struct AgentTime;
+
+impl Check for AgentTime {
+    fn items(&mut self, part: &ItemPart, found: &mut Vec<Violation>) {
+        found.extend(in_ledger(part));
+    }
+
+    fn contacts(&mut self, part: &ContactPart<'_>, found: &mut Vec<Violation>) {
+        found.extend(of_contacts(part));
+    }
+}
+
+/// Compares reports, slices and conversations for every finished contact.
+fn of_contacts(part: &ContactPart<'_>) -> Vec<Violation> {
+    let ContactPart { history, reporting, .. } = part;
     let mut work: BTreeMap<&ContactId, Vec<&Work>> = BTreeMap::new();
-    for it in &finished {
-        if let Finished::Work(it) = it
-            && let Some(contact_id) = &it.subject.contact_id
-        {
-            work.entry(contact_id).or_default().push(it);
-        }
+    for it in &part.work {
+        it.subject.contact_id.iter().for_each(|contact_id| work.entry(contact_id).or_default().push(it));
     }
     let (lengths, all_finished) = (conversation_lengths(history), reporting.agents.finished());
     let mut found = Vec::new();
@@ -46,7 +56,6 @@ pub fn check(history: &History) -> Vec<Violation> {
         found.extend(wrong.into_iter().map(|it| Violation::of(INVARIANT.name, &record.contact_id, it)));
     }
     found.extend(without_conversation(history, &lengths));
-    found.extend(in_ledger(history));
     found
 }
 
@@ -114,16 +123,12 @@ fn without_conversation(history: &History, lengths: &BTreeMap<&OfferId, Millis>)
 }
 
 /// Entries under a tariff whose activities or shares are not those of the slices. `billed_as_measured` checks items with one price.
-fn in_ledger(history: &History) -> Vec<Violation> {
-    let (terms, ledger) = (history.terms(), history.ledger());
-    let work = history.billable_work(|_, _, _| true);
-    let measured = work.iter().filter(|it| it.agent_id.is_some() && !it.presumed);
-    let wrong = measured.flat_map(|it| rate(&terms, it)).filter_map(|fact| {
-        let BillingFact::WorkMeasured { item_id, spans, ended_at, .. } = fact else { return None };
+fn in_ledger(part: &ItemPart) -> Vec<Violation> {
+    let wrong = part.measured.iter().filter_map(|(item_id, ended_at, spans)| {
         // A part with another end was cut under terms that have changed since.
-        let written = ledger.measured(&item_id).filter(|it| it.sliced && it.ended_at == ended_at)?;
+        let written = part.ledger.measured(item_id).filter(|it| it.sliced && it.ended_at == *ended_at)?;
         let nth = (0..=spans.len()).find(|nth| spans.get(*nth) != written.spans.get(*nth))?;
-        let [written, sliced] = [&written.spans, &spans].map(|it| span(it.get(nth)));
+        let [written, sliced] = [&written.spans, spans].map(|it| span(it.get(nth)));
         Some(Violation::of(
             INVARIANT.name,
             item_id,

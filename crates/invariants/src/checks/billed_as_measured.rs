@@ -7,93 +7,130 @@
 //! time. Work time is measured from the agents log, so that log must have every answered call.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 
-use trunkline_billing_rules::{Item, Ledger, Terms, billed, rate};
-use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, LogFact, Recorded};
+use trunkline_billing_rules::{Item, Ledger, Terms, billed};
+use trunkline_model::facts::{AgentFact, ContactFact, LogFact, Recorded, UsageUnit};
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{
-    Cell, Channel, ContactId, EventId, ItemId, LogName, Millis, Position, Timestamp,
-};
+use trunkline_model::vocabulary::{AgentId, Channel, ContactId, EventId, ItemId, LogName, Millis, Timestamp};
+use trunkline_spill::Partitioner;
 
 use super::{Invariant, Violation};
-use crate::history::{History, facts};
+use crate::history::{History, LocatedFact};
+use crate::verifier::contacts::ContactPart;
+use crate::verifier::items::ItemPart;
+use crate::verifier::{Check, Context, Summary};
 
 pub const INVARIANT: Invariant = Invariant {
     name: "billed_as_measured",
     promise: "an item bills the time of its work, once, without overlap, and no work is left out",
-    check,
+    start: Billed::start,
 };
 
-/// Measures every item again, and looks for work without one.
-pub fn check(history: &History) -> Vec<Violation> {
-    let terms = history.terms();
-    let mut ledger = Ledger::default();
-    let mut twice = Vec::new();
+struct Billed<'a> {
+    context: &'a Context,
+    /// By contact. Only its own facts say whether its items may overlap.
+    spans: Partitioner<Row>,
+}
+
+enum Row {
+    /// It precedes the contact's spans.
+    Digital(ContactId),
+    Span(Span),
+}
+
+struct Span {
+    contact_id: Option<ContactId>,
+    agent_id: Option<AgentId>,
+    unit: UsageUnit,
+    from: Timestamp,
+    to: Timestamp,
+    item_id: ItemId,
+}
+
+trunkline_model::saved_choices! {
+    Row { Digital(it), Span(it) }
+}
+
+trunkline_model::saved_records! {
+    Span { contact_id, agent_id, unit, from, to, item_id }
+}
+
+impl Billed<'_> {
+    fn start(context: &Context) -> Box<dyn Check + '_> {
+        Box::new(Billed { context, spans: Partitioner::new(&context.scratch, "items of contacts") })
+    }
+}
+
+impl Check for Billed<'_> {
+    fn contact_fact(&mut self, seen: LocatedFact<'_, ContactFact>, _: &mut Vec<Violation>) {
+        if let ContactFact::ContactDescribed { contact_id, about } = seen.fact
+            && about.channel != Channel::Voice
+        {
+            self.spans.push(contact_id.as_str(), &Row::Digital(contact_id.clone()));
+        }
+    }
+
+    /// Measures every item again, and looks for work without one.
+    fn items(&mut self, part: &ItemPart, found: &mut Vec<Violation>) {
+        found.extend(priced_twice(&part.history));
+        for item in part.ledger.items() {
+            let wrong = |message: String| Violation::of(INVARIANT.name, &item.item_id, message);
+            match measure(item, &part.times) {
+                Err(message) => found.push(wrong(message)),
+                Ok((measured, from, to)) => {
+                    let expected =
+                        part.sliced.get(&item.item_id).copied().filter(|_| item.sliced).unwrap_or(measured);
+                    if item.measured_ms != expected {
+                        found.push(wrong(format!("its work took {expected}, it says {}", item.measured_ms)));
+                    }
+                    let Item { contact_id, agent_id, unit, item_id, .. } = item.clone();
+                    let key = item.contact_id.as_ref().map_or(item.item_id.as_str(), ContactId::as_str);
+                    self.spans.push(key, &Row::Span(Span { contact_id, agent_id, unit, from, to, item_id }));
+                }
+            }
+            found.extend(increments(&self.context.terms, item).map(wrong));
+        }
+        found.extend(left_out(part));
+    }
+
+    fn contacts(&mut self, part: &ContactPart<'_>, found: &mut Vec<Violation>) {
+        found.extend(unmeasured(part));
+    }
+
+    fn finish(self: Box<Self>, _: &Summary, found: &mut Vec<Violation>) -> io::Result<()> {
+        let mut by_agent = Partitioner::new(&self.context.scratch, "items of agents");
+        self.spans.for_each_part(|rows| {
+            let mut digital = BTreeSet::new();
+            for row in rows {
+                match row {
+                    Row::Digital(contact_id) => _ = digital.insert(contact_id),
+                    Row::Span(span) if span.contact_id.as_ref().is_some_and(|it| digital.contains(it)) => {}
+                    Row::Span(span) => {
+                        by_agent.push(span.agent_id.as_ref().map_or("", AgentId::as_str), &span)
+                    }
+                }
+            }
+        })?;
+        by_agent.for_each_part(|spans| found.extend(overlaps(&spans)))
+    }
+}
+
+fn priced_twice(history: &History) -> Vec<Violation> {
+    let (mut ledger, mut found) = (Ledger::default(), Vec::new());
     for seen in history.billing_facts() {
         let count = ledger.item_count() + ledger.unrated().len();
         ledger.fold(&Recorded { meta: seen.meta.clone(), fact: seen.fact.clone() });
         if ledger.item_count() + ledger.unrated().len() == count && seen.fact.name().starts_with("Usage") {
-            twice.push(Violation::at(INVARIANT.name, seen.place, &seen.meta.event_id, "priced before"));
+            found.push(Violation::at(INVARIANT.name, seen.place, &seen.meta.event_id, "priced before"));
         }
     }
-    let (times, sliced) = (times(history), sliced(history, &terms));
-    let written: BTreeSet<&ContactId> = facts(&history.contacts)
-        .filter_map(|seen| match &seen.fact {
-            ContactFact::ContactDescribed { contact_id, about } if about.channel != Channel::Voice => {
-                Some(contact_id)
-            }
-            _ => None,
-        })
-        .collect();
-    let mut found = twice;
-    let mut spans: BTreeMap<_, Vec<(Timestamp, Timestamp, &ItemId)>> = BTreeMap::new();
-    for item in ledger.items() {
-        let wrong = |message: String| Violation::of(INVARIANT.name, &item.item_id, message);
-        match measure(item, &times) {
-            Err(message) => found.push(wrong(message)),
-            Ok((measured, begin, end)) => {
-                let expected = sliced.get(&item.item_id).copied().filter(|_| item.sliced).unwrap_or(measured);
-                if item.measured_ms != expected {
-                    found.push(wrong(format!("its work took {expected}, it says {}", item.measured_ms)));
-                }
-                if item.contact_id.as_ref().is_none_or(|contact_id| !written.contains(contact_id)) {
-                    let spans = spans.entry((item.agent_id.as_ref(), item.unit)).or_default();
-                    spans.push((begin, end, &item.item_id));
-                }
-            }
-        }
-        found.extend(increments(&terms, item).map(wrong));
-    }
-    found.extend(spans.into_values().flat_map(overlaps));
-    found.extend(left_out(history, &ledger));
-    found.extend(unmeasured(history));
     found
-}
-
-/// The time of each piece of work and of each of its parts, by their items.
-fn sliced(history: &History, terms: &Terms) -> BTreeMap<ItemId, Millis> {
-    let mut times = BTreeMap::new();
-    for work in history.billable_work(|_, _, _| true) {
-        times.extend(work.measured.ok().map(|it| (work.item_id.clone(), it)));
-        for fact in rate(terms, &work) {
-            if let BillingFact::UsageRated { item_id, measured_ms, .. } = fact {
-                times.insert(item_id, measured_ms);
-            }
-        }
-    }
-    times
-}
-
-/// When each fact that can bound work happened.
-fn times(history: &History) -> BTreeMap<&EventId, Timestamp> {
-    let contacts = facts(&history.contacts).map(|seen| (&seen.meta.event_id, seen.meta.occurred_at));
-    let agents = facts(&history.agents).map(|seen| (&seen.meta.event_id, seen.meta.occurred_at));
-    contacts.chain(agents).collect()
 }
 
 fn measure(
     item: &Item,
-    times: &BTreeMap<&EventId, Timestamp>,
+    times: &BTreeMap<EventId, Timestamp>,
 ) -> Result<(Millis, Timestamp, Timestamp), String> {
     let known: Option<Vec<Timestamp>> = item.causes.iter().map(|it| times.get(it).copied()).collect();
     let known = known.ok_or("it names a fact that is in no log")?;
@@ -140,46 +177,30 @@ fn increments(terms: &Terms, item: &Item) -> Option<String> {
     })
 }
 
-fn overlaps(mut spans: Vec<(Timestamp, Timestamp, &ItemId)>) -> Vec<Violation> {
-    spans.sort();
-    let pairs = spans.windows(2).filter(|pair| pair[1].0 < pair[0].1);
-    let message = |pair: &[(Timestamp, Timestamp, &ItemId)]| {
-        format!("begins at {} while {} goes on until {}", pair[1].0, pair[0].2, pair[0].1)
-    };
-    pairs.map(|pair| Violation::of(INVARIANT.name, pair[1].2, message(pair))).collect()
+fn overlaps(spans: &[Span]) -> Vec<Violation> {
+    let mut spans: Vec<&Span> = spans.iter().collect();
+    spans.sort_by_key(|&it| (&it.agent_id, it.unit, it.from, it.to, &it.item_id));
+    let wrong = spans.iter().zip(spans.iter().skip(1)).filter_map(|(earlier, span)| {
+        let message =
+            || format!("begins at {} while {} goes on until {}", span.from, earlier.item_id, earlier.to);
+        ((&earlier.agent_id, earlier.unit) == (&span.agent_id, span.unit) && span.from < earlier.to)
+            .then(|| Violation::of(INVARIANT.name, &span.item_id, message()))
+    });
+    wrong.collect()
 }
 
 /// Work that billing has seen the end of and that a contract priced, but that has no item.
-fn left_out(history: &History, ledger: &Ledger) -> Vec<Violation> {
-    let mut consumed: BTreeMap<(LogName, Cell), Position> = BTreeMap::new();
-    for it in history.billing.iter().flat_map(|(_, record)| &record.outcome.consumed) {
-        let highest = consumed.entry((it.log, it.cell)).or_insert(it.position);
-        *highest = it.position.max(*highest);
-    }
-    let seen_end = |log: LogName, cell: Cell, position: Position| {
-        consumed.get(&(log, cell)).is_some_and(|highest| position <= *highest)
-    };
-    // The contracts that billing knew: one that came later prices earlier work as soon as billing has read it.
-    let mut terms = Terms::default();
-    for (cell, record) in &history.directory {
-        let read = consumed.get(&(LogName::Directory, *cell)).is_none_or(|last| record.position <= *last);
-        record.outcome.facts.iter().filter(|_| read).for_each(|it| terms.fold(it));
-    }
-    let work = history.billable_work(seen_end);
-    let open = work.iter().filter(|it| !ledger.contains(&it.item_id));
-    let priced: Vec<BillingFact> = open.flat_map(|it| rate(&terms, it)).collect();
-    let missing: BTreeSet<&ItemId> =
-        priced.iter().filter_map(BillingFact::item_id).filter(|it| !ledger.contains(it)).collect();
-    missing.into_iter().map(|it| Violation::of(INVARIANT.name, it, "work without its item")).collect()
+fn left_out(ItemPart { ledger, due, .. }: &ItemPart) -> impl Iterator<Item = Violation> {
+    let open = due.iter().filter(|(item_id, _)| !ledger.contains(item_id));
+    let missing = open.flat_map(|(_, parts)| parts).filter(|it| !ledger.contains(it));
+    missing.map(|it| Violation::of(INVARIANT.name, it, "work without its item"))
 }
 
 /// Answered calls whose reservation the agents log lacks, although it goes on after the answer. No audio is connected before
 /// agent-state has accepted the reservation, and agent-state publishes in order.
-fn unmeasured(history: &History) -> Vec<Violation> {
-    let (mut accepted, mut published_until) = (BTreeSet::new(), BTreeMap::<Cell, Timestamp>::new());
+fn unmeasured(part: &ContactPart<'_>) -> Vec<Violation> {
+    let (history, mut accepted) = (&part.history, BTreeSet::new());
     for seen in history.agent_facts() {
-        let until = published_until.entry(seen.place.cell).or_default();
-        *until = seen.meta.occurred_at.max(*until);
         if let AgentFact::ReservationAccepted { offer_id, .. } = seen.fact {
             accepted.insert(offer_id);
         }
@@ -189,7 +210,9 @@ fn unmeasured(history: &History) -> Vec<Violation> {
         if let ContactFact::ContactConnected { contact_id, offer_id, .. }
         | ContactFact::ContactJoined { contact_id, offer_id: Some(offer_id), .. } = seen.fact
             && !accepted.contains(offer_id)
-            && published_until.get(&seen.place.cell).is_some_and(|until| *until > seen.meta.occurred_at)
+            && part
+                .end_of(LogName::Agents, seen.place.cell)
+                .is_some_and(|until| until > seen.meta.occurred_at)
         {
             let message = format!(
                 "answered under {offer_id}, which the agents log lacks: billing never measured its work"

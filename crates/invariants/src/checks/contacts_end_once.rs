@@ -7,17 +7,17 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::{ContactFact, LogFact};
 use trunkline_model::vocabulary::ContactId;
 
-use super::{Invariant, Violation};
+use super::{ByContact, Invariant, Violation};
 use crate::history::History;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "contacts_end_once",
     promise: "every contact arrives first and ends once, with a cause, as its last fact",
-    check,
+    start: |_| Box::new(ByContact(check)),
 };
 
 /// A fact before the arrival, a second arrival, a fact after the end.
-pub fn check(history: &History) -> Vec<Violation> {
+fn check(history: &History) -> Vec<Violation> {
     let mut ended: BTreeMap<&ContactId, bool> = BTreeMap::new();
     let mut found = Vec::new();
     for seen in history.contact_facts() {

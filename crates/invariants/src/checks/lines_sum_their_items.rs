@@ -5,46 +5,60 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_billing_rules::{Item, Ledger, Month, Terms, invoiced_items, running_invoice};
-use trunkline_model::facts::{PricedPer, Recorded};
-use trunkline_model::kernel::Projection;
+use trunkline_billing_rules::{Item, Month, Terms, invoiced_items, running_invoice};
+use trunkline_model::facts::PricedPer;
 use trunkline_model::vocabulary::{CompanyId, Exact, Millis};
 
 use super::{Invariant, Violation};
-use crate::history::History;
+use crate::verifier::Check;
+use crate::verifier::contacts::ContactPart;
+use crate::verifier::items::ItemPart;
+use crate::verifier::months::MonthPart;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "lines_sum_their_items",
     promise: "an invoice line is the exact sum of its items, rounded once",
-    check,
+    start: |context| Box::new(Lines(&context.terms)),
 };
 
-/// Makes every invoice and adds up its items again.
-pub fn check(history: &History) -> Vec<Violation> {
-    let mut ledger = Ledger::default();
-    for seen in history.billing_facts() {
-        ledger.fold(&Recorded { meta: seen.meta.clone(), fact: seen.fact.clone() });
-    }
-    let mut terms = Terms::default();
-    for seen in history.directory_facts() {
-        terms.fold(&Recorded { meta: seen.meta.clone(), fact: seen.fact.clone() });
-    }
-    let zone = terms.time_zone();
-    let mut invoices: BTreeSet<(&CompanyId, Option<Month>)> = BTreeSet::new();
-    invoices.extend(ledger.items().map(|it| (&it.company_id, Month::of(it.occurred_at, zone))));
-    let mut found = Vec::new();
-    let mut invoiced = Vec::new();
-    for (company_id, month) in invoices {
-        let Some((month, (from, to))) = month.and_then(|it| Some((it, it.bounds(zone)?))) else {
+struct Lines<'a>(&'a Terms);
+
+impl Check for Lines<'_> {
+    fn items(&mut self, part: &ItemPart, found: &mut Vec<Violation>) {
+        let zone = self.0.time_zone();
+        let undated = part
+            .ledger
+            .items()
+            .filter(|it| Month::of(it.occurred_at, zone).and_then(|it| it.bounds(zone)).is_none());
+        for company_id in undated.map(|it| &it.company_id).collect::<BTreeSet<_>>() {
             found.push(Violation::of(INVARIANT.name, company_id, format!("`{zone}` is not a time zone")));
-            continue;
-        };
-        let items = invoiced_items(&terms, &[&ledger], company_id, from, to);
-        found.extend(one(&terms, company_id, month, &items.iter().map(|it| &**it).collect::<Vec<_>>()));
-        invoiced.extend(items);
+        }
     }
-    found.extend(rounded_once(&terms, invoiced.iter().map(|it| &**it)));
-    found
+
+    fn contacts(&mut self, ContactPart { ledger, .. }: &ContactPart<'_>, found: &mut Vec<Violation>) {
+        let zone = self.0.time_zone();
+        let months = ledger.items().filter_map(|it| Some((&it.company_id, Month::of(it.occurred_at, zone)?)));
+        let mut invoiced = Vec::new();
+        for (company_id, month) in months.collect::<BTreeSet<_>>() {
+            let Some((from, to)) = month.bounds(zone) else { continue };
+            invoiced.extend(invoiced_items(self.0, &[ledger], company_id, from, to));
+        }
+        found.extend(rounded_once(self.0, invoiced.iter().map(|it| &**it)));
+    }
+
+    /// Makes the invoice and adds up its items again.
+    fn month(&mut self, part: &MonthPart<'_>, found: &mut Vec<Violation>) {
+        let (company_id, (from, to)) = (part.company_id, part.report.period);
+        if part.ledger.items_of(company_id, from, to).next().is_some() {
+            let items = invoiced_items(self.0, &[&part.ledger], company_id, from, to);
+            found.extend(one(
+                self.0,
+                company_id,
+                part.month,
+                &items.iter().map(|it| &**it).collect::<Vec<_>>(),
+            ));
+        }
+    }
 }
 
 /// Counts the increments of each contact that has several items, over all months.

@@ -23,17 +23,35 @@ pub mod work_seconds_add_up;
 
 use std::fmt;
 
+use trunkline_spill::Scratch;
+
 use crate::history::{History, RecordLocation};
+use crate::verifier::contacts::ContactPart;
+use crate::verifier::{Check, Context, verify};
 
 #[derive(Clone, Copy)]
 pub struct Invariant {
     pub name: &'static str,
     pub promise: &'static str,
-    /// Finds where a history breaks it. Pure.
-    pub check: fn(&History) -> Vec<Violation>,
+    pub(crate) start: for<'a> fn(&'a Context) -> Box<dyn Check + 'a>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+impl Invariant {
+    pub fn check(&self, history: &History) -> Vec<Violation> {
+        check(&[*self], history)
+    }
+}
+
+/// A check that needs only the facts of each contact.
+struct ByContact(fn(&History) -> Vec<Violation>);
+
+impl Check for ByContact {
+    fn contacts(&mut self, part: &ContactPart<'_>, found: &mut Vec<Violation>) {
+        found.extend((self.0)(&part.history));
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Violation {
     pub invariant: &'static str,
     /// The record that breaks it; `None` if no single record does.
@@ -97,6 +115,27 @@ pub const INVARIANTS: &[Invariant] = &[
     campaigns::rows_add_up::INVARIANT,
 ];
 
+/// Checks a history that is in memory, as tests and simulations have it.
+///
+/// # Panics
+/// When the history has a fact that no log could hold.
+pub fn check(invariants: &[Invariant], history: &History) -> Vec<Violation> {
+    let findings = verify(history.logs(), invariants, &[], &in_memory());
+    findings.expect("a fact reads as it was written").violations
+}
+
 pub fn check_all(history: &History) -> Vec<Violation> {
-    INVARIANTS.iter().flat_map(|it| (it.check)(history)).collect()
+    check(INVARIANTS, history)
+}
+
+/// One part of everything, and no file.
+fn in_memory() -> Scratch {
+    Scratch { held_len_max: usize::MAX, part_len_max: u64::MAX, ..Scratch::default() }
+}
+
+/// Keeps the violation of the lowest rank `R` for each key `K`. Different parts may have found them.
+fn first_of_each<K: Ord, R: Ord>(mut ranked: Vec<(K, R, Violation)>) -> impl Iterator<Item = Violation> {
+    ranked.sort();
+    ranked.dedup_by(|later, first| later.0 == first.0);
+    ranked.into_iter().map(|(.., violation)| violation)
 }

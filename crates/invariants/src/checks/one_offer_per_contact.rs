@@ -10,17 +10,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_model::facts::{AgentFact, ContactFact, RoutingFact};
 use trunkline_model::vocabulary::{AgentId, ContactId, OfferId};
 
-use super::{Invariant, Violation};
+use super::{ByContact, Invariant, Violation};
 use crate::history::History;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "one_offer_per_contact",
     promise: "a contact has at most one live round of offers and one accepted reservation",
-    check,
+    start: |_| Box::new(ByContact(check)),
 };
 
 /// Finds an `OfferMade` that does not belong to the live round, or a `ReservationAccepted` while another one is accepted.
-pub fn check(history: &History) -> Vec<Violation> {
+fn check(history: &History) -> Vec<Violation> {
     let mut found = offers(history);
     found.extend(accepted(history));
     found

@@ -8,17 +8,17 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::{ContactFact, FlowOutReason, RoutingFact};
 use trunkline_model::vocabulary::{CapacityLimit, ContactId, Timestamp};
 
-use super::{Invariant, Violation};
+use super::{ByContact, Invariant, Violation};
 use crate::history::History;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "places_are_kept",
     promise: "the wait of a contact counts from its first visit, and a caller who is called back keeps the place",
-    check,
+    start: |_| Box::new(ByContact(check)),
 };
 
 /// Finds a visit whose wait counts from a different time than the first, or a promised callback that found no room.
-pub fn check(history: &History) -> Vec<Violation> {
+fn check(history: &History) -> Vec<Violation> {
     let mut found = moved(history);
     found.extend(taken(history));
     found

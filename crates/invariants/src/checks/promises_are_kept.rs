@@ -11,12 +11,24 @@ use trunkline_model::vocabulary::{CallbackTerms, ContactEndCause, ContactId, Par
 
 use super::{Invariant, Violation};
 use crate::history::{History, LocatedFact};
+use crate::verifier::Check;
+use crate::verifier::contacts::ContactPart;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "promises_are_kept",
     promise: "a caller who was promised a callback is called until a conversation takes place, and no more often than promised",
-    check,
+    start: |context| Box::new(Promises { retired: retired(&context.directory) }),
 };
+
+struct Promises<'a> {
+    retired: BTreeSet<&'a str>,
+}
+
+impl Check for Promises<'_> {
+    fn contacts(&mut self, part: &ContactPart<'_>, found: &mut Vec<Violation>) {
+        found.extend(check(&part.history, &self.retired));
+    }
+}
 
 /// A promised callback that has not taken place yet.
 struct OpenCallback<'a> {
@@ -32,8 +44,7 @@ struct OpenCallback<'a> {
 }
 
 /// Finds a call too many, and an end that neither the caller caused nor the promise allows.
-pub fn check(history: &History) -> Vec<Violation> {
-    let retired = retired(history);
+fn check(history: &History, retired: &BTreeSet<&str>) -> Vec<Violation> {
     let mut open: BTreeMap<&ContactId, OpenCallback> = BTreeMap::new();
     let (mut served, mut legs) = (BTreeSet::new(), BTreeMap::<_, BTreeSet<_>>::new());
     // Customers whom an agent calls: once, without a promise.
@@ -53,7 +64,7 @@ pub fn check(history: &History) -> Vec<Violation> {
             {
                 Some(format!("called on {leg_id}, as before: what is heard of one call counts for the other"))
             }
-            (Some(promise), _) => promise.broken_by(&seen, &retired),
+            (Some(promise), _) => promise.broken_by(&seen, retired),
             (None, ContactFact::CallPlaced { .. }) => {
                 placed.insert(contact_id);
                 None

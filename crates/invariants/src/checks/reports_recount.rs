@@ -8,50 +8,59 @@
 //! loss of a node, counts as flowed out.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 
-use trunkline_model::facts::{ContactFact, Recorded};
-use trunkline_model::kernel::Projection;
+use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactEndCause, ContactId, QueueId, Timestamp};
-use trunkline_reporting_rules::{Reporting, VisitCounts};
+use trunkline_reporting_rules::VisitCounts;
 
 use super::{Invariant, Violation};
 use crate::history::History;
+use crate::verifier::contacts::ContactPart;
+use crate::verifier::{Check, Summary};
 
 pub const INVARIANT: Invariant = Invariant {
     name: "reports_recount",
     promise: "reports equal a recount, and entered = answered + abandoned + flowed out + waiting",
-    check,
+    start: |_| Box::<Counts>::default(),
 };
 
 type Queue<'a> = (&'a CompanyId, &'a QueueId);
 
-/// Compares the interval cells, summed by queue, with counted facts.
-pub fn check(history: &History) -> Vec<Violation> {
-    let recount = recount(history);
-    let mut reporting = Reporting::default();
-    for seen in history.contact_facts() {
-        reporting.contacts.fold(&Recorded { meta: seen.meta.clone(), fact: seen.fact.clone() });
-    }
-    let companies: BTreeSet<&CompanyId> = recount.keys().map(|(company_id, _)| *company_id).collect();
-    let mut reported: BTreeMap<(CompanyId, QueueId), VisitCounts> = BTreeMap::new();
-    for company_id in companies {
-        for cell in reporting.interval_cells(company_id, Timestamp(i64::MIN), Timestamp(i64::MAX)) {
-            reported.entry((cell.company_id, cell.queue_id)).or_default().merge(&cell.counts);
+#[derive(Default)]
+struct Counts {
+    counted: BTreeMap<(CompanyId, QueueId), VisitCounts>,
+    /// The sums of the interval cells.
+    reported: BTreeMap<(CompanyId, QueueId), VisitCounts>,
+}
+
+impl Check for Counts {
+    fn contacts(&mut self, part: &ContactPart<'_>, _: &mut Vec<Violation>) {
+        for ((company_id, queue_id), counts) in recount(&part.history) {
+            self.counted.entry((company_id.clone(), queue_id.clone())).or_default().merge(&counts);
+        }
+        let visits = part.reporting.contacts.records().flat_map(|it| &it.history.queues);
+        let of_contacts = part.reporting.contacts.records().filter_map(|it| it.company_id.as_ref());
+        for company_id in visits.map(|it| &it.company_id).chain(of_contacts).collect::<BTreeSet<_>>() {
+            for cell in part.reporting.interval_cells(company_id, Timestamp(i64::MIN), Timestamp(i64::MAX)) {
+                self.reported.entry((cell.company_id, cell.queue_id)).or_default().merge(&cell.counts);
+            }
         }
     }
-    let mut found = Vec::new();
-    for ((company_id, queue_id), counted) in recount {
-        let reported = reported.get(&(company_id.clone(), queue_id.clone())).copied().unwrap_or_default();
-        if reported != counted {
-            let message = format!("reported {reported:?}, counted {counted:?}");
-            found.push(Violation::of(INVARIANT.name, queue_id, message));
+
+    fn finish(self: Box<Self>, _: &Summary, found: &mut Vec<Violation>) -> io::Result<()> {
+        for (queue @ (_, queue_id), counted) in &self.counted {
+            let reported = self.reported.get(queue).copied().unwrap_or_default();
+            if reported != *counted {
+                let message = format!("reported {reported:?}, counted {counted:?}");
+                found.push(Violation::of(INVARIANT.name, queue_id, message));
+            }
+            if !counted.law_holds() {
+                found.push(Violation::of(INVARIANT.name, queue_id, format!("{counted:?} does not add up")));
+            }
         }
-        if !counted.law_holds() {
-            let message = format!("{counted:?} does not add up");
-            found.push(Violation::of(INVARIANT.name, queue_id, message));
-        }
+        Ok(())
     }
-    found
 }
 
 /// The state of a contact's wait in a queue.

@@ -10,64 +10,67 @@ use trunkline_model::facts::AgentFact;
 use trunkline_model::vocabulary::{Cell, OfferId, Timestamp};
 
 use super::{Invariant, Violation};
-use crate::history::History;
+use crate::history::LocatedFact;
+use crate::verifier::Check;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "reservations_expire",
     promise: "a reservation never outlives its expiry or its media node's grace",
-    check,
+    start: |_| Box::<Deadlines>::default(),
 };
 
-/// A fact of an instant after the deadline of a reservation that is neither accepted in time nor released.
-pub fn check(history: &History) -> Vec<Violation> {
-    // By cell: a deadline counts in the time of its own partition.
-    let mut deadlines: BTreeMap<(Cell, &OfferId), Timestamp> = BTreeMap::new();
-    // The deadline of an unaccepted offer, whatever happens to its node.
-    let mut offered: BTreeMap<(Cell, &OfferId), Timestamp> = BTreeMap::new();
-    let mut found = Vec::new();
-    for seen in history.agent_facts().filter(|it| !it.meta.imported()) {
-        let now = seen.meta.occurred_at;
-        let cell = seen.place.cell;
-        let overdue: Vec<_> = deadlines
-            .iter()
-            .filter(|((of, _), deadline)| *of == cell && **deadline < now)
-            .map(|(key, deadline)| (*key, *deadline))
-            .collect();
-        for (key, deadline) in overdue {
-            deadlines.remove(&key);
-            let message = format!("still live at {now}, its deadline was {deadline}");
-            found.push(Violation::at(INVARIANT.name, seen.place, key.1, message));
+/// By cell: a deadline counts in the time of its own partition.
+#[derive(Default)]
+struct Deadlines(BTreeMap<Cell, CellDeadlines>);
+
+#[derive(Default)]
+struct CellDeadlines {
+    deadlines: BTreeMap<OfferId, Timestamp>,
+    /// The deadline of an unaccepted offer, whatever happens to its node.
+    offered: BTreeMap<OfferId, Timestamp>,
+}
+
+impl Check for Deadlines {
+    /// A fact of an instant after the deadline of a reservation that is neither accepted in time nor released.
+    fn agent_fact(&mut self, seen: LocatedFact<'_, AgentFact>, found: &mut Vec<Violation>) {
+        if seen.meta.imported() {
+            return;
         }
+        let CellDeadlines { deadlines, offered } = self.0.entry(seen.place.cell).or_default();
+        let now = seen.meta.occurred_at;
+        deadlines.retain(|offer_id, deadline| {
+            if *deadline < now {
+                let message = format!("still live at {now}, its deadline was {deadline}");
+                found.push(Violation::at(INVARIANT.name, seen.place, offer_id, message));
+            }
+            now <= *deadline
+        });
         match seen.fact {
             AgentFact::AgentReserved { offer_id, expires_at, .. }
             | AgentFact::AgentStoodBy { offer_id, expires_at, .. } => {
-                deadlines.insert((cell, offer_id), *expires_at);
-                offered.insert((cell, offer_id), *expires_at);
+                deadlines.insert(offer_id.clone(), *expires_at);
+                offered.insert(offer_id.clone(), *expires_at);
             }
             AgentFact::ReservationExtended { offer_id, expires_at, .. } => {
-                for known in [&mut deadlines, &mut offered] {
-                    known.entry((cell, offer_id)).and_modify(|deadline| *deadline = *expires_at);
+                for known in [deadlines, offered] {
+                    known.entry(offer_id.clone()).and_modify(|deadline| *deadline = *expires_at);
                 }
             }
-            AgentFact::ReservationTakenOver { offer_id, .. } => {
-                let key = (cell, offer_id);
-                match offered.get(&key) {
-                    Some(expires_at) => drop(deadlines.insert(key, *expires_at)),
-                    None => drop(deadlines.remove(&key)),
-                }
-            }
+            AgentFact::ReservationTakenOver { offer_id, .. } => match offered.get(offer_id) {
+                Some(expires_at) => drop(deadlines.insert(offer_id.clone(), *expires_at)),
+                None => drop(deadlines.remove(offer_id)),
+            },
             AgentFact::ReservationUnconfirmed { offer_id, resolves_at, .. } => {
-                let deadline = deadlines.entry((cell, offer_id)).or_insert(*resolves_at);
+                let deadline = deadlines.entry(offer_id.clone()).or_insert(*resolves_at);
                 *deadline = (*deadline).min(*resolves_at);
             }
             AgentFact::ReservationAccepted { offer_id, .. }
             | AgentFact::StandByEnded { offer_id, .. }
             | AgentFact::ReservationReleased { offer_id, .. } => {
-                deadlines.remove(&(cell, offer_id));
-                offered.remove(&(cell, offer_id));
+                deadlines.remove(offer_id);
+                offered.remove(offer_id);
             }
             _ => {}
         }
     }
-    found
 }

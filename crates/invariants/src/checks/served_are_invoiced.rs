@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_billing_rules::{Ledger, Month, contacts_invoiced};
+use trunkline_billing_rules::{Ledger, Month, Terms, contacts_invoiced};
 use trunkline_model::contact::{ContactHistory, QueueOutcome};
 use trunkline_model::facts::{
     Activity, BillingFact, ContactFact, Contract, FlowOutReason, Measure, Price, PricedPer, UsageUnit,
@@ -16,21 +16,31 @@ use trunkline_model::facts::{
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, OfferId, Timestamp};
 use trunkline_reporting_rules::{Figures, Scope, stays};
-use trunkline_work::{Finished, WorkActivity};
+use trunkline_work::{Work, WorkActivity};
 
 use super::{Invariant, Violation};
 use crate::history::History;
+use crate::verifier::Check;
+use crate::verifier::contacts::ContactPart;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "served_are_invoiced",
     promise: "contacts invoiced = contacts served = contacts handled in reports",
-    check,
+    start: |context| Box::new(Served(&context.terms)),
 };
 
+struct Served<'a>(&'a Terms);
+
+impl Check for Served<'_> {
+    fn contacts(&mut self, part: &ContactPart<'_>, found: &mut Vec<Violation>) {
+        found.extend(check(self.0, part));
+    }
+}
+
 /// Counts each contact that has ended in the facts, in reports and on the invoices of all months.
-pub fn check(history: &History) -> Vec<Violation> {
-    let (terms, (reporting, finished)) = (history.terms(), history.reporting());
-    let lost: BTreeSet<&OfferId> = finished.iter().filter_map(all_outage).collect();
+fn check(terms: &Terms, part: &ContactPart<'_>) -> Vec<Violation> {
+    let ContactPart { history, reporting, work, ledger, .. } = part;
+    let lost: BTreeSet<&OfferId> = work.iter().filter_map(all_outage).collect();
     let mut served: BTreeMap<&ContactId, Vec<&OfferId>> = BTreeMap::new();
     for seen in history.contact_facts() {
         if let ContactFact::ContactConnected { contact_id, offer_id, .. }
@@ -46,7 +56,7 @@ pub fn check(history: &History) -> Vec<Violation> {
             offers.extend(Some(offer_id).filter(|it| !offers.contains(it)));
         }
     }
-    let (invoiced, entries) = (invoice_counts(history), entries(history));
+    let (invoiced, entries) = (counts(terms, ledger, history), entries(history));
     let mut found = Vec::new();
     for record in reporting.contacts.records() {
         let (Some(company_id), Some(end)) = (&record.company_id, record.end) else { continue };
@@ -90,8 +100,7 @@ pub fn check(history: &History) -> Vec<Violation> {
 }
 
 /// The offer of work whose whole conversation was an outage, which is free.
-fn all_outage(finished: &Finished) -> Option<&OfferId> {
-    let Finished::Work(work) = finished else { return None };
+fn all_outage(work: &Work) -> Option<&OfferId> {
     let has = |wanted: fn(WorkActivity) -> bool| work.slices.iter().any(|it| wanted(it.activity));
     (has(|it| it == WorkActivity::Outage) && !has(WorkActivity::on_line)).then_some(&work.subject.offer_id)
 }
@@ -99,10 +108,15 @@ fn all_outage(finished: &Finished) -> Option<&OfferId> {
 /// How often each contact is counted on the invoices of all months. A month without an invoice counts nothing:
 /// `lines_sum_their_items` reports it.
 pub fn invoice_counts(history: &History) -> BTreeMap<ContactId, usize> {
-    let (terms, mut ledger) = (history.terms(), Ledger::default());
+    let (mut terms, mut ledger) = (Terms::default(), Ledger::default());
+    history.directory.iter().flat_map(|(_, it)| &it.outcome.facts).for_each(|it| terms.fold(it));
+    history.billing.iter().flat_map(|(_, it)| &it.outcome.facts).for_each(|it| ledger.fold(it));
+    counts(&terms, &ledger, history)
+}
+
+fn counts(terms: &Terms, ledger: &Ledger, history: &History) -> BTreeMap<ContactId, usize> {
     let mut months: BTreeSet<(&CompanyId, Month)> = BTreeSet::new();
     for event in history.billing.iter().flat_map(|(_, it)| &it.outcome.facts) {
-        ledger.fold(event);
         let (company_id, at) = match &event.fact {
             BillingFact::UsageRated { company_id, occurred_at, .. } => (company_id, occurred_at),
             BillingFact::WorkMeasured { company_id, began_at, .. } => (company_id, began_at),
@@ -116,7 +130,7 @@ pub fn invoice_counts(history: &History) -> BTreeMap<ContactId, usize> {
     let months: BTreeSet<_> = neighbours.flatten().chain(months.iter().copied()).collect();
     let mut counts = BTreeMap::new();
     for (company_id, month) in months {
-        for contact_id in contacts_invoiced(&terms, &ledger, company_id, month).unwrap_or_default() {
+        for contact_id in contacts_invoiced(terms, ledger, company_id, month).unwrap_or_default() {
             *counts.entry(contact_id).or_default() += 1;
         }
     }

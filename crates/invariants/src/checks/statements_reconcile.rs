@@ -4,35 +4,32 @@
 //!
 //! The logs may end anywhere. A contact or session counts only once billing has consumed its facts and both logs have its end.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use trunkline_billing_rules::{
-    Documents, EntrySubject, InvoiceError, InvoiceLine, Month, Statement, StatementEntry, StatementInputs,
-    Terms, WHOLE, statement, team_agents,
+    EntrySubject, InvoiceError, InvoiceLine, Month, Statement, StatementEntry, StatementInputs, WHOLE,
+    statement, team_agents,
 };
-use trunkline_model::facts::{Delivered, DirectoryFact, LogFact, Recorded};
-use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{
-    AgentId, Cell, CompanyId, ContactId, Exact, LogName, Millis, Position, Timestamp,
-};
-use trunkline_reporting_rules::Reporting;
-use trunkline_work::Finished;
+use trunkline_model::facts::DirectoryFact;
+use trunkline_model::vocabulary::{Cell, CompanyId, Exact, LogName, Millis, Timestamp};
 
-use super::{Invariant, Violation};
+use super::{Invariant, Violation, in_memory};
 use crate::history::History;
+use crate::verifier::months::MonthPart;
+use crate::verifier::{Check, Context, run};
 
 pub const INVARIANT: Invariant = Invariant {
     name: "statements_reconcile",
     promise: "a month's report leads to each line of its invoice, and nothing is unexplained",
-    check,
+    start: |context| Box::new(Reconciler(context)),
 };
 
-/// A month that cannot be added up is `lines_sum_their_items`'s concern.
-pub fn check(history: &History) -> Vec<Violation> {
-    let mut found = Vec::new();
-    for (company_id, month, statement) in statements(history) {
-        let Ok(statement) = statement else { continue };
-        found.extend(statement.entries.iter().map(|it| unexplained(&company_id, month, it)));
+struct Reconciler<'a>(&'a Context);
+
+impl Check for Reconciler<'_> {
+    /// A month that cannot be added up is `lines_sum_their_items`'s concern.
+    fn month(&mut self, part: &MonthPart<'_>, found: &mut Vec<Violation>) {
+        let MonthPart { company_id, month, .. } = *part;
+        let Some(Ok(statement)) = statement_of(self.0, part) else { return };
+        found.extend(statement.entries.iter().map(|it| unexplained(company_id, month, it)));
         let wrong = |message| Violation::of(INVARIANT.name, format!("{company_id} {month}"), message);
         let of_prices = || statement.sections.iter().flat_map(|it| &it.lines);
         let smallest = statement.currency.map_or(1, |it| it.smallest_micros());
@@ -47,135 +44,63 @@ pub fn check(history: &History) -> Vec<Violation> {
             found.push(wrong(format!("the total is {}, the lines {sum}", statement.net_micros)));
         }
     }
-    found
 }
+
+type MonthStatement = (CompanyId, Month, Result<Statement, InvoiceError>);
 
 /// The statement of each company for each month in which it has a contact or a ledger entry, with its unexplained entries.
-pub fn statements(history: &History) -> Vec<(CompanyId, Month, Result<Statement, InvoiceError>)> {
-    let (mut terms, mut documents) = (Terms::default(), Documents::default());
-    all(&history.directory).for_each(|it| terms.fold(it));
-    all(&history.billing).for_each(|it| documents.fold(it));
-    let (ledger, read) = (history.ledger(), ReadLogs::of(history));
+///
+/// # Panics
+/// As [`check`](super::check).
+pub fn statements(history: &History) -> Vec<MonthStatement> {
+    struct Collector<'a>(&'a Context, &'a mut Vec<MonthStatement>);
 
-    let entries = ledger.entries().flat_map(|it| [(it.company_id, it.from), (it.company_id, it.to)]);
-    let visits = read.reporting.contacts.records().flat_map(|it| &it.history.queues);
-    let times = entries.chain(visits.map(|it| (&it.company_id, it.entered_at)));
-    let months: BTreeSet<(&CompanyId, Month)> =
-        times.filter_map(|(company_id, at)| Some((company_id, Month::of(at, terms.time_zone())?))).collect();
-    let cells: BTreeMap<&CompanyId, Cell> = terms.companies().collect();
-    let made = months.into_iter().filter_map(|(company_id, month)| {
-        let (period, agents) = (month.bounds(terms.time_zone())?, team_agents(&terms, company_id, month));
-        let (report, mut contacts) = read.reporting.reported_work(company_id, period, &agents, read.now);
-        contacts
-            .iter_mut()
-            .filter(|it| read.unpriced.contains(&it.contact_id))
-            .for_each(|it| it.ended_at = None);
-        let inputs = StatementInputs {
-            terms: &terms,
-            books: &[&ledger],
-            company_id,
-            month,
-            documents: &documents,
-            report: &report,
-            settled_until: read.settled_until(company_id, *cells.get(company_id)?, &agents),
-            opened: "",
-        };
-        Some((company_id.clone(), month, statement(&inputs, contacts)))
+    impl Check for Collector<'_> {
+        fn month(&mut self, part: &MonthPart<'_>, _: &mut Vec<Violation>) {
+            self.1.extend(statement_of(self.0, part).map(|it| (part.company_id.clone(), part.month, it)));
+        }
+    }
+
+    let (mut logs, mut all) = (history.logs(), Vec::new());
+    Context::read(&mut logs, &in_memory())
+        .and_then(|context| run(logs, &context, vec![Box::new(Collector(&context, &mut all))]))
+        .expect("a fact reads as it was written");
+    all.sort_by(|one, other| (&one.0, one.1).cmp(&(&other.0, other.1)));
+    all
+}
+
+/// `None` for a company that the directory does not have.
+fn statement_of(context: &Context, part: &MonthPart<'_>) -> Option<Result<Statement, InvoiceError>> {
+    let (_, cell) = context.terms.companies().find(|(company_id, _)| *company_id == part.company_id)?;
+    let inputs = StatementInputs {
+        terms: &context.terms,
+        books: &[&part.ledger],
+        company_id: part.company_id,
+        month: part.month,
+        documents: &part.summary.documents,
+        report: &part.report,
+        settled_until: settled_until(context, part, cell),
+        opened: "",
+    };
+    Some(statement(&inputs, part.contacts.iter().cloned()))
+}
+
+/// The time up to which logs and ledger all have the work of a company and its team.
+fn settled_until(context: &Context, part: &MonthPart<'_>, cell: Cell) -> Timestamp {
+    let MonthPart { company_id, month, summary, .. } = *part;
+    let ends = [LogName::Contacts, LogName::Agents]
+        .map(|log| summary.ends.get(&(log, cell)).copied().unwrap_or_default());
+    let team = team_agents(&context.terms, company_id, month);
+    let sessions = team.iter().filter_map(|it| summary.unpriced_sessions.get(it).copied());
+    let unread = context
+        .directory
+        .directory_facts()
+        .filter(|it| !summary.knows_directory(it.place.cell, it.place.position));
+    let contracts = unread.filter_map(|seen| match seen.fact {
+        DirectoryFact::ContractDefined(it) if it.company_id == *company_id => Some(it.effective_at),
+        _ => None,
     });
-    made.collect()
-}
-
-/// The reports of all facts, and what of them billing may not have priced yet.
-#[derive(Default)]
-struct ReadLogs {
-    reporting: Reporting,
-    /// The time of the last fact of each partition.
-    ends: BTreeMap<(LogName, Cell), Timestamp>,
-    /// Later than every fact.
-    now: Timestamp,
-    unpriced: BTreeSet<ContactId>,
-    /// The ends of sessions that have no item yet.
-    unpriced_sessions: Vec<(AgentId, Timestamp)>,
-    /// From when the contracts count that billing has not read.
-    unread_contracts: Vec<(CompanyId, Timestamp)>,
-}
-
-impl ReadLogs {
-    fn of(history: &History) -> Self {
-        let mut consumed: BTreeMap<(LogName, Cell), Position> = BTreeMap::new();
-        for it in history.billing.iter().flat_map(|(_, record)| &record.outcome.consumed) {
-            let highest = consumed.entry((it.log, it.cell)).or_insert(it.position);
-            *highest = it.position.max(*highest);
-        }
-        let behind = |log, cell, position| consumed.get(&(log, cell)).is_none_or(|last| *last < position);
-        let mut read = Self::default();
-        // What billing has consumed comes first, so that the rest finishes exactly the work that it lacks.
-        for unread in [false, true] {
-            let mut finished = Vec::new();
-            for (cell, record) in &history.contacts {
-                if behind(LogName::Contacts, *cell, record.position) == unread {
-                    read.reach(*cell, record);
-                    for event in &record.outcome.facts {
-                        finished.extend(read.reporting.fold_contact(event).into_iter().filter(|_| unread));
-                    }
-                }
-            }
-            for (cell, record) in &history.agents {
-                if behind(LogName::Agents, *cell, record.position) == unread {
-                    read.reach(*cell, record);
-                    finished
-                        .extend(read.reporting.fold_agents(&record.outcome).into_iter().filter(|_| unread));
-                }
-            }
-            finished.into_iter().for_each(|it| read.note_unpriced(it));
-        }
-        for session in read.reporting.agents.fold.open_sessions(read.now) {
-            read.note_unpriced(Finished::Session(session));
-        }
-        for (cell, record) in &history.directory {
-            let unread =
-                consumed.get(&(LogName::Directory, *cell)).is_some_and(|last| *last < record.position);
-            for event in record.outcome.facts.iter().filter(|_| unread) {
-                if let DirectoryFact::ContractDefined(it) = &event.fact {
-                    read.unread_contracts.push((it.company_id.clone(), it.effective_at));
-                }
-            }
-        }
-        read
-    }
-
-    fn reach<F: LogFact>(&mut self, cell: Cell, record: &Delivered<F>) {
-        for event in &record.outcome.facts {
-            let end = self.ends.entry((F::LOG, cell)).or_default();
-            *end = event.meta.occurred_at.max(*end);
-            self.now = self.now.max(*end + Millis(1));
-        }
-    }
-
-    fn note_unpriced(&mut self, finished: Finished) {
-        match finished {
-            Finished::Work(work) | Finished::Conversation(work) => {
-                self.unpriced.extend(work.subject.contact_id)
-            }
-            Finished::Session(it) => self.unpriced_sessions.extend(it.ended.map(|end| (it.agent_id, end.at))),
-            Finished::Between(_) | Finished::EndWithoutBegin(..) => {}
-        }
-    }
-
-    /// The time up to which logs and ledger all have the work of a company and its `team`.
-    fn settled_until(&self, company_id: &CompanyId, cell: Cell, team: &[AgentId]) -> Timestamp {
-        let ends = [LogName::Contacts, LogName::Agents]
-            .map(|log| self.ends.get(&(log, cell)).copied().unwrap_or_default());
-        let sessions =
-            self.unpriced_sessions.iter().filter(|(agent_id, _)| team.contains(agent_id)).map(|(_, at)| *at);
-        let contracts =
-            self.unread_contracts.iter().filter(|(whose, _)| whose == company_id).map(|(_, at)| *at);
-        sessions.chain(contracts).map(|at| at - Millis(1)).fold(ends[0].min(ends[1]), Timestamp::min)
-    }
-}
-
-fn all<F>(records: &[(Cell, Delivered<F>)]) -> impl Iterator<Item = &Recorded<F>> {
-    records.iter().flat_map(|(_, record)| &record.outcome.facts)
+    sessions.chain(contracts).map(|at| at - Millis(1)).fold(ends[0].min(ends[1]), Timestamp::min)
 }
 
 fn unexplained(company_id: &CompanyId, month: Month, entry: &StatementEntry) -> Violation {

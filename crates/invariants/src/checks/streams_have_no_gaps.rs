@@ -4,61 +4,132 @@
 //! cell, so a cell may skip the numbers that other cells have.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::ops::Range;
 
-use trunkline_model::facts::{Delivered, LogFact};
-use trunkline_model::vocabulary::Cell;
+use trunkline_model::facts::Meta;
+use trunkline_model::vocabulary::{Cell, EventId, LogName};
+use trunkline_spill::Partitioner;
 
 use super::{Invariant, Violation};
-use crate::history::{History, facts};
+use crate::history::RecordLocation;
+use crate::verifier::{Check, Context, RecordHead, Summary};
 
 pub const INVARIANT: Invariant = Invariant {
     name: "streams_have_no_gaps",
     promise: "the facts of a stream are numbered without gap, and each is there once",
-    check,
+    start: Streams::start,
 };
 
-/// A number that is not the next of its stream, an event id that was there before.
-pub fn check(history: &History) -> Vec<Violation> {
-    let mut found = one(&history.directory);
-    found.extend(one(&history.contacts));
-    found.extend(one(&history.routing));
-    found.extend(one(&history.agents));
-    found.extend(one(&history.billing));
-    found.extend(one(&history.reports));
-    found.extend(one(&history.audit));
-    found.extend(one(&history.threads));
-    found
+const UNCHECKED_LOGS: [LogName; 3] = [LogName::Campaigns, LogName::Quality, LogName::Workforce];
+
+/// The runs of one log that stay in memory, where the next fact may extend them.
+const OPEN_COUNT_MAX: usize = 2_000;
+
+struct Streams {
+    open: BTreeMap<LogName, BTreeMap<String, Run>>,
+    runs: Partitioner<(String, Run)>,
+    /// Each with its place and its stream.
+    event_ids: Partitioner<(EventId, RecordLocation, String)>,
 }
 
-fn one<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> Vec<Violation> {
-    let mut last: BTreeMap<(Cell, &str), u64> = BTreeMap::new();
-    let mut cells: BTreeMap<(&str, u64), Vec<Cell>> = BTreeMap::new();
-    if records.iter().any(|(cell, _)| *cell != records[0].0) {
-        for seen in facts(records) {
-            cells.entry((seen.meta.stream.as_str(), seen.meta.sequence)).or_default().push(seen.place.cell);
+/// Facts of one stream and one cell whose numbers follow each other.
+struct Run {
+    /// Of the first.
+    place: RecordLocation,
+    first: u64,
+    last: u64,
+    imported: bool,
+}
+
+trunkline_model::saved_records! {
+    Run { place, first, last, imported }
+}
+
+impl Streams {
+    fn start(context: &Context) -> Box<dyn Check + '_> {
+        let (runs, event_ids) =
+            (Partitioner::new(&context.scratch, "streams"), Partitioner::new(&context.scratch, "event ids"));
+        Box::new(Self { open: BTreeMap::new(), runs, event_ids })
+    }
+
+    fn add(&mut self, place: RecordLocation, meta: &Meta) {
+        self.event_ids.push(meta.event_id.as_str(), &(meta.event_id.clone(), place, meta.stream.clone()));
+        let (open, imported) = (self.open.entry(place.log).or_default(), meta.imported());
+        if let Some(run) = open.get_mut(&meta.stream)
+            && (run.place.cell, run.last.checked_add(1), run.imported)
+                == (place.cell, Some(meta.sequence), imported)
+        {
+            run.last = meta.sequence;
+            return;
+        }
+        let run = Run { place, first: meta.sequence, last: meta.sequence, imported };
+        if let Some(ended) = open.insert(meta.stream.clone(), run) {
+            self.runs.push(&meta.stream, &(meta.stream.clone(), ended));
+        }
+        if open.len() > OPEN_COUNT_MAX {
+            std::mem::take(open).into_iter().for_each(|row| self.runs.push(&row.0, &row));
         }
     }
-    let (mut ids, mut imported) = (BTreeSet::new(), BTreeSet::new());
-    let mut found = Vec::new();
-    for seen in facts(records) {
-        let stream = seen.meta.stream.as_str();
-        let mut before = last.insert((seen.place.cell, stream), seen.meta.sequence).unwrap_or_default();
+}
+
+impl Check for Streams {
+    fn record(&mut self, head: &RecordHead<'_>, _: &mut Vec<Violation>) {
+        if !UNCHECKED_LOGS.contains(&head.place.log) {
+            head.metas.iter().for_each(|meta| self.add(head.place, meta));
+        }
+    }
+
+    /// A number that is not the next of its stream, an event id that was there before.
+    fn finish(mut self: Box<Self>, _: &Summary, found: &mut Vec<Violation>) -> io::Result<()> {
+        self.open.into_values().flatten().for_each(|row| self.runs.push(&row.0, &row));
+        self.runs.for_each_part(|rows| {
+            let mut streams: BTreeMap<(LogName, &str), Vec<&Run>> = BTreeMap::new();
+            rows.iter()
+                .for_each(|(stream, run)| streams.entry((run.place.log, stream)).or_default().push(run));
+            streams.iter().for_each(|((_, stream), runs)| gaps(stream, runs, found));
+        })?;
+        self.event_ids.for_each_part(|rows| {
+            let mut known = BTreeSet::new();
+            for (event_id, place, stream) in
+                rows.iter().filter(|(id, place, _)| !known.insert((place.log, id)))
+            {
+                found.push(Violation::at(
+                    INVARIANT.name,
+                    *place,
+                    stream,
+                    format!("{event_id} is there twice"),
+                ));
+            }
+        })
+    }
+}
+
+fn gaps(stream: &str, runs: &[&Run], found: &mut Vec<Violation>) {
+    let (mut last, mut imported) = (BTreeMap::new(), false);
+    for run in runs {
+        let mut before = last.insert(run.place.cell, run.last).unwrap_or_default();
         // Agent-state does not know an agent's imported facts, and numbers its own from 1.
-        if seen.meta.imported() {
-            imported.insert(stream);
-        } else if imported.remove(stream) && seen.meta.sequence == 1 {
+        if std::mem::replace(&mut imported, run.imported) && !run.imported && run.first == 1 {
             before = 0;
         }
-        let elsewhere =
-            |number| cells.get(&(stream, number)).is_some_and(|it| !it.contains(&seen.place.cell));
-        if seen.meta.sequence <= before || !(before + 1..seen.meta.sequence).all(elsewhere) {
-            let message = format!("sequence {} came after {before}", seen.meta.sequence);
-            found.push(Violation::at(INVARIANT.name, seen.place, stream, message));
-        }
-        if !ids.insert(&seen.meta.event_id) {
-            let message = format!("{} is there twice", seen.meta.event_id);
-            found.push(Violation::at(INVARIANT.name, seen.place, stream, message));
+        if run.first <= before || !are_elsewhere(runs, run.place.cell, before + 1..run.first) {
+            let message = format!("sequence {} came after {before}", run.first);
+            found.push(Violation::at(INVARIANT.name, run.place, stream, message));
         }
     }
-    found
+}
+
+/// Whether other cells have all of the `numbers`, and this one has none.
+fn are_elsewhere(runs: &[&Run], cell: Cell, numbers: Range<u64>) -> bool {
+    if numbers.is_empty() {
+        return true;
+    }
+    let mut within: Vec<&Run> =
+        runs.iter().copied().filter(|it| it.first < numbers.end && numbers.start <= it.last).collect();
+    within.sort_by_key(|it| it.first);
+    let reached = within.into_iter().try_fold(numbers.start, |next, run| {
+        (run.place.cell != cell && run.first <= next).then(|| next.max(run.last.saturating_add(1)))
+    });
+    reached.is_some_and(|next| numbers.end <= next)
 }

@@ -7,18 +7,18 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{ContactEndCause, ContactId};
 
-use super::{Invariant, Violation};
+use super::{ByContact, Invariant, Violation};
 use crate::history::History;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "visits_end_once",
     promise: "every queue visit ends exactly once, and one ends before the next begins",
-    check,
+    start: |_| Box::new(ByContact(check)),
 };
 
 /// Finds a visit out of sequence, an end without a visit, or a contact that ended while it waited, for a cause other than the
 /// loss of its node.
-pub fn check(history: &History) -> Vec<Violation> {
+fn check(history: &History) -> Vec<Violation> {
     // The number of the last visit, and whether it is open.
     let mut visits: BTreeMap<&ContactId, (u32, bool)> = BTreeMap::new();
     let mut found = Vec::new();

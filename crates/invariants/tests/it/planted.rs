@@ -1,11 +1,12 @@
 //! A correct history breaks no promise. For each promise, its own check finds a planted violation, and no other check
 //! reports one.
 
+use crate::check_all;
 use crate::pen;
 
 use pen::*;
 use trunkline_invariants::checks::contacts_end_once::live;
-use trunkline_invariants::{History, INVARIANTS, RecoveryCut, check_all};
+use trunkline_invariants::{History, INVARIANTS, RecoveryCut, Scratch, verify};
 use trunkline_model::facts::{
     AgentFact, BillingFact, CallFailure, ContactFact, DefinitionKind, DequeueReason, DirectoryFact,
     FlowOutReason, ReleaseOutcome, RoutingFact, UsageUnit,
@@ -448,10 +449,13 @@ fn an_answered_call_that_billing_never_measured_is_found_unless_a_recovery_expla
     pen.sign_in(130_000, 3);
     let found = unmeasured(&pen.history);
     assert_eq!(found.iter().map(|it| it.subject.as_str()).collect::<Vec<_>>(), ["ctc_c4"]);
-    assert!(at_once.explained(&pen.history).covers(&found[0]));
+    let covers = |cut| {
+        verify(pen.history.logs(), &[], &[cut], &Scratch::default()).unwrap().explained[0].covers(&found[0])
+    };
+    assert!(covers(at_once));
     // Neither an earlier recovery excuses it, nor one after the agents log went on.
     for other in [RecoveryCut::default(), cut(&pen.history)] {
-        assert!(!other.explained(&pen.history).covers(&found[0]));
+        assert!(!covers(other));
     }
 }
 
@@ -525,7 +529,7 @@ fn every_invariant_is_named_after_its_file_and_has_a_planted_violation() {
     );
     for name in names {
         assert!(
-            [format!("\"{name}\""), format!("{name}::check")].iter().any(|it| tests.contains(it)),
+            [format!("\"{name}\""), format!("{name}::INVARIANT")].iter().any(|it| tests.contains(it)),
             "{name} is planted nowhere"
         );
     }

@@ -1,6 +1,5 @@
 //! A correct campaign breaks no promise, and each planted bug is found by its checker alone.
 
-use trunkline_invariants::check_all;
 use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CampaignFact, CloseReason, DialMode, ListRow, PermitEvidence, RowFate,
     RuleSet, SuppressionSource,
@@ -9,6 +8,7 @@ use trunkline_model::facts::{AbandonCause, AttemptMode, ContactFact, DirectoryFa
 use trunkline_model::samples::{self, Call, id};
 use trunkline_model::vocabulary::{AttemptId, ContactEndCause, Epoch, LeadId, Millis, Timestamp};
 
+use crate::check_all;
 use crate::pen::{HistoryBuilder, queue};
 
 /// Thursday, 1 January 1970, 11:00 in Berlin.

@@ -38,7 +38,7 @@ fn an_offer_to_an_uncertified_agent_is_found() {
         let read = InputPosition { log: LogName::Directory, cell: CELL, position: Position(read_count) };
         pen.history.routing[0].1.outcome.consumed = vec![read];
         assert_eq!(
-            offers_are_certified::check(&pen.history).len(),
+            offers_are_certified::INVARIANT.check(&pen.history).len(),
             violation_count,
             "agent {number} at {at}"
         );
@@ -108,8 +108,9 @@ fn a_change_in_force_without_approval_is_found() {
         pen.directory(0, vec![revision(1, 0), company(&[]), office(1080), flow, manager]);
         pen.directory(1_000, vec![revision(2, 1_000), DirectoryFact::ChangeProposed(proposal.clone())]);
         pen.directory(2_000, [vec![revision(3, 2_000)], facts].concat());
-        let found = changes_are_approved::check(&pen.history);
-        let message = found.first().map_or("", |it| it.message.as_str());
+        let found = changes_are_approved::INVARIANT.check(&pen.history);
+        // The decision sorts after its company.
+        let message = found.last().map_or("", |it| it.message.as_str());
         assert!(
             message.starts_with(expected) && message.is_empty() == expected.is_empty(),
             "{expected}: {found:?}"

@@ -1,9 +1,10 @@
 //! The reconciliation holds wherever the logs end, and finds a ledger that departs from the reports.
 
+use crate::check_all;
 use crate::pen::*;
 use trunkline_billing_rules::RowKind;
-use trunkline_invariants::checks::statements_reconcile::{check, statements};
-use trunkline_invariants::{History, check_all};
+use trunkline_invariants::History;
+use trunkline_invariants::checks::statements_reconcile::{INVARIANT, statements};
 use trunkline_model::facts::{Agent, BillingFact, Contract, DirectoryFact, Measure, Price, Tariff};
 use trunkline_model::samples::{self, euros, id, revision, signed_out};
 use trunkline_model::vocabulary::Millis;
@@ -36,7 +37,7 @@ fn billed(with_tariff: bool) -> History {
 /// What the check says after `plant` has changed each fact of the billing log.
 fn found(mut history: History, plant: impl Fn(&mut BillingFact)) -> Vec<String> {
     history.billing.iter_mut().flat_map(|(_, it)| &mut it.outcome.facts).for_each(|it| plant(&mut it.fact));
-    check(&history).iter().map(|it| format!("{}: {}", it.subject, it.message)).collect()
+    INVARIANT.check(&history).iter().map(|it| format!("{}: {}", it.subject, it.message)).collect()
 }
 
 #[test]
@@ -73,7 +74,7 @@ fn logs_that_end_anywhere_reconcile() {
                     history.agents.truncate(agent_count);
                     history.billing.truncate(billing_count);
                     assert_eq!(
-                        check(&history),
+                        INVARIANT.check(&history),
                         [],
                         "{contact_count}, {agent_count} and {billing_count} records"
                     );
@@ -112,9 +113,9 @@ fn work_that_is_billed_in_another_queue_is_found_although_the_sums_agree() {
     let says = |what| format!("cmp_aurora 1970-01 ctc_c2: ctr_all/1/{what} than the report explains");
     let expected = [
         "contact_time charges 51000 ms less in que_orders",
+        "contact_time charges 51000 ms more in que_experts",
         "contacts charges 1 less in que_orders",
         "contacts charges 1 more in que_experts",
-        "contact_time charges 51000 ms more in que_experts",
     ];
     assert_eq!(found, expected.map(says));
 }

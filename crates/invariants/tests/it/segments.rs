@@ -2,7 +2,7 @@
 
 use crate::pen::*;
 use trunkline_invariants::checks::lines_sum_their_items;
-use trunkline_invariants::checks::served_are_invoiced::{check, invoice_counts};
+use trunkline_invariants::checks::served_are_invoiced::{INVARIANT, invoice_counts};
 use trunkline_model::facts::{Contract, DirectoryFact, PricedPer, ReleaseOutcome, UsageUnit};
 use trunkline_model::samples::{self, revision};
 use trunkline_model::vocabulary::Timestamp;
@@ -44,7 +44,7 @@ fn a_consulted_colleague_has_a_segment_by_the_version_under_which_the_contact_be
         pen.hang_up(30_000, 1, 1, 1);
         pen.bill();
         assert_eq!(invoice_counts(&pen.history)[&contact(1)], count, "{versions:?}");
-        assert_eq!(check(&pen.history), [], "{versions:?}");
-        assert_eq!(lines_sum_their_items::check(&pen.history), [], "{versions:?}");
+        assert_eq!(INVARIANT.check(&pen.history), [], "{versions:?}");
+        assert_eq!(lines_sum_their_items::INVARIANT.check(&pen.history), [], "{versions:?}");
     }
 }

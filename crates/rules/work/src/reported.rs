@@ -86,3 +86,9 @@ impl HandledTotals {
         self.outage_ms = self.outage_ms + other.outage_ms;
     }
 }
+
+trunkline_model::saved_records! {
+    HandledTotals { handled_count, talk_ms, hold_ms, wrap_up_ms, outage_ms }
+    ReportedContact { contact_id, arrived_at, channel, wrap_up_code, ended_at, counted, elsewhere, queues, work }
+    ReportedWork { offer_id, queue_id, accepted_at, joined_at, handling, finished, wrap_up_code, slices }
+}

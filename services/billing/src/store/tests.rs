@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use trunkline_billing_rules::{Ledger, Month};
-use trunkline_invariants::{History, recount};
+use trunkline_invariants::{History, Scratch, recount};
 use trunkline_model::facts::{Activity, BillingFact, Delivered, Outcome, Recorded, UsageUnit, WorkSpan};
 use trunkline_model::kernel::{Projection, StateHasher};
 use trunkline_model::samples::{FactRecorder, euros, id};
@@ -86,7 +86,10 @@ fn read(position: u64) -> ReadPosition {
 
 fn differences(store: &Store, history: &History) -> Vec<DayDifference> {
     let (stored, mut logged) = (store.summary(1).unwrap(), DatabaseSummary::default());
-    recount::ledger(history, &stored.read, |company, at, sums| logged.add(company, at, sums));
+    recount::ledger(history.logs(), &stored.read, &Scratch::default(), |company, at, sums| {
+        logged.add(company, at, sums)
+    })
+    .unwrap();
     stored.differences(&logged)
 }
 
@@ -170,9 +173,11 @@ fn a_lost_item_differs_from_the_log_and_an_unread_one_does_not() {
     store.enter("ledger", Cell(0), &records[..1], &[], &read(0)).unwrap();
     assert_eq!(differences(&store, &history), []);
     store.enter("documents", Cell(0), &records[2..], &[], &read(2)).unwrap();
-    assert!(!recount::is_determined(&history, &store.summary(1).unwrap().read));
+    let is_determined =
+        |read| recount::ledger(history.logs(), &read, &Scratch::default(), |_, _, _| {}).unwrap();
+    assert!(!is_determined(store.summary(1).unwrap().read));
     store.enter("ledger", Cell(0), &[], &[], &read(2)).unwrap();
-    assert!(recount::is_determined(&history, &store.summary(1).unwrap().read));
+    assert!(is_determined(store.summary(1).unwrap().read));
     let figures = [("amount_micros", 200, 300), ("billed_ms", 12, 18), ("items", 2, 3)];
     let figures = figures.map(|(name, stored, logged)| (name.to_owned(), stored, logged)).into();
     assert_eq!(

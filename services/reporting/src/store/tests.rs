@@ -6,7 +6,7 @@ mod repeated;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use trunkline_invariants::{History, recount};
+use trunkline_invariants::{History, Scratch, recount};
 use trunkline_model::contact::Origin;
 use trunkline_model::facts::{
     AgentFact, ContactFact, Delivered, DirectoryFact, FlowOutReason, Outcome, ReleaseOutcome,
@@ -115,7 +115,10 @@ impl StoreAndModel {
         let (mut stored, past) = crate::summary::in_memory(&self.book).unwrap();
         past.unwrap().summarise(&mut stored).unwrap();
         let mut logged = DatabaseSummary::default();
-        recount::reports(&self.history, &stored.read, |company, at, sums| logged.add(company, at, sums));
+        recount::reports(self.history.logs(), &stored.read, &Scratch::default(), |company, at, sums| {
+            logged.add(company, at, sums)
+        })
+        .unwrap();
         assert_ne!(logged, DatabaseSummary::default());
         assert_eq!(stored.differences(&logged), []);
     }

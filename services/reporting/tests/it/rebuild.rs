@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use redb::{Database, DatabaseError, ReadableTable, ReadableTableMetadata, TableDefinition};
 use tonic::Code;
-use trunkline_invariants::{History, recount};
+use trunkline_invariants::{History, Scratch, recount};
 use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::Cell;
 use trunkline_proto::convert::WireFact;
@@ -157,7 +157,10 @@ async fn records<F: WireFact>(log: &SharedLog) -> Vec<(Cell, Delivered<F>)> {
 async fn differences(log: &SharedLog, stored: &DatabaseSummary) -> Vec<(String, u64, u64)> {
     let history = History { contacts: records(log).await, agents: records(log).await, ..History::default() };
     let mut logged = DatabaseSummary::default();
-    recount::reports(&history, &stored.read, |company, at, sums| logged.add(company, at, sums));
+    recount::reports(history.logs(), &stored.read, &Scratch::default(), |company, at, sums| {
+        logged.add(company, at, sums)
+    })
+    .unwrap();
     stored.differences(&logged).into_iter().flat_map(|it| it.figures).collect()
 }
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use trunkline_billing::BillingError;
-use trunkline_invariants::{History, recount};
+use trunkline_invariants::recount;
 use trunkline_reporting::ReportingError;
 use trunkline_runtime::error_chain;
 use trunkline_runtime_host::database::admin::{
@@ -13,7 +13,9 @@ use trunkline_runtime_log::SharedLog;
 
 use super::integrity::{checked_copy, is_stopped, stale_address};
 use super::processes::{DatabaseKind, find};
+use crate::Failure;
 use crate::history::Source;
+use crate::log_stream::LogStream;
 
 /// The name and the promise of this check.
 pub(crate) const NAME: &str = "stores_match_logs";
@@ -107,11 +109,18 @@ async fn read_file(
     summary?.ok_or_else(|| DatabaseFailure::Unavailable(ahead.to_owned()))
 }
 
-pub(crate) fn compare(readings: Vec<DatabaseReading>, history: &History, source: &Source) -> Comparison {
+pub(crate) async fn compare(
+    readings: Vec<DatabaseReading>,
+    stream: &LogStream,
+    source: &Source,
+) -> Result<Comparison, Failure> {
     let mut comparison = Comparison::default();
     for DatabaseReading { kind, name, summary } in readings {
         let found: Result<Vec<String>, String> = match summary {
-            Ok(summary) => differences(kind, &summary, history).map(|it| it.iter().map(describe).collect()),
+            Ok(summary) => match differences(kind, summary, stream).await? {
+                Some(differences) => Ok(differences.iter().map(describe).collect()),
+                None => Err("it was read in the middle of a change; verify again".to_owned()),
+            },
             Err(DatabaseFailure::Damaged(reason)) => Ok(vec![format!("it is damaged: {reason}")]),
             Err(DatabaseFailure::Unavailable(reason)) => Err(reason),
         };
@@ -135,27 +144,28 @@ pub(crate) fn compare(readings: Vec<DatabaseReading>, history: &History, source:
         };
         comparison.remarks.push(remark);
     }
-    comparison
+    Ok(comparison)
 }
 
-fn differences(
+/// `None` if it is not known which records the database has.
+async fn differences(
     kind: DatabaseKind,
-    stored: &DatabaseSummary,
-    history: &History,
-) -> Result<Vec<DayDifference>, String> {
-    if !recount::is_determined(history, &stored.read) {
-        return Err("it was read in the middle of a change; verify again".to_owned());
-    }
-    let mut logged = DatabaseSummary::default();
-    match kind {
-        DatabaseKind::Reporting => {
-            recount::reports(history, &stored.read, |company, at, sums| logged.add(company, at, sums))
-        }
-        DatabaseKind::Billing => {
-            recount::ledger(history, &stored.read, |company, at, sums| logged.add(company, at, sums))
-        }
-    }
-    Ok(stored.differences(&logged))
+    stored: DatabaseSummary,
+    stream: &LogStream,
+) -> Result<Option<Vec<DayDifference>>, Failure> {
+    stream
+        .read(move |logs, scratch| {
+            let mut logged = DatabaseSummary::default();
+            let add = |company: &str, at, sums: &[_]| logged.add(company, at, sums);
+            let determined = match kind {
+                DatabaseKind::Reporting => {
+                    recount::reports(logs, &stored.read, scratch, add).map(|()| true)?
+                }
+                DatabaseKind::Billing => recount::ledger(logs, &stored.read, scratch, add)?,
+            };
+            Ok(determined.then(|| stored.differences(&logged)))
+        })
+        .await
 }
 
 fn describe(it: &DayDifference) -> String {

@@ -1,9 +1,11 @@
 //! `trunkline verify`: checks the promises over the logs, and the served stores against them.
 
 use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
+use crate::log_stream::LogStream;
 use clap::Args;
-use trunkline_invariants::{INVARIANTS, RecoveryCut};
+use trunkline_invariants::{INVARIANTS, RecoveryCut, verify};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime_log::history::{Recovery, recoveries};
 
@@ -28,13 +30,14 @@ pub(crate) struct VerifyArgs {
 pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
     let log = args.source.open().await?;
     let stores = compare::read(&args.source, &log).await;
-    let history = history::read(&log).await?;
+    let stream = LogStream::open(&log, &scratch_folder(&args.source.data)).await?;
     let mut rows = Vec::new();
     let mut checks = Vec::new();
     let mut violations = Vec::new();
     let recoveries = recoveries(&log).await.map_err(|error| Failure::world(error.to_string()))?;
-    let losses: Vec<_> =
-        recoveries.iter().map(|it| (&it.history_id, cut(it, log.cell_count()).explained(&history))).collect();
+    let cuts: Vec<RecoveryCut> = recoveries.iter().map(|it| cut(it, log.cell_count())).collect();
+    let findings = stream.read(move |logs, scratch| verify(logs, INVARIANTS, &cuts, scratch)).await?;
+    let losses: Vec<_> = recoveries.iter().map(|it| &it.history_id).zip(&findings.explained).collect();
     let mut explained = Vec::new();
     let mut note = |name: &str, promise: &str, found: Vec<String>| {
         rows.push(vec![name.to_owned(), found.len().to_string(), promise.to_owned()]);
@@ -44,8 +47,8 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
     let mut by_invariant = Vec::new();
     for invariant in INVARIANTS {
         let mut found = Vec::new();
-        for violation in (invariant.check)(&history) {
-            match losses.iter().find(|(_, lost)| lost.covers(&violation)) {
+        for violation in findings.violations.iter().filter(|it| it.invariant == invariant.name) {
+            match losses.iter().find(|(_, lost)| lost.covers(violation)) {
                 Some((history_id, _)) => {
                     explained.push(format!("explained by recovery {history_id}: {violation}"))
                 }
@@ -68,17 +71,22 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
         found.retain(|it| !acknowledged.contains(it));
         note(invariant.name, invariant.promise, found);
     }
-    let mut stores = compare::compare(stores, &history, &args.source);
+    let mut stores = compare::compare(stores, &stream, &args.source).await?;
     Box::pin(integrity::check(&args.source, &log, &mut stores)).await;
     note(compare::NAME, compare::PROMISE, stores.violations);
     if args.json {
         println!(
             "{}",
-            serde_json::json!({"violation_count": violations.len(), "checks": checks, "explained": explained, "acknowledged": acknowledged, "stores": stores.remarks})
+            serde_json::json!({"violation_count": violations.len(), "checks": checks, "explained": explained, "acknowledged": acknowledged, "stores": stores.remarks, "remarks": findings.remarks})
         );
     } else {
         print!("{}", table::render(&["invariant", "violations", "promise"], &rows));
-        explained.iter().chain(&violations).chain(&stores.remarks).for_each(|line| println!("{line}"));
+        explained
+            .iter()
+            .chain(&violations)
+            .chain(&findings.remarks)
+            .chain(&stores.remarks)
+            .for_each(|line| println!("{line}"));
         if !acknowledged.is_empty() {
             println!("acknowledged: {} violation(s), which --json lists", acknowledged.len());
         }
@@ -90,6 +98,13 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
         0 => Ok(()),
         count => Err(Failure::world(format!("{count} violation(s) of the promises"))),
     }
+}
+
+/// The system's temporary folder. Where that is read-only, as in a service's pod, it is the data directory.
+fn scratch_folder(data: &Path) -> PathBuf {
+    let is_usable = |folder: &Path| tempfile::tempfile_in(folder).is_ok();
+    let temporary = std::env::temp_dir();
+    if !is_usable(&temporary) && is_usable(data) { data.to_owned() } else { temporary }
 }
 
 pub(crate) fn cut(recovery: &Recovery, cell_count: u32) -> RecoveryCut {

@@ -5,9 +5,10 @@ use crate::support;
 use std::collections::BTreeMap;
 use std::io::Read;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use serde_json::Value;
-use support::cluster::{Cluster, facts, int, list, told, trunkline, verify};
+use support::cluster::{Cluster, TRUNKLINE, facts, int, list, told, trunkline, verify};
 use support::until;
 use tempfile::TempDir;
 
@@ -221,4 +222,10 @@ fn abandoned_and_transferred_calls_are_imported_once_for_each_company_and_keep_e
         0
     );
     verify(&at);
+
+    // These calls need temporary files, and a service's pod has no temporary folder.
+    let mut command = Command::new(TRUNKLINE);
+    let output =
+        command.arg("verify").arg("--data").arg(&at).env("TMPDIR", at.join("absent")).output().unwrap();
+    assert_eq!(output.status.code(), Some(0), "{:?}", told(&output));
 }

@@ -11,6 +11,7 @@ mod figures;
 mod generate;
 mod oracle;
 mod outputs;
+mod parts;
 mod planted;
 mod play;
 mod random;

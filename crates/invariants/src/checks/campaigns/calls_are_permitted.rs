@@ -3,119 +3,321 @@
 //! Otherwise a person is called at night, or after asking not to be. Attempt limits and consent are not recounted here.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, PermitEvidence, RowFate, RuleSet};
 use trunkline_model::facts::{ContactFact, DirectoryFact};
 use trunkline_model::vocabulary::{
     AttemptId, CampaignId, CompanyId, ContactId, LeadId, ListId, NodeId, Timestamp,
 };
+use trunkline_spill::Partitioner;
 
-use crate::checks::{Invariant, Violation};
-use crate::history::History;
+use crate::checks::{Invariant, Violation, first_of_each};
+use crate::history::{History, LocatedFact, RecordLocation};
+use crate::verifier::contacts::ContactPart;
+use crate::verifier::{Check, Context, Summary};
 
 pub const INVARIANT: Invariant = Invariant {
     name: "calls_are_permitted",
     promise: "every campaign call has a permit that the rules allowed",
-    check,
+    start: Permits::start,
 };
 
 const DAY_MINUTES: i64 = 1_440;
 
-/// What the campaigns log has said so far.
-#[derive(Default)]
-struct CampaignsState<'a> {
-    running: BTreeSet<&'a CampaignId>,
-    callable_lists: BTreeSet<&'a ListId>,
-    lists: BTreeMap<&'a LeadId, &'a ListId>,
-    closed: BTreeSet<&'a LeadId>,
-    suppressed: BTreeSet<(&'a CompanyId, &'a str)>,
-    /// The numbers of each copy of each registry.
-    registered: BTreeSet<(&'a CompanyId, &'a str, Timestamp, &'a str)>,
-    /// The date of the copy in force.
-    registries: BTreeMap<(&'a CompanyId, &'a str), Timestamp>,
+/// Why a permit should not have been given. The first that holds is reported.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Objection {
+    Paused,
+    Unlisted,
+    Closed,
+    Suppressed,
+    Registered,
+    NoRuleSet,
+    OutsideHours(String),
 }
 
-impl<'a> CampaignsState<'a> {
-    fn fold(&mut self, fact: &'a CampaignFact) {
-        fn mark<T: Ord>(set: &mut BTreeSet<T>, member: T, present: bool) {
-            if present {
-                set.insert(member);
-            } else {
-                set.remove(&member);
+/// A permit, as its violation names it.
+type Permit = (RecordLocation, AttemptId);
+
+struct Permits<'a> {
+    rules: RuleHistory<'a>,
+    running: BTreeSet<CampaignId>,
+    /// When each list was imported (`true`) or withdrawn, as the number of permits before.
+    lists: BTreeMap<ListId, Vec<(u64, bool)>>,
+    permit_count: u64,
+    /// The date of the copy in force.
+    registries: BTreeMap<(CompanyId, String), Timestamp>,
+    objections: Vec<(Permit, Objection)>,
+    /// By lead, by number or by attempt.
+    rows: Partitioner<(String, Row)>,
+}
+
+enum Row {
+    Listed(ListId),
+    Closed(bool),
+    /// `number` counts the permits before it.
+    LeadPermitted {
+        permit: Permit,
+        number: u64,
+    },
+    Suppressed(bool),
+    /// A registry and the date of its copy.
+    Registered((String, Timestamp)),
+    /// `copies` are those that forbid the call.
+    NumberPermitted {
+        permit: Permit,
+        copies: Vec<(String, Timestamp)>,
+    },
+    Permitted {
+        lead_id: LeadId,
+        node_id: Option<NodeId>,
+        expires_at: Timestamp,
+    },
+    NotPlaced,
+    Begun {
+        place: RecordLocation,
+        lead_id: LeadId,
+        node_id: Option<NodeId>,
+        at: Timestamp,
+    },
+}
+
+trunkline_model::saved_choices! {
+    Row {
+        Listed(it), Closed(it), LeadPermitted { permit, number }, Suppressed(it), Registered(it), NumberPermitted { permit, copies },
+        Permitted { lead_id, node_id, expires_at }, NotPlaced, Begun { place, lead_id, node_id, at }
+    }
+}
+
+/// What the rows have said so far of one lead, number or attempt.
+#[derive(Default)]
+struct Known {
+    list_id: Option<ListId>,
+    closed: bool,
+    suppressed: bool,
+    registered: BTreeSet<(String, Timestamp)>,
+    permitted: Option<(LeadId, Option<NodeId>, Timestamp)>,
+    not_placed: bool,
+}
+
+impl Permits<'_> {
+    fn start(context: &Context) -> Box<dyn Check + '_> {
+        let (running, lists, permit_count, registries, objections) = Default::default();
+        let (rules, rows) =
+            (RuleHistory::of(&context.directory), Partitioner::new(&context.scratch, "permits"));
+        Box::new(Permits { rules, running, lists, permit_count, registries, objections, rows })
+    }
+
+    fn push(&mut self, key: &impl ToString, row: Row) {
+        let row = (key.to_string(), row);
+        self.rows.push(&row.0, &row);
+    }
+
+    fn push_number(&mut self, company_id: &CompanyId, number_digest: &str, row: Row) {
+        self.push(&format!("{company_id} {number_digest}"), row);
+    }
+
+    fn add_permit(&mut self, LocatedFact { place, meta, fact }: LocatedFact<'_, CampaignFact>) {
+        let CampaignFact::AttemptPermitted {
+            attempt_id,
+            lead_id,
+            campaign_id,
+            company_id,
+            number_digest,
+            node_id,
+            expires_at,
+            evidence,
+            ..
+        } = fact
+        else {
+            return;
+        };
+        let (permit, rule_sets) =
+            ((place, attempt_id.clone()), self.rules.named_by(evidence, meta.occurred_at));
+        let closed_in =
+            |time: &&String| rule_sets.iter().any(|rules| !is_open(rules, meta.occurred_at, time));
+        let objection = if !self.running.contains(campaign_id) {
+            Some(Objection::Paused)
+        } else if evidence.rule_sets.is_empty() {
+            Some(Objection::NoRuleSet)
+        } else {
+            evidence.local_times.iter().find(closed_in).cloned().map(Objection::OutsideHours)
+        };
+        self.objections.extend(objection.map(|it| (permit.clone(), it)));
+        let copies = rule_sets.iter().filter(|_| evidence.consent_at.is_none()).filter_map(|rules| {
+            Some((
+                rules.registry.clone(),
+                *self.registries.get(&(company_id.clone(), rules.registry.clone()))?,
+            ))
+        });
+        let copies = copies.collect();
+        self.push_number(company_id, number_digest, Row::NumberPermitted { permit: permit.clone(), copies });
+        self.push(lead_id, Row::LeadPermitted { permit, number: self.permit_count });
+        self.push(
+            attempt_id,
+            Row::Permitted { lead_id: lead_id.clone(), node_id: node_id.clone(), expires_at: *expires_at },
+        );
+        self.permit_count += 1;
+    }
+}
+
+impl Check for Permits<'_> {
+    fn campaign_fact(&mut self, seen: LocatedFact<'_, CampaignFact>, _: &mut Vec<Violation>) {
+        match seen.fact {
+            CampaignFact::CampaignSwitched { campaign_id, running: true, .. } => {
+                _ = self.running.insert(campaign_id.clone())
             }
-        }
-        match fact {
-            CampaignFact::CampaignSwitched { campaign_id, running, .. } => {
-                mark(&mut self.running, campaign_id, *running)
-            }
+            CampaignFact::CampaignSwitched { campaign_id, .. } => _ = self.running.remove(campaign_id),
             CampaignFact::LeadsAdded { list_id, rows, .. } => {
-                self.lists.extend(
-                    rows.iter().filter(|it| it.fate == RowFate::Taken).map(|it| (&it.lead_id, list_id)),
-                );
+                for row in rows.iter().filter(|it| it.fate == RowFate::Taken) {
+                    self.push(&row.lead_id, Row::Listed(list_id.clone()));
+                }
             }
-            CampaignFact::ListImported { list_id, .. } => mark(&mut self.callable_lists, list_id, true),
-            CampaignFact::ListWithdrawn { list_id, .. } => mark(&mut self.callable_lists, list_id, false),
-            CampaignFact::LeadClosed { lead_id, .. } => mark(&mut self.closed, lead_id, true),
-            CampaignFact::LeadReopened { lead_id, .. } => mark(&mut self.closed, lead_id, false),
+            CampaignFact::ListImported { list_id, .. } | CampaignFact::ListWithdrawn { list_id, .. } => {
+                let imported = matches!(seen.fact, CampaignFact::ListImported { .. });
+                self.lists.entry(list_id.clone()).or_default().push((self.permit_count, imported));
+            }
+            CampaignFact::LeadClosed { lead_id, .. } => self.push(lead_id, Row::Closed(true)),
+            CampaignFact::LeadReopened { lead_id, .. } => self.push(lead_id, Row::Closed(false)),
             CampaignFact::NumberSuppressed { company_id, number_digest, .. } => {
-                mark(&mut self.suppressed, (company_id, number_digest.as_str()), true);
+                self.push_number(company_id, number_digest, Row::Suppressed(true));
             }
             CampaignFact::SuppressionLifted { company_id, number_digest } => {
-                mark(&mut self.suppressed, (company_id, number_digest.as_str()), false);
+                self.push_number(company_id, number_digest, Row::Suppressed(false));
             }
             CampaignFact::RegistryNumbersAdded { company_id, registry, dated_at, number_digests } => {
-                self.registered.extend(
-                    number_digests.iter().map(|it| (company_id, registry.as_str(), *dated_at, it.as_str())),
-                );
+                for number_digest in number_digests {
+                    self.push_number(
+                        company_id,
+                        number_digest,
+                        Row::Registered((registry.clone(), *dated_at)),
+                    );
+                }
             }
             CampaignFact::RegistryLoaded { company_id, registry, dated_at } => {
-                self.registries.insert((company_id, registry.as_str()), *dated_at);
+                self.registries.insert((company_id.clone(), registry.clone()), *dated_at);
+            }
+            CampaignFact::AttemptPermitted { .. } => self.add_permit(seen),
+            CampaignFact::AttemptSettled { attempt_id, outcome: AttemptOutcome::NotPlaced, .. } => {
+                self.push(attempt_id, Row::NotPlaced)
             }
             _ => {}
         }
     }
 
-    /// Why a permit should not have been given.
-    fn objection(
+    fn contacts(&mut self, part: &ContactPart<'_>, _: &mut Vec<Violation>) {
+        let mut nodes: BTreeMap<&ContactId, &NodeId> = BTreeMap::new();
+        for LocatedFact { place, meta, fact } in part.history.contact_facts() {
+            match fact {
+                ContactFact::ContactArrived { contact_id, node_id, .. } => {
+                    _ = nodes.insert(contact_id, node_id)
+                }
+                ContactFact::AttemptBegun { contact_id, attempt_id, lead_id, .. } => {
+                    let node_id = nodes.get(contact_id).copied().cloned();
+                    self.push(
+                        attempt_id,
+                        Row::Begun { place, lead_id: lead_id.clone(), node_id, at: meta.occurred_at },
+                    );
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// A permit that the logs forbid; a call without a permit, on another node, after its expiry, or settled as not placed.
+    fn finish(self: Box<Self>, _: &Summary, found: &mut Vec<Violation>) -> io::Result<()> {
+        let Self { lists, mut objections, rows, .. } = *self;
+        rows.for_each_part(|rows| {
+            let mut all: BTreeMap<String, Known> = BTreeMap::new();
+            for (key, row) in rows {
+                let known = all.entry(key.clone()).or_default();
+                if let Row::Begun { place, lead_id, node_id, at } = &row {
+                    let wrong = known.fault_of_call(lead_id, node_id.as_ref(), *at);
+                    found.extend(wrong.map(|it| Violation::at(INVARIANT.name, *place, key, it)));
+                }
+                objections.extend(known.apply(row, &lists));
+            }
+        })?;
+        let ranked = objections.into_iter().map(|(permit, objection)| {
+            let violation = Violation::at(
+                INVARIANT.name,
+                permit.0,
+                &permit.1,
+                format!("permitted, but {}", objection.text()),
+            );
+            (permit, objection, violation)
+        });
+        found.extend(first_of_each(ranked.collect()));
+        Ok(())
+    }
+}
+
+impl Known {
+    fn apply(&mut self, row: Row, lists: &BTreeMap<ListId, Vec<(u64, bool)>>) -> Option<(Permit, Objection)> {
+        match row {
+            Row::Listed(list_id) => self.list_id = Some(list_id),
+            Row::Closed(closed) => self.closed = closed,
+            Row::LeadPermitted { permit, number } => {
+                let changes = self.list_id.as_ref().and_then(|it| lists.get(it));
+                if !changes
+                    .and_then(|it| it.iter().rfind(|(before, _)| *before <= number))
+                    .is_some_and(|(_, imported)| *imported)
+                {
+                    return Some((permit, Objection::Unlisted));
+                }
+                return self.closed.then_some((permit, Objection::Closed));
+            }
+            Row::Suppressed(suppressed) => self.suppressed = suppressed,
+            Row::Registered(copy) => _ = self.registered.insert(copy),
+            Row::NumberPermitted { permit, .. } if self.suppressed => {
+                return Some((permit, Objection::Suppressed));
+            }
+            Row::NumberPermitted { permit, copies } => {
+                return copies
+                    .iter()
+                    .any(|it| self.registered.contains(it))
+                    .then_some((permit, Objection::Registered));
+            }
+            Row::Permitted { lead_id, node_id, expires_at } => {
+                self.permitted = Some((lead_id, node_id, expires_at))
+            }
+            Row::NotPlaced => self.not_placed = true,
+            Row::Begun { .. } => {}
+        }
+        None
+    }
+
+    fn fault_of_call(
         &self,
+        lead_id: &LeadId,
+        node_id: Option<&NodeId>,
         at: Timestamp,
-        permit: &'a CampaignFact,
-        rule_sets: &[&'a RuleSet],
-    ) -> Option<String> {
-        let CampaignFact::AttemptPermitted {
-            lead_id, campaign_id, company_id, number_digest, evidence, ..
-        } = permit
-        else {
-            return None;
+    ) -> Option<&'static str> {
+        match &self.permitted {
+            None => Some("begun without a permit"),
+            Some((lead, ..)) if lead != lead_id => Some("begun for another lead than its permit names"),
+            Some((_, node, _)) if node.as_ref() != node_id => {
+                Some("begun on another node than its permit names")
+            }
+            Some((.., expires_at)) if *expires_at < at => Some("begun after its permit expired"),
+            Some(_) => self.not_placed.then_some("begun, but settled as not placed"),
+        }
+    }
+}
+
+impl Objection {
+    fn text(&self) -> String {
+        let text = match self {
+            Self::Paused => "its campaign is paused",
+            Self::Unlisted => "its lead is on no imported list",
+            Self::Closed => "its lead is closed",
+            Self::Suppressed => "its number is on the do-not-call list",
+            Self::Registered => "its number is in a registry",
+            Self::NoRuleSet => "no rule set applies",
+            Self::OutsideHours(time) => return format!("{time} is outside the calling hours"),
         };
-        let registered = |rules: &&'a RuleSet| {
-            let registry = rules.registry.as_str();
-            let copy = self.registries.get(&(company_id, registry));
-            copy.is_some_and(|dated_at| {
-                self.registered.contains(&(company_id, registry, *dated_at, number_digest.as_str()))
-            })
-        };
-        let closed_in = |time: &&String| rule_sets.iter().any(|rules| !is_open(rules, at, time));
-        let objection = if !self.running.contains(campaign_id) {
-            "its campaign is paused"
-        } else if !self.lists.get(lead_id).is_some_and(|it| self.callable_lists.contains(it)) {
-            "its lead is on no imported list"
-        } else if self.closed.contains(lead_id) {
-            "its lead is closed"
-        } else if self.suppressed.contains(&(company_id, number_digest.as_str())) {
-            "its number is on the do-not-call list"
-        } else if evidence.consent_at.is_none() && rule_sets.iter().any(registered) {
-            "its number is in a registry"
-        } else if evidence.rule_sets.is_empty() {
-            "no rule set applies"
-        } else {
-            return evidence
-                .local_times
-                .iter()
-                .find(closed_in)
-                .map(|time| format!("{time} is outside the calling hours"));
-        };
-        Some(objection.to_owned())
+        text.to_owned()
     }
 }
 
@@ -171,50 +373,4 @@ impl<'a> RuleHistory<'a> {
         let all = in_force.max_by_key(|it| (it.1, it.0)).map_or(&[][..], |it| it.2);
         all.iter().filter(|it| evidence.rule_sets.iter().any(|id| id == it.rule_set_id.as_str())).collect()
     }
-}
-
-/// A permit that the logs forbid; a call without a permit, on another node, after its expiry, or settled as not placed.
-pub fn check(history: &History) -> Vec<Violation> {
-    let (rules, mut known, mut found) = (RuleHistory::of(history), CampaignsState::default(), Vec::new());
-    let mut permits: BTreeMap<&AttemptId, (&LeadId, Option<&NodeId>, Timestamp)> = BTreeMap::new();
-    let mut unused = BTreeSet::new();
-    for seen in history.campaign_facts() {
-        let at = seen.meta.occurred_at;
-        match seen.fact {
-            CampaignFact::AttemptPermitted { attempt_id, lead_id, node_id, expires_at, evidence, .. } => {
-                permits.insert(attempt_id, (lead_id, node_id.as_ref(), *expires_at));
-                if let Some(objection) = known.objection(at, seen.fact, &rules.named_by(evidence, at)) {
-                    found.push(Violation::at(
-                        INVARIANT.name,
-                        seen.place,
-                        attempt_id,
-                        format!("permitted, but {objection}"),
-                    ));
-                }
-            }
-            CampaignFact::AttemptSettled { attempt_id, outcome: AttemptOutcome::NotPlaced, .. } => {
-                unused.insert(attempt_id);
-            }
-            other => known.fold(other),
-        }
-    }
-    let mut nodes: BTreeMap<&ContactId, &NodeId> = BTreeMap::new();
-    for seen in history.contact_facts() {
-        if let ContactFact::ContactArrived { contact_id, node_id, .. } = seen.fact {
-            nodes.insert(contact_id, node_id);
-        }
-        let ContactFact::AttemptBegun { contact_id, attempt_id, lead_id, .. } = seen.fact else { continue };
-        let wrong = match permits.get(attempt_id) {
-            None => "begun without a permit",
-            Some((lead, ..)) if *lead != lead_id => "begun for another lead than its permit names",
-            Some((_, node, _)) if *node != nodes.get(contact_id).copied() => {
-                "begun on another node than its permit names"
-            }
-            Some((.., expires_at)) if *expires_at < seen.meta.occurred_at => "begun after its permit expired",
-            Some(_) if unused.contains(attempt_id) => "begun, but settled as not placed",
-            Some(_) => continue,
-        };
-        found.push(Violation::at(INVARIANT.name, seen.place, attempt_id, wrong));
-    }
-    found
 }

@@ -4,6 +4,7 @@
 //! back: it compares opening hours by asking whether a flow or inbox is open, every quarter of an hour for two weeks.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{
@@ -14,15 +15,25 @@ use trunkline_model::vocabulary::{CalendarId, CompanyId, Millis, Timestamp};
 
 use crate::checks::{Invariant, Violation};
 use crate::history::{History, RecordLocation};
+use crate::verifier::{Check, Summary};
 
 pub const INVARIANT: Invariant = Invariant {
     name: "changes_are_approved",
     promise: "no change that a company has to approve is in force without its approval or an override",
-    check,
+    start: |context| Box::new(Approvals(&context.directory)),
 };
 
+struct Approvals<'a>(&'a History);
+
+impl Check for Approvals<'_> {
+    fn finish(self: Box<Self>, _: &Summary, found: &mut Vec<Violation>) -> io::Result<()> {
+        found.extend(check(self.0));
+        Ok(())
+    }
+}
+
 /// Finds changes without a decision, decisions of the wrong person, and decisions that apply something other than was proposed.
-pub fn check(history: &History) -> Vec<Violation> {
+fn check(history: &History) -> Vec<Violation> {
     let (mut directory, mut found) = (Directory::default(), Vec::new());
     let mut dates: BTreeMap<Timestamp, RecordLocation> = BTreeMap::new();
     let mut allowed: BTreeSet<(Timestamp, CompanyId, ApprovalScope)> = BTreeSet::new();

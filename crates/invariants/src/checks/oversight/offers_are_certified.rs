@@ -4,41 +4,65 @@
 //! An expiry needs no record, and counts at once.
 
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::RoutingFact;
+use trunkline_model::facts::{Delivered, DirectoryFact, RoutingFact};
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::LogName;
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use crate::checks::{Invariant, Violation};
-use crate::history::{History, RecordLocation};
+use crate::history::RecordLocation;
+use crate::verifier::Check;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "offers_are_certified",
     promise: "no offer goes to an agent without the certification that its company requires",
-    check,
+    start: |context| {
+        Box::new(Offers {
+            log: &context.directory.directory,
+            directory: Directory::default(),
+            folded_count: 0,
+        })
+    },
 };
 
-pub fn check(history: &History) -> Vec<Violation> {
-    let mut records = Vec::new();
-    for (cell, record) in &history.routing {
-        let read = record.outcome.consumed.iter().find(|it| it.log == LogName::Directory);
-        records.push((read.map(|it| it.position), *cell, record));
-    }
-    records.sort_by_key(|(read, _, _)| *read);
-    let (mut directory, mut unread, mut found) =
-        (Directory::default(), history.directory.iter().peekable(), Vec::new());
-    for (read, cell, record) in records {
-        while let Some((_, next)) = unread.next_if(|(_, it)| Some(it.position) <= read) {
-            next.outcome.facts.iter().for_each(|fact| directory.fold(fact));
+struct Offers<'a> {
+    log: &'a [(Cell, Delivered<DirectoryFact>)],
+    /// The fold of the first records of `log`.
+    directory: Directory,
+    folded_count: usize,
+}
+
+impl Offers<'_> {
+    /// The directory up to a position. Only a new cell or a new owner goes back.
+    fn at(&mut self, read: Position) -> &Directory {
+        if self.log[..self.folded_count].last().is_some_and(|(_, it)| it.position > read) {
+            (self.directory, self.folded_count) = (Directory::default(), 0);
         }
+        while let Some((_, next)) = self.log.get(self.folded_count).filter(|(_, it)| it.position <= read) {
+            next.outcome.facts.iter().for_each(|fact| self.directory.fold(fact));
+            self.folded_count += 1;
+        }
+        &self.directory
+    }
+}
+
+impl Check for Offers<'_> {
+    fn routing(
+        &mut self,
+        place: RecordLocation,
+        record: &Delivered<RoutingFact>,
+        found: &mut Vec<Violation>,
+    ) {
+        // Without any record of the directory, no company requires anything.
+        let Some(read) = record.outcome.consumed.iter().find(|it| it.log == LogName::Directory) else {
+            return;
+        };
         for it in &record.outcome.facts {
             if let RoutingFact::OfferMade { contact_id, company_id, agent_id, .. } = &it.fact
-                && !directory.certified(agent_id, company_id, it.meta.occurred_at)
+                && !self.at(read.position).certified(agent_id, company_id, it.meta.occurred_at)
             {
-                let place = RecordLocation { log: LogName::Routing, cell, position: record.position };
                 let message = format!("was offered to {agent_id} without a certification for {company_id}");
                 found.push(Violation::at(INVARIANT.name, place, contact_id, message));
             }
         }
     }
-    found
 }

@@ -104,7 +104,7 @@ pub struct WorkIndex {
 }
 
 impl WorkIndex {
-    pub(super) fn add(&mut self, work: &Work) {
+    pub fn add(&mut self, work: &Work) {
         if let Some(contact_id) = &work.subject.contact_id {
             self.known.entry(contact_id.clone()).or_default().add(work);
         }

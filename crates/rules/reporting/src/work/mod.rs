@@ -37,7 +37,7 @@ pub struct Agents {
 
 impl Agents {
     /// Applies a record of the agents log. A fact whose sequence is not higher than its agent's last one changes nothing.
-    pub(crate) fn fold_agents(&mut self, outcome: &Outcome<AgentFact>) -> Vec<Finished> {
+    pub fn fold_agents(&mut self, outcome: &Outcome<AgentFact>) -> Vec<Finished> {
         for Recorded { meta, fact } in &outcome.facts {
             self.newest_at = self.newest_at.max(Some(meta.occurred_at));
             let new = |it: &&AgentId| self.fold.agents().get(*it).is_none_or(|it| it.is_new(meta));
@@ -50,7 +50,8 @@ impl Agents {
         self.keep(finished)
     }
 
-    pub(crate) fn fold_contact(&mut self, event: &Recorded<ContactFact>) -> Vec<Finished> {
+    /// Applies a fact of the contacts log. The caller leaves out those that follow the end of their contact.
+    pub fn fold_contact(&mut self, event: &Recorded<ContactFact>) -> Vec<Finished> {
         let finished = self.fold.fold_contact(event);
         self.keep(finished)
     }

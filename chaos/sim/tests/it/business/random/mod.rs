@@ -95,6 +95,10 @@ impl Cluster {
     }
 }
 
+pub fn with_campaign(seed: u64) -> History {
+    Cluster::run(seed, Traffic::CallsAndCampaign).history
+}
+
 /// Even seeds run without latency between the services.
 fn latency_max(seed: u64) -> Millis {
     Millis(if seed.is_multiple_of(2) { 0 } else { 15 })
@@ -222,8 +226,8 @@ fn the_equalities_hold_while_calls_go_on_and_logs_are_read_at_different_times() 
         cut(&mut read.agents, until(1).min(until(2)));
         history.billing = BillingLog::measure(&read, &mut Rng(1), None).records;
         assert!(!history.billing.is_empty());
-        assert_eq!(agent_time_agrees::check(&history), [], "after {minutes} min");
-        assert_eq!(served_are_invoiced::check(&history), [], "after {minutes} min");
+        assert_eq!(agent_time_agrees::INVARIANT.check(&history), [], "after {minutes} min");
+        assert_eq!(served_are_invoiced::INVARIANT.check(&history), [], "after {minutes} min");
     }
 }
 
@@ -240,6 +244,6 @@ fn a_consultation_that_billing_leaves_out_is_found() {
             spans.retain(|span| span.activity != Activity::Consultation);
         }
     }
-    let found = agent_time_agrees::check(&history);
+    let found = agent_time_agrees::INVARIANT.check(&history);
     assert!(found.iter().any(|it| it.message.starts_with("the ledger has ")), "{found:?}");
 }
