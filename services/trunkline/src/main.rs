@@ -1,6 +1,7 @@
 //! The command line of Trunkline.
 
 mod accept_loss;
+mod allocator;
 mod billing;
 mod campaigns;
 mod config;
@@ -32,10 +33,6 @@ use trunkline_runtime::command::{EXIT_USAGE, Failure};
 use trunkline_runtime::table;
 
 use crate::server::runtimes::Runtimes;
-
-/// A message of a few hundred bytes is allocated, copied and freed a hundred times, on many threads.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// How long the program waits for its clients of Kafka to end: they encrypt with a library that ends with the program. A broker that is
 /// silent may keep one for longer.
@@ -172,6 +169,9 @@ fn main() -> ExitCode {
             return if told.use_stderr() { ExitCode::from(EXIT_USAGE) } else { ExitCode::SUCCESS };
         }
     };
+    if matches!(cli.command, Command::Backup(_) | Command::Recover(_) | Command::Verify(_)) {
+        allocator::purge_at_once();
+    }
     if let Some(data) = user::data_dir(&matches).filter(|_| cli.command.writes_cluster_files()) {
         user::act_as_owner_of(data);
     }
