@@ -89,6 +89,7 @@ bench() {
         "${wrapper[@]}" true || stop "could not make a network namespace for Asterisk; see above"
         need_asterisk
         set -- --root "$asterisk" "$@" ;;
+    backup) need_command rsync rsync ;;
     raft) need_etcd ;;
     start) need_kafka ;;
     rtp)

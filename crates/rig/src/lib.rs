@@ -44,7 +44,7 @@ pub use self::layout::Place;
 pub use self::machine::machine;
 pub use self::midnight::wait_for_midnight;
 pub use self::ports::Ports;
-pub use self::process::{Process, State, cpu_ms};
+pub use self::process::{Process, State, children_cpu_ms, cpu_ms, memory_kib_max};
 pub use self::secure::ADMIN;
 pub use self::site::{PartitionDirection, SITES, join_sites, tell_sites_apart};
 pub use self::trunkline::{Output, Trunkline, beside_us};

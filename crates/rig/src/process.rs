@@ -349,7 +349,7 @@ impl Process {
 
     /// Its peak resident memory, in KiB.
     pub fn memory_kib_max(&self) -> Option<u64> {
-        memory_kib("VmHWM:", self.pid()?)
+        memory_kib_max(self.pid()?)
     }
 
     /// Its current resident memory, in KiB.
@@ -383,6 +383,17 @@ fn memory_kib(name: &str, pid: impl fmt::Display) -> Option<u64> {
     line.split_whitespace().next()?.parse().ok()
 }
 
+/// The peak resident memory of a process, in KiB; `None` when it does not run.
+pub fn memory_kib_max(pid: impl fmt::Display) -> Option<u64> {
+    memory_kib("VmHWM:", pid)
+}
+
+/// CPU time of the children that this process has waited for, and of theirs, in ms.
+pub fn children_cpu_ms() -> Option<u64> {
+    let ticks: Option<u64> = stat("self")?.get(13..15)?.iter().map(|it| it.parse::<u64>().ok()).sum();
+    Some(ticks? * 10)
+}
+
 /// CPU time that a process has used, user and system, in ms; `None` when it does not run.
 pub fn cpu_ms(pid: impl fmt::Display) -> Option<u64> {
     let fields = stat(pid)?;
@@ -391,7 +402,7 @@ pub fn cpu_ms(pid: impl fmt::Display) -> Option<u64> {
 }
 
 /// The fields of `/proc/PID/stat` from the third on, the first after the name in parentheses: state is at 0, flags at 6, utime
-/// at 11, stime at 12, both in ticks of 10 ms, num_threads at 17 (proc(5)). `None` if there is no such process.
+/// at 11, stime at 12, those of children at 13 and 14, all in ticks of 10 ms, num_threads at 17 (proc(5)). `None` if there is no such process.
 fn stat(pid: impl fmt::Display) -> Option<Vec<String>> {
     let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
     Some(stat.rsplit_once(')')?.1.split_whitespace().map(ToOwned::to_owned).collect())

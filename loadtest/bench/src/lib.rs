@@ -3,9 +3,11 @@
 // See the feature in Cargo.toml.
 #![cfg(any(test, feature = "program"))]
 
+mod backup;
 mod call;
 mod campaign;
 mod chat;
+mod history;
 mod log;
 mod pacing;
 mod raft;
@@ -80,6 +82,8 @@ enum Bench {
     Agents(raft::crowd::Options),
     /// Each service's start on an empty disk in an old cluster, and its memory beside that in a young cluster.
     Start(start::Options),
+    /// Backups, their check, `verify`, a restore and a start with many erasures, in a cluster of eleven months; beside rsync.
+    Backup(backup::Options),
     /// Browser phones on one node: load, answer to audio, a long stream, and Opus under loss.
     Webrtc(webrtc::Options),
     /// Web chats on one node: the time to the other side, and memory at ten times the history.
@@ -132,6 +136,7 @@ fn run(name: &str, bench: Bench, paths: &Paths) -> Result<ExitCode, AnyError> {
         Bench::Raft(options) => interruptible(raft::run(&options, paths, verdict))?,
         Bench::Agents(options) => interruptible(raft::crowd::run(&options, paths, verdict))?,
         Bench::Start(options) => interruptible(start::run(&options, paths, verdict))?,
+        Bench::Backup(options) => interruptible(backup::run(&options, paths, verdict))?,
         Bench::Webrtc(options) => interruptible(webrtc::run(&options, paths, verdict))?,
         Bench::Chat(options) => interruptible(chat::run(&options, paths, verdict))?,
         Bench::Campaign(options) => interruptible(campaign::run(&options, paths, verdict))?,

@@ -1,8 +1,6 @@
 //! How long every service takes to start on an empty disk, in an old cluster whose log has lost almost everything to its archive,
 //! and how much memory it needs, beside a young cluster.
 
-mod history;
-
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -18,7 +16,7 @@ use trunkline_rig::{
 use trunkline_runtime_log::settings::{LogSettings, log_settings};
 use trunkline_runtime_log::{KafkaLog, SharedLog};
 
-use crate::Paths;
+use crate::{Paths, history};
 
 /// The time limit for a start.
 const READY_MS_MAX: u64 = 15_000;
@@ -100,7 +98,8 @@ async fn aged(paths: &Paths, fact_count_min: u64) -> Result<(ClusterGuard, u64),
     let call_count = fact_count_min.div_ceil(history::FACTS);
     let began = Instant::now();
     let settings = log_settings(&cluster.dir, None, &[]).map_err(Failure::new)?;
-    history::write(&open(&settings).await?, call_count).await?;
+    history::write(&open(&settings).await?, call_count, false).await?;
+    cluster.trunkline().demand(&["recover"]).await?;
     eprintln!("wrote {call_count} calls in {:.0} s", began.elapsed().as_secs_f64());
     let began = Instant::now();
     begin(&cluster).await?;

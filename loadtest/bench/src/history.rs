@@ -7,14 +7,16 @@ use trunkline_model::facts::{
 };
 use trunkline_model::samples::{self, Call, FactRecorder, id, signed_in, signed_out};
 use trunkline_model::vocabulary::{
-    AgentId, Cell, ContactEndCause, Epoch, EventId, InputPosition, LogName, Position, Timestamp,
+    AgentId, Cell, ContactEndCause, Epoch, EventId, InputPosition, LogName, Millis, Party, Position,
+    RecordingEnd, Timestamp,
 };
 use trunkline_proto::convert::WireFact;
 use trunkline_rig::Failure;
+use trunkline_runtime::id_generator::time_prefix;
 use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::{AppendTicket, SharedLog};
 
-/// Facts of each call, over all logs.
+/// Facts of each call, over all logs, without those of a recording.
 pub const FACTS: u64 = 14;
 /// Calls whose facts are written before routing says that it has read them.
 const BATCH: u64 = 1_000;
@@ -24,9 +26,11 @@ const UNDER_WAY_MAX: usize = 2_000;
 const AGENTS: u64 = 99;
 const SHIFTS: u64 = 3;
 const SHIFT_MS: i64 = 8 * 3_600_000;
-/// 2 January 2026 in UTC, and the time between two calls.
+/// 2 January 2026 in UTC, and the length of the history.
 const BEGIN: i64 = 1_767_312_000_000;
 const SPAN_MS: i64 = 330 * 86_400_000;
+/// From the arrival to the end of the wrap-up.
+const CALL_MS: i64 = 104_000;
 /// The companies of the demo, with a queue of each.
 const QUEUES: [(&str, &str); 3] =
     [("cmp_aurora", "que_history-a"), ("cmp_borealis", "que_history-b"), ("cmp_cygnus", "que_history-c")];
@@ -83,7 +87,7 @@ impl Shifts<'_> {
         self.team.iter().skip(offset).step_by(SHIFTS as usize)
     }
 
-    /// Writes each change of shift up to `at`. Calls in progress end a little later.
+    /// Writes each change of shift up to `at`.
     async fn reach(&mut self, at: i64, agents: &mut LogWriter<AgentFact>) -> Result<(), Failure> {
         while BEGIN + self.next * SHIFT_MS <= at {
             let change_at = BEGIN + self.next * SHIFT_MS;
@@ -102,43 +106,61 @@ impl Shifts<'_> {
     }
 }
 
-/// Writes `count` calls.
+/// A name for an id, as the services generate it at that time.
+pub fn name(at: Timestamp, nth: u64) -> String {
+    format!("{}{nth:016}", time_prefix(at))
+}
+
+/// One of `count` calls, without its agent. They are spread evenly, except that each ends within its shift.
+pub fn call(nth: u64, count: u64) -> Call {
+    let since = SPAN_MS / count.max(1).cast_signed() * nth.cast_signed();
+    let in_shift = since % SHIFT_MS * (SHIFT_MS - CALL_MS) / SHIFT_MS;
+    let at = Timestamp(BEGIN + since - since % SHIFT_MS + in_shift);
+    let (company, queue) = QUEUES[(nth % 3) as usize];
+    Call {
+        company_id: id(company),
+        queue_id: id(queue),
+        node_id: id("nod_history"),
+        token: nth + 1,
+        enqueued_at: at,
+        ..samples::call(&name(at, nth))
+    }
+}
+
+/// Writes `count` calls. New voters refuse such a log until `trunkline recover` has founded them from it.
 ///
 /// # Errors
 /// When an append fails.
-pub async fn write(log: &SharedLog, count: u64) -> Result<(), Failure> {
+pub async fn write(log: &SharedLog, count: u64, recorded: bool) -> Result<(), Failure> {
     let mut contacts = LogWriter::<ContactFact>::open(log, "media/nod_history", 1).await?;
     let mut routing = LogWriter::<RoutingFact>::open(log, "routing/0", 1).await?;
     let mut agents = LogWriter::<AgentFact>::open(log, "agents", 1).await?;
     let team: Vec<AgentId> = (0..AGENTS).map(|nth| id(&format!("agt_former-{nth:03}"))).collect();
     let mut shifts = Shifts { team: &team, next: 0 };
-    let apart = SPAN_MS / i64::try_from(count.max(1)).map_err(Failure::new)?;
     let mut at = BEGIN;
     for nth in 0..count {
-        at = BEGIN + i64::try_from(nth).map_err(Failure::new)? * apart;
+        let call = call(nth, count);
+        at = call.enqueued_at.0;
         shifts.reach(at, &mut agents).await?;
-        let (company, queue) = QUEUES[(nth % 3) as usize];
-        let call = Call {
-            company_id: id(company),
-            queue_id: id(queue),
-            node_id: id("nod_history"),
-            agent_id: shifts.agent(nth).clone(),
-            token: nth + 1,
-            enqueued_at: Timestamp(at),
-            ..samples::call(&format!("h{nth:012}"))
-        };
+        let call = Call { agent_id: shifts.agent(nth).clone(), ..call };
+        let [started, ended] = recording(&call).map(|it| recorded.then_some(it));
         contacts.say(at, [call.arrived(), call.requested()]).await?;
         routing.say(at, [call.queued()]).await?;
         agents.say(at + 1_000, [call.reserved()]).await?;
         routing.say(at + 1_000, [call.offered()]).await?;
         agents.say(at + 4_000, [call.accepted()]).await?;
-        contacts.say(at + 4_000, [call.connected()]).await?;
+        contacts.say(at + 4_000, [call.connected()].into_iter().chain(started)).await?;
         routing.say(at + 4_000, [call.taken(), call.dequeued(DequeueReason::Answered)]).await?;
-        contacts.say(at + 94_000, [call.disconnected(), call.ended(ContactEndCause::Completed)]).await?;
-        agents
-            .say(at + 94_000, [call.released(ReleaseOutcome::Completed), call.wrapping_up(at + 104_000)])
+        contacts
+            .say(
+                at + 94_000,
+                ended.into_iter().chain([call.disconnected(), call.ended(ContactEndCause::Completed)]),
+            )
             .await?;
-        agents.say(at + 104_000, [call.wrapped_up()]).await?;
+        agents
+            .say(at + 94_000, [call.released(ReleaseOutcome::Completed), call.wrapping_up(at + CALL_MS)])
+            .await?;
+        agents.say(at + CALL_MS, [call.wrapped_up()]).await?;
         if nth % BATCH == BATCH - 1 || nth == count - 1 {
             contacts.settle(0).await?;
             let read = contacts.last.map(|position| InputPosition {
@@ -152,13 +174,34 @@ pub async fn write(log: &SharedLog, count: u64) -> Result<(), Failure> {
         }
     }
     shifts.reach(at + SHIFT_MS, &mut agents).await?;
-    agents.say(at + SHIFT_MS, team.iter().map(signed_out)).await?;
+    let mut sign_outs: Vec<_> =
+        shifts.members(shifts.next - 1).map(|it| agents.pen.write(at + SHIFT_MS, signed_out(it))).collect();
     agents.settle(0).await?;
     routing.settle(0).await?;
     // At start, agent-state looks for its last record after the last fence. The record names the Raft index that it published.
     let mut last = LogWriter::<AgentFact>::open(log, "agents", 2).await?;
-    let mut fact = last.pen.write(at + SHIFT_MS, signed_out(&team[0]));
-    fact.meta.event_id = EventId::from_name("a0-1-1").map_err(Failure::new)?;
-    last.write(vec![fact], Vec::new()).await?;
+    for (fact, ordinal) in sign_outs.iter_mut().zip(1..) {
+        fact.meta.event_id = EventId::from_name(&format!("a0-1-{ordinal}")).map_err(Failure::new)?;
+    }
+    last.write(sign_outs, Vec::new()).await?;
     last.settle(0).await
+}
+
+fn recording(call: &Call) -> [ContactFact; 2] {
+    let Call { contact_id, company_id, queue_id, .. } = call.clone();
+    [
+        ContactFact::RecordingStarted {
+            contact_id: contact_id.clone(),
+            company_id,
+            queue_id,
+            recording: 1,
+            by: Party::System,
+        },
+        ContactFact::RecordingEnded {
+            contact_id,
+            recording: 1,
+            recorded_ms: Millis(90_000),
+            reason: RecordingEnd::Over,
+        },
+    ]
 }
