@@ -68,7 +68,7 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
         let with_ms = site.start_ms().await?;
         site.measure(&["backup"]).await?;
         site.lose_all_but_the_backup()?;
-        report("recover", site.measure(&["recover"]).await?, None);
+        report("recover", site.measure(&["recover", "--no-later-invoices"]).await?, None);
         verdict.report(&format!("backups beside rsync, {call_count} calls"), json!({"runs": ratios}), []);
         let figures = json!({"without_erasures_ms": without_ms, "with_erasures_ms": with_ms});
         let bar = Bar::at_most("with_erasures_ms", with_ms, without_ms + DELAY_MS_MAX);
