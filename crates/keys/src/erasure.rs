@@ -218,6 +218,33 @@ impl KeyStore {
         mark: Option<FinishedMark>,
         finish: impl Fn(Arc<Erasure>) -> F,
     ) {
+        self.follow(part, mark, |newest, _| vec![newest], |erasures| finish(Arc::clone(&erasures[0]))).await;
+    }
+
+    /// As [`Self::follow_erasures`], for a part that searches a company's files: it gets all erasures of a company that are due. After
+    /// a restore there may be thousands. If it fails for one, it must still do the others.
+    pub async fn follow_erasures_by_company<E: Display, F: Future<Output = Result<(), E>>>(
+        &self,
+        part: &'static str,
+        mark: Option<FinishedMark>,
+        finish: impl Fn(Vec<Arc<Erasure>>) -> F,
+    ) {
+        let with_others = |newest: Arc<Erasure>, due: &mut Vec<Arc<Erasure>>| {
+            let mut erasures: Vec<_> = due.extract_if(.., |it| it.company_id == newest.company_id).collect();
+            erasures.push(newest);
+            erasures
+        };
+        self.follow(part, mark, with_others, finish).await;
+    }
+
+    /// `batch` makes the erasures that are finished together from the newest and the others that are due, oldest first.
+    async fn follow<E: Display, F: Future<Output = Result<(), E>>>(
+        &self,
+        part: &'static str,
+        mark: Option<FinishedMark>,
+        batch: impl Fn(Arc<Erasure>, &mut Vec<Arc<Erasure>>) -> Vec<Arc<Erasure>>,
+        finish: impl Fn(Vec<Arc<Erasure>>) -> F,
+    ) {
         let Some(inner) = &self.0 else { return std::future::pending().await };
         let (mut seen, mut warned, mut marked) = (BTreeSet::new(), BTreeSet::new(), None);
         if let Some(mark) = &mark {
@@ -258,7 +285,8 @@ impl KeyStore {
                 }
                 continue;
             };
-            let finished = Box::pin(finish(Arc::clone(&erasure))).await.map_err(|error| error.to_string());
+            let erasures = batch(Arc::clone(&erasure), &mut due);
+            let finished = Box::pin(finish(erasures.clone())).await.map_err(|error| error.to_string());
             if let Err(error) = finished {
                 if warned.insert(erasure.erasure_id.clone()) {
                     tracing::warn!(
@@ -268,7 +296,7 @@ impl KeyStore {
                     );
                 }
                 retry_at = Instant::now() + RETRY_AFTER;
-                failed.push(erasure);
+                failed.extend(erasures.into_iter().rev());
             }
             // Most old erasures need no request, and there may be many.
             tokio::task::yield_now().await;

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use trunkline_runtime_log::archive::Archive;
-use trunkline_runtime_places::{PARTIAL_AGE_MAX, Place, PlaceError};
+use trunkline_runtime_places::{PARTIAL_AGE_MAX, Place, PlaceError, Visitor};
 
 use super::follower::Follower;
 use super::marker::compare;
@@ -204,10 +204,10 @@ impl Place for CheckedStore {
         self.complete().await.map(|()| names)
     }
 
-    async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
+    async fn scan(&self, folder: &str, visitor: Arc<dyn Visitor>) -> Result<(), PlaceError> {
         self.usable_again().await?;
-        let files = self.place.walk(folder).await?;
-        self.complete().await.map(|()| files)
+        self.place.scan(folder, visitor).await?;
+        self.complete().await
     }
 
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {

@@ -77,6 +77,32 @@ async fn a_follower_gets_each_erasure_newest_first_and_a_failed_one_again() {
 }
 
 #[tokio::test]
+async fn a_follower_by_company_gets_the_due_erasures_of_one_company_together() {
+    let dir = tempfile::tempdir().unwrap();
+    let keys = KeyStore::local(dir.path()).unwrap();
+    for (name, company_id) in [("ers_1", "cmp_a"), ("ers_2", "cmp_b"), ("ers_3", "cmp_a")] {
+        keys.apply(&Erasure { erasure_id: name.to_owned(), company_id: company_id.to_owned(), ..of_anna() })
+            .await
+            .unwrap();
+    }
+    let (sender, mut attempts) = tokio::sync::mpsc::unbounded_channel();
+    let away = std::cell::Cell::new(true);
+    let followed = keys.follow_erasures_by_company("test", None, |erasures| {
+        sender.send(erasures.iter().map(|it| it.erasure_id.as_str()).collect::<Vec<_>>().join(" ")).unwrap();
+        std::future::ready(if away.replace(false) { Err("away") } else { Ok(()) })
+    });
+    let checked = async {
+        for expected in ["ers_1 ers_3", "ers_2", "ers_1 ers_3"] {
+            assert_eq!(attempts.recv().await.unwrap(), expected);
+        }
+    };
+    tokio::select! {
+        () = Box::pin(followed) => panic!("it never returns"),
+        () = Box::pin(checked) => {}
+    }
+}
+
+#[tokio::test]
 async fn a_record_alone_destroys_its_keys_in_a_store_that_lacks_it() {
     let dir = tempfile::tempdir().unwrap();
     let (keys, company_id) = (KeyStore::local(dir.path()).unwrap(), id::<CompanyId>("cmp_a"));

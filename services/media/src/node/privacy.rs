@@ -35,14 +35,19 @@ pub(crate) async fn maintain(node: Arc<Node>) {
     };
     let recordings = &node.recordings;
     let mark = recordings.finished_mark().and_own(&node.platform.data_dir);
-    let deletions =
-        node.platform.keys.follow_erasures("delete erased recordings", Some(mark), |erasure| async move {
-            let count = recordings.delete_erased(&erasure).await?;
-            if count > 0 {
-                info!(erasure_id = erasure.erasure_id, count, "deleted the recordings of an erasure");
-            }
-            Ok::<_, String>(())
-        });
+    let part = "delete erased recordings";
+    let deletions = node.platform.keys.follow_erasures_by_company(part, Some(mark), |erasures| async move {
+        let count = recordings.delete_erased(&erasures).await?;
+        if let Some(newest) = erasures.last().filter(|_| count > 0) {
+            info!(
+                erasure_id = newest.erasure_id,
+                erasure_count = erasures.len(),
+                count,
+                "deleted the recordings of an erasure"
+            );
+        }
+        Ok::<_, String>(())
+    });
     tokio::select! {
         () = keys => {}
         () = deletions => {}

@@ -21,7 +21,7 @@ use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::{CAMPAIGN_CONTACT, contact_prefixes, time_of};
 use trunkline_runtime_keys::{Erasure, FinishedMark};
 use trunkline_runtime_places::{BucketKey, place};
-use trunkline_runtime_places::{Deletion, Place, PlaceError};
+use trunkline_runtime_places::{Deletion, Place, PlaceError, Visitor};
 use trunkline_runtime_stores::{StoreKind, Stores};
 
 use super::encryption::{EncryptingWriter, MasterKey, RecordingKey};
@@ -313,54 +313,89 @@ impl RecordingStore {
 }
 
 impl RecordingStore {
-    /// Deletes the recordings and voicemails that an erasure covers, on this node and in the place. Returns how many.
-    pub async fn delete_erased(&self, erasure: &Erasure) -> Result<usize, String> {
-        let company_id = CompanyId::parse(&erasure.company_id).map_err(|error| error.to_string())?;
-        let erased_at = Timestamp(erasure.erased_at_ms);
-        let contacts: BTreeSet<&str> = erasure.contacts.iter().map(|it| it.contact_id.as_str()).collect();
+    /// Deletes the recordings and voicemails that erasures of one company cover, on this node and in the place. Returns how many.
+    ///
+    /// # Errors
+    /// When a file could not be found or deleted. The others are deleted even so.
+    pub async fn delete_erased(&self, erasures: &[Arc<Erasure>]) -> Result<usize, String> {
+        let Some(first) = erasures.first() else { return Ok(0) };
+        let company_id = CompanyId::parse(&first.company_id).map_err(|error| error.to_string())?;
+        let contacts: BTreeSet<&str> =
+            erasures.iter().flat_map(|it| &it.contacts).map(|it| it.contact_id.as_str()).collect();
+        let everyone: Vec<&Arc<Erasure>> = erasures.iter().filter(|it| it.everyone).collect();
         let covers = |name: &str| {
             let contact_id = RecordingPath::in_folder(company_id.as_str(), name).map_or("", |it| it.contact);
-            contacts.contains(contact_id) || erasure.covers_by_time(contact_id)
+            contacts.contains(contact_id) || everyone.iter().any(|it| it.covers_by_time(contact_id))
         };
-        let mut count = 0;
+        let (mut count, mut failure) = (0, None);
+        let mut note = |deleted: Result<usize, String>| match deleted {
+            Ok(more) => count += more,
+            Err(reason) => _ = failure.get_or_insert(reason),
+        };
         // The spool first, so that no file moves to the place after the place was searched.
         let uploads_paused = self.0.uploading.lock().await;
         let spool = self.0.spool.clone();
         for name in on_disk(move || names_in(&spool)).await.map_err(|error| error.to_string())? {
             if name.company_id == company_id && covers(&name.text) {
                 let path = self.path(&name);
-                on_disk(move || std::fs::remove_file(path)).await.map_err(|error| error.to_string())?;
-                count += 1;
+                note(
+                    on_disk(move || std::fs::remove_file(path))
+                        .await
+                        .map(|()| 1)
+                        .map_err(|error| error.to_string()),
+                );
             }
         }
         drop(uploads_paused);
-        let mut prefixes: Vec<String> = contacts.iter().copied().map(stem).collect();
-        if erasure.everyone {
-            count += self
-                .delete_before(&company_id, erased_at + Millis(1))
-                .await
-                .map_err(|error| error.to_string())?;
-            prefixes.push(day(erased_at));
-        }
-        for prefix in prefixes {
-            // `/` is the character after `.`.
-            let names = self.0.place.list_range(
-                company_id.as_str(),
-                format!("{prefix}.")..format!("{prefix}/"),
-                usize::MAX,
+        let mut prefixes: BTreeSet<String> = contacts.iter().copied().map(stem).collect();
+        for erased_at in everyone.iter().map(|it| Timestamp(it.erased_at_ms)) {
+            note(
+                self.delete_before(&company_id, erased_at + Millis(1))
+                    .await
+                    .map_err(|error| error.to_string()),
             );
-            for name in names.await.map_err(|error| error.to_string())? {
-                if covers(&name) {
-                    self.0
-                        .place
-                        .remove(&format!("{company_id}/{name}"))
-                        .await
-                        .map_err(|error| error.to_string())?;
-                    count += 1;
-                }
-            }
+            prefixes.insert(day(erased_at));
         }
-        Ok(count)
+        let search = Arc::new(PrefixSearch { prefixes, found: Mutex::default() });
+        self.0.place.scan(company_id.as_str(), search.clone()).await.map_err(|error| error.to_string())?;
+        let names = std::mem::take(&mut *search.found.lock());
+        for name in names.iter().filter(|it| covers(it)) {
+            note(
+                self.0
+                    .place
+                    .remove(&format!("{company_id}/{name}"))
+                    .await
+                    .map(|()| 1)
+                    .map_err(|error| error.to_string()),
+            );
+        }
+        failure.map_or(Ok(count), Err)
+    }
+}
+
+/// Finds the names that begin with one of the prefixes and a dot. A folder on a disk is read once for all of them.
+struct PrefixSearch {
+    prefixes: BTreeSet<String>,
+    found: Mutex<Vec<String>>,
+}
+
+impl Visitor for PrefixSearch {
+    fn skips(&self, path: &str) -> bool {
+        !path.match_indices('.').any(|(at, _)| self.prefixes.contains(&path[..at]))
+    }
+
+    fn resumes_at(&self, skipped: &str) -> Option<String> {
+        // `/` is the character after `.`. A prefix that `skipped` continues with a lower one still has its names ahead.
+        let continued = (0..skipped.len()).filter_map(|len| self.prefixes.get(skipped.get(..len)?));
+        let later = self.prefixes.range(skipped.to_owned()..).take(1);
+        let next = continued.filter(|it| format!("{it}/").as_str() > skipped).chain(later).min();
+        // Names begin with a digit, so none follows `z`.
+        Some(next.map_or("z", String::as_str).to_owned())
+    }
+
+    fn visit(&self, path: &str, _: &str) -> io::Result<()> {
+        self.found.lock().push(path.to_owned());
+        Ok(())
     }
 }
 

@@ -14,7 +14,7 @@ async fn the_recording_of_a_campaigns_call_is_kept_and_erased_by_the_time_of_its
     assert_eq!(store.delete_before(&company_id, JULY_31).await.unwrap(), 1);
     let (company_id, erased_at_ms) = (company_id.to_string(), JULY_31.0);
     let erasure = Erasure { company_id, erased_at_ms, everyone: true, ..Erasure::default() };
-    assert_eq!(store.delete_erased(&erasure).await, Ok(1));
+    assert_eq!(store.delete_erased(&[Arc::new(erasure)]).await, Ok(1));
     assert!(store.get(&names[2]).await.unwrap().is_some());
 }
 
@@ -66,10 +66,51 @@ async fn an_erasure_deletes_its_contacts_recordings_wherever_they_are_and_no_oth
         (Erasure { contacts, ..erasure.clone() }, [false, true, true, false]),
         (Erasure { everyone: true, ..erasure }, [false, false, true, false]),
     ] {
-        store.delete_erased(&erasure).await.unwrap();
+        store.delete_erased(&[Arc::new(erasure)]).await.unwrap();
         for (name, left) in names.iter().zip(left) {
             assert_eq!(store.get(name).await.unwrap().is_some(), left, "{name}");
         }
+    }
+}
+
+#[test]
+fn a_bucket_that_resumes_passes_no_erased_recording() {
+    let prefixes = ["1970-01-01.ctc_att-1", "2026-01-02.ctc_b", "2026-01-05"].map(str::to_owned).into();
+    let search = PrefixSearch { prefixes, found: Mutex::default() };
+    for wanted in ["1970-01-01.ctc_att-1.1", "2026-01-02.ctc_b.1.transcript", "2026-01-05.ctc_x.voicemail"] {
+        assert!(!search.skips(wanted), "{wanted}");
+    }
+    for (skipped, resumed) in [
+        ("1970-01-01.ctc_att-0.1", "1970-01-01.ctc_att-1"),
+        ("1970-01-01.ctc_att-1-2.1", "1970-01-01.ctc_att-1"),
+        ("1970-01-01.ctc_att-12.1", "2026-01-02.ctc_b"),
+        ("2026-01-02.ctc_c.1", "2026-01-05"),
+        ("2026-01-06.ctc_a.1", "z"),
+    ] {
+        assert!(search.skips(skipped), "{skipped}");
+        assert_eq!(search.resumes_at(skipped).unwrap(), resumed);
+    }
+}
+
+#[tokio::test]
+async fn a_recording_that_cannot_be_deleted_spares_none_of_other_erasures() {
+    use trunkline_runtime_keys::ErasedContact;
+
+    let dir = tempfile::tempdir().unwrap();
+    let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
+    let company_id: CompanyId = "cmp_acme".parse().unwrap();
+    let contacts = ["ctc_a", "ctc_b", "ctc_c", "ctc_d"].map(|it| it.parse::<ContactId>().unwrap());
+    let names = contacts.each_ref().map(|it| RecordingName::new(&company_id, it, 1));
+    names[1..].iter().for_each(|name| drop(record(&store, name, "audio")));
+    assert_eq!(store.upload_finished().await, Ok(3));
+    std::fs::create_dir(store.path(&names[0])).unwrap();
+    let erasures = contacts[..3].iter().map(|it| {
+        let contacts = vec![ErasedContact { contact_id: it.to_string(), first_at_ms: 0, last_at_ms: 0 }];
+        Arc::new(Erasure { company_id: company_id.to_string(), contacts, ..Erasure::default() })
+    });
+    store.delete_erased(&erasures.collect::<Vec<_>>()).await.unwrap_err();
+    for (name, left) in names[1..].iter().zip([false, false, true]) {
+        assert_eq!(store.get(name).await.unwrap().is_some(), left, "{name}");
     }
 }
 
