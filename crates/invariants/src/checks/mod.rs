@@ -21,20 +21,12 @@ pub mod streams_have_no_gaps;
 pub mod visits_end_once;
 pub mod work_seconds_add_up;
 
-use std::fmt;
-
 use trunkline_spill::Scratch;
 
-use crate::history::{History, RecordLocation};
+use crate::history::History;
 use crate::verifier::contacts::ContactPart;
-use crate::verifier::{Check, Context, verify};
-
-#[derive(Clone, Copy)]
-pub struct Invariant {
-    pub name: &'static str,
-    pub promise: &'static str,
-    pub(crate) start: for<'a> fn(&'a Context) -> Box<dyn Check + 'a>,
-}
+use crate::verifier::{Check, verify};
+pub use crate::verifier::{Invariant, Violation};
 
 impl Invariant {
     pub fn check(&self, history: &History) -> Vec<Violation> {
@@ -48,42 +40,6 @@ struct ByContact(fn(&History) -> Vec<Violation>);
 impl Check for ByContact {
     fn contacts(&mut self, part: &ContactPart<'_>, found: &mut Vec<Violation>) {
         found.extend((self.0)(&part.history));
-    }
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Violation {
-    pub invariant: &'static str,
-    /// The record that breaks it; `None` if no single record does.
-    pub place: Option<RecordLocation>,
-    /// Its subject, as the text of an id.
-    pub subject: String,
-    pub message: String,
-}
-
-impl Violation {
-    pub fn at(
-        invariant: &'static str,
-        place: RecordLocation,
-        subject: impl fmt::Display,
-        message: impl Into<String>,
-    ) -> Self {
-        Self { invariant, place: Some(place), subject: subject.to_string(), message: message.into() }
-    }
-
-    /// A violation without a single record as its place.
-    pub fn of(invariant: &'static str, subject: impl fmt::Display, message: impl Into<String>) -> Self {
-        Self { invariant, place: None, subject: subject.to_string(), message: message.into() }
-    }
-}
-
-impl fmt::Display for Violation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: ", self.invariant)?;
-        if let Some(place) = self.place {
-            write!(f, "{}/{} at {}: ", place.log, place.cell, place.position)?;
-        }
-        write!(f, "{}: {}", self.subject, self.message)
     }
 }
 

@@ -4,6 +4,7 @@
 //! parts: by item (`items.rs`), by contact (`contacts.rs`), and by company and month (`months.rs`).
 
 pub(crate) mod contacts;
+mod invariant;
 pub(crate) mod items;
 pub(crate) mod months;
 mod scan;
@@ -22,9 +23,9 @@ use trunkline_reporting_rules::Agents;
 use trunkline_spill::Scratch;
 
 use self::contacts::ContactPart;
+pub use self::invariant::{Invariant, Violation};
 use self::items::ItemPart;
 use self::months::MonthPart;
-use crate::checks::{Invariant, Violation};
 use crate::history::{History, LocatedFact, RecordLocation};
 use crate::logs::{Logs, for_each_record};
 use crate::recovered::{Explained, Explainer, RecoveryCut};

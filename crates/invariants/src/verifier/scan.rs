@@ -13,8 +13,7 @@ use super::contacts::ContactRows;
 use super::items::ItemRows;
 use super::months::MonthRows;
 use super::work::{WorkReader, WorkRecord};
-use super::{Check, Checks, Context, RecordHead, Summary};
-use crate::checks::Violation;
+use super::{Check, Checks, Context, RecordHead, Summary, Violation};
 use crate::history::{LocatedFact, RecordLocation, facts_of};
 use crate::logs::{Logs, for_each_record};
 
