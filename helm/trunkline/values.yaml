@@ -87,16 +87,16 @@ backup:
   alertAfterHours: 26      # without a good backup
   verify:                  # restores the newest backup into a scratch volume, and checks it
     schedule: "47 3 * * 0"
-    storage: ""            # of that volume, as 100Gi; the machine's own disk when empty
+    storage: ""            # of that volume, three times the logs, as 100Gi; the machine's own disk when empty
     storageClass: ""
     alertAfterHours: 192
-  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 2Gi}}
+  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 1Gi}}
 
 # A pod for `trunkline recover`, `backup` and `rotate-key`. It holds the credentials of every store, so enable it only while you need it.
 maintenance:
   enabled: false
   stopServices: false      # for a restore: this pod runs, and no service, backup or job that creates topics does
-  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 2Gi}}
+  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 1Gi}}
 
 # Directory, billing, reporting, channels, and each of dialler, quality and workforce that has replicas, in one pod with one volume.
 # Of their own values, `files` and channels' bucket still apply.

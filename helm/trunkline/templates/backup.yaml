@@ -41,7 +41,7 @@ spec:
     {{- with include "trunkline.secret" $root }}
     {{- . | nindent 4 }}
     {{- end }}
-    resources: {{ .of.resources | default (dict "limits" (dict "memory" "2Gi") "requests" (dict "cpu" "100m" "memory" "256Mi")) | toJson }}
+    resources: {{ .of.resources | default (dict "limits" (dict "memory" "1Gi") "requests" (dict "cpu" "100m" "memory" "256Mi")) | toJson }}
     securityContext: {{- include "trunkline.security" . | nindent 6 }}
     volumeMounts:
     - {name: data, mountPath: /data}
