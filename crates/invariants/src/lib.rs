@@ -1,7 +1,7 @@
 //! Checks the promises over the logs.
 //!
 //! Each file of [`checks`] states one promise and finds where the logs break it. [`verify`] reads the logs once and gives them to all
-//! checks, in memory that does not grow with the logs. `tests/it/planted.rs` shows that each check finds the violation that it is for.
+//! checks, and keeps most of their state in temporary files. `tests/it/planted.rs` shows that each check finds the violation that it is for.
 
 pub mod checks;
 mod history;

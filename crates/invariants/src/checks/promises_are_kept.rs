@@ -17,14 +17,14 @@ use crate::verifier::contacts::ContactPart;
 pub const INVARIANT: Invariant = Invariant {
     name: "promises_are_kept",
     promise: "a caller who was promised a callback is called until a conversation takes place, and no more often than promised",
-    start: |context| Box::new(Promises { retired: retired(&context.directory) }),
+    start: |context| Box::new(CallbackCheck { retired: retired(&context.directory) }),
 };
 
-struct Promises<'a> {
+struct CallbackCheck<'a> {
     retired: BTreeSet<&'a str>,
 }
 
-impl Check for Promises<'_> {
+impl Check for CallbackCheck<'_> {
     fn contacts(&mut self, part: &ContactPart<'_>, found: &mut Vec<Violation>) {
         found.extend(check(&part.history, &self.retired));
     }

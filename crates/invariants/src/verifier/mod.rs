@@ -1,4 +1,4 @@
-//! Runs checks over the logs, in memory that does not grow with them (docs/adr/0072-invariants-are-checked-in-parts.md).
+//! Runs checks over the logs, with most of their state in temporary files (docs/adr/0072-invariants-are-checked-in-parts.md).
 //!
 //! The logs are read once. A check folds what it can at once. What must be joined goes through temporary files, and comes back in
 //! parts: by item (`items.rs`), by contact (`contacts.rs`), and by company and month (`months.rs`).

@@ -128,7 +128,7 @@ impl<'a> WorkReader<'a> {
         Some(if agents_first { agents.0 } else { contacts.0 })
     }
 
-    /// An agent who has changed cell waits for the earlier facts in the other one.
+    /// After an agent's move to another cell, its facts are held back until the earlier ones in the old cell are read.
     fn is_due(&self, place: RecordLocation) -> bool {
         let record = self.cells.get(&place.cell).and_then(|it| it.agents.next.as_ref());
         place.log != LogName::Agents

@@ -27,7 +27,7 @@ const DAY_MINUTES: i64 = 1_440;
 
 /// Why a permit should not have been given. The first that holds is reported.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Objection {
+enum PermitFault {
     Paused,
     Unlisted,
     Closed,
@@ -48,7 +48,7 @@ struct Permits<'a> {
     permit_count: u64,
     /// The date of the copy in force.
     registries: BTreeMap<(CompanyId, String), Timestamp>,
-    objections: Vec<(Permit, Objection)>,
+    faults: Vec<(Permit, PermitFault)>,
     /// By lead, by number or by attempt.
     rows: Partitioner<(String, Row)>,
 }
@@ -92,7 +92,7 @@ trunkline_model::saved_choices! {
 
 /// What the rows have said so far of one lead, number or attempt.
 #[derive(Default)]
-struct Known {
+struct KeyState {
     list_id: Option<ListId>,
     closed: bool,
     suppressed: bool,
@@ -103,10 +103,10 @@ struct Known {
 
 impl Permits<'_> {
     fn start(context: &Context) -> Box<dyn Check + '_> {
-        let (running, lists, permit_count, registries, objections) = Default::default();
+        let (running, lists, permit_count, registries, faults) = Default::default();
         let (rules, rows) =
             (RuleHistory::of(&context.directory), Partitioner::new(&context.scratch, "permits"));
-        Box::new(Permits { rules, running, lists, permit_count, registries, objections, rows })
+        Box::new(Permits { rules, running, lists, permit_count, registries, faults, rows })
     }
 
     fn push(&mut self, key: &impl ToString, row: Row) {
@@ -137,14 +137,14 @@ impl Permits<'_> {
             ((place, attempt_id.clone()), self.rules.named_by(evidence, meta.occurred_at));
         let closed_in =
             |time: &&String| rule_sets.iter().any(|rules| !is_open(rules, meta.occurred_at, time));
-        let objection = if !self.running.contains(campaign_id) {
-            Some(Objection::Paused)
+        let fault = if !self.running.contains(campaign_id) {
+            Some(PermitFault::Paused)
         } else if evidence.rule_sets.is_empty() {
-            Some(Objection::NoRuleSet)
+            Some(PermitFault::NoRuleSet)
         } else {
-            evidence.local_times.iter().find(closed_in).cloned().map(Objection::OutsideHours)
+            evidence.local_times.iter().find(closed_in).cloned().map(PermitFault::OutsideHours)
         };
-        self.objections.extend(objection.map(|it| (permit.clone(), it)));
+        self.faults.extend(fault.map(|it| (permit.clone(), it)));
         let copies = rule_sets.iter().filter(|_| evidence.consent_at.is_none()).filter_map(|rules| {
             Some((
                 rules.registry.clone(),
@@ -227,34 +227,38 @@ impl Check for Permits<'_> {
 
     /// A permit that the logs forbid; a call without a permit, on another node, after its expiry, or settled as not placed.
     fn finish(self: Box<Self>, _: &Summary, found: &mut Vec<Violation>) -> io::Result<()> {
-        let Self { lists, mut objections, rows, .. } = *self;
+        let Self { lists, mut faults, rows, .. } = *self;
         rows.for_each_part(|rows| {
-            let mut all: BTreeMap<String, Known> = BTreeMap::new();
+            let mut all: BTreeMap<String, KeyState> = BTreeMap::new();
             for (key, row) in rows {
                 let known = all.entry(key.clone()).or_default();
                 if let Row::Begun { place, lead_id, node_id, at } = &row {
                     let wrong = known.fault_of_call(lead_id, node_id.as_ref(), *at);
                     found.extend(wrong.map(|it| Violation::at(INVARIANT.name, *place, key, it)));
                 }
-                objections.extend(known.apply(row, &lists));
+                faults.extend(known.apply(row, &lists));
             }
         })?;
-        let ranked = objections.into_iter().map(|(permit, objection)| {
+        let ranked = faults.into_iter().map(|(permit, fault)| {
             let violation = Violation::at(
                 INVARIANT.name,
                 permit.0,
                 &permit.1,
-                format!("permitted, but {}", objection.text()),
+                format!("permitted, but {}", fault.text()),
             );
-            (permit, objection, violation)
+            (permit, fault, violation)
         });
         found.extend(first_of_each(ranked.collect()));
         Ok(())
     }
 }
 
-impl Known {
-    fn apply(&mut self, row: Row, lists: &BTreeMap<ListId, Vec<(u64, bool)>>) -> Option<(Permit, Objection)> {
+impl KeyState {
+    fn apply(
+        &mut self,
+        row: Row,
+        lists: &BTreeMap<ListId, Vec<(u64, bool)>>,
+    ) -> Option<(Permit, PermitFault)> {
         match row {
             Row::Listed(list_id) => self.list_id = Some(list_id),
             Row::Closed(closed) => self.closed = closed,
@@ -264,20 +268,20 @@ impl Known {
                     .and_then(|it| it.iter().rfind(|(before, _)| *before <= number))
                     .is_some_and(|(_, imported)| *imported)
                 {
-                    return Some((permit, Objection::Unlisted));
+                    return Some((permit, PermitFault::Unlisted));
                 }
-                return self.closed.then_some((permit, Objection::Closed));
+                return self.closed.then_some((permit, PermitFault::Closed));
             }
             Row::Suppressed(suppressed) => self.suppressed = suppressed,
             Row::Registered(copy) => _ = self.registered.insert(copy),
             Row::NumberPermitted { permit, .. } if self.suppressed => {
-                return Some((permit, Objection::Suppressed));
+                return Some((permit, PermitFault::Suppressed));
             }
             Row::NumberPermitted { permit, copies } => {
                 return copies
                     .iter()
                     .any(|it| self.registered.contains(it))
-                    .then_some((permit, Objection::Registered));
+                    .then_some((permit, PermitFault::Registered));
             }
             Row::Permitted { lead_id, node_id, expires_at } => {
                 self.permitted = Some((lead_id, node_id, expires_at))
@@ -306,7 +310,7 @@ impl Known {
     }
 }
 
-impl Objection {
+impl PermitFault {
     fn text(&self) -> String {
         let text = match self {
             Self::Paused => "its campaign is paused",
