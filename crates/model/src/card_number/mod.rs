@@ -1,13 +1,17 @@
-//! Masks payment card numbers in typed text. Every service calls [`mask_typed_cards`] before it stores what a person wrote.
+//! Masks payment card numbers in typed text.
 //!
 //! Typed digits are exact, so a card number is told from other numbers by its issuer, its length and its check digit
 //! (ISO/IEC 7812). Spoken digits are not exact; `trunkline_speech` masks those.
 
 #[cfg(test)]
+mod recall;
+#[cfg(test)]
 mod tests;
+mod words;
 
 use std::ops::{Range, RangeInclusive};
 
+use self::words::Label;
 use crate::vocabulary::iban_holds;
 
 /// PCI DSS allows the last four digits to stay, and agents need them to tell a customer's cards apart.
@@ -18,11 +22,14 @@ const CARD_LEN_MAX: usize = 19;
 const SEPARATOR_LEN_MAX: usize = 6;
 /// How far a security code may be from its card number, and from the word that names it, in characters.
 const CODE_DISTANCE_MAX: usize = 100;
-const CODE_NAME_DISTANCE_MAX: usize = 30;
+const CODE_NAME_DISTANCE_MAX: usize = 40;
+/// How many characters before and after a number are read for words that say what it is.
+const WORDS_BEFORE_LEN: usize = 80;
+const WORDS_AFTER_LEN: usize = 30;
 
 /// The first four digits and the lengths of each network's cards. Visa's old 13 digits are left out: EANs and telephone
 /// numbers have as many.
-const ISSUERS: [(RangeInclusive<u32>, &[usize]); 19] = [
+const ISSUERS: [(RangeInclusive<u32>, &[usize]); 25] = [
     (2200..=2204, &[16, 19]),         // Mir
     (2221..=2720, &[16]),             // Mastercard
     (3000..=3059, &[14, 16]),         // Diners Club
@@ -41,7 +48,13 @@ const ISSUERS: [(RangeInclusive<u32>, &[usize]); 19] = [
     (6700..=6799, &[16, 18, 19]),     // Maestro
     (8100..=8171, &[16, 19]),         // UnionPay
     (8600..=8600, &[16]),             // Uzcard
+    (9051..=9051, &[16]),             // ArCa
+    (9112..=9112, &[16]),             // Belkart
+    (9417..=9417, &[16]),             // Elcart
+    (9704..=9704, &[16, 19]),         // Napas
     (9792..=9792, &[16]),             // Troy
+    (9804..=9804, &[16]),             // Prostir
+    (9860..=9860, &[16]),             // Humo
 ];
 /// The groups in which card numbers are printed, and their halves.
 const LAYOUTS: [&[usize]; 5] = [&[4, 4, 4, 4], &[4, 4, 4, 4, 3], &[4, 6, 5], &[4, 6, 4], &[8, 8]];
@@ -57,10 +70,6 @@ const ZEROS: [u32; 20] = [
     0x30, 0x660, 0x6f0, 0x966, 0x9e6, 0xa66, 0xae6, 0xb66, 0xbe6, 0xc66, 0xce6, 0xd66, 0xde6, 0xe50, 0xed0,
     0xf20, 0x1040, 0x17e0, 0x1810, 0xff10,
 ];
-/// Words that name a card's security code wherever they stand, and words that do so only near a card number.
-const CODE_NAMES: [&str; 4] = ["cvv", "cvc", "cvn", "kartenprüfnummer"];
-const CODE_NAMES_NEAR_CARD: [&str; 9] =
-    ["code", "cid", "csc", "back", "код", "обороте", "sicherheitscode", "prüfziffer", "prüfnummer"];
 
 /// Replaces with `*` each digit of a card number but its last four, and each digit of its security code. All other
 /// characters keep their places. Takes time in proportion to the text.
@@ -148,9 +157,42 @@ impl Digits {
                 }
             }
             first = found.as_ref().map_or(first + 1, |it| it.end);
-            cards.extend(found);
+            cards.extend(found.filter(|it| !self.is_named_otherwise(it)));
         }
         cards
+    }
+
+    /// Whether the words before a number call it something else, and nothing around it speaks for a card.
+    fn is_named_otherwise(&self, card: &Range<usize>) -> bool {
+        let lens: Vec<usize> = self.groups[card.clone()].iter().map(|it| it.len()).collect();
+        let printed = LAYOUTS.contains(&lens.as_slice());
+        let (before, after) = if printed { self.neighbours(card) } else { Default::default() };
+        // The first group of the whole number, of which the card may be the end.
+        let first = card.start - before.iter().take_while(|it| **it == 4).count();
+        let gap = self.gap(first);
+        let words_before = lower_case(&gap[gap.len().saturating_sub(WORDS_BEFORE_LEN)..]);
+        let named = match words::label(&words_before) {
+            Some(Label::Specific) => true,
+            Some(Label::General) => first == card.start && !(printed && after.is_empty()),
+            Some(Label::Account) => first == card.start && !after.is_empty(),
+            None => false,
+        };
+        if !named || words::mention_payment(&words_before) || self.is_expiry_date(card.end) {
+            return false;
+        }
+        let has_code = (card.end..self.groups.len())
+            .take(3)
+            .any(|it| self.is_security_code(it, std::slice::from_ref(card)));
+        !has_code && !words::mention_payment(&self.last_words(card.end - 1))
+    }
+
+    /// The words after a group; none if another number follows soon, because they may be about that one.
+    fn last_words(&self, index: usize) -> String {
+        let rest = &self.chars[self.groups[index].end..];
+        let rest = &rest[..rest.len().min(WORDS_AFTER_LEN)];
+        // A masked number counts, so that masking twice changes nothing.
+        let has_number = rest.iter().any(|it| *it == '*' || digit(*it).is_some());
+        if has_number { String::new() } else { lower_case(rest) }
     }
 
     /// One number in ten has a right check digit, so a list of numbers or two dates must not be read as one.
@@ -214,9 +256,14 @@ impl Digits {
         let Some(whole) = index.checked_sub(1) else { return false };
         let is_cell =
             self.gap(whole).ends_with(&[',']) || self.chars.get(self.groups[index].end) == Some(&',');
+        // An answer to numbered questions: `2.4111…` as a line of its own.
+        let numbered = matches!(self.digits(whole..index)[..], [1..=9])
+            && (self.groups[whole].start == 0 || self.gap(whole).ends_with(&['\n']))
+            && matches!(self.chars.get(self.groups[index].end), None | Some('\r' | '\n' | ' '));
         match self.gap(index) {
             ['.'] => {
-                self.groups[whole].len() <= 3
+                !numbered
+                    && self.groups[whole].len() <= 3
                     && !self.gap(whole).last().is_some_and(|it| it.is_alphabetic() || *it == '/')
             }
             [','] => self.digits(whole..index) == [0] && !is_cell,
@@ -264,10 +311,8 @@ impl Digits {
         let versioned = index > 0 && self.chars[self.groups[index - 1].clone()] == ['2'];
         let named_from = index.checked_sub(1 + usize::from(versioned)).map_or(0, |it| self.groups[it].end);
         let named_from = named_from.max(group.start.saturating_sub(CODE_NAME_DISTANCE_MAX));
-        let words = self.chars[named_from..group.start].iter().collect::<String>().to_lowercase();
-        let named = words
-            .split(|it: char| !it.is_alphabetic())
-            .any(|it| CODE_NAMES.contains(&it) || (near_card && CODE_NAMES_NEAR_CARD.contains(&it)));
+        let named = words::name_security_code(&lower_case(&self.chars[named_from..group.start]), near_card)
+            || (group.len() == 3 && words::begin_with_security_code(&self.last_words(index)));
         // CVC is also the name of companies: "CVC 2024 annual report".
         let year = matches!(self.digits(index..index + 1)[..], [1, 9, _, _] | [2, 0, _, _])
             && matches!(self.chars[group.end..], [' ', letter, ..] if letter.is_alphabetic());
@@ -324,6 +369,10 @@ fn make_longer_number(before: &[usize], after: &[usize]) -> bool {
     before.iter().chain(middle).all(|it| *it == 4)
         && last <= 4
         && before.len() + after.len() - usize::from(last == 3) >= 2
+}
+
+fn lower_case(chars: &[char]) -> String {
+    chars.iter().collect::<String>().to_lowercase()
 }
 
 fn digits_of(chars: &[char]) -> impl Iterator<Item = u32> {
