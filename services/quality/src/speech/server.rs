@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::header::{AUTHORIZATION, CONTENT_TYPE, DATE, RETRY_AFTER};
+use http::header::{AUTHORIZATION, CONTENT_TYPE, DATE, RETRY_AFTER, SERVER};
 use http::{HeaderMap, HeaderName, HeaderValue, Request, Uri};
 use jiff::fmt::rfc2822::DateTimeParser;
 use parking_lot::Mutex;
@@ -25,6 +25,8 @@ const LIMIT_BACKOFF: Backoff = Backoff::doubling(Duration::from_secs(1), Duratio
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
 /// After this time a refused format is tried again, because the server may have been replaced.
 const FALLBACK_TIME: Duration = Duration::from_secs(600);
+/// The language that makes whisper.cpp detect it. Given none, that server assumes English; others detect it then, and refuse this.
+const DETECT: &str = "auto";
 
 /// The speech-to-text server.
 #[derive(Debug, Clone, Deserialize)]
@@ -106,6 +108,8 @@ pub(super) enum ServerError {
 struct ServerState {
     /// The format that replaces a refused one, and until when.
     fallback: Option<(Format, Instant)>,
+    /// Until when [`DETECT`] is left out, because it was refused.
+    detect_refused_until: Option<Instant>,
     limited_until: Option<Instant>,
     /// The answers 429 since the last success.
     limited_count: u32,
@@ -130,16 +134,19 @@ impl SpeechServer {
             .map_or(Duration::ZERO, |it| it.saturating_duration_since(Instant::now()))
     }
 
-    /// Posts a WAV file once.
+    /// Posts a WAV file once. Without a language, the server is to detect it.
     pub async fn transcribe(&self, language: &str, wav: &[u8]) -> Result<Recognition, ServerError> {
         let fallback = self.state.lock().fallback.filter(|(_, until)| Instant::now() < *until);
         let format = fallback.map(|(it, _)| it).unwrap_or_default();
+        let refused = self.state.lock().detect_refused_until.is_some_and(|until| Instant::now() < until);
+        let language = if language.is_empty() && !refused { DETECT } else { language };
         let request = request(&self.config, format, language, wav).map_err(ServerError::Failed)?;
         let answer =
             self.client.send(request, Duration::from_millis(self.config.timeout_ms), ANSWER_LEN_MAX).await;
         let answer = answer.map_err(|error| ServerError::Failed(error_chain(&error)))?;
         let (reason, told) = (format!("it answered {}", answer.status()), retry_after(answer.headers()));
         let (mut state, now) = (self.state.lock(), Instant::now());
+        let needs_detect = answer.headers().get(SERVER).is_some_and(|it| it == "whisper.cpp");
         match (answer.status().as_u16(), told) {
             (200..=299, _) => {
                 state.limited_count = 0;
@@ -152,6 +159,10 @@ impl SpeechServer {
                 state.limited_count = state.limited_count.saturating_add(1);
                 Err(ServerError::Again(reason))
             }
+            (400 | 422 | 500, _) if language == DETECT && !needs_detect => {
+                state.detect_refused_until = Some(now + FALLBACK_TIME);
+                Err(ServerError::Again(reason))
+            }
             // Servers name a refused format in no common way. If the plainest is refused too, the format was not the cause.
             (400 | 415 | 422 | 501, _) => {
                 let next = match format {
@@ -160,6 +171,10 @@ impl SpeechServer {
                     Format::Text => None,
                 };
                 state.fallback = next.map(|it| (it, now + FALLBACK_TIME));
+                if language.is_empty() {
+                    // `DETECT` was not the cause.
+                    state.detect_refused_until = None;
+                }
                 Err(if next.is_some() { ServerError::Again(reason) } else { ServerError::Failed(reason) })
             }
             _ => Err(ServerError::Failed(reason)),

@@ -76,7 +76,7 @@ async fn a_speech_server_that_refuses_a_format_gets_a_plainer_one() {
     let (server, mut outcomes) =
         (SpeechServer::new(trunkline_https::HttpClient::new().unwrap(), config), Vec::new());
     for index in 0..6 {
-        let outcome = match server.transcribe("", b"RIFF").await {
+        let outcome = match server.transcribe("en", b"RIFF").await {
             Ok(_) => "heard",
             Err(ServerError::Again(_)) => "again",
             Err(ServerError::Failed(_)) => "failed",
@@ -90,6 +90,26 @@ async fn a_speech_server_that_refuses_a_format_gets_a_plainer_one() {
         outcomes,
         ["word again", "verbose_json again", "json heard", "json heard", "json failed", "word heard"]
     );
+}
+
+#[tokio::test]
+async fn without_a_language_a_speech_server_is_told_to_detect_it_unless_it_refuses_that() {
+    let refusal = (400, String::new());
+    for (answers, expected) in [
+        (vec![says("a")], ["auto", "auto", "auto"]),
+        (vec![refusal.clone(), says("a")], ["auto", "", ""]),
+        // It was the format that the server refused.
+        (vec![refusal.clone(), refusal, says("a")], ["auto", "", "auto"]),
+    ] {
+        let (config, requests) = server(answers).await;
+        let server = SpeechServer::new(trunkline_https::HttpClient::new().unwrap(), config);
+        for _ in expected {
+            drop(server.transcribe("", b"RIFF").await);
+        }
+        let told = |sent: &[u8]| String::from_utf8_lossy(sent).contains("name=\"language\"\r\n\r\nauto\r\n");
+        let languages: Vec<_> = requests.lock().iter().map(|it| if told(it) { "auto" } else { "" }).collect();
+        assert_eq!(languages, expected);
+    }
 }
 
 #[tokio::test]
