@@ -106,8 +106,11 @@ impl Piece {
                 .find_map(|it| Some(Span::new(it.first()?.from_ms, it.last()?.to_ms)));
             let first_word = word_count;
             word_count += segment.text.split(' ').count();
+            // With `--vad`, whisper.cpp's word times lack the silence that it removed, and its segment times do not.
+            let early_ms = word_spans.get(word_count - 1).map_or(0, |last| own.to_ms - last.to_ms);
+            let early_ms = if early_ms > TIME_ERROR_MS { early_ms } else { 0 };
             let word_times =
-                (first_word..word_count).map(|it| self.word_time(&word_spans, it, own)).collect();
+                (first_word..word_count).map(|it| self.word_time(&word_spans, it, own, early_ms)).collect();
             Line {
                 speaker: self.speaker,
                 span: span.unwrap_or(self.parts[0]),
@@ -119,8 +122,9 @@ impl Piece {
         segments.into_iter().enumerate().map(line).collect()
     }
 
-    /// `None` for a word whose time cannot be right: it runs backwards, or is outside its segment or all speech.
-    fn word_time(&self, words: &[Span], index: usize, segment: Span) -> Option<WordTime> {
+    /// `None` for a word whose time cannot be right: it runs backwards, or is outside its segment or all speech. The word may be
+    /// spoken up to `early_ms` after its time.
+    fn word_time(&self, words: &[Span], index: usize, segment: Span, early_ms: i64) -> Option<WordTime> {
         let widened = |it: Span| Span::new(it.from_ms - TIME_ERROR_MS, it.to_ms + TIME_ERROR_MS);
         let own = *words.get(index)?;
         // whisper.cpp gives some words no length. Such a word is somewhere between its neighbours, like any other.
@@ -129,7 +133,7 @@ impl Piece {
         let span = self.in_recording(probe).into_iter().max_by_key(|it| it.length_ms())?;
         let from_ms = words[..index].iter().rfind(|it| **it != own).map_or(0, |it| it.to_ms);
         let to_ms = words[index..].iter().find(|it| **it != own).map_or(self.length_ms(), |it| it.from_ms);
-        let reach = Span::new(from_ms.min(widened(own).from_ms), to_ms.max(widened(own).to_ms));
+        let reach = Span::new(from_ms.min(widened(own).from_ms), to_ms.max(widened(own).to_ms) + early_ms);
         Some(WordTime { span, audio: self.in_recording(reach) })
     }
 

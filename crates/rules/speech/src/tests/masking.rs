@@ -177,6 +177,9 @@ fn only_the_time_of_digits_is_silenced_unless_word_times_cannot_be_right() {
         [(0, 1, " Yes,"), (1, 3, " CVV"), (3, 4, " 7"), (4, 5, "37"), (5, 5, "."), (7, 10, " I promise.")];
     assert_eq!([silenced(&words), silenced(&tokens)], [[Span::new(2_500, 7_000)]; 2]);
     assert_eq!(silenced(&[]), [Span::new(0, 10_000)]);
+    // The server removed 4 s of silence from its word times, so the digits may end at 7 s.
+    let early = [(0, 1, "Yes"), (1, 2, "CVV"), (2, 3, "737"), (4, 5, "I"), (5, 6, "promise")];
+    assert_eq!(silenced(&early), [Span::new(1_500, 8_000)]);
     let mut instant = words;
     instant[2] = (3, 3, "737");
     assert_eq!(silenced(&instant), [Span::new(2_500, 7_000)]);
