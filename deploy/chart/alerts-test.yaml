@@ -81,6 +81,17 @@ tests:
     - exp_labels: {severity: warning, namespace: t}
       exp_annotations: {summary: "Media in t has no room for 20 calls of the last 5 minutes"}
 
+- name: Personal data is written in the clear
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_log_appends_unsealed_total{namespace="t", log="agents", field="agents.ContactNoted.note", pod="a-0"}', values: '_x4 1x10'}
+  alert_rule_test:
+  - {eval_time: 30s, alertname: TrunklinePersonalDataUnsealed}
+  - eval_time: 2m
+    alertname: TrunklinePersonalDataUnsealed
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: t, log: agents, field: agents.ContactNoted.note}
+      exp_annotations: {summary: "agents.ContactNoted.note was sent to the log agents in the clear, where no erasure reaches it"}
 - name: Kafka is away, then slow
   interval: 15s
   input_series:

@@ -5,6 +5,7 @@
 pub mod convert;
 pub mod prose;
 pub mod rpc;
+pub mod sealed_fields;
 pub mod stored_fields;
 
 #[allow(dead_code, unused_imports, clippy::all, clippy::pedantic, reason = "generated from the schemas")]

@@ -4,12 +4,14 @@ use std::collections::BTreeMap;
 
 use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Value};
 
+use crate::sealed_fields::SealedFields;
+
 /// The schema of a log's record.
 pub const RECORD: &str = "trunkline.envelope.v1.Outcome";
 /// The schema of a message's content, which is stored as an encrypted object.
 pub const OBJECT: &str = "trunkline.channels.v1.MessageContent";
 
-/// The class of each field, such as `sealed`, by a name such as `contacts.About.link` or `*.agent_id`.
+/// The class of each field, such as `sealed`, by a name such as `contacts.About.link`.
 ///
 /// # Panics
 /// When a field is declared twice.
@@ -37,7 +39,7 @@ pub fn name_of(field: &FieldDescriptor) -> String {
 pub struct StoredText {
     /// The declared name of its field.
     pub field: String,
-    /// The class of its field; `plain` for an id.
+    /// The class of its field.
     pub class: &'static str,
     pub text: String,
 }
@@ -52,6 +54,14 @@ impl StoredFields {
     /// `pool` has the schemas of the program.
     pub fn new(pool: DescriptorPool) -> Self {
         Self { pool, classes: declarations() }
+    }
+
+    /// Where a record has the fields that are declared `sealed`.
+    pub fn sealed(&self) -> SealedFields {
+        let name = |field: &FieldDescriptor| {
+            Some(name_of(field)).filter(|it| self.classes.get(it) == Some(&"sealed"))
+        };
+        self.pool.get_message_by_name(RECORD).map(|it| SealedFields::of(&it, &[], &name)).unwrap_or_default()
     }
 
     /// The texts of each fact in a record's payload. Empty when the payload is no outcome.

@@ -1,22 +1,49 @@
 //! Enforces the declarations of `stored-fields.txt` on every append.
 
-use trunkline_model::vocabulary::{Cell, LogName, Position, is_sealed};
-use trunkline_proto::stored_fields::StoredFields;
+use std::collections::BTreeSet;
+
+use parking_lot::Mutex;
+use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_proto::sealed_fields::SealedFields;
+use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_runtime_log::archive::Snapshots;
 use trunkline_runtime_log::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream, SharedLog};
 
-/// A log that panics at a clear value in a field that is declared `sealed`, because no erasure would reach that value.
-/// It decodes each record, so only debug builds use it.
+/// A log that refuses a clear value in a field that is declared `sealed`, because no erasure would reach that value.
+///
+/// The contacts and agents logs take it, and only raise the alarm. Their records come from a spool or from the Raft log, which may be
+/// older than the key store, and are sent again until they are taken: a refusal would stop all calls for good.
 pub struct SealedLog {
-    pub log: SharedLog,
-    pub fields: &'static StoredFields,
+    log: SharedLog,
+    fields: SealedFields,
+    telemetry: Telemetry,
+    /// The fields that an error has been logged for.
+    logged: Mutex<BTreeSet<String>>,
+    /// Whether it panics instead, so that a test cannot overlook the value.
+    panics: bool,
+}
+
+impl SealedLog {
+    pub fn new(log: SharedLog, fields: SealedFields, telemetry: &Telemetry) -> Self {
+        let (telemetry, panics) = (telemetry.clone(), cfg!(debug_assertions));
+        Self { log, fields, telemetry, logged: Mutex::default(), panics }
+    }
 }
 
 #[tonic::async_trait]
 impl EventLog for SealedLog {
     fn append(&self, log: LogName, cell: Cell, record: Record) -> Result<AppendTicket, LogError> {
-        for it in self.fields.of_facts(&record.payload).iter().flatten().filter(|it| it.class == "sealed") {
-            assert!(is_sealed(&it.text) || it.text.trim().is_empty(), "{} is written in the clear", it.field);
+        if let Some(field) = self.fields.clear_field(&record.payload) {
+            assert!(!self.panics, "{field} is written in the clear");
+            self.telemetry
+                .counter(names::LOG_APPENDS_UNSEALED, &[("log", log.as_str()), ("field", field)])
+                .inc();
+            if !matches!(log, LogName::Contacts | LogName::Agents) {
+                return Err(LogError::Unsealed { log, field: field.to_owned() });
+            }
+            if self.logged.lock().insert(field.to_owned()) {
+                tracing::error!(%log, field, "personal data is written in the clear, and cannot be erased from the log");
+            }
         }
         self.log.append(log, cell, record)
     }
@@ -60,23 +87,37 @@ mod tests {
     use trunkline_model::samples::{FactRecorder, id};
     use trunkline_model::vocabulary::Epoch;
     use trunkline_proto::convert::WireFact as _;
+    use trunkline_proto::stored_fields::StoredFields;
     use trunkline_runtime_log::history::fence;
 
     use super::*;
     use trunkline_runtime_log::MemoryLog;
 
     #[test]
-    #[should_panic(expected = "agents.ContactNoted.note is written in the clear")]
-    fn a_clear_value_in_a_sealed_field_is_not_appended() {
+    fn a_clear_value_in_a_sealed_field_is_counted_and_refused_unless_calls_depend_on_its_log() {
         let fields = StoredFields::new(DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap());
-        let log = SealedLog { log: Arc::new(MemoryLog::default()), fields: Box::leak(Box::new(fields)) };
-        let noted = AgentFact::ContactNoted {
-            agent_id: id("agt_1"),
-            offer_id: id("ofr_1"),
-            contact_id: id("ctc_1"),
-            note: "Anna".to_owned(),
+        let telemetry = Telemetry::off();
+        let log = SealedLog::new(Arc::new(MemoryLog::default()), fields.sealed(), &telemetry);
+        let log = SealedLog { panics: false, ..log };
+        let append = |name: LogName, note: &str| {
+            let noted = AgentFact::ContactNoted {
+                agent_id: id("agt_1"),
+                offer_id: id("ofr_1"),
+                contact_id: id("ctc_1"),
+                note: note.to_owned(),
+            };
+            let payload = AgentFact::encode_outcome(&FactRecorder::default().outcome(0, [noted]));
+            log.append(name, Cell(0), Record { payload, ..fence("test/0", Epoch(1), "") }).map(drop)
         };
-        let payload = AgentFact::encode_outcome(&FactRecorder::default().outcome(0, [noted]));
-        drop(log.append(LogName::Agents, Cell(0), Record { payload, ..fence("test/0", Epoch(1), "") }));
+        let field = "agents.ContactNoted.note".to_owned();
+        assert_eq!(append(LogName::Quality, "\u{fdd0}sealed"), Ok(()));
+        assert_eq!(
+            append(LogName::Quality, "Anna"),
+            Err(LogError::Unsealed { log: LogName::Quality, field })
+        );
+        assert_eq!(append(LogName::Agents, "Anna"), Ok(()));
+        let metrics = telemetry.metrics().render();
+        let counted = metrics.lines().filter(|it| it.starts_with("trunkline_log_appends_unsealed_total{"));
+        assert_eq!(counted.map(|it| it.ends_with("} 1")).collect::<Vec<_>>(), [true, true], "{metrics}");
     }
 }

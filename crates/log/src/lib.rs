@@ -188,6 +188,9 @@ pub enum LogError {
         /// The limit, in bytes.
         size_max: usize,
     },
+    /// The record has personal data that no erasure would reach. That is a fault of the program.
+    #[error("log {log} takes no record with {field} in the clear")]
+    Unsealed { log: LogName, field: String },
     /// The partition's buffer is full; nothing was accepted. Retry later.
     #[error("log {log}/{cell} is overloaded: {pending_count} records wait to be durable")]
     Overloaded { log: LogName, cell: Cell, pending_count: usize },

@@ -97,6 +97,7 @@ fn reason(error: &LogError) -> &'static str {
     match error {
         LogError::UnknownPartition { .. } => "unknown_partition",
         LogError::TooLarge { .. } => "too_large",
+        LogError::Unsealed { .. } => "unsealed",
         LogError::Overloaded { .. } => "overloaded",
         LogError::DiskFull { .. } => "disk_full",
         LogError::Quarantined { .. } => "quarantined",

@@ -46,6 +46,10 @@ groups:
     for: 1m
     labels: {severity: warning}
     annotations: {summary: "Kafka refuses records of the log {{ $labels.log }}"}
+  - alert: TrunklinePersonalDataUnsealed
+    expr: sum by (namespace, log, field) (trunkline_log_appends_unsealed_total) > 0
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.field }} was sent to the log {{ $labels.log }} in the clear, where no erasure reaches it"}
   - alert: TrunklineLogSlow
     expr: histogram_quantile(0.99, sum by (namespace, le) (rate(trunkline_log_append_duration_seconds_bucket[5m]))) > 0.25
     for: 5m

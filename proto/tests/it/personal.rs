@@ -38,9 +38,7 @@ fn findings(declared: &BTreeMap<String, &str>) -> Vec<String> {
         for (name, field) in fields_below(&pool, root) {
             let marked =
                 field.options().get_extension(&sensitivity).as_enum_number().is_some_and(|it| it != 0);
-            let found = declared
-                .get_key_value(&name)
-                .or_else(|| declared.get_key_value(&format!("*.{}", field.name())));
+            let found = declared.get_key_value(&name);
             used.extend(found.map(|(key, _)| key));
             let fault = match (found.map(|(_, class)| *class), root) {
                 (None, _) => "is not declared in stored-fields.txt",
@@ -65,6 +63,7 @@ fn every_stored_text_is_declared_personal_or_not() {
 fn a_missing_or_false_declaration_is_found() {
     let mut planted = declarations();
     planted.remove("contacts.About.link");
+    planted.remove("contacts.ContactArrived.company_id");
     planted.extend(
         [("agents.ContactNoted.note", "plain"), ("contacts.About.subject", "object")]
             .map(|(name, class)| (name.to_owned(), class)),
@@ -75,11 +74,12 @@ fn a_missing_or_false_declaration_is_found() {
             "agents.ContactNoted.note has a sensitivity, and is declared plain",
             "contacts.About.link is not declared in stored-fields.txt",
             "contacts.About.subject has a class that does not fit where it is stored",
+            "contacts.ContactArrived.company_id is not declared in stored-fields.txt",
         ]
     );
 }
 
-/// Sealing and opening go through `map_personal`. The program's debug build checks each append to every log.
+/// Sealing and opening go through `map_personal`. The program checks each append to every log.
 #[test]
 fn the_fields_of_a_contact_that_are_sealed_are_those_that_are_declared_so() {
     let (fields, mut sealed_count) = (StoredFields::new(pool()), 0);
@@ -94,4 +94,21 @@ fn the_fields_of_a_contact_that_are_sealed_are_those_that_are_declared_so() {
         }
     }
     assert!(sealed_count > 10, "{sealed_count}");
+}
+
+#[test]
+fn the_check_of_an_append_finds_the_same_clear_value_as_decoding_does() {
+    let fields = StoredFields::new(pool());
+    let (sealed, mut clear_count) = (fields.sealed(), 0);
+    for mut sample in samples::contacts() {
+        let payload = ContactFact::encode_outcome(&samples::outcome(&sample));
+        let decoded = fields.of_facts(&payload).concat();
+        let clear = decoded.iter().find(|it| it.class == "sealed" && !is_sealed(&it.text));
+        assert_eq!(sealed.clear_field(&payload), clear.map(|it| it.field.as_str()));
+        clear_count += usize::from(clear.is_some());
+
+        sample.1.map_personal(&mut |_, _| format!("{SEALED_PREFIX}value"));
+        assert_eq!(sealed.clear_field(&ContactFact::encode_outcome(&samples::outcome(&sample))), None);
+    }
+    assert!(clear_count > 5, "{clear_count}");
 }

@@ -61,6 +61,7 @@ metrics! {
     LOG_RECORDS_APPENDED "trunkline.log.records.appended" "Records made durable, by log.";
     LOG_BYTES_APPENDED "trunkline.log.bytes.appended" "Bytes made durable, by log.";
     LOG_APPEND "trunkline.log.append.duration" "How long a record took to be durable, by log.";
+    LOG_APPENDS_UNSEALED "trunkline.log.appends.unsealed" "Records with personal data in the clear, by log and field.";
     LOG_APPENDS_FAILED "trunkline.log.appends.failed" "Appends that failed, by log and reason.";
     SPOOL_RECORDS "trunkline.log.spool.records" "Records that wait in the spool for the log.";
     SPOOL_BYTES "trunkline.log.spool.bytes" "Bytes that wait in the spool for the log.";

@@ -212,8 +212,9 @@ pub(crate) async fn run(
         ops_stage.spawn_endless("key store", keys.clone().maintain(health.component("key_store")));
     }
 
-    let whole: SharedLog = if cfg!(debug_assertions) && keys.is_configured() {
-        Arc::new(SealedLog { log: whole, fields: platform::stored_fields(trunkline_schemas::DESCRIPTOR) })
+    let whole: SharedLog = if keys.is_configured() {
+        let fields = platform::stored_fields(trunkline_schemas::DESCRIPTOR).sealed();
+        Arc::new(SealedLog::new(whole, fields, &telemetry))
     } else {
         whole
     };
