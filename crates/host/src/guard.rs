@@ -33,11 +33,11 @@ use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::tls::{ConnectionInfo, Identity, Mode, Tls};
 
-use crate::callers;
 use crate::credentials::{Caller, Credentials};
 use crate::platform::Platform;
 use crate::projection::{ProjectionHost, Shared};
 use crate::sources::Sources;
+use crate::{callers, free_text};
 
 /// The paths that a company's key may use begin with this.
 const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
@@ -84,7 +84,8 @@ struct Guard {
 }
 
 impl Platform {
-    /// As [`grpc::serve`]. Users on other machines need an operator's key for every mutating RPC.
+    /// As [`grpc::serve`]. Users on other machines need an operator's key for every mutating RPC. Card numbers in free text are
+    /// masked.
     pub async fn serve(
         &self,
         listener: TcpListener,
@@ -92,6 +93,7 @@ impl Platform {
         shutdown: &Shutdown,
     ) -> Result<(), grpc::ServeError> {
         let address = listener.local_addr().map_err(grpc::ServeError::Listen)?;
+        let routes = free_text::mask_requests(routes, self.schemas);
         let routes = match address.ip().to_canonical().is_loopback() {
             true => routes,
             false => {

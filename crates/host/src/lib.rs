@@ -20,6 +20,8 @@ pub mod cell_host;
 pub mod cells;
 pub mod credentials;
 pub mod database;
+mod free_text;
+mod grpc_frame;
 pub mod guard;
 pub mod lease;
 pub mod owner;

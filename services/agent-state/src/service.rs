@@ -10,7 +10,6 @@ use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::agent_state_service_server::AgentStateService;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{CommandResult, Mismatch, Rejection};
-use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::vocabulary::{AgentId, SEALED_PREFIX};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
@@ -143,7 +142,7 @@ impl Service {
         Ok(())
     }
 
-    /// Masks card numbers in a note, seals it, and fixes the offer whose contact's key it is under.
+    /// Seals a note, and fixes the offer whose contact's key it is under.
     async fn seal_note(
         &self,
         agent_id: &str,
@@ -151,7 +150,6 @@ impl Service {
         note: &mut String,
     ) -> Result<(), Status> {
         convert::typed_note(note)?;
-        *note = mask_typed_cards(note);
         if !self.keys.is_configured() || note.trim().is_empty() {
             return Ok(());
         }

@@ -4,7 +4,6 @@ use std::ops::Deref;
 
 use tokio::sync::watch;
 use tonic::Status;
-use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::kernel::rows::Rows;
 use trunkline_model::vocabulary::{CompanyId, ContactId, SEALED_PREFIX};
 use trunkline_quality_rules::{Decision, contact};
@@ -69,7 +68,7 @@ impl Port {
         for text in texts {
             // Without a key store, a text that looks sealed would be taken for it.
             let clear = if erased { "" } else { text.trim_start_matches(SEALED_PREFIX) };
-            *text = keys.seal(Some(company_id), contact_id, at, &mask_typed_cards(clear));
+            *text = keys.seal(Some(company_id), contact_id, at, clear);
         }
         Ok(keys.flush().await?)
     }

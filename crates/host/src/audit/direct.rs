@@ -9,21 +9,17 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
-use prost_reflect::{DynamicMessage, MessageDescriptor};
 use tonic::Status;
 use tonic::metadata::MetadataMap;
 use tonic::service::Routes;
 use tonic::transport::server::TcpConnectInfo;
 use trunkline_model::facts::AuditEntry;
-use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 use trunkline_runtime::shutdown::Shutdown;
 
 use super::{AUDITED, AUTHOR, AuditTrail, describe_call};
+use crate::grpc_frame::{first_message, read_request};
 use crate::guard::audited_changes;
 use crate::platform::{Platform, descriptors};
-
-/// A gRPC frame begins with a compression flag and a 32-bit length.
-const FRAME_HEADER_LEN: usize = 5;
 
 struct DirectAudit {
     trail: AuditTrail,
@@ -36,13 +32,19 @@ impl Platform {
     /// Wraps a service's routes, so that each successful change with the option `audited` is in the audit log. Requests
     /// from a gateway pass unchanged: the gateway knows their client, and audits them itself.
     pub fn audit_direct_calls(&self, service: &'static str, routes: Routes, shutdown: &Shutdown) -> Routes {
-        // Outside the service's own folder, which an operator may delete to rebuild or replace its state.
-        let dir = self.data_dir.join("audit").join(service);
-        let trail = AuditTrail::at(&dir, format!("{}/{service}", self.node_id), self);
-        shutdown.spawn("audit", trail.clone().carry(self.endpoints.directory.clone(), shutdown.clone()));
+        let trail = self.audit_trail(service, shutdown);
         let state =
             Arc::new(DirectAudit { trail, schemas: self.schemas, actions: audited_changes(self.schemas) });
         Routes::from(routes.into_axum_router().layer(from_fn_with_state(state, intercept)))
+    }
+
+    /// Opens a trail whose name is unique in this process, and sends its entries until shutdown.
+    pub fn audit_trail(&self, name: &str, shutdown: &Shutdown) -> AuditTrail {
+        // Outside a service's own folder, which an operator may delete to rebuild or replace its state.
+        let dir = self.data_dir.join("audit").join(name);
+        let trail = AuditTrail::at(&dir, format!("{}/{name}", self.node_id), self);
+        shutdown.spawn("audit", trail.clone().carry(self.endpoints.directory.clone(), shutdown.clone()));
+        trail
     }
 }
 
@@ -63,8 +65,7 @@ impl DirectAudit {
         let user =
             MetadataMap::from_headers(head.headers.clone()).get_bin(AUTHOR).and_then(|it| it.to_bytes().ok());
         let user = String::from_utf8_lossy(&user.unwrap_or_default()).into_owned();
-        let sent = axum::body::to_bytes(body, FRAME_HEADER_LEN + MESSAGE_BYTES_MAX).await;
-        let sent = sent.map_err(|_| Status::out_of_range("the request is too large, or broke off"))?;
+        let sent = read_request(body).await?;
         let (head, body) = next.run(Request::from_parts(head, Body::from(sent.clone()))).await.into_parts();
         // A refusal has its status in the headers, and no body.
         if head.headers.contains_key("grpc-status") {
@@ -95,9 +96,4 @@ fn describe(schemas: &[u8], path: &str, user: &str, request: &Bytes, response: &
     let author = request.get_field_by_name("author");
     let actor = author.as_deref().and_then(|it| it.as_str()).unwrap_or(user).trim().to_owned();
     Some(AuditEntry { actor, ..entry })
-}
-
-fn first_message(descriptor: MessageDescriptor, frames: &[u8]) -> Option<DynamicMessage> {
-    let ([_, length @ ..], rest) = frames.split_first_chunk::<FRAME_HEADER_LEN>()?;
-    DynamicMessage::decode(descriptor, rest.get(..u32::from_be_bytes(*length) as usize)?).ok()
 }

@@ -3,6 +3,7 @@
 //! Fields are read by name, which no release may change. With the generated types, every service would be rebuilt for a change of any API.
 
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
+use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::AuditEntry;
 use trunkline_model::vocabulary::{Currency, Millis, Money};
 
@@ -54,13 +55,17 @@ pub fn describe_call(request: &DynamicMessage, response: Option<&DynamicMessage>
     } else if let Some(it) = nested(response, "erasure") {
         let whose = if flag(&it, "everyone") { "every customer" } else { "one person" };
         let (contact_count, thread_count) = (shown(&it, "contact_count"), shown(&it, "thread_count"));
-        entry.detail = format!("{whose}; contacts: {contact_count}, threads: {thread_count}");
+        entry.detail = format!(
+            "{whose}; contacts: {contact_count}, threads: {thread_count}, leads: {}",
+            shown(&it, "lead_count")
+        );
         entry.subject = shown(&it, "erasure_id");
     } else {
         entry.detail = describe_other(request, response).unwrap_or_default();
     }
     if let Some(reason) = ["reason", "claim", "answer"].into_iter().find_map(|it| text(request, it)) {
-        entry.detail = format!("{}; reason: {reason}", entry.detail);
+        // A gateway has the request as its client sent it.
+        entry.detail = format!("{}; reason: {}", entry.detail, mask_typed_cards(&reason));
     }
     Some(entry)
 }
@@ -115,6 +120,7 @@ fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option
             describe_changes(changes.into_iter().map(|it| fields.map(|field| shown(it, field))))
         }
         "SwitchCampaign" => (if flag(request, "running") { "started" } else { "paused" }).to_owned(),
+        "LinkCustomer" => text(request, "unlink_customer_id").map_or("linked", |_| "unlinked").to_owned(),
         "RecordCosts" => {
             format!("{} new, {} known", shown(response, "recorded_count"), shown(response, "known_count"))
         }
@@ -125,7 +131,9 @@ fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option
         "ForcePresence" => match shown(request, "presence").as_str() {
             "PRESENCE_WANTED_READY" => "ready".to_owned(),
             "PRESENCE_WANTED_SIGNED_OUT" => "signed out".to_owned(),
-            "PRESENCE_WANTED_NOT_READY" => format!("not ready ({})", shown(request, "not_ready_reason")),
+            "PRESENCE_WANTED_NOT_READY" => {
+                format!("not ready ({})", mask_typed_cards(&shown(request, "not_ready_reason")))
+            }
             _ => return None,
         },
         _ => return None,

@@ -5,7 +5,6 @@ use trunkline_channels_rules::{Offer, Rejection, Reservation};
 use trunkline_media_api::v1 as api;
 use trunkline_media_api::v1::contact_service_server::ContactService;
 use trunkline_media_api::v1::media_service_server::MediaService;
-use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::{About, FlowOutReason};
 use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, Destination, Epoch, OfferId, QueueId, Timestamp,
@@ -97,7 +96,7 @@ impl ContactService for ChannelsApi {
         may_ask_about(&request, &it.company_id)?;
         let about = About {
             reference: text("reference", &it.reference, 0..=100)?,
-            subject: mask_typed_cards(&text("subject", &it.subject, 0..=200)?),
+            subject: text("subject", &it.subject, 0..=200)?,
             link: text("link", &it.link, 0..=500)?,
             author: text("author", &it.author, 1..=128)?,
             ..About::default()

@@ -142,8 +142,7 @@ mod tests {
         };
         let correction = json!({"companyId": "cmp_a", "invoiceId": "inv_1", "reason": "wrong address"});
         let answer = json!({"companyId": "cmp_a", "disputeId": "dsp_1", "answer": "checked"});
-        let claim =
-            json!({"companyId": "cmp_a", "invoiceId": "inv_1", "contactId": "ctc_1", "claim": "too long"});
+        let claim = json!({"companyId": "cmp_a", "invoiceId": "inv_1", "contactId": "ctc_1", "claim": "paid by 4111111111111111"});
         let billing = [
             ("IssueInvoice", json!({"companyId": "cmp_a"}), json!({"invoice": document})),
             ("CancelInvoice", correction.clone(), json!({"creditNote": document})),
@@ -170,7 +169,7 @@ mod tests {
                 "invoice_issued: cmp_a inv_2 NW-2 for 2026-11: 100.00 EUR net, 119.00 EUR with VAT",
                 "invoice_cancelled: cmp_a inv_1 credit note NW-2 for 2026-11: 100.00 EUR net, 119.00 EUR with VAT; reason: wrong address",
                 "invoice_credited: cmp_a inv_1 credit note NW-2 for 2026-11: 100.00 EUR net, 119.00 EUR with VAT; reason: wrong address",
-                "dispute_opened: cmp_a dsp_1 invoice inv_1: 2.50 net claimed; reason: too long",
+                "dispute_opened: cmp_a dsp_1 invoice inv_1: 2.50 net claimed; reason: paid by ************1111",
                 "dispute_answered: cmp_a dsp_1 invoice inv_1: 2.50 net claimed, 1.93 credited by inv_2; reason: checked",
                 "dispute_answered: cmp_a dsp_1 invoice inv_1: 2.50 net claimed, refused; reason: checked",
                 "dispute_withdrawn: cmp_a dsp_1 invoice inv_1: 2.50 net claimed",

@@ -8,7 +8,6 @@ use tonic::{Request, Response, Status};
 use trunkline_media_api::v1 as api;
 use trunkline_media_api::v1::call_service_server::CallService;
 use trunkline_media_rules::{CallControl, CallFor, DialRefusal, RecordingAction, Target, queues_to_call_for};
-use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::vocabulary::{AgentId, Key, MonitorMode, PhoneNumber};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
@@ -198,10 +197,8 @@ impl CallService for CallApi {
         request: Request<api::TransferCallRequest>,
     ) -> Result<Response<api::TransferCallResponse>, Status> {
         let it = request.into_inner();
-        let (target, note) = (
-            target(&it.to_queue_id, &it.to_agent_id, &it.to_number)?,
-            mask_typed_cards(&text("note", it.note, 0, 200)?),
-        );
+        let (target, note) =
+            (target(&it.to_queue_id, &it.to_agent_id, &it.to_number)?, text("note", it.note, 0, 200)?);
         self.control(&it.contact_id, &it.agent_id, CallControl::Transfer { target, note }).await?;
         Ok(Response::new(api::TransferCallResponse {}))
     }

@@ -6,7 +6,6 @@ use tonic::{Request, Response, Status};
 use trunkline_media_api::v1 as api;
 use trunkline_media_api::v1::contact_service_server::ContactService;
 use trunkline_media_rules::{CallControl, CallRefusal, serves};
-use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::About;
 use trunkline_model::vocabulary::{
     AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, CompanyId, ContactId, Millis, Owner,
@@ -49,7 +48,7 @@ pub(crate) fn about(
     Ok(About {
         channel: Channel::Voice,
         reference: text("reference", reference, 0, 100)?,
-        subject: mask_typed_cards(&text("subject", subject, 0, 200)?),
+        subject: text("subject", subject, 0, 200)?,
         link: text("link", link, 0, 500)?,
         author: text("author", author, 1, 128)?,
     })
@@ -258,17 +257,5 @@ impl ContactService for ContactApi {
         let api::CompleteContactRequest { contact_id, agent_id, .. } = request.into_inner();
         self.act(&contact_id, ContactAction::Complete(id(&agent_id)?)).await?;
         Ok(Response::new(api::CompleteContactResponse {}))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::about;
-
-    #[test]
-    fn a_card_is_masked_in_the_subject_but_not_in_the_reference() {
-        let number = || "4111111111111111".to_owned();
-        let it = about(number(), number(), String::new(), "crm".to_owned()).unwrap();
-        assert_eq!((it.reference, it.subject.as_str()), (number(), "************1111"));
     }
 }

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status};
-use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::quality::{DefectExample, DefectStatus};
 use trunkline_model::vocabulary::{CompanyId, DefectId, SEALED_PREFIX, TrialId};
 use trunkline_proto::convert::DecodeError;
@@ -175,7 +174,7 @@ impl QualityApi {
                     Some(&company_id),
                     &platform.mint.contact(),
                     now,
-                    &mask_typed_cards(comment.trim_start_matches(SEALED_PREFIX)),
+                    comment.trim_start_matches(SEALED_PREFIX),
                 );
                 platform.keys.flush().await?;
             }

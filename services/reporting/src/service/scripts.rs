@@ -6,7 +6,6 @@ use std::time::Duration;
 use tonic::{Request, Response, Status};
 use trunkline_agent_state_api::v1::RecordScriptAnswersRequest;
 use trunkline_directory_rules::{AnswerProblem, AnswersRejection, follow_script};
-use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::{Script, decode_answers, encode_answers};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, QueueId, Timestamp};
 use trunkline_proto::convert::script_page;
@@ -75,8 +74,7 @@ impl ScriptService for ScriptApi {
             })
         });
         let script = found.await?.into_inner();
-        // Masked before the check, so that what is stored passes it again when a colleague goes on.
-        let given = answers.into_iter().map(|it| (it.field, mask_typed_cards(&it.value))).collect();
+        let given = answers.into_iter().map(|it| (it.field, it.value)).collect();
         let progress = match follow_script(&script, &given, &page, draft) {
             Ok(progress) => progress,
             Err(AnswersRejection::Invalid(problems)) => {
