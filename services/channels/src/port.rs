@@ -80,6 +80,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::TooLate
         | R::SameAgent
         | R::NotCertified
+        | R::NotSkilled
         | R::UnknownAgent
         | R::Erased
         | R::NotWithBot

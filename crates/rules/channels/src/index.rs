@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use trunkline_directory_rules::Directory;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, CustomerId, InboxId, ThreadId, Timestamp};
 
 use crate::records::{
@@ -118,6 +119,7 @@ impl Index<'_> {
         let mut next = 0;
         while next < person.len() && person.len() < LINKED_COUNT_MAX {
             let mut linked = self.links(&person[next]);
+            linked.truncate(LINKED_COUNT_MAX);
             linked.retain(|it| !person.contains(it));
             person.extend(linked);
             next += 1;
@@ -125,8 +127,9 @@ impl Index<'_> {
         person
     }
 
+    /// The customers that agents have linked with this one directly.
     pub fn links(self, customer_id: &CustomerId) -> Vec<CustomerId> {
-        below(self.0, &key::links(customer_id), Ascending, LINKED_COUNT_MAX)
+        below(self.0, &key::links(customer_id), Ascending, usize::MAX)
     }
 
     /// Every thread that holds data of these customers.
@@ -250,19 +253,22 @@ impl Index<'_> {
     /// The thread that an agent may read through a contact: the contact's own, or `other` if it is on the customer's timeline.
     ///
     /// # Errors
-    /// Unless the agent is offered the contact or has served it.
+    /// Unless the agent serves the contact or is offered it, or has served it and still works for its company.
     pub fn readable_thread(
         self,
+        (directory, now): (&Directory, Timestamp),
         agent_id: &AgentId,
         contact_id: &ContactId,
         other: Option<&ThreadId>,
     ) -> Result<ThreadRecord, Rejection> {
         let contact = self.contact(contact_id).ok_or(Rejection::UnknownThread)?;
-        let offered = || self.live(contact_id).is_some_and(|live| live.agent_ids().any(|it| it == agent_id));
-        if !contact.agent_ids.contains(agent_id) && !offered() {
+        let own = self.thread(&contact.thread_id).ok_or(Rejection::UnknownThread)?;
+        let at_desk = self.live(contact_id).is_some_and(|live| live.agent_ids().any(|it| it == agent_id));
+        let served =
+            || contact.agent_ids.contains(agent_id) && directory.works_for(agent_id, &own.company_id, now);
+        if !at_desk && !served() {
             return Err(Rejection::UnknownThread);
         }
-        let own = self.thread(&contact.thread_id).ok_or(Rejection::UnknownThread)?;
         match other.filter(|other| **other != own.thread_id) {
             None => Ok(own),
             Some(other) => {

@@ -24,6 +24,8 @@ pub enum Rejection {
     SameAgent,
     #[error("the contact cannot go to an agent that is not certified for its company")]
     NotCertified,
+    #[error("the contact cannot go to an agent that has the skills for no queue of its company")]
+    NotSkilled,
     #[error("the contact cannot go to an agent that is unknown or does not serve its channel")]
     UnknownAgent,
     #[error("the customer has written message {number} since: read it first")]
@@ -71,6 +73,7 @@ impl Rejection {
             Self::TooLate => "TOO_LATE",
             Self::SameAgent => "SAME_AGENT",
             Self::NotCertified => "NOT_CERTIFIED",
+            Self::NotSkilled => "NOT_SKILLED",
             Self::UnknownAgent => "UNKNOWN_AGENT",
             Self::NewerMessage { .. } => "NEWER_MESSAGE",
             Self::CaseChanged => "CASE_CHANGED",

@@ -28,7 +28,8 @@ impl Directory {
     /// Decides a change of skills.
     ///
     /// # Errors
-    /// When a skill is not defined, or a planned revision would no longer fit.
+    /// When a skill is not defined, a planned revision would no longer fit, or `author` is the login of a limited supervisor and the
+    /// change would reach another company.
     pub fn change_skills(
         &self,
         now: Timestamp,
@@ -40,6 +41,8 @@ impl Directory {
             let reason = format!("no skill {} is defined", unknown.skill_id);
             return Err(vec![Problem { path: String::new(), reason, other: None }]);
         }
+        // Checked here and not by a gateway, whose copy may lack the change before this one.
+        let supervision = self.person(author, now).and_then(|it| self.supervision(it, now));
         let mut result = SkillRevision::default();
         for agent_id in &change.agents {
             let Some(before) = self.agent(agent_id, now) else {
@@ -53,6 +56,12 @@ impl Directory {
                     Some(known) => known.level = skill.level,
                     None => after.skills.push(skill.clone()),
                 }
+            }
+            if supervision.as_ref().is_some_and(|it| self.restaffs_others(it, [before, &after], now)) {
+                let reason = format!(
+                    "nothing was changed: another client's queue uses this skill of {agent_id}; ask an administrator"
+                );
+                return Err(vec![Problem { path: String::new(), reason, other: None }]);
             }
             if after != *before {
                 let (before, after) =

@@ -7,7 +7,6 @@ use trunkline_channels_api::v1::desk_service_server::DeskService;
 use trunkline_channels_rules::{
     CaseChange, NewMessage, Rejection, ThreadRecord, TransferTarget, address, due_at, hex_digest, reply,
 };
-use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::{CaseStatus, Inbox, InboxKind};
 use trunkline_model::vocabulary::{
     AgentId, CannedReplyId, ContactId, CustomerId, Millis, Party, ThreadId, Timestamp,
@@ -42,9 +41,11 @@ impl Desk {
     /// The contact's thread, or another one of its timeline.
     fn readable(&self, other: &str) -> Result<ThreadRecord, Status> {
         let other: Option<ThreadId> = optional_id(other)?;
-        Ok(self
-            .port
-            .query(|index| index.readable_thread(&self.agent_id, &self.contact_id, other.as_ref()))?)
+        Ok(self.port.context().with_directory(|directory, now| {
+            self.port.query(|it| {
+                it.readable_thread((directory, now), &self.agent_id, &self.contact_id, other.as_ref())
+            })
+        })?)
     }
 
     fn served(&self) -> Result<ThreadRecord, Status> {
@@ -364,7 +365,10 @@ impl DeskService for ChannelsApi {
             });
         }
         for customer_id in &person {
-            let known = port.content().address_of(&own.company_id, customer_id).await?.unwrap_or_default();
+            // An erased customer keeps its links, and has no address.
+            let Some(known) = port.content().address_of(&own.company_id, customer_id).await? else {
+                continue;
+            };
             if *customer_id != own.customer_id {
                 let (customer_id, address) = (customer_id.to_string(), address::shown(&known).to_owned());
                 linked_customers.push(api::Customer { customer_id, address, ..api::Customer::default() });
@@ -461,7 +465,7 @@ impl DeskService for ChannelsApi {
                 return Err(invalid("BAD_TARGET", "a digital contact goes to one queue or to one colleague"));
             }
         };
-        let note = mask_typed_cards(&text("note", &it.note, 0..=200)?);
+        let note = text("note", &it.note, 0..=200)?;
         let mut stored = None;
         if live.thread.is_some() && !note.is_empty() {
             let thread = desk.served()?;

@@ -82,6 +82,10 @@ impl CampaignDeskService for DiallerApi {
         let fresh = port.caught_up();
         let found = fresh.run(move |it| {
             let attempt = it.index().attempt_of(&agent_id, &attempt_id)?;
+            if attempt.settlement.is_some() && !it.directory.works_for(&agent_id, &attempt.company_id, it.now)
+            {
+                return Err(Rejection::UnknownAttempt);
+            }
             let lead = it.index().lead_of(&attempt.company_id, &attempt.lead_id)?;
             let title =
                 it.directory.campaign(&lead.company_id, &lead.campaign_id, it.now).map(|it| it.title.clone());

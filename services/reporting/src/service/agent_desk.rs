@@ -55,9 +55,12 @@ impl ReportingApi {
             contact_id.map(|it| place(&book, &asker.agent_id, &it).ok_or_else(not_at_desk)).transpose()?;
         let queue = at_desk.as_ref().and_then(|(_, queue_id)| directory.queue(queue_id, now));
         let channel = queue.map_or(Channel::Voice, |it| it.plan.channel);
-        // A digital contact can go only to a colleague that serves its channel.
-        let others = others
-            .filter(|it| channel == Channel::Voice || it.channels.iter().any(|rule| rule.channel == channel));
+        // A digital contact can go only to a colleague that serves its channel and its company.
+        let takes = |it: &Agent| {
+            it.channels.iter().any(|rule| rule.channel == channel)
+                && queue.is_none_or(|queue| directory.works_for(&it.agent_id, &queue.company_id, now))
+        };
+        let others = others.filter(|it| channel == Channel::Voice || takes(it));
         let others = others
             .filter(|it| queue.is_none_or(|queue| directory.certified(&it.agent_id, &queue.company_id, now)));
         let mut others: Vec<_> = others.map(|it| (presence(&book, &it.agent_id, channel), it)).collect();

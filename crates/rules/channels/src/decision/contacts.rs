@@ -245,6 +245,9 @@ impl<'a> Decision<'a> {
                     self.directory.agent(&colleague_id, self.now).filter(|it| it.cell == self.state.cell);
                 let serves = colleague
                     .is_some_and(|it| it.channels.iter().any(|rule| rule.channel == contact.about.channel));
+                if serves && !self.directory.works_for(&colleague_id, &contact.company_id, self.now) {
+                    return Err(Rejection::NotSkilled);
+                }
                 if serves && !self.directory.certified(&colleague_id, &contact.company_id, self.now) {
                     return Err(Rejection::NotCertified);
                 }

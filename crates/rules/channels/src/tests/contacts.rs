@@ -132,6 +132,28 @@ fn a_contact_is_not_transferred_to_an_uncertified_colleague() {
 }
 
 #[test]
+fn without_the_companys_skills_an_agent_gets_no_transfer_and_reads_only_the_present_contact() {
+    use trunkline_model::facts::{DirectoryFact, Queue};
+    let (mut world, _, Reservation { contact_id, .. }) = active();
+    let required_skills = vec![trunkline_model::vocabulary::Clause::has(id("skl_new"))];
+    for queue in world.directory.queues(world.now).cloned().collect::<Vec<_>>() {
+        let queue = DirectoryFact::QueueDefined(Queue { required_skills: required_skills.clone(), ..queue });
+        trunkline_model::kernel::Decider::evolve(&mut world.directory, &queue);
+    }
+    let ben = TransferTarget::Agent(id("agt_ben"));
+    assert_eq!(
+        world.decide(|it| it.transfer(&anna(), &contact_id, ben, "", None)),
+        Err(Rejection::NotSkilled)
+    );
+    let read = |world: &World| {
+        world.index().readable_thread((&world.directory, world.now), &anna(), &contact_id, None).map(drop)
+    };
+    assert_eq!(read(&world), Ok(()));
+    world.decide(|it| it.close(&id("cmp_aurora"), &contact_id)).unwrap();
+    assert_eq!(read(&world), Err(Rejection::UnknownThread));
+}
+
+#[test]
 fn a_transferred_contact_keeps_its_wait_and_only_goes_where_its_channel_is_served() {
     let (mut world, thread_id, Reservation { contact_id, .. }) = active();
     let enqueued_at = world.now;

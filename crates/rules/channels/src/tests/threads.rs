@@ -20,7 +20,8 @@ fn referring(customer: &str, references: &[&str]) -> ThreadSigns {
 }
 
 fn save_case(world: &mut World, contact_id: &ContactId, status: CaseStatus) -> CaseRecord {
-    let thread = world.index().readable_thread(&anna(), contact_id, None).unwrap();
+    let thread =
+        world.index().readable_thread((&world.directory, world.now), &anna(), contact_id, None).unwrap();
     let current = world.index().case_of(&thread).filter(|case| case.status != CaseStatus::Closed);
     let change = CaseChange {
         based_on: current.map(|case| case.content_id),
@@ -197,12 +198,18 @@ fn an_agent_reads_another_thread_only_while_its_customer_is_linked() {
     let own = world.write("inb_site", "tom").thread_id;
     let contact_id = world.serve(&own).contact_id;
     assert_eq!(
-        world.index().readable_thread(&id("agt_ben"), &contact_id, None),
+        world.index().readable_thread((&world.directory, world.now), &id("agt_ben"), &contact_id, None),
         Err(Rejection::UnknownThread)
     );
     for linked in [false, true, false] {
         world.decide(|it| it.link(&anna(), &contact_id, &id("cus_ida"), linked)).unwrap();
-        assert_eq!(world.index().readable_thread(&anna(), &contact_id, Some(&other)).is_ok(), linked);
+        assert_eq!(
+            world
+                .index()
+                .readable_thread((&world.directory, world.now), &anna(), &contact_id, Some(&other))
+                .is_ok(),
+            linked
+        );
     }
 }
 

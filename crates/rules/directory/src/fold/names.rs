@@ -137,7 +137,7 @@ fn last_names<T: Rebase>(
 }
 
 /// The skills that a queue requires at first, and at each later step.
-fn requirements(queue: &Queue) -> impl Iterator<Item = &Vec<Clause>> {
+pub(super) fn requirements(queue: &Queue) -> impl Iterator<Item = &Vec<Clause>> {
     let steps = queue.plan.steps.iter().filter_map(|it| it.required_skills.as_ref());
     std::iter::once(&queue.required_skills).chain(steps)
 }

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use super::Directory;
-use super::names::qualifies;
+use super::names::{qualifies, requirements};
 use trunkline_model::facts::{Agent, AlertThresholds, Person, Queue, Team};
-use trunkline_model::vocabulary::{AgentId, CompanyId, QueueId, TeamId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Clause, CompanyId, QueueId, TeamId, Timestamp, level_of};
 
 /// The part of the floor that a limited supervisor sees and controls.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -58,16 +58,47 @@ impl Directory {
         let agents = agents.iter().map(|it| it.agent_id.clone()).chain(person.agent_id.clone()).collect();
         Some(Supervision { agents, companies })
     }
+
+    /// Whether an agent is in a company's dedicated team, or has the skills for one of its queues. Only such an agent may read what
+    /// the company's customers wrote, apart from a contact that the agent has now.
+    pub fn works_for(&self, agent_id: &AgentId, company_id: &CompanyId, at: Timestamp) -> bool {
+        self.agent(agent_id, at).is_some_and(|agent| {
+            agent.team_company_id.as_ref() == Some(company_id)
+                || self.queues(at).any(|it| it.company_id == *company_id && qualifies(agent, it))
+        })
+    }
+
+    /// Whether a change of an agent's skills could change which contacts of a company outside `supervision` the agent gets.
+    pub(crate) fn restaffs_others(
+        &self,
+        supervision: &Supervision,
+        [before, after]: [&Agent; 2],
+        at: Timestamp,
+    ) -> bool {
+        let changed = |it: &Clause| {
+            it.conditions
+                .iter()
+                .any(|it| level_of(&before.skills, &it.skill_id) != level_of(&after.skills, &it.skill_id))
+        };
+        self.queues(at).filter(|it| !supervision.companies.contains(&it.company_id)).any(|queue| {
+            // A level also ranks the agents who qualify.
+            let mut clauses = requirements(queue).flatten().chain(&queue.plan.selection.prefer);
+            (qualifies(before, queue) || qualifies(after, queue))
+                && self.is_in_cell(&queue.company_id, before.cell, at)
+                && clauses.any(changed)
+        })
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::SkillChange;
     use crate::fixture::{agent, queue};
-    use trunkline_model::facts::{DirectoryFact, Operator, Role};
+    use trunkline_model::facts::{DirectoryFact, Operator, Role, Skill};
     use trunkline_model::kernel::replay;
     use trunkline_model::samples::{self, id, person, revision};
-    use trunkline_model::vocabulary::{Clause, Millis, SkillLevel};
+    use trunkline_model::vocabulary::{Millis, SkillLevel};
 
     const NOW: Timestamp = Timestamp(1);
 
@@ -90,6 +121,58 @@ mod tests {
             DirectoryFact::AgentDefined(Agent { team_id: late.clone(), ..agent("bert", "2") }),
             DirectoryFact::AgentDefined(Agent { team_id: late, skills: greek, ..agent("cleo", "3") }),
         ])
+    }
+
+    #[test]
+    fn an_agent_works_for_the_companies_whose_skills_the_agent_has() {
+        let works = |agent: &str| directory().works_for(&id(agent), &id("cmp_borealis"), NOW);
+        assert_eq!(["agt_cleo", "agt_anna", "agt_unknown"].map(works), [true, false, false]);
+    }
+
+    #[test]
+    fn a_limited_supervisor_changes_no_skill_by_which_another_company_is_served() {
+        let mut directory = directory();
+        let clauses = |skills: &[&str]| skills.iter().map(|it| Clause::has(id(it))).collect();
+        let sven = Person { companies: vec![id("cmp_aurora")], ..person("sven", Role::Supervisor) };
+        let skill =
+            |name: &str| DirectoryFact::SkillDefined(Skill { skill_id: id(name), name: name.to_owned() });
+        for fact in [
+            revision(2, 0),
+            DirectoryFact::CompanyDefined(samples::company("borealis")),
+            DirectoryFact::PersonDefined(sven),
+            DirectoryFact::PersonDefined(person("ada", Role::Supervisor)),
+            skill("skl_greek"),
+            skill("skl_german"),
+            skill("skl_cards"),
+            DirectoryFact::QueueDefined(Queue {
+                required_skills: clauses(&["skl_german", "skl_cards"]),
+                ..queue("borealis", "cards")
+            }),
+        ] {
+            directory.take(&fact);
+        }
+        for (author, agent, set, removed, allowed) in [
+            ("sven", "agt_cleo", &[][..], &["skl_greek"][..], false),
+            ("sven", "agt_cleo", &[("skl_greek", 3)], &[], false),
+            ("sven", "agt_anna", &[("skl_greek", 10)], &[], false),
+            ("sven", "agt_anna", &[("skl_german", 10), ("skl_cards", 10)], &[], false),
+            ("sven", "agt_anna", &[("skl_german", 10)], &[], true),
+            ("ada", "agt_cleo", &[], &["skl_greek"], true),
+        ] {
+            let change = SkillChange {
+                agents: [id(agent)].into(),
+                set: set
+                    .iter()
+                    .map(|(skill, level)| SkillLevel { skill_id: id(skill), level: *level })
+                    .collect(),
+                removed: removed.iter().map(|it| id(it)).collect(),
+            };
+            assert_eq!(
+                directory.change_skills(NOW, author, &change, 1).is_ok(),
+                allowed,
+                "{author} {change:?}"
+            );
+        }
     }
 
     #[test]
