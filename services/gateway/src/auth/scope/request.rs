@@ -26,7 +26,7 @@ use crate::upstream::Upstreams;
 pub(super) const ANCHORS: [&str; 4] = ["company_id", "queue_id", "contact_id", "agent_id"];
 /// The RPCs without an anchor that a limited supervisor may call: a calculator, lists whose every element names its company or
 /// agent, and changes of only the agents and queues that they name.
-pub(super) const UNANCHORED_RPCS: [&str; 20] = [
+pub(super) const UNANCHORED_RPCS: [&str; 23] = [
     "AcknowledgeAlerts",
     "ChangeAgentSkills",
     "ExcuseExceptions",
@@ -38,11 +38,14 @@ pub(super) const UNANCHORED_RPCS: [&str; 20] = [
     "ListAdherence",
     "ListAgents",
     "ListAlerts",
+    "ListAllCampaigns",
     "ListAssignments",
+    "ListCoverCandidates",
     "ListKpis",
     "ListNames",
     "ListQueues",
     "ListShiftRequests",
+    "ListStaffGroups",
     "ListTimesheets",
     "OfferShifts",
     "WatchAgents",
@@ -101,8 +104,9 @@ pub(crate) async fn admit(
 
     let agent_id = text(request, "agent_id");
     let usage = contact_use(route, scope.is_own_agent(&agent_id));
-    // A phone gets the calls of all queues, also of those that its agent joins later.
-    if route.rpc.name() == "ConnectPhone" || (scope.shares(&agent_id) && leaves_company_open(route, request))
+    // A phone and a calendar feed outlast the request: they also get the calls and shifts of queues that the agent joins later.
+    if matches!(route.rpc.name(), "ConnectPhone" | "ChangeCalendarFeed")
+        || (scope.shares(&agent_id) && leaves_company_open(route, request))
     {
         return Err(outside());
     }

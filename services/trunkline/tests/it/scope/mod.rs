@@ -208,7 +208,9 @@ impl Audit {
                 self.ask(principal, route, &ids);
             }
         }
-        if route.rpc.name() == "ConnectPhone" && !principal.name.starts_with("agent") {
+        if matches!(route.rpc.name(), "ConnectPhone" | "ChangeCalendarFeed")
+            && !principal.name.starts_with("agent")
+        {
             for ids in self.own_subjects(route) {
                 self.expect_not_found(principal, route, &ids);
             }
