@@ -137,7 +137,8 @@ pub fn run(
             Arc::new(exports::ReportSource::new(reports.clone(), book.clone(), platform.clock.clone()));
         let (exports, files) =
             exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;
-        let privacy = PrivacyApi::new(reports.clone(), files, &platform);
+        let audit = platform.audit_trail("privacy", &shutdown);
+        let privacy = PrivacyApi::new(reports.clone(), files, audit, &platform);
         if platform.keys.is_configured() {
             let (maintained, ended) = (privacy.clone().maintain(component.clone()), shutdown.clone());
             shutdown.spawn("reporting/privacy", async move {

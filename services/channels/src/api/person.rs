@@ -12,6 +12,9 @@ use crate::port::{Port, PortError};
 use crate::recipients;
 
 pub(super) struct Person {
+    /// The customers that the request names.
+    pub named_ids: Vec<CustomerId>,
+    /// Those, and the customers that have no other threads than the person's.
     pub customer_ids: BTreeSet<CustomerId>,
     pub threads: Vec<PersonalThread>,
 }
@@ -32,21 +35,36 @@ pub(super) struct PersonalMessage {
     pub exported: bool,
 }
 
-/// The person whom an address or a contact names.
-pub(super) async fn find(port: &Port, company_id: &CompanyId, typed: &str) -> Result<Person, Status> {
-    let typed = text("address", typed, 1..=320)?;
-    let (customer_ids, mut thread_ids) = match ContactId::parse(&typed) {
-        _ if !port.content().is_configured() => (Vec::new(), BTreeSet::new()),
-        Ok(contact_id) => of_contact(port, company_id, &contact_id).await?,
-        Err(_) => (Box::pin(of_address(port, company_id, &typed)).await?, BTreeSet::new()),
-    };
+/// The person whom these addresses or contacts name. Links are not followed: two people may be linked with one number.
+pub(super) async fn find(
+    port: &Port,
+    company_id: &CompanyId,
+    all_typed: &[String],
+) -> Result<Person, Status> {
+    let (mut customer_ids, mut thread_ids) = (Vec::new(), BTreeSet::new());
+    for typed in all_typed {
+        let typed = text("address", typed, 1..=320)?;
+        match ContactId::parse(&typed) {
+            _ if !port.content().is_configured() => {}
+            Ok(contact_id) => {
+                let (visitor_id, thread_id) = of_contact(port, company_id, &contact_id).await?;
+                customer_ids.extend(visitor_id);
+                thread_ids.extend(thread_id);
+            }
+            Err(_) => customer_ids.extend(Box::pin(of_address(port, company_id, &typed)).await?),
+        }
+    }
     let (mut addresses, mut own_ids) = (BTreeSet::new(), thread_ids.clone());
     for customer_id in &customer_ids {
         addresses.extend(shown_address(port, company_id, customer_id).await?.filter(|it| !it.is_empty()));
         own_ids.extend(port.read(|index| index.customer_threads(customer_id, usize::MAX))?);
     }
     thread_ids.extend(port.read(|index| index.personal_threads(&customer_ids))?);
-    let mut person = Person { customer_ids: customer_ids.into_iter().collect(), threads: Vec::new() };
+    let mut person = Person {
+        customer_ids: customer_ids.iter().cloned().collect(),
+        named_ids: customer_ids,
+        threads: Vec::new(),
+    };
     for thread_id in &thread_ids {
         let record = port.query(|index| index.thread_of(company_id, thread_id))?;
         let thread = Box::pin(read(port, record, own_ids.contains(thread_id), &addresses)).await?;
@@ -68,7 +86,7 @@ pub(super) async fn find(port: &Port, company_id: &CompanyId, typed: &str) -> Re
     Ok(person)
 }
 
-/// The customers with a typed address, and those that agents have linked with them.
+/// The customers with a typed address.
 async fn of_address(port: &Port, company_id: &CompanyId, typed: &str) -> Result<Vec<CustomerId>, Status> {
     let (mut found, mut addresses) = (Vec::new(), Vec::new());
     for candidate in address::candidates(typed) {
@@ -83,7 +101,7 @@ async fn of_address(port: &Port, company_id: &CompanyId, typed: &str) -> Result<
         let why = format!("several channels know this id: put `{}:` before it", kinds.join(":` or `"));
         return Err(invalid("AMBIGUOUS_ADDRESS", why));
     }
-    Ok(port.read(|index| found.iter().flat_map(|it| index.person(it)).collect())?)
+    Ok(found)
 }
 
 /// A contact names its thread. It is also the only name of an anonymous visitor.
@@ -91,13 +109,32 @@ async fn of_contact(
     port: &Port,
     company_id: &CompanyId,
     contact_id: &ContactId,
-) -> Result<(Vec<CustomerId>, BTreeSet<ThreadId>), PortError> {
+) -> Result<(Option<CustomerId>, Option<ThreadId>), PortError> {
     let thread =
         port.read(|index| index.thread_of(company_id, &index.contact(contact_id)?.thread_id).ok())?;
     let Some(thread) = thread.filter(|it| !it.erased) else { return Ok(Default::default()) };
     let known = port.content().address_of(company_id, &thread.customer_id).await?;
     let visitor = known.is_some_and(|it| address::is_anonymous(&it)).then_some(thread.customer_id);
-    Ok((visitor.into_iter().collect(), BTreeSet::from([thread.thread_id])))
+    Ok((visitor, Some(thread.thread_id)))
+}
+
+/// The addresses by which a request can name these customers. An erased customer has none.
+pub(super) async fn addresses(
+    port: &Port,
+    company_id: &CompanyId,
+    customer_ids: &[CustomerId],
+) -> Result<Vec<String>, PortError> {
+    let mut addresses = Vec::new();
+    for customer_id in customer_ids {
+        addresses.extend(match port.content().address_of(company_id, customer_id).await? {
+            Some(known) if address::is_anonymous(&known) => port.read(|index| {
+                let thread_id = index.customer_threads(customer_id, 1).pop()?;
+                index.thread_contacts(&thread_id).pop().map(|it| it.to_string())
+            })?,
+            known => known,
+        });
+    }
+    Ok(addresses)
 }
 
 async fn shown_address(

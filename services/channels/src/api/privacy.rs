@@ -3,7 +3,8 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use prost::Message as _;
@@ -11,8 +12,8 @@ use serde_json::{Map, Value, json};
 use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1 as api;
 use trunkline_channels_api::v1::customer_data_service_server::CustomerDataService;
-use trunkline_channels_rules::{PartyRole, Rejection};
-use trunkline_model::facts::InboxKind;
+use trunkline_channels_rules::{PartyRole, Rejection, address};
+use trunkline_model::facts::{InboxKind, MessageKind};
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::stored_fields::StoredFields;
 use trunkline_runtime_host::platform::stored_fields;
@@ -22,6 +23,9 @@ use super::person::{self, Person, PersonalMessage, PersonalThread};
 use super::{ChannelsApi, id, invalid, views};
 use crate::erasure;
 use crate::port::{Port, PortError};
+
+/// The most threads that are described, and the most linked addresses that are named.
+const LISTED_COUNT_MAX: usize = 100;
 
 /// `fields` has the values of every field that is declared personal, by its declared name. Only the text is not repeated there.
 fn export_message(stored: &StoredFields, PersonalMessage { record, content, .. }: &PersonalMessage) -> Value {
@@ -71,7 +75,7 @@ async fn export(port: &Port, thread: &PersonalThread) -> Result<Value, PortError
 /// The ids of all that an erasure of the person takes.
 fn holdings(port: &Port, person: &Person) -> Result<api::ExportCustomerResponse, PortError> {
     let customer_ids = person.customer_ids.iter().map(ToString::to_string).collect();
-    let mut held = api::ExportCustomerResponse { customer_ids, ..Default::default() };
+    let mut held = api::ExportCustomerResponse { customer_ids, exact: true, ..Default::default() };
     for PersonalThread { record: thread, own, messages } in &person.threads {
         let (thread_id, is_mail) =
             (&thread.thread_id, port.inbox(&thread.inbox_id)?.kind() == InboxKind::Email);
@@ -100,6 +104,56 @@ fn holdings(port: &Port, person: &Person) -> Result<api::ExportCustomerResponse,
     Ok(held)
 }
 
+/// Adds what tells a privacy officer whose the threads are, and which other addresses may be the person's.
+async fn describe(
+    port: &Port,
+    company_id: &CompanyId,
+    person: &Person,
+    held: &mut api::ExportCustomerResponse,
+) -> Result<(), PortError> {
+    let mut linked: Vec<_> =
+        port.read(|index| person.customer_ids.iter().flat_map(|it| index.links(it)).collect())?;
+    linked.retain(|it| !person.customer_ids.contains(it));
+    linked.truncate(LISTED_COUNT_MAX);
+    held.linked_addresses = Box::pin(person::addresses(port, company_id, &linked)).await?;
+    held.matched_addresses = Box::pin(person::addresses(port, company_id, &person.named_ids)).await?;
+
+    let (mut given, mut owner_ids) = (BTreeSet::new(), BTreeSet::new());
+    for thread in &person.threads {
+        owner_ids.extend(thread.own.then(|| thread.record.customer_id.clone()));
+        // The aliases of a bounce are the addresses that it reports.
+        for it in thread.messages.iter().filter(|it| it.exported && it.record.kind != MessageKind::Automatic)
+        {
+            let aliases = it.content.aliases.iter().chain([&it.content.claimed_email]);
+            given.extend(aliases.filter_map(|it| address::universal(it)));
+        }
+    }
+    let owner_ids: Vec<_> = owner_ids.into_iter().take(LISTED_COUNT_MAX).collect();
+    held.given_addresses = Box::pin(person::addresses(port, company_id, &owner_ids)).await?;
+    held.given_addresses.extend(given.into_iter().take(LISTED_COUNT_MAX));
+
+    let mut newest: Vec<&PersonalThread> = person.threads.iter().collect();
+    newest.sort_by_key(|it| Reverse(it.record.last_at));
+    newest.truncate(LISTED_COUNT_MAX);
+    for PersonalThread { record, own, .. } in newest {
+        let (customer, mut subject) = Box::pin(views::customer(port, record)).await?;
+        if subject.is_empty() {
+            subject = views::preview(&port.content_of(record, 1).await?.unwrap_or_default());
+        }
+        let contact_id = port.read(|index| index.work(&record.thread_id).contact_id)?;
+        held.summaries.push(api::ThreadSummary {
+            thread_id: record.thread_id.to_string(),
+            contact_id: contact_id.map(|it| it.to_string()).unwrap_or_default(),
+            last_message_at_ms: record.last_at.0,
+            sender_name: customer.name,
+            sender_address: customer.address,
+            subject,
+            whole: *own,
+        });
+    }
+    Ok(())
+}
+
 /// What a request without a record erases. Reporting of an earlier release sends such requests.
 async fn unrecorded(
     port: &Port,
@@ -113,7 +167,8 @@ async fn unrecorded(
         ..Erasure::default()
     };
     if !request.everyone {
-        let held = holdings(port, &Box::pin(person::find(port, company_id, &request.address)).await?)?;
+        let addresses = std::slice::from_ref(&request.address);
+        let held = holdings(port, &Box::pin(person::find(port, company_id, addresses)).await?)?;
         erasure.threads.extend(held.thread_ids);
         erasure.customers.extend(held.customer_ids);
         erasure.dedup_digests.extend(held.dedup_digests);
@@ -139,13 +194,18 @@ impl CustomerDataService for ChannelsApi {
             let thread_count = u32::try_from(all.len()).unwrap_or(u32::MAX);
             return Ok(Response::new(api::ExportCustomerResponse { thread_count, ..Default::default() }));
         }
-        let (person, mut threads) =
-            (Box::pin(person::find(&port, &company_id, &it.address)).await?, Vec::new());
-        for thread in &person.threads {
-            threads.push(Box::pin(export(&port, thread)).await?);
+        let addresses = [vec![it.address], it.other_addresses].concat();
+        let person = Box::pin(person::find(&port, &company_id, &addresses)).await?;
+        let mut held = holdings(&port, &person)?;
+        Box::pin(describe(&port, &company_id, &person, &mut held)).await?;
+        if !it.without_content {
+            let mut threads = Vec::new();
+            for thread in &person.threads {
+                threads.push(Box::pin(export(&port, thread)).await?);
+            }
+            held.json = Value::Array(threads).to_string();
         }
-        let json = Value::Array(threads).to_string();
-        Ok(Response::new(api::ExportCustomerResponse { json, ..holdings(&port, &person)? }))
+        Ok(Response::new(held))
     }
 
     async fn erase_customer(

@@ -3,8 +3,8 @@
 use tonic::Status;
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_rules::{
-    Answer, AttemptRecord, CampaignAt, CampaignStatus, Index, LeadRecord, LeadValues, RECOVERY_ALARM,
-    RuleCheck, Suppression, verdict,
+    Answer, AttemptRecord, CampaignAt, CampaignStatus, Index, LeadRecord, RECOVERY_ALARM, RuleCheck,
+    Suppression, verdict,
 };
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::convert::campaigns as convert;
@@ -20,12 +20,8 @@ pub(super) async fn lead_view(
     lead: &LeadRecord,
     at: Timestamp,
 ) -> Result<api::LeadView, Status> {
-    let (row, list) =
-        port.read(|index| (index.rows(&lead.list_id, lead.line_number, 1).pop(), index.list(&lead.list_id)))?;
-    let cells = port.cells(&row.map(|it| it.sealed_cells).unwrap_or_default()).await?;
-    let columns = list.filter(|_| !cells.is_empty()).map(|it| it.columns);
-    let (values, state, mut numbers) =
-        (LeadValues::new(columns.unwrap_or_default(), cells), lead.state_at(at), Vec::new());
+    let values = super::lead_rows::open(port, &lead.list_id, lead.line_number).await?.values;
+    let (state, mut numbers) = (lead.state_at(at), Vec::new());
     for number in &lead.numbers {
         numbers.extend(Some(port.open(&number.sealed).await?).filter(|it| !it.is_empty()));
     }

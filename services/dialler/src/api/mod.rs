@@ -3,6 +3,7 @@
 mod campaigns;
 mod desk;
 mod explain;
+mod lead_rows;
 mod leads;
 mod privacy;
 #[cfg(test)]

@@ -5,13 +5,16 @@ use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_api::v1::lead_data_service_server::LeadDataService;
 use trunkline_dialler_rules::{Consent, LeadKeys as _, LeadRecord, Suppression, suppression_key_id};
-use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, Timestamp};
 
-use super::DiallerApi;
-use super::explain::{attempts, lead_view};
+use super::explain::attempts;
 use super::leads::address;
+use super::{DiallerApi, lead_rows};
 use crate::erasures::withdraw_lists;
 use crate::port::Port;
+
+/// From this many addresses on, those of further leads are not named. It is more than a search lists.
+const LISTED_COUNT_MAX: usize = 1_000;
 
 /// The leads, the consents and the do-not-call entry of a number, an e-mail address or a client's key.
 async fn find(
@@ -27,6 +30,67 @@ async fn find(
     port.read(|index| {
         (index.personal_leads(&digest), index.consents(&digest), index.suppression(company_id, &digest))
     })
+}
+
+/// Adds the person's part of a lead to an answer, and returns it for the export. `lines` are the lead's merged rows.
+async fn describe(
+    port: &Port,
+    (lead, lines): (&LeadRecord, &[(ListId, u64)]),
+    wanted: &str,
+    answer: &mut api::ExportLeadsResponse,
+) -> Result<Value, Status> {
+    let mut rows = vec![lead_rows::open(port, &lead.list_id, lead.line_number).await?];
+    for (list_id, line_number) in lines {
+        rows.push(lead_rows::open(port, list_id, *line_number).await?);
+    }
+    // A cell without `+` or `@` is left out: any number would pass for a telephone number.
+    let cells = rows.iter().flat_map(|it| &it.values.0).map(|(_, text)| text.trim());
+    let cells = cells.filter(|it| it.starts_with('+') || it.contains('@'));
+    let mut addresses: Vec<String> = cells.filter_map(|it| address("cell", it).ok()).collect();
+
+    // The client's key says that all rows are one person's.
+    let keyed = lead.numbers.iter().all(|it| it.digest != lead.person_digest);
+    let whole = keyed || !rows.iter().any(|it| it.has(wanted));
+    let (own, others): (Vec<_>, Vec<_>) = rows.into_iter().partition(|it| whole || it.has(wanted));
+    let (mut numbers, mut digests) = (Vec::new(), Vec::new());
+    for it in &lead.numbers {
+        let number = port.open(&it.sealed).await?;
+        if others.is_empty() || own.iter().any(|row| row.has(&number)) {
+            digests.push(&it.digest);
+            numbers.extend(Some(number.clone()).filter(|it| !it.is_empty()));
+        }
+        addresses.extend(Some(number).filter(|it| !it.is_empty()));
+    }
+    let mut attempts = port.read(|index| attempts(index, lead, port.context().platform.clock.now()))?;
+    attempts.retain(|it| digests.contains(&&it.number_digest));
+
+    answer.contact_ids.extend(attempts.iter().map(|it| it.attempt_id.contact_id().to_string()));
+    if answer.addresses.len() < LISTED_COUNT_MAX {
+        answer.addresses.extend(addresses);
+    }
+    if answer.name.is_empty() {
+        answer.name = own[0].values.name();
+    }
+    if !lines.is_empty() {
+        answer.own_rows.extend(own.iter().map(|it| it.name.clone()));
+        answer.other_rows.extend(others.into_iter().map(|it| it.name));
+    }
+    let mut cells = own
+        .into_iter()
+        .map(|it| it.values.0.into_iter().map(|(column, text)| (column, text.into())).collect::<Map<_, _>>());
+    let attempts = attempts.into_iter().map(|it| {
+        json!({"at": it.permitted_at.to_string(), "outcome": it.settlement.map(|it| it.outcome.as_str())})
+    });
+    Ok(json!({
+        "leadId": lead.lead_id.as_str(),
+        "campaignId": lead.campaign_id.as_str(),
+        "numbers": numbers,
+        "cells": cells.next(),
+        "mergedRows": cells.collect::<Vec<_>>(),
+        "regions": lead.place.regions,
+        "timeZones": lead.place.time_zones,
+        "attempts": attempts.collect::<Vec<_>>(),
+    }))
 }
 
 fn sealed(lead_id: &LeadId, first_at: Timestamp, last_at: Timestamp) -> api::SealedLeadData {
@@ -45,26 +109,15 @@ impl LeadDataService for DiallerApi {
     ) -> Result<Response<api::ExportLeadsResponse>, Status> {
         let it = request.into_inner();
         let (port, company_id) = self.company(&it.company_id)?;
-        let ((leads, consents, suppression), now) =
-            (find(&port, &company_id, &it.address).await?, self.context.platform.clock.now());
+        let (leads, consents, suppression) = find(&port, &company_id, &it.address).await?;
         let (mut answer, mut exported) = (api::ExportLeadsResponse::default(), Vec::new());
+        let wanted = address("address", &it.address).unwrap_or_else(|_| it.address.trim().to_owned());
+        let merged = lead_rows::merged(&port, &leads).await?;
         for lead in &leads {
-            let view = lead_view(&port, lead, now).await?;
-            let cells: Map<String, Value> =
-                view.cells.into_iter().map(|it| (it.column, it.text.into())).collect();
-            let attempts = port.read(|index| attempts(index, lead, now))?.into_iter().map(|it| {
-                json!({"at": it.permitted_at.to_string(), "outcome": it.settlement.map(|it| it.outcome.as_str())})
-            });
-            exported.push(json!({
-                "leadId": view.lead_id,
-                "campaignId": view.campaign_id,
-                "numbers": view.numbers,
-                "cells": cells,
-                "regions": view.regions,
-                "timeZones": view.time_zones,
-                "attempts": attempts.collect::<Vec<_>>(),
-            }));
             answer.sealed.push(sealed(&lead.lead_id, lead.added_at, lead.merged_at));
+            let described =
+                Box::pin(describe(&port, (lead, &merged[&lead.lead_id]), &wanted, &mut answer)).await?;
+            exported.extend((!it.without_content).then_some(described));
         }
         let mut do_not_call = Value::Null;
         if let Some(it) = suppression {
@@ -81,7 +134,9 @@ impl LeadDataService for DiallerApi {
             answer.number_json = json!({"consents": consents, "doNotCall": do_not_call}).to_string();
         }
         answer.lead_count = u32::try_from(leads.len()).unwrap_or(u32::MAX);
-        answer.json = Value::Array(exported).to_string();
+        if !it.without_content {
+            answer.json = Value::Array(exported).to_string();
+        }
         Ok(Response::new(answer))
     }
 

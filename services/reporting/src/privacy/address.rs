@@ -1,4 +1,4 @@
-//! Reads the address by which a request names a person.
+//! Reads the addresses by which a request names a person.
 
 use tonic::Status;
 use trunkline_model::vocabulary::{ContactId, PhoneNumber};
@@ -6,6 +6,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 /// The longest e-mail address (RFC 5321 §4.5.3.1): 64 bytes, `@` and 255.
 const LEN_MAX: usize = 320;
+const OTHER_COUNT_MAX: usize = 20;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Address {
@@ -18,12 +19,31 @@ pub(super) enum Address {
 }
 
 impl Address {
+    /// The addresses of a request, each once.
+    pub fn parse_all(address: &str, others: &[String]) -> Result<Vec<Self>, Status> {
+        if others.len() > OTHER_COUNT_MAX {
+            let message = format!("other_addresses: expected at most {OTHER_COUNT_MAX}");
+            return Err(status_of(RejectionKind::InvalidArgument, "TOO_MANY_ADDRESSES", message));
+        }
+        let mut all = vec![Self::parse("address", address)?];
+        for (place, text) in others.iter().enumerate() {
+            let other = Self::parse(&format!("other_addresses[{place}]"), text)?;
+            if !all.contains(&other) {
+                all.push(other);
+            }
+        }
+        Ok(all)
+    }
+
     /// No error repeats the address, because errors are logged.
-    pub fn parse(text: &str) -> Result<Self, Status> {
+    pub fn parse(field: &str, text: &str) -> Result<Self, Status> {
         let refuse = |reason: String| {
-            status_of(RejectionKind::InvalidArgument, "MALFORMED_ADDRESS", format!("address: {reason}"))
+            status_of(RejectionKind::InvalidArgument, "MALFORMED_ADDRESS", format!("{field}: {reason}"))
         };
-        let text = text.trim();
+        // As a mail program shows it: `Ada <ada@example.org>`.
+        let bracketed = text.trim().strip_suffix('>').and_then(|it| it.rsplit_once('<')).map(|(_, it)| it);
+        let text = bracketed.filter(|it| it.contains('@')).unwrap_or(text).trim();
+        let text = text.strip_prefix("mailto:").unwrap_or(text);
         if text.is_empty() || text.len() > LEN_MAX {
             return Err(refuse(format!(
                 "expected a number, an e-mail address or a contact's id, of at most {LEN_MAX} bytes"
@@ -40,6 +60,10 @@ impl Address {
             digits.strip_prefix("00").and_then(|rest| PhoneNumber::parse(&format!("+{rest}")).ok());
         let number = international.or_else(|| PhoneNumber::as_sent(&digits));
         Ok(number.map_or_else(|| Self::Other(text.to_owned()), Self::Number))
+    }
+
+    pub fn number(&self) -> Option<&PhoneNumber> {
+        if let Self::Number(number) = self { Some(number) } else { None }
     }
 
     /// The address in the terms of `channels`.
@@ -70,11 +94,16 @@ mod tests {
             ("8 495 1234567", number("84951234567")),
             ("ctc_abc", Address::Contact("ctc_abc".parse().unwrap())),
             ("+tag@example.org", Address::Other("+tag@example.org".to_owned())),
+            ("Ada <ada@example.org>", Address::Other("ada@example.org".to_owned())),
         ] {
-            assert_eq!(Address::parse(text).unwrap(), address, "{text}");
+            assert_eq!(Address::parse("address", text).unwrap(), address, "{text}");
         }
         for text in ["", " ", "+49 17", "+49 171 55x0123", &"a".repeat(321)] {
-            assert_eq!(Address::parse(text).unwrap_err().code(), tonic::Code::InvalidArgument, "{text}");
+            assert_eq!(
+                Address::parse("address", text).unwrap_err().code(),
+                tonic::Code::InvalidArgument,
+                "{text}"
+            );
         }
     }
 }

@@ -26,12 +26,12 @@ pub(super) async fn write(journal: &Journal, erasure: &Erasure) -> Result<(), St
     })
 }
 
-/// Never returns.
-pub(super) async fn follow(journal: Journal, keys: KeyStore, clock: Clock) {
+/// Calls `completed` with each erasure that only the journal had. Never returns.
+pub(super) async fn follow(journal: Journal, keys: KeyStore, clock: Clock, completed: impl Fn(&Erasure)) {
     // At the start, no request of this process is under way.
     let (mut until, mut failing) = (clock.now(), false);
     for round in 0.. {
-        match Box::pin(reconcile(&journal, &keys, until, round)).await {
+        match Box::pin(reconcile(&journal, &keys, until, round, &completed)).await {
             Ok(()) => failing = false,
             Err(error) if !std::mem::replace(&mut failing, true) => {
                 tracing::warn!(%error, "could not compare the erasures with the journal; it is tried again");
@@ -50,6 +50,7 @@ async fn reconcile(
     keys: &KeyStore,
     until: Timestamp,
     round: usize,
+    completed: impl Fn(&Erasure),
 ) -> Result<(), Box<dyn Error + Send + Sync>> {
     if !journal.is_configured() {
         return Ok(());
@@ -85,6 +86,7 @@ async fn reconcile(
         };
         if erasure.erased_at_ms <= until.0 {
             keys.apply(&erasure).await?;
+            completed(&erasure);
             tracing::info!(erasure_id = name, "completed an erasure from the journal");
         }
     }
@@ -115,14 +117,18 @@ mod tests {
         keys.apply(&older).await.unwrap();
         write(&journal, &interrupted).await.unwrap();
         write(&journal, &under_way).await.unwrap();
-        Box::pin(reconcile(&journal, &keys, Timestamp(2), 0)).await.unwrap();
+        let audited = std::cell::RefCell::new(Vec::new());
+        let audit = |it: &Erasure| audited.borrow_mut().push(it.erasure_id.clone());
+        Box::pin(reconcile(&journal, &keys, Timestamp(2), 0, audit)).await.unwrap();
+        assert_eq!(audited.into_inner(), ["ers_2"]);
         assert_eq!(keys.erasures(), [older, interrupted].map(Arc::new));
         assert_eq!(journal.names(JournalKind::Erasure).await.unwrap().len(), 3);
         let refused = write(&journal_in("not-mounted"), &under_way).await.unwrap_err();
         assert_eq!(refused.code(), tonic::Code::Unavailable);
 
         journal.write(JournalKind::Erasure, "ers_0", &"no erasure").await.unwrap();
-        let damaged = Box::pin(reconcile(&journal, &keys, Timestamp(3), 0)).await.unwrap_err().to_string();
+        let damaged =
+            Box::pin(reconcile(&journal, &keys, Timestamp(3), 0, |_| ())).await.unwrap_err().to_string();
         assert!(damaged.contains("ers_0") && damaged.contains("accept-loss journal"), "{damaged}");
         assert_eq!(keys.erasures().len(), 3);
     }
@@ -156,7 +162,7 @@ mod tests {
         let keys = started().await;
         assert_eq!(keys.erasures(), [Arc::new(erasures[2].clone())]);
 
-        Box::pin(reconcile(&journal, &keys, Timestamp(3), 7)).await.unwrap();
+        Box::pin(reconcile(&journal, &keys, Timestamp(3), 7, |_| ())).await.unwrap();
         assert_eq!(journal.read::<Erasure>(JournalKind::Erasure, "ers_3").await.as_ref(), Ok(&erasures[2]));
         assert_eq!(started().await.erasures(), erasures.map(Arc::new));
     }

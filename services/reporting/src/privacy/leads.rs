@@ -9,12 +9,14 @@ use trunkline_dialler_api::v1::lead_data_service_client::LeadDataServiceClient;
 use trunkline_dialler_api::v1::{EraseLeadsRequest, ExportLeadsRequest, ExportLeadsResponse};
 use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::LogName;
+use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owner_client::{OwnerClient, ever_owned};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
-const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
+/// A search reads the lists that have merged rows.
+const REQUEST_TIME_MAX: Duration = Duration::from_secs(20);
 
 /// How many consents the export has, and whether it has a do-not-call entry.
 pub(super) fn number_records(held: &ExportLeadsResponse) -> (u32, bool) {
@@ -35,7 +37,12 @@ impl LeadClient {
         Self { owners, log: platform.log.clone() }
     }
 
-    pub async fn export(&self, company: &Company, address: &str) -> Result<ExportLeadsResponse, Status> {
+    pub async fn export(
+        &self,
+        company: &Company,
+        address: &str,
+        without_content: bool,
+    ) -> Result<ExportLeadsResponse, Status> {
         if !ever_owned(&self.log, LogName::Campaigns, company.cell).await? {
             return Ok(ExportLeadsResponse::default());
         }
@@ -43,8 +50,11 @@ impl LeadClient {
             let request = ExportLeadsRequest {
                 company_id: company.company_id.to_string(),
                 address: address.to_owned(),
+                without_content,
             };
-            async move { LeadDataServiceClient::new(channel).export_leads(request).await }
+            let mut client =
+                LeadDataServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);
+            async move { client.export_leads(request).await }
         };
         Box::pin(self.owners.ask(Some(company.cell), REQUEST_TIME_MAX, ask)).await
     }

@@ -4,19 +4,23 @@
 //! store, before any key is destroyed. The other services follow the records in the key store (ADR 0065).
 
 mod address;
+mod joined;
 mod journal;
 mod leads;
+mod person;
 mod threads;
 mod upkeep;
 mod values;
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
+use tokio::time::Instant;
 use tonic::{Request, Response, Status};
-use trunkline_channels_api::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
-use trunkline_dialler_api::v1::ExportLeadsResponse;
-use trunkline_model::facts::{AnyFact, Company, ContactFact};
+use trunkline_channels_api::v1::{EraseCustomerRequest, ExportCustomerRequest, ThreadSummary};
+use trunkline_model::facts::{AnyFact, AuditEntry, Company, ContactFact};
 use trunkline_model::vocabulary::{ContactId, PhoneNumber};
 use trunkline_quality_api::v1::ExportCommentsRequest;
 use trunkline_reporting_api::v1 as api;
@@ -24,20 +28,26 @@ use trunkline_reporting_api::v1::privacy_service_server::PrivacyService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
+use trunkline_runtime_host::audit::AuditTrail;
 use trunkline_runtime_host::platform::{Platform, stored_fields};
 use trunkline_runtime_keys::{ErasedContact, Erasure, KeyStoreError};
 use trunkline_runtime_log::archive::Journal;
 
 use self::address::Address;
+use self::joined::JoinedAddresses;
 use self::leads::{LeadClient, number_records};
+use self::person::Detail;
 use self::threads::ThreadClient;
 use crate::exports::ExportFiles;
 use crate::service::ReportingApi;
 use crate::story;
 
-/// Contacts in the response to a search, and on a page of an export.
+/// Contacts in the response to a search.
 const FOUND_COUNT_MAX: usize = 100;
+/// Contacts on a page of an export. Each is read from the logs, so a page also ends after a time.
 const EXPORT_PAGE_LEN: usize = 50;
+const EXPORT_PAGE_LEN_MAX: usize = 1_000;
+const EXPORT_PAGE_TIME: Duration = Duration::from_secs(10);
 const ERASURE_PAGE_SIZES: PageSizes = PageSizes::new(1_000, 1_000);
 const NAMED_COUNT_MAX: usize = 5;
 
@@ -48,26 +58,9 @@ pub(crate) struct PrivacyApi {
     threads: ThreadClient,
     leads: LeadClient,
     journal: Journal,
+    audit: AuditTrail,
     mint: IdGenerator,
     schemas: &'static [u8],
-}
-
-struct Person {
-    /// Newest first.
-    contacts: Vec<api::ContactRecord>,
-    threads: ExportCustomerResponse,
-    leads: ExportLeadsResponse,
-}
-
-impl Person {
-    fn open_contact_ids(&self) -> Vec<String> {
-        self.contacts.iter().filter(|it| it.ended_at_ms == 0).map(|it| it.contact_id.clone()).collect()
-    }
-}
-
-/// The person's own threads, and the others that hold something of the person.
-fn thread_count(held: &ExportCustomerResponse) -> u32 {
-    (held.thread_ids.len() + held.parts.len()) as u32
 }
 
 fn refuse_open(contact_ids: &[String]) -> Result<(), Status> {
@@ -99,9 +92,51 @@ fn erasure_answer(it: &Erasure) -> api::Erasure {
     }
 }
 
+fn thread_answer(it: ThreadSummary) -> api::PersonalThread {
+    let ThreadSummary {
+        thread_id,
+        contact_id,
+        last_message_at_ms,
+        sender_name,
+        sender_address,
+        subject,
+        whole,
+    } = it;
+    api::PersonalThread {
+        thread_id,
+        contact_id,
+        last_message_at_ms,
+        sender_name,
+        sender_address,
+        subject,
+        whole,
+    }
+}
+
+/// Audits that an erasure will be completed. A request is audited only with its answer, which a failure or a crash may prevent.
+fn audit_begun(audit: &AuditTrail, it: &Erasure) {
+    let whose = if it.everyone { "every customer" } else { "one person" };
+    let Erasure { contact_count, thread_count, lead_count, .. } = it;
+    audit.note(AuditEntry {
+        action: "erasure_begun".to_owned(),
+        actor_kind: "command".to_owned(),
+        actor: "reporting".to_owned(),
+        company_id: it.company_id.clone(),
+        subject: it.erasure_id.clone(),
+        detail: format!("{whose}; contacts: {contact_count}, threads: {thread_count}, leads: {lead_count}"),
+        ..AuditEntry::default()
+    });
+}
+
 impl PrivacyApi {
-    pub(crate) fn new(reports: ReportingApi, exports: ExportFiles, platform: &Platform) -> Self {
+    pub(crate) fn new(
+        reports: ReportingApi,
+        exports: ExportFiles,
+        audit: AuditTrail,
+        platform: &Platform,
+    ) -> Self {
         Self {
+            audit,
             reports,
             exports,
             threads: ThreadClient::new(platform),
@@ -123,37 +158,6 @@ impl PrivacyApi {
         Ok(company.await?.into_inner())
     }
 
-    async fn person(&self, company: &Company, address: &Address) -> Result<Person, Status> {
-        let request = ExportCustomerRequest {
-            company_id: company.company_id.to_string(),
-            address: address.of_threads().to_owned(),
-            everyone: false,
-        };
-        let threads = self.threads.export(company.cell, request).await?;
-        let leads = match address.of_leads() {
-            Some(address) => self.leads.export(company, address).await?,
-            None => ExportLeadsResponse::default(),
-        };
-        let mut named: Vec<ContactId> = threads.contact_ids.iter().filter_map(|it| it.parse().ok()).collect();
-        let (company_id, address) = (company.company_id.clone(), address.clone());
-        let contacts = self.reports.blocking(move |it| {
-            let mut contacts = Vec::new();
-            match address {
-                Address::Number(number) => contacts = it.contacts_of_number(&company_id, &number)?,
-                Address::Contact(contact_id) => named.push(contact_id),
-                Address::Other(_) => {}
-            }
-            for contact_id in named {
-                contacts
-                    .extend(it.contact_of(&company_id, &contact_id)?.filter(|record| !it.is_erased(record)));
-            }
-            contacts.sort_by(|a, b| (b.arrived_at_ms, &b.contact_id).cmp(&(a.arrived_at_ms, &a.contact_id)));
-            contacts.dedup_by(|a, b| a.contact_id == b.contact_id);
-            Ok(contacts)
-        });
-        Ok(Person { contacts: contacts.await?.into_inner(), threads, leads })
-    }
-
     async fn exported(&self, contact: api::ContactRecord) -> Result<api::ExportedContact, Status> {
         let contact_id =
             ContactId::parse(&contact.contact_id).map_err(|error| Status::internal(error.to_string()))?;
@@ -173,45 +177,50 @@ impl PrivacyApi {
         Ok(api::ExportedContact { contact: Some(contact), values, recording_count, voicemail_left })
     }
 
-    /// Returns the erasure, which is not recorded when nothing was held.
+    /// Fills in the erasure, which is not recorded when nothing was held. Returns the joined addresses.
     async fn erase_person(
         &self,
         company: &Company,
-        address: &Address,
-        mut erasure: Erasure,
-    ) -> Result<Erasure, Status> {
-        let person = self.person(company, address).await?;
-        refuse_open(&person.open_contact_ids())?;
-        erasure.contacts = person.contacts.iter().map(erased_contact).collect();
-        erasure.contact_count = person.contacts.len() as u64;
-        erasure.lead_count = person.leads.lead_count;
-        erasure.contacts.extend(person.leads.sealed.iter().map(|it| ErasedContact {
+        addresses: Vec<Address>,
+        erasure: &mut Erasure,
+    ) -> Result<JoinedAddresses, Status> {
+        let person = self.person(company, addresses, Detail::Ids).await?;
+        let (company_id, contact_ids) =
+            (company.company_id.clone(), self.contact_ids(company, &person).await?);
+        let read = self.reports.blocking(move |it| {
+            let (mut contacts, mut numbers, mut open) = (Vec::new(), BTreeSet::new(), Vec::new());
+            for contact_id in &contact_ids {
+                let Some(record) = it.contact_of(&company_id, contact_id)? else { continue };
+                contacts.push(erased_contact(&record));
+                numbers.extend(PhoneNumber::kept(&record.caller).ok());
+                open.extend((record.ended_at_ms == 0).then_some(record.contact_id));
+            }
+            refuse_open(&open).map(|()| (contacts, numbers))
+        });
+        let (contacts, mut numbers) = read.await?.into_inner();
+        let joined = Box::pin(self.joined(company, &person, None)).await;
+        (erasure.contact_count, erasure.contacts) = (contacts.len() as u64, contacts);
+        (erasure.lead_count, erasure.thread_count) = (person.lead_count(), person.thread_count());
+        erasure.contacts.extend(person.leads.iter().flat_map(|it| &it.sealed).map(|it| ErasedContact {
             contact_id: it.key_id.clone(),
             first_at_ms: it.first_at_ms,
             last_at_ms: it.last_at_ms,
         }));
-        erasure.thread_count = thread_count(&person.threads);
         erasure.threads.extend(person.threads.thread_ids);
         erasure.customers.extend(person.threads.customer_ids);
         erasure.dedup_digests.extend(person.threads.dedup_digests);
         for part in person.threads.parts {
             erasure.add_part(part.thread_id, part.message_ids, part.received_message_ids);
         }
-        let mut numbers: Vec<PhoneNumber> =
-            person.contacts.iter().filter_map(|it| PhoneNumber::kept(&it.caller).ok()).collect();
-        if let Address::Number(number) = address {
-            numbers.push(number.clone());
-        }
-        numbers.sort();
-        numbers.dedup();
         if erasure.contacts.is_empty() && erasure.thread_count == 0 && erasure.customers.is_empty() {
-            return Ok(erasure);
+            return Ok(joined);
         }
-        self.record(company, &erasure, address.of_threads(), &numbers).await?;
-        if let Some(address) = address.of_leads() {
+        numbers.extend(person.addresses.iter().filter_map(Address::number).cloned());
+        self.record(company, erasure, &Vec::from_iter(numbers)).await?;
+        for address in person.addresses.iter().filter_map(Address::of_leads) {
             self.leads.erase(company, Some(address)).await?;
         }
-        Ok(erasure)
+        Ok(joined)
     }
 
     /// Records an erasure, destroys its keys, and has channels do its part. Once the journal has it, it is completed in any case.
@@ -219,10 +228,10 @@ impl PrivacyApi {
         &self,
         company: &Company,
         erasure: &Erasure,
-        address: &str,
         numbers: &[PhoneNumber],
     ) -> Result<(), Status> {
         journal::write(&self.journal, erasure).await?;
+        audit_begun(&self.audit, erasure);
         match Box::pin(self.reports.keys.erase(&company.company_id, erasure.clone(), numbers)).await {
             Err(KeyStoreError::Unavailable(_) | KeyStoreError::Refused(_))
                 if self.journal.is_configured() =>
@@ -237,14 +246,14 @@ impl PrivacyApi {
         }
         let request = EraseCustomerRequest {
             company_id: erasure.company_id.clone(),
-            address: address.to_owned(),
+            address: String::new(),
             everyone: erasure.everyone,
             erasure_id: erasure.erasure_id.clone(),
         };
         self.threads.erase(company.cell, request).await
     }
 
-    async fn erase_everyone(&self, company: &Company, mut erasure: Erasure) -> Result<Erasure, Status> {
+    async fn erase_everyone(&self, company: &Company, erasure: &mut Erasure) -> Result<(), Status> {
         let (company_id, to_ms) = (company.company_id.clone(), erasure.erased_at_ms + 1);
         let counted = self.reports.blocking(move |it| {
             let open: Vec<String> = {
@@ -265,13 +274,12 @@ impl PrivacyApi {
         (erasure.everyone, erasure.contact_count) = (true, counted.await?.into_inner());
         // Channels of an earlier release requires an address, and counts nothing.
         let (company_id, address) = (erasure.company_id.clone(), erasure.company_id.clone());
-        let request = ExportCustomerRequest { company_id, address, everyone: true };
+        let request = ExportCustomerRequest { company_id, address, everyone: true, ..Default::default() };
         erasure.thread_count = self.threads.export(company.cell, request).await?.thread_count;
         erasure.ids_until_ms = erasure.erased_at_ms;
-        self.reports.keys.name_trees(&mut erasure).await?;
-        self.record(company, &erasure, "", &[]).await?;
-        self.leads.erase(company, None).await?;
-        Ok(erasure)
+        self.reports.keys.name_trees(erasure).await?;
+        self.record(company, erasure, &[]).await?;
+        self.leads.erase(company, None).await
     }
 }
 
@@ -282,36 +290,40 @@ impl PrivacyService for PrivacyApi {
         request: Request<api::FindPersonalDataRequest>,
     ) -> Result<Response<api::FindPersonalDataResponse>, Status> {
         let request = request.into_inner();
-        let (company, address) = (self.company(request.company_id).await?, Address::parse(&request.address)?);
-        let person = self.person(&company, &address).await?;
-        let open_contact_ids = person.open_contact_ids();
-        let Person { mut contacts, threads, leads } = person;
-        let (consent_count, do_not_call) = number_records(&leads);
-        let found = self.reports.blocking(move |it| {
-            let blocklisted = matches!(&address, Address::Number(number)
-                if it.book.lock().directory.blocked(number, Some(&company.company_id), it.clock.now()));
-            let mut voicemail_count = 0;
-            for contact_id in contacts.iter().filter_map(|contact| contact.contact_id.parse().ok()) {
-                voicemail_count +=
-                    u32::from(it.folder(&contact_id)?.record.is_some_and(|it| it.voicemail.is_some()));
+        let company = self.company(request.company_id).await?;
+        let addresses = Address::parse_all(&request.address, &request.other_addresses)?;
+        let person = self.person(&company, addresses, Detail::Ids).await?;
+        let contact_ids = self.contact_ids(&company, &person).await?;
+        let joined = Box::pin(self.joined(&company, &person, Some(contact_ids.len()))).await;
+        let numbers: Vec<(u32, bool)> = person.leads.iter().map(number_records).collect();
+        let mut found = api::FindPersonalDataResponse {
+            contact_count: contact_ids.len() as u64,
+            thread_count: person.thread_count(),
+            lead_count: person.lead_count(),
+            other_row_count: person.other_row_count(),
+            consent_count: numbers.iter().map(|(consent_count, _)| consent_count).sum(),
+            do_not_call: numbers.iter().any(|(_, do_not_call)| *do_not_call),
+            addresses: joined.listed,
+            addresses_truncated: joined.truncated,
+            threads: person.threads.summaries.into_iter().map(thread_answer).collect(),
+            ..Default::default()
+        };
+        let (company_id, addresses) = (company.company_id, person.addresses);
+        let counted = self.reports.blocking(move |it| {
+            let blocked =
+                |number| it.book.lock().directory.blocked(number, Some(&company_id), it.clock.now());
+            found.blocklisted = addresses.iter().filter_map(Address::number).any(blocked);
+            for contact_id in &contact_ids {
+                let Some(record) = it.contact_of(&company_id, contact_id)? else { continue };
+                let voicemail = it.folder(contact_id)?.record.and_then(|it| it.voicemail);
+                found.voicemail_count += u32::from(voicemail.is_some());
+                found.note_count += record.notes.len() as u32;
+                found.open_contact_ids.extend((record.ended_at_ms == 0).then(|| record.contact_id.clone()));
+                found.contacts.extend((found.contacts.len() < FOUND_COUNT_MAX).then_some(record));
             }
-            let (contact_count, note_count) =
-                (contacts.len() as u64, contacts.iter().map(|it| it.notes.len() as u32).sum());
-            contacts.truncate(FOUND_COUNT_MAX);
-            Ok(api::FindPersonalDataResponse {
-                contacts,
-                contact_count,
-                open_contact_ids,
-                note_count,
-                voicemail_count,
-                thread_count: thread_count(&threads),
-                blocklisted,
-                lead_count: leads.lead_count,
-                consent_count,
-                do_not_call,
-            })
+            Ok(found)
         });
-        found.await
+        counted.await
     }
 
     async fn export_personal_data(
@@ -319,25 +331,39 @@ impl PrivacyService for PrivacyApi {
         request: Request<api::ExportPersonalDataRequest>,
     ) -> Result<Response<api::ExportPersonalDataResponse>, Status> {
         let request = request.into_inner();
-        let (company, address) = (self.company(request.company_id).await?, Address::parse(&request.address)?);
-        let Person { mut contacts, threads, leads } = self.person(&company, &address).await?;
+        let company = self.company(request.company_id).await?;
+        let addresses = Address::parse_all(&request.address, &request.other_addresses)?;
+        let until = Instant::now() + EXPORT_PAGE_TIME;
+        let detail = if request.page_token.is_empty() { Detail::Content } else { Detail::Ids };
+        let person = self.person(&company, addresses, detail).await?;
+        let contact_ids = self.contact_ids(&company, &person).await?;
         // Unlike a list's, this token names the first contact of its page.
         let first = match request.page_token.as_str() {
             "" => 0,
-            token => contacts.iter().position(|it| it.contact_id == token).ok_or_else(malformed_token)?,
+            token => contact_ids.iter().position(|it| it.as_str() == token).ok_or_else(malformed_token)?,
         };
-        let mut page = api::ExportPersonalDataResponse {
-            next_page_token: contacts
-                .get(first + EXPORT_PAGE_LEN)
-                .map(|it| it.contact_id.clone())
-                .unwrap_or_default(),
-            threads_json: if first == 0 && thread_count(&threads) > 0 { threads.json } else { String::new() },
-            leads_json: if first == 0 && leads.lead_count > 0 { leads.json } else { String::new() },
-            number_json: if first == 0 { leads.number_json } else { String::new() },
-            contacts: Vec::new(),
+        let mut page = api::ExportPersonalDataResponse::default();
+        if detail == Detail::Content {
+            let joined = Box::pin(self.joined(&company, &person, None)).await;
+            (page.left_addresses, page.left_addresses_truncated) = (joined.left(), joined.truncated);
+            (page.leads_json, page.other_numbers_json) = (person.leads_json(), person.other_numbers_json());
+            page.number_json.clone_from(&person.leads[0].number_json);
+            if person.thread_count() > 0 {
+                page.threads_json = person.threads.json;
+            }
+        }
+        let len = match request.page_size as usize {
+            0 => EXPORT_PAGE_LEN,
+            len => len.min(EXPORT_PAGE_LEN_MAX),
         };
-        contacts.truncate(first + EXPORT_PAGE_LEN);
-        for contact in contacts.split_off(first) {
+        for (place, contact_id) in contact_ids.into_iter().skip(first).enumerate() {
+            if place == len || (place >= EXPORT_PAGE_LEN && Instant::now() > until) {
+                page.next_page_token = contact_id.to_string();
+                break;
+            }
+            let company_id = company.company_id.clone();
+            let read = self.reports.blocking(move |it| it.contact_of(&company_id, &contact_id));
+            let Some(contact) = read.await?.into_inner() else { continue };
             let (contact_id, at_ms) = (contact.contact_id.clone(), contact.ended_at_ms);
             let request = ExportCommentsRequest { company_id: company.company_id.to_string(), contact_id };
             let mut exported = self.exported(contact).await?;
@@ -351,10 +377,11 @@ impl PrivacyService for PrivacyApi {
         &self,
         request: Request<api::ErasePersonalDataRequest>,
     ) -> Result<Response<api::ErasePersonalDataResponse>, Status> {
-        let api::ErasePersonalDataRequest { company_id, address, everyone_of } = request.into_inner();
+        let api::ErasePersonalDataRequest { company_id, address, other_addresses, everyone_of } =
+            request.into_inner();
         let company = self.company(company_id).await?;
-        let address = match (address.is_empty(), everyone_of.as_str()) {
-            (_, "") => Some(Address::parse(&address)?),
+        let addresses = match (address.is_empty() && other_addresses.is_empty(), everyone_of.as_str()) {
+            (_, "") => Some(Address::parse_all(&address, &other_addresses)?),
             (true, named) if named == company.company_id.as_str() => None,
             _ => {
                 let message = "everyone_of must repeat the company's id, and excludes address";
@@ -368,7 +395,7 @@ impl PrivacyService for PrivacyApi {
         }
         // Also refuses a cluster without a key store, before anything is erased.
         self.reports.keys.refresh().await?;
-        let erasure = Erasure {
+        let mut erasure = Erasure {
             erasure_id: format!("ers_{}", self.mint.name()),
             company_id: company.company_id.to_string(),
             erased_at_ms: self.reports.clock.now().0,
@@ -377,19 +404,25 @@ impl PrivacyService for PrivacyApi {
         // A task of its own, so that a client that gives up does not interrupt it.
         let privacy = self.clone();
         let erased = tokio::spawn(async move {
-            let erasure = match &address {
-                Some(address) => privacy.erase_person(&company, address, erasure).await?,
-                None => privacy.erase_everyone(&company, erasure).await?,
+            let joined = match addresses {
+                Some(addresses) => privacy.erase_person(&company, addresses, &mut erasure).await?,
+                None => privacy
+                    .erase_everyone(&company, &mut erasure)
+                    .await
+                    .map(|()| JoinedAddresses::default())?,
             };
-            let answer = erasure_answer(&erasure);
+            let answer = api::ErasePersonalDataResponse {
+                erasure: Some(erasure_answer(&erasure)),
+                left_addresses: joined.left(),
+                left_addresses_truncated: joined.truncated,
+            };
+            let Erasure { erasure_id, contact_count, thread_count, .. } = &erasure;
+            tracing::info!(erasure_id, contact_count, thread_count, "erased personal data");
             // A file that is being written now is left to `maintain`.
             privacy.exports.rewrite(Arc::new(erasure)).await;
-            Ok::<_, Status>(answer)
+            Ok(Response::new(answer))
         });
-        let erasure = erased.await.map_err(|_| Status::internal("the erasure broke off"))??;
-        let api::Erasure { erasure_id, contact_count, thread_count, .. } = &erasure;
-        tracing::info!(erasure_id, contact_count, thread_count, "erased personal data");
-        Ok(Response::new(api::ErasePersonalDataResponse { erasure: Some(erasure) }))
+        erased.await.map_err(|_| Status::internal("the erasure broke off"))?
     }
 
     async fn list_erasures(

@@ -41,7 +41,7 @@ impl ThreadClient {
         request: ExportCustomerRequest,
     ) -> Result<ExportCustomerResponse, Status> {
         if !ever_owned(&self.log, LogName::Threads, cell).await? {
-            return Ok(ExportCustomerResponse::default());
+            return Ok(ExportCustomerResponse { exact: true, ..Default::default() });
         }
         let ask = |channel: Channel, time_max| {
             let request = timed(request.clone(), time_max);

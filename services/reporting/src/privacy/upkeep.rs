@@ -32,8 +32,9 @@ struct Retained {
 impl PrivacyApi {
     /// Never returns. Nothing is destroyed before `caught_up` is ready: the book could lack a legal hold or an open callback.
     pub(crate) async fn maintain(self, caught_up: Component) {
+        let (keys, clock) = (self.reports.keys.clone(), self.reports.clock.clone());
         let followed =
-            journal::follow(self.journal.clone(), self.reports.keys.clone(), self.reports.clock.clone());
+            journal::follow(self.journal.clone(), keys, clock, |it| super::audit_begun(&self.audit, it));
         let (exports, ready) = (&self.exports, &caught_up);
         let rewritten =
             self.reports.keys.follow_erasures("rewrite export files", None, |erasure| async move {

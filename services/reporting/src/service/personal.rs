@@ -4,14 +4,10 @@ use tokio::runtime::Handle;
 use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, ContactId, PhoneNumber, Timestamp};
 use trunkline_reporting_api::v1 as api;
-use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_keys::KeyStoreError;
 
-use super::{PAGE_SIZE_MAX, ReportingApi, record_answer};
+use super::{ReportingApi, record_answer, unreadable};
 use crate::store::ContactFilter;
-
-/// The most contacts of one person. A number with more is a switchboard or a fault.
-const PERSON_CONTACT_COUNT_MAX: u64 = 10_000;
 
 impl ReportingApi {
     /// Opens a contact's values; those of an erased contact become empty, also if an earlier release stored them in the clear.
@@ -101,15 +97,15 @@ impl ReportingApi {
         Ok(wanted)
     }
 
-    /// All contacts from a number, or with a callback to it, newest first.
+    /// The arrival and id of each contact from a number, or with a callback to it, in no order.
     ///
     /// # Errors
-    /// When the store or the keys cannot be read, or there are too many.
+    /// When the store or the keys cannot be read.
     pub(crate) fn contacts_of_number(
         &self,
         company_id: &CompanyId,
         number: &PhoneNumber,
-    ) -> Result<Vec<api::ContactRecord>, Status> {
+    ) -> Result<Vec<(Timestamp, ContactId)>, Status> {
         let caller = number.reveal().to_owned();
         let wanted = ContactFilter {
             caller,
@@ -117,26 +113,19 @@ impl ReportingApi {
             or_callback_number: true,
             ..ContactFilter::default()
         };
-        let mut request = api::ListContactsRequest {
-            company_id: company_id.to_string(),
-            page_size: PAGE_SIZE_MAX as u32,
-            ..Default::default()
+        let wanted = self.with_keys(company_id, wanted)?;
+        let (past, mut found) = {
+            let (book, now) = (self.book.lock(), self.clock.now());
+            let (past, records) = book.whole().map_err(|error| unreadable(&error))?;
+            let ours = records.filter(|it| it.company_id.as_ref() == Some(company_id));
+            let ours = ours.filter(|it| wanted.matches(it, &book.work_of(it), now));
+            (past, ours.map(|it| (it.arrived_at, it.contact_id.clone())).collect::<Vec<_>>())
         };
-        let mut contacts = Vec::new();
-        loop {
-            let page = self.contacts_of(&request, &wanted)?;
-            if page.total_count > PERSON_CONTACT_COUNT_MAX {
-                let message = format!(
-                    "this number has more than {PERSON_CONTACT_COUNT_MAX} contacts; use the company's retention"
-                );
-                return Err(status_of(RejectionKind::FailedPrecondition, "TOO_MANY_CONTACTS", message));
-            }
-            contacts.extend(page.contacts);
-            if page.next_page_token.is_empty() {
-                return Ok(contacts);
-            }
-            request.page_token = page.next_page_token;
+        if let Some(past) = past {
+            let page = past.contacts(company_id, &wanted, None, usize::MAX);
+            found.extend(page.map_err(|error| unreadable(&error))?.contacts);
         }
+        Ok(found)
     }
 
     /// One contact of a company; `None` when it has no such contact.

@@ -31,6 +31,9 @@ pub(crate) struct EraseArgs {
     /// from standard input, which keeps it out of the shell's history.
     #[arg(required_unless_present_any = ["everyone", "list"])]
     address: Option<String>,
+    /// A further address of the same person; may be repeated. The search lists the addresses that links and leads join, and takes none of them by itself.
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["everyone", "list"])]
+    also: Vec<String>,
     /// Erase every customer of the company, as when the client leaves.
     #[arg(long, conflicts_with_all = ["address", "export"])]
     everyone: bool,
@@ -56,6 +59,7 @@ pub(crate) struct EraseArgs {
     key: KeyArgs,
 }
 
+const MORE_JOINED: &str = "more addresses may be joined than are listed";
 const PLUS_HINT: &str = "enter a number in international form, starting with +";
 
 type Client = PrivacyServiceClient<InterceptedService<OwnerChannel, LoginName>>;
@@ -99,18 +103,14 @@ pub(crate) async fn run(args: EraseArgs) -> Result<(), Failure> {
     };
     let national = lacks_plus(&address);
     if let Some(file) = &args.export {
-        export(&mut client, (&company_id, &address), file).await?;
+        export(&mut client, (&company_id, &address, &args.also), file).await?;
     }
     if args.yes {
         let everyone_of = if args.everyone { company_id.clone() } else { String::new() };
-        let request = api::ErasePersonalDataRequest { company_id, address, everyone_of };
-        let erasure = client
-            .erase_personal_data(request)
-            .await
-            .map_err(refused)?
-            .into_inner()
-            .erasure
-            .unwrap_or_default();
+        let request =
+            api::ErasePersonalDataRequest { company_id, address, other_addresses: args.also, everyone_of };
+        let erased = client.erase_personal_data(request).await.map_err(refused)?.into_inner();
+        let erasure = erased.erasure.unwrap_or_default();
         match (args.json, erasure.contact_count, erasure.thread_count) {
             (true, ..) => println!("{}", to_json("Erasure", &erasure)),
             (false, 0, 0) if erasure.lead_count == 0 => {
@@ -126,11 +126,12 @@ pub(crate) async fn run(args: EraseArgs) -> Result<(), Failure> {
                 }
             }
         }
+        print_left("erased", &erased.left_addresses, erased.left_addresses_truncated);
     } else if args.everyone {
         let what = "would erase the personal data, recordings and threads of every customer";
         return Err(Failure::usage(format!("this {what} of {company_id}, for good; add --yes to do so")));
     } else {
-        let request = api::FindPersonalDataRequest { company_id, address };
+        let request = api::FindPersonalDataRequest { company_id, address, other_addresses: args.also };
         let found = client.find_personal_data(request).await.map_err(refused)?.into_inner();
         if args.json {
             println!("{}", to_json("FindPersonalDataResponse", &found))
@@ -141,6 +142,53 @@ pub(crate) async fn run(args: EraseArgs) -> Result<(), Failure> {
     Ok(())
 }
 
+fn print_left(verb: &str, addresses: &[String], truncated: bool) {
+    if !addresses.is_empty() {
+        eprintln!("joined with this person, and not {verb}: {}", printable(&addresses.join(", ")));
+    }
+    if truncated {
+        eprintln!("{MORE_JOINED}");
+    }
+}
+
+/// A customer's text must not move the terminal's cursor.
+fn printable(text: &str) -> String {
+    text.replace(char::is_control, " ")
+}
+
+fn print_threads(threads: &[api::PersonalThread]) {
+    let row = |it: &api::PersonalThread| {
+        let (sender, part) =
+            (format!("{} {}", it.sender_name, it.sender_address), if it.whole { "all" } else { "part" });
+        vec![it.thread_id.clone(), printable(sender.trim()), printable(&it.subject), part.to_owned()]
+    };
+    if !threads.is_empty() {
+        let rows: Vec<Vec<String>> = threads.iter().map(row).collect();
+        print!("\n{}\n", table::render(&["thread", "customer", "subject", "taken"], &rows));
+    }
+}
+
+fn print_joined(found: &api::FindPersonalDataResponse) {
+    let row = |it: &api::PersonalAddress| {
+        let count = |count: u64| if it.searched { count.to_string() } else { "?".to_owned() };
+        let texts = [&it.address, &format!("{} of {}", it.joined_by, it.joined_with), &it.name, &it.subject]
+            .map(|it| printable(it));
+        texts
+            .into_iter()
+            .chain([it.contact_count, it.thread_count.into(), it.lead_count.into()].map(count))
+            .collect()
+    };
+    let rows: Vec<Vec<String>> = found.addresses.iter().filter(|it| !it.chosen).map(row).collect();
+    if !rows.is_empty() {
+        let headings = ["joined address", "by", "name", "subject", "contacts", "threads", "leads"];
+        print!("\n{}\n", table::render(&headings, &rows));
+        println!("these are not taken; add --also ADDRESS for each that is this person's");
+    }
+    if found.addresses_truncated {
+        println!("{MORE_JOINED}");
+    }
+}
+
 fn print_found(found: &api::FindPersonalDataResponse, national: bool) {
     let api::FindPersonalDataResponse { contact_count, note_count, voicemail_count, thread_count, .. } =
         found;
@@ -149,6 +197,12 @@ fn print_found(found: &api::FindPersonalDataResponse, national: bool) {
     );
     if found.lead_count > 0 {
         println!("leads: {}", found.lead_count);
+    }
+    if found.other_row_count > 0 {
+        let count = found.other_row_count;
+        println!(
+            "rows of these leads that may be other people's: {count}; an export leaves them out, an erasure takes them"
+        );
     }
     if found.consent_count > 0 {
         println!("consents: {}, which an erasure keeps", found.consent_count);
@@ -169,6 +223,8 @@ fn print_found(found: &api::FindPersonalDataResponse, national: bool) {
         let rows: Vec<Vec<String>> = found.contacts.iter().map(row).collect();
         print!("\n{}\n", table::render(&["contact", "arrived", "channel", "end"], &rows));
     }
+    print_threads(&found.threads);
+    print_joined(found);
     if found.blocklisted {
         println!("the number is on a blocklist, which is configuration and stays");
     }
@@ -181,13 +237,15 @@ fn print_found(found: &api::FindPersonalDataResponse, national: bool) {
 
 async fn export(
     client: &mut Client,
-    (company_id, address): (&str, &str),
+    (company_id, address, others): (&str, &str, &[String]),
     file: &Path,
 ) -> Result<(), Failure> {
     let mut request = api::ExportPersonalDataRequest {
         company_id: company_id.to_owned(),
         address: address.to_owned(),
+        other_addresses: others.to_vec(),
         page_token: String::new(),
+        page_size: 500,
     };
     let mut all = api::ExportPersonalDataResponse::default();
     loop {
@@ -196,9 +254,13 @@ async fn export(
         all.threads_json.push_str(&page.threads_json);
         all.leads_json.push_str(&page.leads_json);
         all.number_json.push_str(&page.number_json);
+        all.other_numbers_json.push_str(&page.other_numbers_json);
+        all.left_addresses.extend(page.left_addresses);
+        all.left_addresses_truncated |= page.left_addresses_truncated;
         if page.next_page_token.is_empty() {
             break;
         }
+        eprintln!("read {} contacts", all.contacts.len());
         request.page_token = page.next_page_token;
     }
     let parsed = |what: &str, text: &str, empty: Value| match text {
@@ -209,16 +271,19 @@ async fn export(
     let threads = parsed("threads", &all.threads_json, json!([]))?;
     let leads = parsed("leads", &all.leads_json, json!([]))?;
     let number = parsed("consents", &all.number_json, Value::Null)?;
+    let other_numbers = parsed("consents", &all.other_numbers_json, json!({}))?;
     let contacts =
         to_json("ExportPersonalDataResponse", &all).get("contacts").cloned().unwrap_or_else(|| json!([]));
     let document = json!({
         "companyId": company_id, "address": address, "contacts": contacts, "threads": threads, "leads": leads, "number": number,
+        "otherAddresses": others, "otherNumbers": other_numbers,
     });
     // Durable before an erasure follows, and for the user's eyes only.
     let created = OpenOptions::new().write(true).create_new(true).mode(0o600).open(file);
     let written = created.and_then(|mut it| writeln!(it, "{document:#}").and_then(|()| it.sync_all()));
     written.map_err(|error| Failure::world(format!("could not write {}: {error}", file.display())))?;
     eprintln!("exported {} contacts to {}", all.contacts.len(), file.display());
+    print_left("exported", &all.left_addresses, all.left_addresses_truncated);
     Ok(())
 }
 

@@ -1,6 +1,7 @@
 //! A person is erased, and the totals stay. The markers are the caller's number, the digits that the caller enters, and notes.
 
 mod fields;
+mod household;
 mod markers;
 mod planting;
 

@@ -98,7 +98,7 @@ impl Centre {
         let request = api::ExportCustomerRequest {
             company_id: aurora().to_string(),
             address: address.to_owned(),
-            everyone: false,
+            ..Default::default()
         };
         self.api.export_customer(Request::new(request)).await.unwrap().into_inner().json
     }
