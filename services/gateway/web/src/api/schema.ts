@@ -11975,11 +11975,17 @@ export interface components {
             companyId?: string;
             /** @description To erase every customer, as when the client leaves: the company's id once more. */
             everyoneOf?: string;
+            /** @description As in FindPersonalDataRequest. */
+            otherAddresses?: string[];
         };
         /** @description The personal data is erased. */
         "trunkline.reporting.v1.ErasePersonalDataResponse": {
             /** @description What was erased. Its counts are zero when nothing was held. */
             erasure?: components["schemas"]["trunkline.reporting.v1.Erasure"];
+            /** @description The joined addresses that the request did not name. What is held under them stays, and no later search shows that they were joined. */
+            leftAddresses: string[];
+            /** @description Whether more addresses may have been joined than that. */
+            leftAddressesTruncated: boolean;
         };
         /** @description One erasure. It does not name the person. */
         "trunkline.reporting.v1.Erasure": {
@@ -12103,19 +12109,32 @@ export interface components {
             address?: string;
             /** @description The company, `cmp_…`. */
             companyId?: string;
+            /** @description As in FindPersonalDataRequest. */
+            otherAddresses?: string[];
+            /** @description How many contacts, at most 1,000; zero for 50. After 50, a page also ends when it has taken 10 s. */
+            pageSize?: number;
             /** @description `next_page_token` of the previous page; empty for the first page. */
             pageToken?: string;
         };
         /** @description One page of what is held about a person. */
         "trunkline.reporting.v1.ExportPersonalDataResponse": {
-            /** @description At most 50 contacts, newest first. */
+            /** @description The contacts, newest first. */
             contacts: components["schemas"]["trunkline.reporting.v1.ExportedContact"][];
             /** @description On the first page: the leads with their rows and attempts, as a JSON array; empty when there are none. */
             leadsJson: string;
+            /**
+             * @description On the first page: the joined addresses that the request did not name. They may be other people's, so they are no part of the
+             *     person's copy.
+             */
+            leftAddresses: string[];
+            /** @description Whether more addresses may be joined than `left_addresses` has. */
+            leftAddressesTruncated: boolean;
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
             /** @description On the first page: the number's consents and its do-not-call entry, as a JSON object; empty when it has neither. */
             numberJson: string;
+            /** @description On the first page: `number_json` for each of `other_addresses` that has one, as a JSON object by address; empty when none has. */
+            otherNumbersJson: string;
             /** @description On the first page: the threads with their messages, as a JSON array; empty when there are none. */
             threadsJson: string;
         };
@@ -12307,9 +12326,15 @@ export interface components {
             address?: string;
             /** @description The company, `cmp_…`. */
             companyId?: string;
+            /** @description The person's further addresses, at most 20. No other address is taken, whatever joins it with these. */
+            otherAddresses?: string[];
         };
         /** @description What is held about a person. */
         "trunkline.reporting.v1.FindPersonalDataResponse": {
+            /** @description The addresses of the request, and then those that links, leads or messages join with them, nearest first. At most 100. */
+            addresses: components["schemas"]["trunkline.reporting.v1.PersonalAddress"][];
+            /** @description Whether more addresses may be joined than are listed. */
+            addressesTruncated: boolean;
             /** @description Whether the number is on a blocklist. That is configuration, which erasure does not change. */
             blocklisted: boolean;
             /** @description The records of the number's consent, given or withdrawn. Erasure keeps them. */
@@ -12329,8 +12354,15 @@ export interface components {
             noteCount: number;
             /** @description The contacts that are in progress or wait for a callback. They prevent erasure. */
             openContactIds: string[];
+            /**
+             * @description The rows that were merged into the person's leads by a shared number, and have none of the addresses. They may be other people's.
+             *     An export leaves them out; an erasure takes a lead with all its rows.
+             */
+            otherRowCount: number;
             /** @description The threads of chat, e-mail and messengers. */
             threadCount: number;
+            /** @description The newest 100 threads. */
+            threads: components["schemas"]["trunkline.reporting.v1.PersonalThread"][];
             /** @description The voicemails. */
             voicemailCount: number;
         };
@@ -12978,6 +13010,55 @@ export interface components {
             notes: components["schemas"]["trunkline.reporting.v1.Note"][];
             /** @description What it came to, as the last agent said; empty when none did. */
             wrapUpCode: string;
+        };
+        /** @description An address that may be the person's, with what is held under it alone. */
+        "trunkline.reporting.v1.PersonalAddress": {
+            /** @description As a request names it. An anonymous visitor is named by a contact, `ctc_…`. */
+            address: string;
+            /** @description Whether the request named it. */
+            chosen: boolean;
+            /**
+             * Format: uint64
+             * @description Its contacts.
+             */
+            contactCount: string;
+            /**
+             * @description Unless it is chosen: `link` for an agent's link, `lead` for a row of a campaign's list, `message` when a sender gave both, `contact`
+             *     for the number of a contact.
+             */
+            joinedBy: string;
+            /** @description Unless it is chosen: the listed address with which it is joined. */
+            joinedWith: string;
+            /** @description Its leads. */
+            leadCount: number;
+            /** @description The sender of its newest thread, or else the name in its lead. */
+            name: string;
+            /** @description Whether it was searched. If not, the last five fields are empty; choose it to have it searched. */
+            searched: boolean;
+            /** @description The subject of that thread, or the beginning of its text. */
+            subject: string;
+            /** @description Its threads. */
+            threadCount: number;
+        };
+        /** @description A thread that holds data of the person. */
+        "trunkline.reporting.v1.PersonalThread": {
+            /** @description Its latest contact, `ctc_…`. */
+            contactId: string;
+            /**
+             * Format: int64
+             * @description Unix time of its last message.
+             */
+            lastMessageAtMs: string;
+            /** @description The address of its customer. */
+            senderAddress: string;
+            /** @description The name of its customer. */
+            senderName: string;
+            /** @description Its subject, or the beginning of its text. */
+            subject: string;
+            /** @description The thread, `thr_…`. */
+            threadId: string;
+            /** @description Whether an erasure takes all of it. Otherwise it is another customer's, and loses only the person's part. */
+            whole: boolean;
         };
         /** @description A personal value in a fact. */
         "trunkline.reporting.v1.PersonalValue": {

@@ -62,3 +62,6 @@ export const may = (who: Session, feature: Feature): boolean =>
   who.permissions?.includes(PERMISSIONS[feature]) ?? false;
 
 export const useMay = (feature: Feature): boolean => may(useSession(), feature);
+
+/** Whether the reader may see and change a staff group as a whole. Its need and its roster may be about other clients too. */
+export const useMayPlanGroups = (): boolean => !useSession().limited;

@@ -7,7 +7,14 @@ import type { components } from '../schema';
 
 type Schemas = components['schemas'];
 export type Found = Schemas['trunkline.reporting.v1.FindPersonalDataResponse'];
+export type Erased = Schemas['trunkline.reporting.v1.ErasePersonalDataResponse'];
 export type Erasure = Schemas['trunkline.reporting.v1.Erasure'];
+
+/** The typed address, and the joined ones that the officer has chosen. */
+export interface Addresses {
+  address: string;
+  otherAddresses: string[];
+}
 
 const company = (companyId: string) => ({ path: { company_id: companyId } });
 
@@ -18,23 +25,32 @@ export const erasuresQuery = (companyId: string) =>
       body(api.GET('/v1/companies/{company_id}/erasures', { params: company(companyId), signal })),
   });
 
-export const findPerson = (companyId: string, address: string) =>
-  body(api.POST('/v1/companies/{company_id}/personal-data:find', { params: company(companyId), body: { address } }));
+export const findPerson = (companyId: string, whom: Addresses) =>
+  body(api.POST('/v1/companies/{company_id}/personal-data:find', { params: company(companyId), body: whom }));
 
-export const erase = (companyId: string, whom: { address: string } | { everyoneOf: string }) =>
+export const erase = (companyId: string, whom: Addresses | { everyoneOf: string }) =>
   body(api.POST('/v1/companies/{company_id}/personal-data:erase', { params: company(companyId), body: whom }));
 
+export const closeContact = (company_id: string, contact_id: string) =>
+  body(
+    api.POST('/v1/companies/{company_id}/contacts/{contact_id}:close', {
+      params: { path: { company_id, contact_id } },
+      body: {},
+    }),
+  );
+
 /** All pages as one document, in the form that `trunkline erase --export` writes. */
-export async function exportPerson(companyId: string, address: string): Promise<string> {
+export async function exportPerson(companyId: string, whom: Addresses): Promise<string> {
   const from = async (pageToken: string): Promise<Schemas['trunkline.reporting.v1.ExportPersonalDataResponse']> => {
-    const request = { params: company(companyId), body: { address, pageToken } };
+    const request = { params: company(companyId), body: { ...whom, pageToken, pageSize: 500 } };
     const page = await body(api.POST('/v1/companies/{company_id}/personal-data:export', request));
     const rest = page.nextPageToken ? (await from(page.nextPageToken)).contacts : [];
     return { ...page, contacts: [...page.contacts, ...rest] };
   };
-  const { contacts, threadsJson, leadsJson, numberJson } = await from('');
+  const { contacts, threadsJson, leadsJson, numberJson, otherNumbersJson } = await from('');
   const threads: unknown = JSON.parse(threadsJson || '[]');
   const leads: unknown = JSON.parse(leadsJson || '[]');
   const number: unknown = JSON.parse(numberJson || 'null');
-  return JSON.stringify({ companyId, address, contacts, threads, leads, number }, null, 2);
+  const otherNumbers: unknown = JSON.parse(otherNumbersJson || '{}');
+  return JSON.stringify({ companyId, ...whom, contacts, threads, leads, number, otherNumbers }, null, 2);
 }

@@ -36,7 +36,7 @@ export function Compliance(): ReactNode {
   const period = `${from}..${to}`;
   const [format, setFormat] = useState('xlsx');
   const read = useQuery(complianceQuery(path, period));
-  const rules = useQuery({ ...ruleSetsQuery, enabled: useMay('supervise') });
+  const rules = useQuery({ ...ruleSetsQuery, enabled: useMay('configure') });
   const rate = (basisPoints: number) => shortPercent(basisPoints / 10_000);
   const figure = (id: string, cell: (it: Day) => ReactNode, wide = false): Column<Day> => ({
     id,

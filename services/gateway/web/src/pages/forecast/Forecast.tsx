@@ -8,7 +8,7 @@ import type { ReactNode } from 'react';
 import { useNamed, useNames } from '../../api/names';
 import { adjustmentsQuery, forecastQuery, type Forecast } from '../../api/reports/forecast';
 import { useNow } from '../../app/now';
-import { useSession } from '../../app/session';
+import { useMayPlanGroups, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dateOf, dayOf, startOfDay } from '../../format/time';
 import { Text, useFormats, useText } from '../../i18n/text';
@@ -75,6 +75,7 @@ interface Props {
 
 function Page({ company, planner, selection: { week, queue }, select, children }: Props): ReactNode {
   const t = useText();
+  const plans = useMayPlanGroups();
   useTitle(t('nav.forecast'));
   const { zone, day } = useFormats();
   const now = useNow(60_000);
@@ -113,7 +114,7 @@ function Page({ company, planner, selection: { week, queue }, select, children }
           </button>
         </div>
         <div className="acts">
-          {planner && <Link to="/schedule/what-if">{t('whatIf.title')}</Link>}
+          {planner && plans && <Link to="/schedule/what-if">{t('whatIf.title')}</Link>}
           <Adjust company={company} planner={planner} day={(monday.compare(today) > 0 ? monday : today).toString()} />
         </div>
       </div>
@@ -128,7 +129,7 @@ function Page({ company, planner, selection: { week, queue }, select, children }
         />
       )}
       <Late of={listed} />
-      {planner && <Need company={company} week={monday.toString()} />}
+      {planner && plans && <Need company={company} week={monday.toString()} />}
       <TrackRecord company={company} queues={chosen} />
       {planner && read.data && <UnusualDays company={company} rows={read.data.unusualDays} />}
     </main>

@@ -5,6 +5,7 @@ import type { ReactNode } from 'react';
 
 import { levelsQuery, volumesQuery, type Roster, type Week } from '../../api/rosters';
 import { QUARTER_MS } from '../../format/time';
+import { useMayPlanGroups } from '../../app/session';
 import { useFormats, useText } from '../../i18n/text';
 import { DAYS, dayAt, midnight, quartersOf } from './figures';
 
@@ -15,8 +16,9 @@ export function CoverChart(props: { week: Week; roster: Roster; day: number; now
   const { week, roster, now } = props;
   const t = useText();
   const { shortDay, number, shortPercent } = useFormats();
-  const volumes = useQuery(volumesQuery(week)).data?.days;
-  const levels = useQuery(levelsQuery(week, roster)).data;
+  const disabled = useMayPlanGroups() ? {} : { enabled: false };
+  const volumes = useQuery({ ...volumesQuery(week), ...disabled }).data?.days;
+  const levels = useQuery({ ...levelsQuery(week, roster), ...disabled }).data;
   const top = Math.max(1, ...roster.neededCount, ...roster.scheduledCount);
   return (
     <section aria-label={t('roster.cover')}>

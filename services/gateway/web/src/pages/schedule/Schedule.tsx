@@ -9,6 +9,7 @@ import { lazy, Suspense, type ReactNode } from 'react';
 import { staffGroupsQuery } from '../../api/reports/forecast';
 import { weekQuery, type Roster, type Week } from '../../api/rosters';
 import { useNow } from '../../app/now';
+import { useMayPlanGroups } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dateOf, dayOf } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
@@ -74,7 +75,8 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
   const t = useText();
   const { day: dayText } = useFormats();
   const search = useSearch({ from: '/operator/schedule' });
-  const editing = search.view === 'edit';
+  const plans = useMayPlanGroups();
+  const editing = plans && search.view === 'edit';
   const read = useQuery(weekQuery(week, !editing));
   const roster = read.data;
   const chosen = /^[0-6]$/.test(search.day ?? '') ? Number(search.day) : undefined;
@@ -103,12 +105,16 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
             <Link to="/schedule/forecast" search={{ week: week.week }}>
               {t('roster.forecast')}
             </Link>
-            <Link to="/schedule/what-if" search={{ group: week.staff_group_id, day: week.week }}>
-              {t('roster.whatIf')}
-            </Link>
-            <Link to="/schedule" search={{ ...search, view: editing ? undefined : 'edit' }}>
-              {t(editing ? 'roster.view' : 'roster.edit')}
-            </Link>
+            {plans && (
+              <>
+                <Link to="/schedule/what-if" search={{ group: week.staff_group_id, day: week.week }}>
+                  {t('roster.whatIf')}
+                </Link>
+                <Link to="/schedule" search={{ ...search, view: editing ? undefined : 'edit' }}>
+                  {t(editing ? 'roster.view' : 'roster.edit')}
+                </Link>
+              </>
+            )}
           </div>
         </div>
         {roster ? <Verdict roster={roster} /> : <h1>{t('nav.schedule')}</h1>}

@@ -9,6 +9,8 @@ export const ACTIONS: Record<string, MessageId> = {
   password_set: 'audit.passwordSet',
   contact_viewed: 'audit.contactViewed',
   thread_viewed: 'audit.threadViewed',
+  erasure_begun: 'audit.erasureBegun',
+  customer_link_changed: 'audit.customerLinkChanged',
   evaluation_viewed: 'audit.evaluationViewed',
   evaluation_submitted: 'audit.evaluationSubmitted',
   evaluation_cancelled: 'audit.evaluationCancelled',

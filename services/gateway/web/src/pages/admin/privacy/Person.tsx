@@ -1,42 +1,55 @@
 import { useMutation } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { useMemo, type ReactNode } from 'react';
+import { useMemo, useState, type ReactNode } from 'react';
 
-import { exportPerson, type Found } from '../../../api/admin/privacy';
+import { closeContact, exportPerson, type Addresses, type Found } from '../../../api/admin/privacy';
 import { useNames } from '../../../api/names';
 import { phone } from '../../../format/names';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
-import { DataTable, type Column } from '../../../parts/DataTable';
+import type { Column } from '../../../parts/DataTable';
 import { Figures } from '../../../parts/Figures';
+import { Rows } from '../../../parts/Rows';
 import { Failed } from '../../../parts/Why';
 import { download } from '../lists/download';
+import { JoinedAddresses } from './JoinedAddresses';
 
 interface Props {
   companyId: string;
   companyName: string;
-  address: string;
+  whom: Addresses;
   found: Found;
+  /** Whether another choice of addresses is being searched. */
+  searching: boolean;
+  find: (whom: Addresses) => void;
   /** Absent when the client's data cannot be erased. */
   erase: (() => Promise<unknown>) | undefined;
 }
 
 /** What is held about one person, with its export and its erasure. */
-export function Person({ companyId, companyName, address, found, erase }: Props): ReactNode {
+export function Person({ companyId, companyName, whom, found, searching, find, erase }: Props): ReactNode {
   const t = useText();
-  const { number } = useFormats();
+  const { list, moment, number } = useFormats();
+  const threadColumns = useThreadColumns();
+  // Reporting learns of the end a moment later, so a new search would still show the contact as open.
+  const [closed, setClosed] = useState<string[]>([]);
   const columns = useColumns(companyId);
   const saving = useMutation({
-    mutationFn: async () => download('personal-data.json', await exportPerson(companyId, address)),
+    mutationFn: async () => download('personal-data.json', await exportPerson(companyId, whom)),
   });
   const contacted = Number(found.contactCount) > 0 || found.threadCount > 0;
   // An erasure keeps consents.
   const erasable = contacted || found.leadCount > 0 || found.doNotCall;
   const held = erasable || found.consentCount > 0;
-  const open = found.openContactIds.length;
+  const open = found.openContactIds.filter((it) => !closed.includes(it));
+  const close = (contactId: string) =>
+    closeContact(companyId, contactId).then(() => setClosed((it) => [...it, contactId]));
+  const named = (chosen: boolean) =>
+    found.addresses.filter((it) => it.chosen === chosen).map((it) => phone(it.address));
+  const leaves = named(false).length > 0 ? t('privacy.leaves', { addresses: list(named(false)) }) : '';
   return (
     <section>
-      <h2>{phone(address)}</h2>
+      <h2>{list(named(true))}</h2>
       {!held && <p className="quiet">{t('privacy.nothing')}</p>}
       {held && (
         <Figures
@@ -51,19 +64,45 @@ export function Person({ companyId, companyName, address, found, erase }: Props)
         />
       )}
       {contacted && <p className="quiet">{t('privacy.uncounted')}</p>}
+      {found.otherRowCount > 0 && <p className="late">{t('privacy.otherRows', { count: found.otherRowCount })}</p>}
       {found.doNotCall && <p>{t('privacy.doNotCall')}</p>}
       {found.blocklisted && <p className="quiet">{t('privacy.blocklisted')}</p>}
-      {open > 0 && <p className="late">{t('privacy.open', { count: open })}</p>}
+      {found.addresses.length > 1 && (
+        <JoinedAddresses
+          found={found}
+          disabled={searching}
+          choose={(otherAddresses) => find({ ...whom, otherAddresses })}
+        />
+      )}
+      {open.length > 0 && <p className="late">{t('privacy.open', { count: open.length })}</p>}
+      {open.map((contactId) => {
+        const contact = found.contacts.find((it) => it.contactId === contactId);
+        const about = contact ? moment(contact.arrivedAtMs) : contactId;
+        return (
+          <div key={contactId} className="acts">
+            <Link to="/$company/calls/$contact" params={{ company: companyId, contact: contactId }}>
+              {about}
+            </Link>
+            <Action
+              title={t('privacy.close')}
+              about={about}
+              effect={t('privacy.closeEffect')}
+              act={() => close(contactId)}
+              signed={false}
+            />
+          </div>
+        );
+      })}
       {held && (
         <div className="acts">
-          <button type="button" disabled={saving.isPending} onClick={() => saving.mutate()}>
+          <button type="button" disabled={saving.isPending || searching} onClick={() => saving.mutate()}>
             {t('privacy.export')}
           </button>
-          {erase && erasable && open === 0 && (
+          {erase && erasable && open.length === 0 && !searching && (
             <Action
               title={t('privacy.erase')}
-              about={phone(address)}
-              effect={t('privacy.eraseEffect', { client: companyName })}
+              about={list(named(true))}
+              effect={`${t('privacy.eraseEffect', { client: companyName })} ${leaves}`}
               act={erase}
               signed={false}
             />
@@ -71,10 +110,33 @@ export function Person({ companyId, companyName, address, found, erase }: Props)
         </div>
       )}
       <Failed of={saving} />
+      {found.threads.length > 0 && (
+        <Rows
+          title={t('privacy.threads')}
+          none=""
+          columns={threadColumns}
+          rows={found.threads}
+          id={(it) => it.threadId}
+        />
+      )}
       {found.contacts.length > 0 && (
-        <DataTable label={t('privacy.contacts')} columns={columns} rows={found.contacts} id={(it) => it.contactId} />
+        <Rows title={t('privacy.contacts')} none="" columns={columns} rows={found.contacts} id={(it) => it.contactId} />
       )}
     </section>
+  );
+}
+
+function useThreadColumns(): Column<Found['threads'][number]>[] {
+  const t = useText();
+  const { moment } = useFormats();
+  return useMemo(
+    () => [
+      { id: 'at', title: t('audit.when'), cell: (it) => moment(it.lastMessageAtMs), wide: true },
+      { id: 'sender', title: t('privacy.sender'), cell: (it) => `${it.senderName} ${it.senderAddress}`.trim() || '–' },
+      { id: 'subject', title: t('privacy.subject'), cell: (it) => it.subject || '–' },
+      { id: 'taken', title: t('privacy.taken'), cell: (it) => t(it.whole ? 'privacy.whole' : 'privacy.part') },
+    ],
+    [t, moment],
   );
 }
 

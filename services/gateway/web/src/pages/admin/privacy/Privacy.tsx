@@ -5,7 +5,15 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
 
-import { erase, erasuresQuery, findPerson, type Erasure } from '../../../api/admin/privacy';
+import {
+  erase,
+  erasuresQuery,
+  findPerson,
+  type Addresses,
+  type Erased,
+  type Erasure,
+  type Found,
+} from '../../../api/admin/privacy';
 import { Missing } from '../../../app/routes/Missing';
 import { may, useSession } from '../../../app/session';
 import { useTitle } from '../../../app/title';
@@ -56,19 +64,24 @@ export function Privacy(): ReactNode {
 
 function OfClient({ id, name, choice }: { id: string; name: string; choice: ReactNode }): ReactNode {
   const t = useText();
-  const { number } = useFormats();
+  const { list, number } = useFormats();
   const queries = useQueryClient();
   const read = useQuery(erasuresQuery(id));
-  const [erased, setErased] = useState<Erasure>();
+  const [erased, setErased] = useState<Erased>();
+  // It stays on the page while a change of the choice is searched.
+  const [shown, setShown] = useState<{ whom: Addresses; found: Found }>();
   // A mutation, because each search is audited and must not be repeated in the background.
-  const search = useMutation({ mutationFn: (address: string) => findPerson(id, address), gcTime: 0 });
+  const search = useMutation({ mutationFn: (whom: Addresses) => findPerson(id, whom), gcTime: 0 });
+  const find = (whom: Addresses) => search.mutate(whom, { onSuccess: (found) => setShown({ whom, found }) });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     setErased(undefined);
-    search.mutate(String(new FormData(event.currentTarget).get('address')).trim());
+    setShown(undefined);
+    find({ address: String(new FormData(event.currentTarget).get('address')).trim(), otherAddresses: [] });
   };
   const eraseData = async (whom: Parameters<typeof erase>[1]) => {
-    setErased((await erase(id, whom)).erasure);
+    setErased(await erase(id, whom));
+    setShown(undefined);
     search.reset();
     // Lists of calls in the cache still have the erased numbers.
     await queries.invalidateQueries();
@@ -86,7 +99,7 @@ function OfClient({ id, name, choice }: { id: string; name: string; choice: Reac
         <label>
           {t('privacy.address')}
           <input
-            key={erased?.erasureId}
+            key={erased?.erasure?.erasureId}
             name="address"
             required
             maxLength={320}
@@ -103,15 +116,22 @@ function OfClient({ id, name, choice }: { id: string; name: string; choice: Reac
       {state?.held && <p className="late">{t('privacy.held')}</p>}
       {state && !state.encrypted && <p className="late">{t('privacy.noKeyStore')}</p>}
       <p role="status" className="lead">
-        {erased && t('privacy.erased', { contacts: number(erased.contactCount), threads: number(erased.threadCount) })}
+        {erased?.erasure &&
+          t('privacy.erased', {
+            contacts: number(erased.erasure.contactCount),
+            threads: number(erased.erasure.threadCount),
+          })}{' '}
+        {erased && erased.leftAddresses.length > 0 && t('privacy.left', { addresses: list(erased.leftAddresses) })}{' '}
+        {erased?.leftAddressesTruncated && t('privacy.moreAddresses')}
       </p>
-      {search.data && (
+      {shown && (
         <Person
           companyId={id}
           companyName={name}
-          address={search.variables}
-          found={search.data}
-          erase={erasable ? () => eraseData({ address: search.variables }) : undefined}
+          {...shown}
+          searching={search.isPending}
+          find={find}
+          erase={erasable ? () => eraseData(shown.whom) : undefined}
         />
       )}
       {state && <Erasures of={state.erasures} />}

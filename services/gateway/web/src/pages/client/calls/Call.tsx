@@ -33,7 +33,8 @@ export function Call(): ReactNode {
   const { company, contact: id } = useParams({ from: '/$company/calls/$contact' });
   const read = useQuery(contactQuery(company, id));
   const { contact, facts = [], legs = [] } = read.data ?? {};
-  const charges = useCharges(company, contact, facts);
+  const billed = useMay('invoices');
+  const charges = useCharges(company, billed ? contact : undefined, facts);
   const evaluates = useMay('evaluate');
   useTitle(t('call.title'));
   if (read.error instanceof Problem && read.error.status === 404) return <Missing />;
@@ -61,7 +62,7 @@ export function Call(): ReactNode {
               <h2>{t('call.story')}</h2>
               <Story company={company} contact={contact} facts={facts} counted={spans} />
             </section>
-            <CallCost company={company} of={charges} ended={contact.endedAtMs !== '0'} />
+            {billed && <CallCost company={company} of={charges} ended={contact.endedAtMs !== '0'} />}
           </div>
         </>
       )}

@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 
 import { judgedQuery, type Term, type Terms } from '../../../api/reports/reporting';
 import { useNow } from '../../../app/now';
+import { useMay } from '../../../app/session';
 import { dayOf, startOfDay } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
@@ -19,6 +20,7 @@ export default function MonthTerms(props: { company: string; of: Terms; month: J
   const text = useTermText(company);
   const { locale } = useFormats();
   const now = useNow(60_000);
+  const billed = useMay('invoices');
   const zone = of.timeZone;
   const before = judgedMonth(monthText(month.first.subtract({ months: 1 })), zone, now);
   const previous = useQuery(judgedQuery(company, monthText(before.first), true));
@@ -68,10 +70,14 @@ export default function MonthTerms(props: { company: string; of: Terms; month: J
       />
       <Late of={previous} />
       <p className="foot small quiet">
-        <Link to="/$company/agreement" params={{ company }}>
-          {t('terms.all')}
-        </Link>
-        {' · '}
+        {billed && (
+          <>
+            <Link to="/$company/agreement" params={{ company }}>
+              {t('terms.all')}
+            </Link>
+            {' · '}
+          </>
+        )}
         <Link to="/$company" params={{ company }} search={{ month: monthText(before.first) }}>
           {t('terms.before')}
         </Link>

@@ -7,7 +7,7 @@ import { lazy, Suspense, type ReactNode } from 'react';
 import { judgedQuery } from '../../../api/reports/reporting';
 import { useLanguage } from '../../../app/shell/Language';
 import { useNow } from '../../../app/now';
-import { useSession } from '../../../app/session';
+import { useMay, useSession } from '../../../app/session';
 import { useTitle } from '../../../app/title';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
@@ -32,6 +32,8 @@ export function Overview(): ReactNode {
   useTitle(t('nav.overview'));
   const { whole } = useLanguage();
   const { zone } = useFormats();
+  const billed = useMay('invoices');
+  const exported = useMay('exports');
   const month = judgedMonth(search.month, useSession().timeZone || zone, useNow(60_000));
   const read = useQuery(judgedQuery(company, monthText(month.first), month.past));
   const agreed = read.data && read.data.terms.length > 0 ? read.data : null;
@@ -60,12 +62,12 @@ export function Overview(): ReactNode {
       </main>
       <aside className="now" aria-label={t('overview.aside')}>
         <LiveNow company={company} />
-        <InvoiceSoFar company={company} />
+        {billed && <InvoiceSoFar company={company} />}
         {whole && (
           <Suspense>
             <ApprovalNotice company={company} />
-            <WorthKnowing company={company} />
-            <SentToYou company={company} />
+            {billed && <WorthKnowing company={company} />}
+            {exported && <SentToYou company={company} />}
           </Suspense>
         )}
       </aside>

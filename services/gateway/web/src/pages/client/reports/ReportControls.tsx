@@ -2,6 +2,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { useNamed, useNames } from '../../../api/names';
+import { useMay } from '../../../app/session';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { DayField } from '../../../parts/DateField';
@@ -25,6 +26,7 @@ export function ReportControls(props: Props): ReactNode {
   const t = useText();
   const { zone } = useFormats();
   const { from, to } = period;
+  const exported = useMay('exports');
   const queues = useNamed(company, 'que');
   const name = useNames(company);
   // A queue that was given up may still be in an address.
@@ -86,9 +88,11 @@ export function ReportControls(props: Props): ReactNode {
           onChange={(asof) => change({ asof })}
         />
       )}
-      <Link to="/$company/exports" params={{ company }} search={{ from: String(from), to: String(to) }}>
-        {t('exports.link')}
-      </Link>
+      {exported && (
+        <Link to="/$company/exports" params={{ company }} search={{ from: String(from), to: String(to) }}>
+          {t('exports.link')}
+        </Link>
+      )}
     </div>
   );
 }

@@ -1,1 +1,0 @@
-import"./store-9t_-Rb_Z.js";export{n as PhoneDock}from"./phone-9DT-nV1G.js";
