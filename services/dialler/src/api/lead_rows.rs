@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 
 use tonic::Status;
 use trunkline_dialler_rules::{LeadRecord, LeadValues};
-
 use trunkline_model::facts::campaigns::RowFate;
 use trunkline_model::vocabulary::{LeadId, ListId};
 
 use crate::port::Port;
 
-/// The rows that are read under one lock.
+/// The rows that are read in one transaction.
 const BATCH_LEN: usize = 5_000;
 /// A cell may have a number in national form. So many of its last digits are the same in every form.
 const COMPARED_DIGIT_COUNT: usize = 8;

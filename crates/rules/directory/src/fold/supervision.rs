@@ -81,7 +81,7 @@ impl Directory {
                 .any(|it| level_of(&before.skills, &it.skill_id) != level_of(&after.skills, &it.skill_id))
         };
         self.queues(at).filter(|it| !supervision.companies.contains(&it.company_id)).any(|queue| {
-            // A level also ranks the agents who qualify.
+            // Levels also rank the qualified agents.
             let mut clauses = requirements(queue).flatten().chain(&queue.plan.selection.prefer);
             (qualifies(before, queue) || qualifies(after, queue))
                 && self.is_in_cell(&queue.company_id, before.cell, at)
