@@ -76,13 +76,21 @@ fn is_in(list: &str, word: &str) -> bool {
 }
 
 fn has_any(list: &str, words: &[&str]) -> bool {
-    (0..words.len()).any(|first| begin_with(list, &words[first..]))
+    !words.is_empty() && list.split(' ').any(|phrase| (0..words.len()).any(|it| fits(phrase, &words[it..])))
 }
 
 fn begin_with(list: &str, words: &[&str]) -> bool {
-    let fits =
+    !words.is_empty() && list.split(' ').any(|phrase| fits(phrase, words))
+}
+
+/// Whether the words begin with a phrase of a list. There is at least one word.
+fn fits(phrase: &str, words: &[&str]) -> bool {
+    let same =
         |entry: &str, word: &str| entry.strip_suffix('-').map_or(entry == word, |it| word.starts_with(it));
-    list.split(' ').any(|phrase| {
-        phrase.split('+').enumerate().all(|(place, entry)| words.get(place).is_some_and(|it| fits(entry, it)))
-    })
+    // This runs for each short number of an attachment, and the first letter rules out most phrases.
+    phrase.chars().next() == words[0].chars().next()
+        && phrase
+            .split('+')
+            .enumerate()
+            .all(|(place, entry)| words.get(place).is_some_and(|it| same(entry, it)))
 }
