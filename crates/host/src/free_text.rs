@@ -18,6 +18,8 @@ use crate::grpc_frame;
 use crate::platform::descriptors;
 
 const OPTION: &str = "trunkline.common.v1.free_text";
+/// A longer request is masked on another thread. No service has checked its limits yet, and this thread may serve calls.
+const INLINE_LEN_MAX: usize = 8 * 1024;
 
 /// The request of each RPC that has free text, by path.
 type Requests = BTreeMap<String, MessageDescriptor>;
@@ -32,10 +34,19 @@ async fn intercept(State(requests): State<&'static Requests>, request: Request, 
     let Some(descriptor) = requests.get(request.uri().path()) else { return next.run(request).await };
     let (mut head, body) = request.into_parts();
     head.headers.remove(http::header::CONTENT_LENGTH);
-    match grpc_frame::read_request(body).await {
-        Ok(sent) => next.run(Request::from_parts(head, Body::from(masked(descriptor, sent)))).await,
+    match read_masked(descriptor, body).await {
+        Ok(sent) => next.run(Request::from_parts(head, Body::from(sent))).await,
         Err(status) => Status::into_http::<Body>(status),
     }
+}
+
+async fn read_masked(descriptor: &'static MessageDescriptor, body: Body) -> Result<Bytes, Status> {
+    let sent = grpc_frame::read_request(body).await?;
+    if sent.len() <= INLINE_LEN_MAX {
+        return Ok(masked(descriptor, sent));
+    }
+    let masking = tokio::task::spawn_blocking(move || masked(descriptor, sent));
+    masking.await.map_err(|_| Status::internal("masking the request broke off"))
 }
 
 fn requests(schemas: &[u8]) -> Requests {
