@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use tokio::time::Instant;
 use tonic::Status;
 use trunkline_model::facts::Company;
 use trunkline_reporting_api::v1::PersonalAddress;
-use trunkline_runtime::deadline;
+use trunkline_runtime::deadline::Deadline;
 
 use super::PrivacyApi;
 use super::address::Address;
@@ -86,7 +85,7 @@ impl PrivacyApi {
                 .collect(),
             truncated: false,
         };
-        let (mut place, until) = (0, Instant::now() + SEARCH_TIME_MAX);
+        let (mut place, until) = (0, Deadline::after(SEARCH_TIME_MAX));
         if person.addresses.len() == 1 {
             joined.enter(0, person, contact_count.unwrap_or(0));
             place = 1;
@@ -100,7 +99,7 @@ impl PrivacyApi {
                     if contact_count.is_some() { self.contact_ids(company, &held).await?.len() } else { 0 };
                 Ok::<_, Status>((held, count))
             };
-            match deadline::timeout(until.saturating_duration_since(Instant::now()), Box::pin(search)).await {
+            match until.limit(search).await {
                 Ok(Ok((held, count))) => joined.enter(place, &held, count),
                 Ok(Err(_)) => joined.truncated = true,
                 Err(_) => return JoinedAddresses { truncated: true, ..joined },
