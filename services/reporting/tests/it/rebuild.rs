@@ -207,6 +207,11 @@ async fn doubled_rows_differ_from_the_logs_and_a_rebuild_replaces_the_store_and_
     client.rebuild_report_store(RebuildReportStoreRequest {}).await.unwrap();
     assert!(!copies.join("0.list").exists());
     replaced(&store, number).await;
+    // The new file is opened a moment after it has taken the old one's place.
+    let channel = grpc::channel_with_deadline(&running.address, grpc::REQUEST_TIME_MAX);
+    while fetch_summary(channel.clone()).await.is_err_and(|it| it.code() == tonic::Code::Unavailable) {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
     assert_eq!(differences(&log, &served(&running).await).await, []);
     assert_eq!(entered(&mut running).await.unwrap(), 3);
     running.stop().await;
