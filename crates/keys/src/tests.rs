@@ -128,6 +128,7 @@ async fn a_caller_has_one_digest_in_all_processes_until_the_erasure() {
                 node_id: id("nod_a"),
                 owner: None,
                 keeps_place: false,
+                caller_absent: false,
             });
             keys.seal_fact(Some(&aurora()), &mut queued);
             let ContactFact::ContactQueueRequested { caller_digest: Some(keyed), .. } = queued.fact else {

@@ -246,6 +246,7 @@ impl Cell {
             caller_digest: None,
             owner: None,
             keeps_place: false,
+            caller_absent: false,
         };
         self.tell_contacts(vec![fact], heard);
     }

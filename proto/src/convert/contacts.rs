@@ -24,7 +24,8 @@ facts! {
     PromptStarted { contact_id, prompt }
     PromptFinished { contact_id, prompt, played_ms }
     ContactQueueRequested {
-        contact_id, company_id, queue_id, visit, priority, required_skills, caller_digest, node_id, owner, keeps_place
+        contact_id, company_id, queue_id, visit, priority, required_skills, caller_digest, node_id, owner, keeps_place,
+        caller_absent
         | enqueued_at as enqueued_at_ms
     }
     OfferAlerting { contact_id, offer_id, agent_id, leg_id }

@@ -98,6 +98,8 @@ facts! {
             /// Whether the contact is admitted even to a full queue: the caller was promised a place, or the contact is
             /// returning.
             keeps_place: bool,
+            /// Whether the customer is not on the line, and is called when an agent is found.
+            caller_absent: bool,
         },
         /// The agent's device alerts (SIP 180). CSTA: Delivered.
         OfferAlerting { contact_id: ContactId, offer_id: OfferId, agent_id: AgentId, leg_id: LegId },

@@ -91,6 +91,7 @@ impl Call {
             node_id: self.node_id.clone(),
             owner: self.owner.clone(),
             keeps_place: false,
+            caller_absent: false,
         }
     }
 

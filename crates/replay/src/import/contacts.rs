@@ -96,6 +96,7 @@ impl Timeline<'_> {
             node_id: self.import.node_id(),
             owner: None,
             keeps_place: false,
+            caller_absent: false,
         };
         let left = match (&segment.outcome, self.flow_out_reason(nth)) {
             (Outcome::Answered(_), _) => {

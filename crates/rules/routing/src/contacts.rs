@@ -85,6 +85,7 @@ impl Router {
             node_id,
             owner,
             keeps_place,
+            caller_absent,
         } = &recorded.fact
         else {
             return;
@@ -95,6 +96,9 @@ impl Router {
         let required_skills = self.needed(queue_id, required_skills);
         if self.book.keeps_place(contact_id) {
             plan = plan.resumed(self.now.since(*enqueued_at));
+        }
+        if *caller_absent {
+            plan = plan.for_absent_caller();
         }
         if self.book.promises().settled(contact_id) {
             let there = (CapacityLimit::Queue, self.book.waiting_in(queue_id));

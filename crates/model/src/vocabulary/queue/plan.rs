@@ -188,6 +188,15 @@ impl QueuePlan {
         self
     }
 
+    /// The plan for a callback, whose customer can hear no prompt and leave no message: it leaves only for another queue.
+    #[must_use]
+    pub fn for_absent_caller(mut self) -> Self {
+        let is_queue = |to: &Destination| matches!(to, Destination::Queue(_));
+        self.exits.retain(|exit| !matches!(exit.when, ExitCause::Unserved(_)) || is_queue(&exit.to));
+        self.steps.iter_mut().for_each(|step| step.to = step.to.take().filter(is_queue));
+        self
+    }
+
     pub fn exit(&self, when: ExitCause) -> Option<&Destination> {
         self.exits.iter().find(|exit| exit.when == when).map(|exit| &exit.to)
     }

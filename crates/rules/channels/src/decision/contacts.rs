@@ -415,6 +415,7 @@ impl<'a> Decision<'a> {
             node_id: NodeId::of_channels(self.state.cell),
             owner: visit.owner,
             keeps_place: visit.keeps_place,
+            caller_absent: false,
         };
         self.record_contact_at(&contact.company_id, at, vec![requested]);
     }

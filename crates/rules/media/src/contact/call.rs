@@ -82,6 +82,7 @@ impl Call {
             node_id: self.node_id.clone(),
             owner: self.owner.clone(),
             keeps_place: self.callback.is_some() || self.transferred,
+            caller_absent: self.callback.as_ref().is_some_and(|it| !it.on_line),
         }
     }
 

@@ -22,7 +22,7 @@ pub(super) struct Callback {
     /// How many of those calls count as attempts.
     missed_count: u32,
     /// Whether the caller is on the line: before hanging up, or after answering the callback.
-    on_line: bool,
+    pub on_line: bool,
     /// The agent that placed a manual outbound call; that customer was promised nothing.
     pub placed_by: Option<AgentId>,
 }

@@ -173,6 +173,7 @@ impl LiveContact {
             node_id: NodeId::of_channels(self.cell),
             owner: agent_id.map(|agent_id| Owner { agent_id, until: now + PREVIOUS_AGENT_WAIT }),
             keeps_place: true,
+            caller_absent: false,
         })
     }
 

@@ -87,7 +87,7 @@ fn who_is_called_back_keeps_its_place_and_talks_to_the_agent_who_waited_for_it()
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @605000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
@@ -122,7 +122,7 @@ fn who_is_called_first_waits_at_the_front_of_the_queue() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Caller, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
             @600000 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 2, waited_ms: 600000ms, reason: CallbackBegun} + CallbackBegun {leg_id: leg_1-1, attempt: 1}
               > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
@@ -159,7 +159,7 @@ fn who_does_not_answer_is_called_as_often_as_was_promised_and_no_agent_is_kept()
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @11000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
@@ -171,7 +171,7 @@ fn who_does_not_answer_is_called_as_often_as_was_promised_and_no_agent_is_kept()
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-            @101010 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @101010 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @103000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_2, token: 102}
@@ -213,7 +213,7 @@ fn what_fails_on_our_side_is_no_attempt() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @1000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
@@ -225,7 +225,7 @@ fn what_fails_on_our_side_is_no_attempt() {
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-            @62000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @62000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @101000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_2, token: 102}
@@ -237,7 +237,7 @@ fn what_fails_on_our_side_is_no_attempt() {
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_2)}
               > Release {offer_id: ofr_2, token: 102, outcome: CallerGone}
-            @162000 ContactQueueRequested {visit: 4, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @162000 ContactQueueRequested {visit: 4, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_3), leg_id: leg_agent-3, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @201000 LegAnswered {leg_id: leg_agent-3, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_3, token: 103}
@@ -249,7 +249,7 @@ fn what_fails_on_our_side_is_no_attempt() {
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_3)}
               > Release {offer_id: ofr_3, token: 103, outcome: CallerGone}
-            @262000 ContactQueueRequested {visit: 5, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @262000 ContactQueueRequested {visit: 5, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
         "#]],
     );
 }
@@ -269,7 +269,7 @@ fn an_agent_who_hangs_up_while_the_phone_rings_ends_the_call_and_not_the_promise
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @11000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
@@ -281,7 +281,7 @@ fn an_agent_who_hangs_up_while_the_phone_rings_ends_the_call_and_not_the_promise
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-            @72000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @72000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
         "#]],
     );
 }
@@ -299,9 +299,9 @@ fn nobody_is_sent_away_who_is_not_there_and_the_promise_has_an_end() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
             @1000 ContactFlowedOut {visit: 2, waited_ms: 1000ms, reason: NobodySignedIn}
-            @61000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @61000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
             @3600000 ContactFlowedOut {visit: 3, waited_ms: 3539000ms, reason: WaitedTooLong}
             @3600000 ContactEnded {cause: NotReached, by: System, sip_status: None}
               > Closed
@@ -320,7 +320,7 @@ fn nobody_is_called_at_night() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 90, until_minute: 1200}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @1800000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @1800000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
         "#]],
     );
     let hours = CallingHours { from_minute: 480, until_minute: 1_200 };
@@ -348,7 +348,7 @@ fn a_caller_may_hang_up_before_the_last_word_is_over() {
               > Play {prompt: "later"}
             @2000 PromptFinished {prompt: "later", played_ms: 2000ms}
               > DetachCaller
-            @2000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @2000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
         "#]],
     );
     check(
@@ -360,7 +360,7 @@ fn a_caller_may_hang_up_before_the_last_word_is_over() {
             @3000 PromptFinished {prompt: "later", played_ms: 2980ms}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @3000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @3000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
         "#]],
     );
     check(
@@ -372,7 +372,7 @@ fn a_caller_may_hang_up_before_the_last_word_is_over() {
             @2000 PromptFinished {prompt: "later", played_ms: 2000ms}
               > HangUp {leg: Caller, cause: Ended(SignallingFailed)}
               > DetachCaller
-            @2000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @2000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
         "#]],
     );
 }
@@ -391,7 +391,7 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
             @1000 PromptFinished {prompt: "later", played_ms: 1000ms}
               > HangUp {leg: Caller, cause: Ended(Drained)}
               > DetachCaller
-            @1000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @1000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
             @1000 ContactFlowedOut {visit: 2, waited_ms: 0ms, reason: Drained}
               > Suspended
         "#]],
@@ -403,7 +403,7 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Caller, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
             @600000 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 2, waited_ms: 600000ms, reason: CallbackBegun} + CallbackBegun {leg_id: leg_1-1, attempt: 1}
               > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
@@ -422,7 +422,7 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @2000 OfferWithdrawn {offer_id: ofr_1, by: System}
               > HangUp {leg: Agent(ofr_1)}
@@ -438,7 +438,7 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @2000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
@@ -545,7 +545,7 @@ fn who_was_not_called_while_it_may_be_is_called_the_next_day() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 172800000ms, hours: CallingHours {from_minute: 30, until_minute: 75}, trunk_id: Some(trk_carrier)}}
               > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > DetachCaller
-            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
               > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @899999 OfferFailed {offer_id: ofr_1, reason: DeviceUnreachable}
               > HangUp {leg: Agent(ofr_1)}
@@ -553,7 +553,7 @@ fn who_was_not_called_while_it_may_be_is_called_the_next_day() {
             @900000 ContactFlowedOut {visit: 2, waited_ms: 900000ms, reason: WaitedTooLong}
             @1000000 OfferFailed {offer_id: ofr_2, reason: ContactGone}
               > Release {offer_id: ofr_2, token: 102, outcome: Failed}
-            @84600000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
+            @84600000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
         "#]],
     );
 }

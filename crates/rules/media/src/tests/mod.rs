@@ -101,6 +101,7 @@ fn short(text: &str) -> String {
         "agent_id: agt_anna, ",
         "caller_digest: Some(#…), ",
         ", keeps_place: false",
+        ", caller_absent: false",
         ", due_at: None",
         ", dialog: None",
         ", owner: None",

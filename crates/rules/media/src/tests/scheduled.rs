@@ -108,7 +108,7 @@ fn who_was_promised_a_call_at_a_time_is_called_then_by_whom_it_was_promised() {
     let (rest, _) = tell(&mut contact, &[(605_000, reached(1))]);
     expect![[r#"
         @0 ContactArrived {caller: Some(+…11), dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7, forwarded_by: None} + ContactDescribed {about: About {channel: Voice, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + CallbackPromised {visit: 0, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}, due_at: Some(@600000), owner: Some(Owner {until: @900000})}
-        @600000 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @600000, required_skills: [skl_sales], , owner: Some(Owner {until: @900000}), keeps_place: true}
+        @600000 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @600000, required_skills: [skl_sales], , owner: Some(Owner {until: @900000}), keeps_place: true, caller_absent: true}
           > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
         @601000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
           > RequestAccept {offer_id: ofr_1, token: 101}

@@ -44,7 +44,7 @@ impl Router {
             return None;
         }
         let steps = match self.directory.queue(&waiting.queue_id, self.now) {
-            Some(queue) => queue.plan.clone().resumed(waiting.queued_at.since(waiting.plan_from)).steps,
+            Some(queue) => waiting.adapt(queue.plan.clone()).steps,
             None => waiting.plan.steps.clone(),
         };
         let mut plan = QueuePlan { steps, ..waiting.plan.clone() };

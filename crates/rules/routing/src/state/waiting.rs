@@ -62,6 +62,12 @@ pub struct Waiting {
 }
 
 impl Waiting {
+    /// A new plan of its queue, as it applies to this contact.
+    pub(crate) fn adapt(&self, plan: QueuePlan) -> QueuePlan {
+        let plan = plan.resumed(self.queued_at.since(self.plan_from));
+        if self.called_back { plan.for_absent_caller() } else { plan }
+    }
+
     /// Where its plan sends it. Once that is set, it is offered to no agent here.
     pub fn leaves_for(&self) -> Option<&Destination> {
         let begun = usize::try_from(self.step).ok()?.checked_sub(1)?;

@@ -73,13 +73,8 @@ impl Router {
             .filter(|(_, waiting)| waiting.queue_id == *queue_id && waiting.leaves_for().is_none());
         let replanned = there.filter_map(|(contact_id, _)| {
             let came_with = (queue.required_skills.clone(), queue.priority);
-            let (waiting, plan) = (self.book.waiting(contact_id)?, queue.plan.clone());
-            self.replanned(
-                contact_id,
-                came_with,
-                plan.resumed(waiting.queued_at.since(waiting.plan_from)),
-                order,
-            )
+            let plan = self.book.waiting(contact_id)?.adapt(queue.plan.clone());
+            self.replanned(contact_id, came_with, plan, order)
         });
         Ok(replanned.collect())
     }

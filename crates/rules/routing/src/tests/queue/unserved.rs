@@ -5,7 +5,7 @@ use expect_test::expect;
 use crate::tests::bench::*;
 use crate::tests::table::check;
 use crate::tests::{SupervisorAction, SupervisorCommand};
-use trunkline_model::facts::{QueueMode, ReleaseOutcome};
+use trunkline_model::facts::{ContactFact, QueueMode, ReleaseOutcome};
 use trunkline_model::vocabulary::*;
 
 fn exit(unserved: Unserved, after_s: i64) -> Exit {
@@ -354,4 +354,36 @@ fn agents_without_phones_count_as_absent_unless_one_of_them_talks() {
     bench.wait(Millis::from_secs(10));
     let told = bench.told();
     assert!(told.starts_with("turned away ctc_one, 1 wait: nobody_ready\n"), "{told}");
+}
+
+#[test]
+fn a_callback_keeps_its_place_where_a_caller_would_hear_a_prompt() {
+    let end = || Destination::End { prompt: "bye".to_owned() };
+    let unserved = |after_s| QueuePlan {
+        exits: vec![Exit { to: end(), ..exit(Unserved::NobodyReady, after_s) }],
+        ..QueuePlan::default()
+    };
+    let steps = vec![Step { after_ms: Millis::from_secs(2), to: Some(end()), ..Step::default() }];
+    let to_queue = QueuePlan { exits: vec![exit(Unserved::NobodyReady, 2)], ..QueuePlan::default() };
+    for (plan, stays) in [
+        (unserved(0), true),
+        (unserved(2), true),
+        (QueuePlan { steps, ..QueuePlan::default() }, true),
+        (to_queue, false),
+    ] {
+        let definitions = vec![queue_with(QUEUE, plan.clone()), queue("rest"), agent("anna", &[])];
+        let mut bench = RouterFixture::new(1, definitions);
+        bench.tell_agents(vec![signed_in("anna"), registered("anna"), not_ready("anna")]);
+        let mut callback = requested("back", 0, bench.now, &[]);
+        if let ContactFact::ContactQueueRequested { keeps_place, caller_absent, .. } = &mut callback {
+            (*keeps_place, *caller_absent) = (true, true);
+        }
+        bench.tell_contacts(vec![callback]);
+        bench.queues("live", &[]);
+        bench.wait(Millis::from_secs(5));
+        bench.tell_agents(vec![ready("anna")]);
+        let told = bench.told();
+        assert_eq!(told.contains("→ reserve agt_anna for ctc_back"), stays, "{plan:?}: {told}");
+        assert!(!told.contains("→ reserve agt_anna for ctc_live"), "{plan:?}: {told}");
+    }
 }
