@@ -12,16 +12,18 @@ const MINUTE: i64 = 60_000;
 
 impl Lower {
     pub(super) fn trunk(&mut self, at: &str, node: &schema::Trunk) -> Trunk {
-        let caller_id = node.caller_id.as_ref().and_then(|node| {
-            let plan = self.number_plan.clone();
-            self.read(format!("{at}.caller_id"), node, None, |text| {
-                numbers::read(plan.as_ref(), text).map(Some)
-            })
-        });
+        let [caller_id, number] =
+            [("caller_id", &node.caller_id), ("number", &node.number)].map(|(key, node)| {
+                let plan = self.number_plan.clone();
+                self.read(format!("{at}.{key}"), node.as_ref()?, None, |text| {
+                    numbers::read(plan.as_ref(), text).map(Some)
+                })
+            });
         Trunk {
             trunk_id: self.id(at, "id", &node.id),
             address: self.text(at, "address", &node.address),
             caller_id,
+            number,
             number_plan: node
                 .number_plan
                 .as_ref()

@@ -172,6 +172,7 @@ fn trunk(it: &Trunk) -> Map {
         .part("number_plan", plan)
         .nonempty("user", &it.user)
         .when("registers", it.registers, "yes")
+        .optional("number", it.number.as_ref().map(PhoneNumber::reveal))
         .count("weight", it.weight, 0)
         .count("lines", it.line_count, 0)
         .count("inbound_lines", it.inbound_line_count, 0)

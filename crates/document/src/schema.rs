@@ -171,6 +171,8 @@ parts! {
         user: Option<Text> = NOTHING, "text";
         /// Whether the account registers, so that the carrier sends its calls there.
         registers: Option<Text> = "no", "`yes` or `no`";
+        /// The company's number that a call counts for when the carrier sends it to the account's name, or to no number.
+        number: Option<Text> = NOTHING, "telephone number";
         /// Its part of the calls, in proportion to the other trunks. Trunks without one are tried last, in their order.
         weight: Option<DocumentSchema> = "0", "count, at most 1000";
         /// How many calls the carrier allows at once; 0 for no limit. Only campaigns keep to it.

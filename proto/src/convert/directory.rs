@@ -25,7 +25,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 18 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 19 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -83,6 +83,7 @@ facts! {
 /// Version 17 has inboxes and canned replies; an older reader does not know these facts.
 /// Version 17 also has webhooks, screen pops, terms on response times and prices per message.
 /// Version 18 has staff groups, special days, lending and overflow to a client's centre; an older reader would lend every agent.
+/// Version 19: a trunk has a number for calls to its account; an older reader would refuse them.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -92,6 +93,7 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::OperatorDefined(it) if it.trunks.iter().any(|it| it.number.is_some()) => 19,
         DirectoryFact::ContractDefined(it) if it.tariff.as_deref().is_some_and(Tariff::prices_campaigns) => {
             18
         }
@@ -234,6 +236,7 @@ message!(Trunk {
     number_plan,
     user,
     registers,
+    number,
     weight,
     line_count,
     inbound_line_count,

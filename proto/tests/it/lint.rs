@@ -62,6 +62,7 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.agent_state.v1.AddLearnerRequest.address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.AddVoterRequest.address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.LeaseView.address", "where a process of ours answers"),
+    ("trunkline.directory.v1.Trunk.number", "a company's own number"),
     ("trunkline.directory.v1.KeyFingerprint.name", "a company's id and a version"),
     ("trunkline.media.v1.DescribeNodeResponse.sip_address", "where a process of ours answers"),
     ("trunkline.media.v1.DescribeNodeResponse.sip_tls_address", "where a process of ours answers"),

@@ -161,9 +161,11 @@ crate::canonical! {
         }
         Trial { trial_id, first_date, last_date, terms, evaluation_count_min }
         Trunk {
-            trunk_id, address, caller_id, number_plan, user, registers, weight; line_count, inbound_line_count, per_second_count
+            trunk_id, address, caller_id, number_plan, user, registers, weight; line_count, inbound_line_count, per_second_count,
+            number
         } + {
-            "limits": (*line_count > 0 || *per_second_count > 0).then_some((line_count, inbound_line_count, per_second_count))
+            "limits": (*line_count > 0 || *per_second_count > 0).then_some((line_count, inbound_line_count, per_second_count)),
+            "number": number.as_ref()
         }
         VoicemailTerms { prompt, length_ms_max }
         WebChatInbox { origins, identity_required, title, greeting, color, offline_inbox_id }

@@ -16,6 +16,8 @@ pub struct Trunk {
     pub user: String,
     /// Whether the carrier sends calls to the address from which the account registers.
     pub registers: bool,
+    /// The number that an inbound call counts for when the carrier sends it to the account, or to no number.
+    pub number: Option<PhoneNumber>,
     /// How many calls it gets, in proportion to the other trunks. Those with zero are tried last, in their order.
     pub weight: u32,
     /// How many calls the carrier allows at once; zero for no limit.
@@ -36,6 +38,7 @@ impl Trunk {
             number_plan: None,
             user: String::new(),
             registers: false,
+            number: None,
             weight: 0,
             line_count: 0,
             inbound_line_count: 0,

@@ -537,6 +537,9 @@ fn trunk_text(trunk: &Trunk) -> String {
     if trunk.registers {
         text += ", registered";
     }
+    if let Some(number) = &trunk.number {
+        text += &format!(", calls to the account count for {}", number.reveal());
+    }
     if trunk.weight > 0 {
         text += &format!(", weight {}", trunk.weight);
     }

@@ -4,7 +4,7 @@
 //! Moscow or one in Vietnam, and only the trunk's number plan can tell.
 
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::{NumberPlan, Rewrite};
+use trunkline_model::facts::{NumberPlan, Rewrite, Trunk};
 use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
 
 /// The number in the user part of a URI, with its parameters. `home` is a number of the country that the call came to, for trunks
@@ -49,6 +49,29 @@ pub fn defined(
     };
     let mut found = directory.numbers(at).map(|it| &it.number).filter(|number| fits(number));
     found.next().filter(|_| found.next().is_none()).cloned()
+}
+
+/// The number that an inbound call is for. `users` are the user parts of the URIs that may name it, the request's own first.
+/// `trunk` is the one at the call's source.
+///
+/// A company's number counts wherever it stands. A call to another whole number stays that number's, although its trunk has a `number`:
+/// on a shared trunk it may be meant for another company.
+pub fn dialled(
+    directory: &Directory,
+    trunk: Option<&Trunk>,
+    users: &[String],
+    at: Timestamp,
+) -> Option<PhoneNumber> {
+    let plan = trunk.and_then(|it| it.number_plan.as_ref());
+    let named = |user: &String| parse(plan, user, None).filter(PhoneNumber::is_e164);
+    let is_account = |it: &Trunk, user: &str| !it.user.is_empty() && user.split(';').next() == Some(&it.user);
+    // Several accounts may be at one carrier's address.
+    let trunks = || trunk.into_iter().chain(directory.operator(at).into_iter().flat_map(|it| &it.trunks));
+    let account = users.iter().find_map(|user| trunks().find(|it| is_account(it, user)));
+    let foreign = |user: &&String| account.is_none_or(|it| it.number.is_none() || !is_account(it, user));
+    (users.iter().find_map(|user| defined(directory, plan, user, at)))
+        .or_else(|| users.iter().filter(foreign).find_map(named))
+        .or_else(|| account.or(trunk)?.number.clone())
 }
 
 /// The number that the digits mean, or the digits themselves.

@@ -171,6 +171,19 @@ pub fn carriers() -> Vec<Sample<DirectoryFact>> {
             "operator opr_meridian defined, months in Europe/Berlin",
         ),
         (
+            "account",
+            DirectoryFact::OperatorDefined(Operator {
+                trunks: vec![Trunk {
+                    user: "account-7".to_owned(),
+                    number: Some(number("+4930555000")),
+                    ..Trunk::new(id("trk_first"), "192.0.2.9".to_owned())
+                }],
+                operator_id: id("opr_meridian"),
+                ..samples::operator()
+            }),
+            "operator opr_meridian defined, months in Europe/Berlin",
+        ),
+        (
             "carriers",
             DirectoryFact::OperatorDefined(Operator {
                 trunks: vec![Trunk {
@@ -184,6 +197,7 @@ pub fn carriers() -> Vec<Sample<DirectoryFact>> {
                     }),
                     user: "account-7".to_owned(),
                     registers: true,
+                    number: None,
                     weight: 3,
                     line_count: 0,
                     inbound_line_count: 0,

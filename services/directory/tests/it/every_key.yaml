@@ -11,6 +11,7 @@ operator:
       caller_id: "+12125550100"
       user: meridian
       registers: yes
+      number: "+302105550100"
       weight: 3
       lines: 60
       inbound_lines: 10

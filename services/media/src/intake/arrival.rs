@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{Admission, CallerIdentity, IncomingCall, Input, Plan, admit, number_plan};
-use trunkline_model::facts::NumberPlan;
+use trunkline_model::facts::{NumberPlan, Trunk};
 use trunkline_model::vocabulary::{Cell, ContactEndCause, Millis, PhoneNumber, Timestamp};
 use trunkline_runtime::telemetry::names::attribute;
 
@@ -78,7 +78,7 @@ pub(super) fn read(node: &Node, invite: &Message, source: IpAddr, at: Timestamp)
     let directory = node.directory.read();
     let trunk = numbers::trunk_at(&directory, &node.trunks.lock(), source, at);
     let number_plan = trunk.and_then(|trunk| trunk.number_plan.as_ref());
-    let dialled = dialled(invite, number_plan, &directory, at);
+    let dialled = dialled(invite, trunk, &directory, at);
     let caller = calling(invite, number_plan, dialled.as_ref());
     let forwarded_by = forwarded_by(invite, number_plan, dialled.as_ref());
     let number = dialled.as_ref().and_then(|it| directory.number(it, at));
@@ -159,18 +159,17 @@ fn withholds(invite: &Message) -> bool {
     invite.values("privacy").any(private) || invite.value("from").is_some_and(anonymous)
 }
 
-/// The number that was dialled. It is the one in the request's address, or the one in To if only that is ours: some carriers
-/// put the name of an account into the address.
+/// The number that was dialled. Some carriers put the name of an account into the request's address, and the number into
+/// P-Called-Party-ID (RFC 7315 §4.2), into To, or nowhere.
 fn dialled(
     invite: &Message,
-    plan: Option<&NumberPlan>,
+    trunk: Option<&Trunk>,
     directory: &Directory,
     at: Timestamp,
 ) -> Option<PhoneNumber> {
-    let to = invite.value("to").and_then(NameAddr::parse).map(|to| to.uri);
-    let ours = |uri: &str| number_plan::defined(directory, plan, &numbers::subscriber(uri)?, at);
-    let other = |uri: &str| numbers::of_uri(plan, uri, None).filter(PhoneNumber::is_e164);
-    invite.uri().and_then(ours).or_else(|| ours(&to?)).or_else(|| invite.uri().and_then(other))
+    let named = ["p-called-party-id", "to"].map(|name| Some(NameAddr::parse(invite.value(name)?)?.uri));
+    let uris = invite.uri().into_iter().chain(named.iter().flatten().map(String::as_str));
+    number_plan::dialled(directory, trunk, &Vec::from_iter(uris.filter_map(numbers::subscriber)), at)
 }
 
 #[cfg(test)]
@@ -231,6 +230,52 @@ mod tests {
             let invite = Message::parse(text.as_bytes()).unwrap();
             let number = dialled(&invite, None, &directory, Timestamp(1));
             assert_eq!(number.as_ref().map(|it| it.reveal()), found, "{address} {to}");
+        }
+    }
+
+    #[test]
+    fn a_call_to_an_account_or_to_no_number_counts_for_the_number_of_its_trunk() {
+        use trunkline_model::facts::{DirectoryFact, Number, Operator};
+        use trunkline_model::kernel::Decider;
+        use trunkline_model::samples::{self, id, phone};
+
+        let (first, second, third) = ("+493023125100", "+493023125200", "+493023125300");
+        let trunk = |user: &str, number: Option<&str>| Trunk {
+            user: user.to_owned(),
+            number: number.map(phone),
+            ..Trunk::new(id(&format!("trk_{user}")), "192.0.2.1".to_owned())
+        };
+        let trunks =
+            vec![trunk("acc7", Some(first)), trunk("004912345678", Some(second)), trunk("acc9", None)];
+        let mut directory = Directory::default();
+        directory.evolve(&DirectoryFact::OperatorDefined(Operator {
+            trunks: trunks.clone(),
+            ..samples::operator()
+        }));
+        for number in [first, second, third] {
+            let defined = Number { number: phone(number), ..samples::number(number, "a") };
+            directory.evolve(&DirectoryFact::NumberDefined(defined));
+        }
+        for (address, called, to, found) in [
+            ("acc7", "", "acc7", Some(first)),
+            ("s", "", "s", Some(first)),
+            // Other accounts at the same address.
+            ("004912345678", "", "004912345678", Some(second)),
+            ("acc9", "", "acc9", None),
+            ("acc7", third, "acc7", Some(third)),
+            ("acc7", "", third, Some(third)),
+            // A number that no company has is not given to the trunk's.
+            ("acc7", "", "+4930999999", Some("+4930999999")),
+            ("+4930999999", "", "acc7", Some("+4930999999")),
+        ] {
+            let mut invite =
+                Message::request(crate::sip::message::Method::Invite, format!("sip:{address}@x"));
+            invite.push("To", format!("<sip:{to}@x>"));
+            if !called.is_empty() {
+                invite.push("P-Called-Party-ID", format!("<sip:{called}@x>"));
+            }
+            let number = dialled(&invite, trunks.first(), &directory, Timestamp(1));
+            assert_eq!(number, found.map(phone), "{address} {called} {to}");
         }
     }
 

@@ -25,6 +25,12 @@ impl Check<'_> {
                 let why = "expected a host and a port, as sip.example.net:5060 or with ;transport=tcp or ;transport=tls behind";
                 self.problem(format!("{path}.address"), why);
             }
+            if let Some(number) = &trunk.number
+                && self.wanted.numbers.iter().all(|it| it.wanted.number != *number)
+            {
+                let why = format!("{} is in no company's `numbers`", number.reveal());
+                self.problem(format!("{path}.number"), why);
+            }
             if trunk.inbound_line_count > trunk.line_count {
                 let why = format!(
                     "{} is more than the trunk's `lines`, {}",

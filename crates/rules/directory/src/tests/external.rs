@@ -259,3 +259,15 @@ fn a_closed_flow_leads_on_but_not_round() {
         "#]],
     );
 }
+
+#[test]
+fn the_number_of_a_trunk_is_a_companys() {
+    let mut wanted = good();
+    let (known, other) =
+        (wanted.numbers[0].wanted.number.clone(), trunkline_model::samples::phone("+4930999999"));
+    let with = |name, number| Trunk { number: Some(number), ..trunk(name, "192.0.2.1") };
+    wanted.operator.wanted.trunks = vec![with("known", known), with("other", other)];
+    let found = crate::problems(&wanted, Timestamp(0));
+    let found: Vec<_> = found.iter().map(|it| format!("{}: {}", it.path, it.reason)).collect();
+    assert_eq!(found, ["operator.trunks[1].number: +4930999999 is in no company's `numbers`"]);
+}
