@@ -106,18 +106,25 @@ pub(super) fn read(node: &Node, invite: &Message, source: IpAddr, at: Timestamp)
     Arrival { call, cell, shown_as, withheld_numbers }
 }
 
-/// The caller's number: the identity that a trusted trunk asserts (RFC 3325), else From.
+/// The caller's number: the identity that a trusted trunk asserts (RFC 3325, or its predecessor Remote-Party-ID), else From.
 fn calling(
     invite: &Message,
     plan: Option<&NumberPlan>,
     dialled: Option<&PhoneNumber>,
 ) -> Option<PhoneNumber> {
-    let asserted = invite.list("p-asserted-identity");
+    let asserted = [invite.list("p-asserted-identity"), remote_parties(invite)].concat();
     asserted
         .iter()
         .map(String::as_str)
         .chain(invite.value("from"))
         .find_map(|value| numbers::of_uri(plan, &NameAddr::parse(value)?.uri, dialled))
+}
+
+/// The values of Remote-Party-ID that describe the caller (draft-ietf-sip-privacy-04 §5.1).
+fn remote_parties(invite: &Message) -> Vec<String> {
+    let mut values = invite.list("remote-party-id");
+    values.retain(|value| param(value, "party").is_none_or(|it| it.eq_ignore_ascii_case("calling")));
+    values
 }
 
 /// The number that forwarded the call here: the last one in Diversion (RFC 5806) or History-Info (RFC 7044), unless it is withheld.
@@ -156,7 +163,14 @@ fn withholds(invite: &Message) -> bool {
             names.iter().any(|name| user.eq_ignore_ascii_case(name))
         })
     };
-    invite.values("privacy").any(private) || invite.value("from").is_some_and(anonymous)
+    // `name` hides only the display name. Each value may have a suffix, as `full-network`.
+    let hides_number = |party: &String| {
+        param(party, "privacy")
+            .is_some_and(|it| ["full", "uri"].iter().any(|p| it.to_ascii_lowercase().contains(p)))
+    };
+    invite.values("privacy").any(private)
+        || remote_parties(invite).iter().any(hides_number)
+        || invite.value("from").is_some_and(anonymous)
 }
 
 /// The number that was dialled. Some carriers put the name of an account into the request's address, and the number into
@@ -285,6 +299,24 @@ mod tests {
              To: <sip:+4930123456@x>\r\nCall-ID: 1\r\nCSeq: 1 INVITE\r\n{headers}Content-Length: 0\r\n\r\n"
         );
         Message::parse(text.as_bytes()).unwrap()
+    }
+
+    #[test]
+    fn remote_party_id_gives_the_callers_number_or_withholds_it() {
+        let (from, party) = ("+4930111111", "+4930222222");
+        for (user, parameters, number, withheld) in [
+            ("carrier", "party=calling;screen=yes;privacy=off", party, false),
+            (from, "privacy=name", party, false),
+            (from, "party=calling;privacy=full", party, true),
+            (from, "privacy=\"name,uri-network\"", party, true),
+            (from, "party=called;privacy=full", from, false),
+        ] {
+            let invite = invite(&format!(
+                "From: <sip:{user}@x>;tag=1\r\nRemote-Party-ID: <sip:{party}@x>;{parameters}\r\n"
+            ));
+            let found = calling(&invite, None, None).unwrap();
+            assert_eq!((found.reveal(), withholds(&invite)), (number, withheld), "{parameters}");
+        }
     }
 
     #[test]
