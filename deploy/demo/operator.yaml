@@ -57,10 +57,7 @@ calendars:
   - id: cal_holidays                    # on these days calls cost more
     time_zone: Europe/Berlin
     open: [daily 00:00-24:00]
-    closed_dates:
-      [2026-01-01, 2026-05-01, 2026-10-03, 2026-11-01, 2026-12-25, 2026-12-26,
-       2027-01-01, 2027-05-01, 2027-10-03, 2027-11-01, 2027-12-25, 2027-12-26,
-       2028-01-01, 2028-05-01, 2028-10-03, 2028-11-01, 2028-12-25, 2028-12-26]
+    closed_dates: [01-01, 05-01, 10-03, 11-01, 12-25..12-26]
     special_days: [2026-12-31 like sat, 2027-01-01 like sun, 2027-12-31 like sat, 2028-01-01 like sun]
 
 companies:

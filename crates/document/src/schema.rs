@@ -233,8 +233,8 @@ parts! {
         time_zone: Text = NEEDED, "IANA name";
         /// The hours of the week. Days are `mon`, `mon-fri`, `mon,wed,fri` or `daily`; 24:00 is the end of the day.
         open: Spanned<Vec<Text>> = NEEDED, "list of `mon-fri 08:00-18:00`";
-        /// Days on which it is closed.
-        closed_dates: Vec<Text> = NOTHING, "list of `2026-12-25`";
+        /// Days on which it is closed. Those without a year recur, and a range includes both ends.
+        closed_dates: Vec<Text> = NOTHING, "list, as `12-25`, `2027-05-10`, `easter+1`, `01-01..01-08`";
         /// Days with hours of their own instead of the week's, such as half a holiday. A day may be listed several times.
         open_dates: Vec<Text> = NOTHING, "list of `2026-12-24 08:00-12:00`";
         /// Days whose contacts arrive as on another weekday, such as holidays. Only forecasts read them.

@@ -7,6 +7,7 @@ mod rostering;
 pub(super) mod script;
 mod staffing;
 
+use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{
     Agent, AlertThresholds, ApiKey, AudioSamples, BlocklistEntry, Calendar, CallRule, Company, Contract,
     DefinitionKind, DirectoryFact, Flow, NotReadyReason, Number, NumberPlan, NumberZone, OpenDate,
@@ -83,7 +84,8 @@ facts! {
 /// Version 17 has inboxes and canned replies; an older reader does not know these facts.
 /// Version 17 also has webhooks, screen pops, terms on response times and prices per message.
 /// Version 18 has staff groups, special days, lending and overflow to a client's centre; an older reader would lend every agent.
-/// Version 19: a trunk has a number for calls to its account; an older reader would refuse them.
+/// Version 19: a trunk has a number for calls to its account; an older reader would refuse them. Holidays may be ranges, and a
+/// calendar's may recur; an older reader would open on them.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -93,6 +95,12 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::CalendarDefined(it) if it.closed_dates.iter().any(|it| parse_date(it).is_err()) => 19,
+        DirectoryFact::OperatorDefined(it)
+            if it.rule_sets.iter().flat_map(|it| &it.holidays).any(|it| it.contains("..")) =>
+        {
+            19
+        }
         DirectoryFact::OperatorDefined(it) if it.trunks.iter().any(|it| it.number.is_some()) => 19,
         DirectoryFact::ContractDefined(it) if it.tariff.as_deref().is_some_and(Tariff::prices_campaigns) => {
             18

@@ -110,7 +110,7 @@ parts! {
         /// When leads may be called, in their zone. Without it, always.
         hours: Option<Vec<Text>> = NOTHING, "list of `daily 08:00-21:00`";
         /// The days without calls.
-        holidays: Option<Vec<Text>> = NOTHING, "list, as `12-25`, `2027-05-10`, `easter+1`";
+        holidays: Option<Vec<Text>> = NOTHING, "list, as `12-25`, `2027-05-10`, `easter+1`, `01-01..01-08`";
         /// The hours in which calls are allowed on holidays.
         holiday_hours: Option<Text> = NOTHING, "`09:00-20:00`";
         /// How often a person may be called.

@@ -3,7 +3,7 @@
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
-use crate::facts::Calendar;
+use crate::facts::{Calendar, Holiday};
 use crate::vocabulary::{Millis, Timestamp};
 
 /// Why business hours cannot be looked up.
@@ -14,6 +14,10 @@ pub enum CalendarError {
     TimeZone(String),
     #[error("`{0}` is not a day: expected YYYY-MM-DD")]
     Date(String),
+    #[error(
+        "`{0}` is not a holiday: expected as 2027-05-10, 12-25, easter+1, or a range of at most a year such as 01-01..01-08"
+    )]
+    Holiday(String),
 }
 
 /// Reads a local day, `YYYY-MM-DD`.
@@ -64,7 +68,7 @@ impl Calendar {
             .map_err(|_| CalendarError::Date(format!("{} ms", at.0)))?;
         let local = instant.to_zoned(zone).datetime();
         let today = |day: &str| parse_date(day) == Ok(local.date());
-        if self.closed_dates.iter().any(|day| today(day)) {
+        if self.closed_on(local.date()) {
             return Ok(false);
         }
         let minute = i32::from(local.hour()) * 60 + i32::from(local.minute());
@@ -77,6 +81,11 @@ impl Calendar {
         Ok(self.open.iter().any(|span| {
             i32::from(span.weekday) == i32::from(weekday) && within(span.from_minute, span.to_minute)
         }))
+    }
+
+    /// Whether a local day is among its `closed_dates`.
+    pub fn closed_on(&self, date: Date) -> bool {
+        Holiday::any_on(&self.closed_dates, date)
     }
 
     /// How long it is open from one instant to another: the business time between them.
@@ -107,10 +116,10 @@ impl Calendar {
 
     /// The open spans of a local day in minutes, by their start.
     fn spans_on(&self, date: Date) -> Vec<(u16, u16)> {
-        let day = date.to_string();
-        if self.closed_dates.contains(&day) {
+        if self.closed_on(date) {
             return Vec::new();
         }
+        let day = date.to_string();
         let own = self.open_dates.iter().filter(|it| it.date == day);
         let mut spans: Vec<_> = own.map(|it| (it.from_minute, it.to_minute)).collect();
         if spans.is_empty() {
@@ -177,7 +186,7 @@ mod tests {
     fn business_time_leaves_out_nights_weekends_and_holidays() {
         let at = |text: &str| Timestamp(text.parse::<jiff::Timestamp>().unwrap().as_millisecond());
         let hours = [(5, 540, 1020), (5, 960, 1080), (1, 540, 1020), (2, 540, 1020), (7, 0, 1440)];
-        let calendar = calendar("Europe/Berlin", &hours, &["2026-01-11", "2026-01-12"]);
+        let calendar = calendar("Europe/Berlin", &hours, &["2026-01-11", "01-12"]);
         for (from, to, minutes) in [
             ("2026-01-09T10:00+01:00", "2026-01-09T10:30+01:00", 30),
             ("2026-01-09T06:00+01:00", "2026-01-09T23:00+01:00", 540),

@@ -4,6 +4,7 @@
 //! definitions of a revision are one outcome, which begins with [`DirectoryFact::RevisionApplied`].
 
 mod agent;
+mod holiday;
 mod hours;
 mod inbox;
 mod oversight;
@@ -16,6 +17,7 @@ mod team;
 mod webhook;
 
 pub use agent::Agent;
+pub use holiday::Holiday;
 pub use hours::{Calendar, OpenDate, OpeningSpan, SpecialDay};
 pub use inbox::*;
 pub use oversight::*;

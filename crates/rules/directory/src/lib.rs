@@ -37,7 +37,7 @@ pub use approvals::{
     CERTIFICATION_WARNING, CertificationChange, CertificationRejection, DecideProposal, ProposalRejection,
     company_of,
 };
-pub use campaigns::{PRESETS, days_text, holiday_falls_on, limit_text, preset};
+pub use campaigns::{PRESETS, days_text, limit_text, preset};
 pub use check::campaigns::is_region;
 pub use check::problems;
 pub use describe::{percent_text, span_text};
@@ -48,7 +48,7 @@ pub use fold::names::{DisplayName, Names, WrapUpCodeName};
 pub use fold::proposals::{ProposalDecision, ProposalRecord};
 pub use fold::supervision::Supervision;
 pub use invoice_fonts::BUILT_IN_CHARACTERS;
-pub use notices::notices;
+pub use notices::{notices, past_holidays};
 pub use permission::{Grant, GrantScope, Permission};
 pub use plan::{Change, ChangeKind, Plan, plan};
 pub use preview::{ChangePreview, Planned};

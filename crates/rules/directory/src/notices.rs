@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::{DesiredState, Problem};
-use trunkline_model::facts::Queue;
-use trunkline_model::vocabulary::{Cell, Channel, Clause, level_of};
+use crate::{DesiredState, Directory, Located, Problem};
+use trunkline_model::facts::calendar::time_zone;
+use trunkline_model::facts::{Calendar, Holiday, Queue};
+use trunkline_model::vocabulary::{Cell, Channel, Clause, Timestamp, level_of};
 
 /// Warns of four things. Queues and plan steps that require skills no agent has: agents may be defined later, and until then
 /// these contacts cannot be served. Guarantees of more agents than exist: each company then gets only part of its guarantee.
@@ -45,6 +46,27 @@ pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
     notices.extend(guaranteed_too_many(wanted));
     notices.extend(crate::invoice_fonts::font_notices(wanted));
     notices
+}
+
+/// Warns of holidays that are over at `at` and that `directory` does not have yet, which usually have last year's number.
+pub fn past_holidays(wanted: &DesiredState, directory: &Directory, at: Timestamp) -> Vec<Problem> {
+    let notice = |placed: &Located<Calendar>| {
+        let (calendar, now) = (&placed.wanted, jiff::Timestamp::from_millisecond(at.0).ok()?);
+        let today = time_zone(&calendar.time_zone).ok()?.to_datetime(now).date();
+        let known = directory.calendar(&calendar.calendar_id, at).map_or(&[][..], |it| &it.closed_dates);
+        let mut past = calendar.closed_dates.iter().enumerate().filter(|(_, text)| {
+            !known.contains(text) && text.parse::<Holiday>().is_ok_and(|it| it.ends_before(today))
+        });
+        let (index, last) = past.next_back()?;
+        let more = match past.count() {
+            0 => String::new(),
+            count => format!(", and so are {count} more"),
+        };
+        let reason =
+            format!("{last} is over{more}; a holiday of every year is written without one, as 12-25");
+        Some(Problem { path: format!("{}.closed_dates[{index}]", placed.path), reason, other: None })
+    };
+    wanted.calendars.iter().filter_map(notice).collect()
 }
 
 /// Guarantees that exceed a cell's agents, reported at the company that takes the sum over the limit.

@@ -4,7 +4,8 @@ use crate::check::check;
 use crate::describe::{difference, difference_again};
 use crate::plan::compare;
 use crate::{
-    ApplyRevision, Change, DesiredState, Directory, Located, Plan, Problem, Rejection, WantedContract, plan,
+    ApplyRevision, Change, DesiredState, Directory, Located, Plan, Problem, Rejection, WantedContract,
+    past_holidays, plan,
 };
 use trunkline_model::facts::{DefinitionKind, DirectoryFact, Proposal};
 use trunkline_model::vocabulary::Timestamp;
@@ -86,7 +87,8 @@ impl Directory {
         }
         let notices =
             order.wanted.iter().flat_map(|it| after.changed_later(self, it, &changes, effective_at));
-        let notices = notices.chain(held.notices).collect();
+        let past = order.wanted.iter().flat_map(|it| past_holidays(it, self, effective_at));
+        let notices = notices.chain(held.notices).chain(past).collect();
         Ok(ChangePreview { effective_at, notices, changes, facts, proposals: held.proposals })
     }
 

@@ -228,6 +228,19 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
             "calendar cal_berlin defined: 2 spans a week, 1 closed days, Europe/Berlin",
         ),
         (
+            "yearly",
+            DirectoryFact::CalendarDefined(Calendar {
+                calendar_id: id("cal_berlin"),
+                name: String::new(),
+                time_zone: "Europe/Berlin".to_owned(),
+                open: vec![],
+                closed_dates: vec!["12-25..12-26".to_owned()],
+                special_days: vec![],
+                open_dates: vec![],
+            }),
+            "calendar cal_berlin defined: 0 spans a week, 1 closed days, Europe/Berlin",
+        ),
+        (
             "dates",
             DirectoryFact::CalendarDefined(Calendar {
                 calendar_id: id("cal_berlin"),

@@ -81,7 +81,7 @@ fn what_breaks_a_rule_is_told_with_its_place_and_the_other_one() {
         "[2026-12-25, 2026-12-26]",
         "[2026-12-25, 2026-02-30]",
         expect![[r#"
-        15:32 `2026-02-30` is not a day: expected YYYY-MM-DD
+        15:32 `2026-02-30` is not a holiday: expected as 2027-05-10, 12-25, easter+1, or a range of at most a year such as 01-01..01-08
     "#]],
     );
     check(

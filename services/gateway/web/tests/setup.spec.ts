@@ -164,7 +164,9 @@ readOnlyTest('dates are typed in the order of the portal’s language, not the b
   await button(page, 'Добавить выходной').click();
   await page.locator('.hours-row').getByRole('spinbutton').first().click();
   await page.keyboard.type('31012099');
-  await expect(page.locator('.hours-row .date-field')).toHaveText('31.01.2099');
+  await expect(page.locator('.hours-row .date-field').first()).toHaveText('31.01.2099');
+  await button(page, 'Повторять ежегодно').click();
+  await expect(page.locator('.hours-row')).toContainText('31 янв. ежегодно');
 
   // A day without its time does not apply the changes at once.
   const effective = page.getByRole('complementary').getByRole('spinbutton');

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use trunkline_directory_document::{Document, PlacedProblem, decode};
-use trunkline_directory_rules::{Problem, Sound, notices, problems, sounds};
+use trunkline_directory_rules::{Directory, Problem, Sound, notices, past_holidays, problems, sounds};
 use trunkline_media::plane::Library;
 use trunkline_model::vocabulary::Timestamp;
 
@@ -45,6 +45,7 @@ pub(crate) fn run(args: &CheckArgs) -> Result<(), Failure> {
         return Err(refuse(&name, &found));
     }
     let mut told = document.place(&notices(&document.wanted));
+    told.extend(document.place(&past_holidays(&document.wanted, &Directory::default(), now)));
     told.extend(unheard(&document, args.sounds.library().as_ref()));
     told.iter().for_each(|it| eprintln!("notice: {}", place(&name, it)));
     let wanted = &document.wanted;

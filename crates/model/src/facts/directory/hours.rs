@@ -12,7 +12,7 @@ pub struct Calendar {
     pub time_zone: String,
     /// When it is open, weekly; a span may not cross midnight.
     pub open: Vec<OpeningSpan>,
-    /// Whole local days on which it is closed, `YYYY-MM-DD`.
+    /// Whole local days on which it is closed, each a [`super::Holiday`].
     pub closed_dates: Vec<String>,
     /// Days with hours of their own, which replace those of the week. A day may have several spans.
     pub open_dates: Vec<OpenDate>,

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use jiff::civil::{Date, DateTime, Time};
+use jiff::civil::{DateTime, Time};
 use jiff::tz::TimeZone;
 
 use crate::RatingError;
-use trunkline_model::facts::{Calendar, Combined, SurchargeHours, Tariff};
+use trunkline_model::facts::{Calendar, Combined, Holiday, SurchargeHours, Tariff};
 use trunkline_model::vocabulary::{CalendarId, Timestamp};
 
 /// The factor of an unchanged price, in hundredths of a percent.
@@ -28,7 +28,7 @@ struct Entry {
     basis_points: i64,
     hours: Vec<SurchargeHours>,
     /// `None` for any day.
-    dates: Option<BTreeSet<Date>>,
+    dates: Option<Vec<Holiday>>,
 }
 
 impl Surcharges {
@@ -53,7 +53,7 @@ impl Surcharges {
             }
             let any = surcharge.dates.is_empty() && surcharge.calendar_id.is_none();
             let parsed = dates.into_iter().map(|it| it.parse().map_err(|_| RatingError::Date(it.clone())));
-            let dates: BTreeSet<Date> = parsed.collect::<Result<_, _>>()?;
+            let dates: Vec<Holiday> = parsed.collect::<Result<_, _>>()?;
             edges.extend(surcharge.hours.iter().flat_map(|it| [it.from_minute, it.to_minute]));
             entries.push(Entry {
                 name: surcharge.name.clone(),
@@ -140,6 +140,6 @@ impl Entry {
                 && (i32::from(it.from_minute)..i32::from(it.to_minute)).contains(&minute)
         };
         (self.hours.is_empty() || self.hours.iter().any(within))
-            && self.dates.as_ref().is_none_or(|dates| dates.contains(&local.date()))
+            && self.dates.as_ref().is_none_or(|dates| dates.iter().any(|it| it.falls_on(local.date())))
     }
 }

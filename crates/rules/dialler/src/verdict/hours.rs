@@ -3,8 +3,7 @@
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Span};
-use trunkline_directory_rules::holiday_falls_on;
-use trunkline_model::facts::OpeningSpan;
+use trunkline_model::facts::{Holiday, OpeningSpan};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 /// How far ahead an opening is looked for.
@@ -58,18 +57,17 @@ impl Schedule<'_> {
         let dates = std::iter::successors(Some(date_in(zone, at)), |it| it.tomorrow().ok());
         dates.take_while(|date| *date <= last).find_map(|date| {
             let weekday = date.weekday().to_monday_one_offset().unsigned_abs();
-            let minutes: Vec<(u16, u16)> =
-                if self.holidays.iter().any(|it| holiday_falls_on(it, date) == Some(true)) {
-                    vec![self.holiday_span]
-                } else if self.weekly.is_empty() {
-                    vec![(0, 1_440)]
-                } else {
-                    self.weekly
-                        .iter()
-                        .filter(|it| it.weekday == weekday)
-                        .map(|it| (it.from_minute, it.to_minute))
-                        .collect()
-                };
+            let minutes: Vec<(u16, u16)> = if Holiday::any_on(self.holidays, date) {
+                vec![self.holiday_span]
+            } else if self.weekly.is_empty() {
+                vec![(0, 1_440)]
+            } else {
+                self.weekly
+                    .iter()
+                    .filter(|it| it.weekday == weekday)
+                    .map(|it| (it.from_minute, it.to_minute))
+                    .collect()
+            };
             let spans = minutes
                 .into_iter()
                 .filter_map(|(from, to)| minute_of(zone, date, from).zip(minute_of(zone, date, to)));

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{
-    ApprovalScope, Calendar, Company, DefinitionKind, DirectoryFact, Exam, Flow, HoursChange, OpeningSpan,
-    Script,
+    ApprovalScope, Calendar, Company, DefinitionKind, DirectoryFact, Exam, Flow, Holiday, HoursChange,
+    OpeningSpan, Script,
 };
 use trunkline_model::vocabulary::{
     CalendarId, CompanyId, Destination, FlowId, Millis, StepAction, StepTarget, Timestamp,
@@ -255,10 +256,16 @@ pub(super) fn same_hours(one: &[Calendar], other: &[Calendar], at: Timestamp) ->
     let yesterday: String = (at - Millis(86_400_000)).to_string().chars().take(10).collect();
     let effective = |it: &Calendar| {
         let weekly = it.open.iter().map(|span| (span.weekday.to_string(), span.from_minute, span.to_minute));
+        let is_over = |text: &&String| {
+            text.parse::<Holiday>()
+                .ok()
+                .zip(parse_date(&yesterday).ok())
+                .is_some_and(|(it, day)| it.ends_before(day))
+        };
         let closed: BTreeSet<String> =
-            it.closed_dates.iter().filter(|date| **date >= yesterday).cloned().collect();
-        let dated =
-            it.open_dates.iter().filter(|span| span.date >= yesterday && !closed.contains(&span.date));
+            it.closed_dates.iter().filter(|text| !is_over(text)).cloned().collect();
+        let is_closed = |date: &str| parse_date(date).is_ok_and(|date| it.closed_on(date));
+        let dated = it.open_dates.iter().filter(|span| span.date >= yesterday && !is_closed(&span.date));
         let dated = dated.map(|span| (span.date.clone(), span.from_minute, span.to_minute));
         (it.time_zone.clone(), merged(weekly.chain(dated).collect()), closed)
     };

@@ -1,15 +1,14 @@
-//! Campaigns and rule sets: their queries, their holidays, and their words in a plan.
+//! Campaigns and rule sets: their queries, and their words in a plan.
 
 mod presets;
 
-use jiff::civil::Date;
 use trunkline_model::facts::campaigns::{CallLimit, Campaign, RuleSet};
 use trunkline_model::facts::{Company, OpeningSpan};
 use trunkline_model::vocabulary::{CampaignId, CompanyId, Millis, Timestamp};
 
 pub use presets::{PRESETS, preset};
 
-use crate::{Directory, parse_date, percent_text, span_text};
+use crate::{Directory, percent_text, span_text};
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -25,27 +24,6 @@ impl Directory {
     pub fn rule_sets(&self, at: Timestamp) -> &[RuleSet] {
         self.operator(at).map_or(&[], |it| &it.rule_sets)
     }
-}
-
-/// Whether a holiday, written as `12-25`, `2027-05-10` or `easter+1`, falls on a date. `None` when the text is none of these.
-pub fn holiday_falls_on(holiday: &str, date: Date) -> Option<bool> {
-    if let Some(offset) = holiday.strip_prefix("easter") {
-        let offset: i16 = if offset.is_empty() { 0 } else { offset.parse().ok()? };
-        return Some(date.day_of_year() - easter(date.year())?.day_of_year() == offset);
-    }
-    if let Ok(yearly) = parse_date(&format!("2000-{holiday}")) {
-        return Some((yearly.month(), yearly.day()) == (date.month(), date.day()));
-    }
-    parse_date(holiday).ok().map(|it| it == date)
-}
-
-/// Western Easter Sunday, by the anonymous Gregorian algorithm.
-fn easter(year: i16) -> Option<Date> {
-    let (golden, century, rest) = (year % 19, year / 100, year % 100);
-    let moon = (19 * golden + century - century / 4 - (century - (century + 8) / 25 + 1) / 3 + 15) % 30;
-    let weekday = (32 + 2 * (century % 4) + 2 * (rest / 4) - moon - rest % 4) % 7;
-    let days = moon + weekday - 7 * ((golden + 11 * moon + 22 * weekday) / 451) + 114;
-    Date::new(year, i8::try_from(days / 31).ok()?, i8::try_from(days % 31 + 1).ok()?).ok()
 }
 
 /// A span, with whole days as `30d`.
@@ -135,26 +113,4 @@ pub(crate) fn rule_set_text(it: &RuleSet) -> String {
         ("opt_out_key", it.opt_out_key_required.to_string()),
     ]);
     format!("{} ({keys})", it.rule_set_id)
-}
-
-#[cfg(test)]
-mod tests {
-    use jiff::civil::date;
-
-    use super::*;
-
-    #[test]
-    fn a_holiday_is_yearly_single_or_counted_from_easter() {
-        for (holiday, day, falls) in [
-            ("12-25", date(2027, 12, 25), Some(true)),
-            ("02-29", date(2027, 2, 28), Some(false)),
-            ("2027-05-10", date(2028, 5, 10), Some(false)),
-            ("easter", date(2027, 3, 28), Some(true)),
-            ("easter-2", date(2026, 4, 3), Some(true)),
-            ("easter+39", date(2038, 6, 3), Some(true)),
-            ("25.12.", date(2027, 12, 25), None),
-        ] {
-            assert_eq!(holiday_falls_on(holiday, day), falls, "{holiday}");
-        }
-    }
 }

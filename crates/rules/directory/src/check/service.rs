@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::Check;
 use crate::Problem;
 use trunkline_model::facts::calendar::{parse_date, time_zone};
-use trunkline_model::facts::{Calendar, NotReadyReason, OpenDate, Queue, WrapUpMode};
+use trunkline_model::facts::{Calendar, Holiday, NotReadyReason, OpenDate, Queue, WrapUpMode};
 use trunkline_model::vocabulary::{CalendarId, Cell, Channel, CompanyId, Millis, PRIORITIES};
 
 const HOUR: Millis = Millis(3_600_000);
@@ -61,7 +61,7 @@ impl Check<'_> {
             let mut seen = BTreeSet::new();
             for (index, day) in placed.wanted.closed_dates.iter().enumerate() {
                 let path = format!("{}.closed_dates[{index}]", placed.path);
-                match parse_date(day) {
+                match day.parse::<Holiday>() {
                     Err(why) => self.problem(path, why.to_string()),
                     Ok(_) if !seen.insert(day) => self.problem(path, format!("{day} is listed twice")),
                     Ok(_) => {}
@@ -83,7 +83,7 @@ impl Check<'_> {
                 self.problem(path, why.to_string());
             } else if span.from_minute >= span.to_minute || span.to_minute > 1440 {
                 self.problem(path, "an opening span begins before it ends and stays within its day");
-            } else if calendar.closed_dates.contains(&span.date) {
+            } else if parse_date(&span.date).is_ok_and(|it| calendar.closed_on(it)) {
                 self.problem(path, format!("{} is listed in closed_dates too", span.date));
             } else if calendar.open_dates[..index].iter().any(overlaps) {
                 self.problem(path, format!("two opening spans overlap on {}", span.date));

@@ -244,7 +244,7 @@ fn what_makes_no_sense_by_itself_is_refused() {
             calendars[0].open: an opening span begins before it ends and stays within its day
             calendars[0].open: an opening span begins before it ends and stays within its day
             calendars[0].open: two opening spans overlap on mon
-            calendars[0].closed_dates[0]: `2026-02-30` is not a day: expected YYYY-MM-DD
+            calendars[0].closed_dates[0]: `2026-02-30` is not a holiday: expected as 2027-05-10, 12-25, easter+1, or a range of at most a year such as 01-01..01-08
             calendars[0].closed_dates[2]: 2026-12-25 is listed twice
             companies[0].service_level_threshold: -1ms is outside 1ms to 1h
             companies[1].cell: there is no cell 1: the logs have 1, from 0
@@ -436,4 +436,17 @@ fn a_client_cannot_become_a_test_company_and_a_test_company_has_no_contract() {
             companies[0].contracts[0]: a test company is never invoiced, so it has no contract
         "#]],
     );
+}
+
+#[test]
+fn a_new_holiday_that_is_over_gets_a_notice() {
+    let at = calendar::day_start("2026-12-30", "Europe/Berlin").unwrap();
+    let (directory, mut wanted) = (applied(Directory::default(), &good(), NOW), good());
+    let mut told = |added: &[&str]| {
+        wanted.calendars[0].wanted.closed_dates.extend(added.iter().map(ToString::to_string));
+        past_holidays(&wanted, &directory, at).into_iter().map(|it| (it.path, it.reason)).collect::<Vec<_>>()
+    };
+    assert_eq!(told(&["01-06", "2026-12-28..2026-12-30"]), [], "2026-12-25 was there before");
+    let reason = "2026-01-01 is over; a holiday of every year is written without one, as 12-25";
+    assert_eq!(told(&["2026-01-01"]), [("calendars[0].closed_dates[3]".to_owned(), reason.to_owned())]);
 }

@@ -1,13 +1,13 @@
 //! A company's queues with their histories, calendars and adjustments.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::Calendar;
 use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::workforce::{AdjustmentKind, ForecastAdjustment};
+use trunkline_model::facts::{Calendar, Holiday};
 use trunkline_model::vocabulary::{CalendarId, CompanyId, Millis, QueueId, Timestamp};
 
 use super::adjustments::AdjustmentRecord;
@@ -32,8 +32,8 @@ pub struct QueueSeries {
     pub history: QueueHistory,
     /// The weekday that each special day behaves like: 1 is Monday.
     pub special_days: BTreeMap<Date, u8>,
-    /// The days on which no caller reaches it.
-    pub closed_dates: BTreeSet<Date>,
+    /// The `closed_dates` of each flow that leads to it; none if a flow reaches it on every day.
+    pub closed_dates: Vec<Vec<String>>,
     /// Its opening hours, if it has any.
     pub hours: Option<Calendar>,
 }
@@ -61,16 +61,16 @@ impl QueueSeries {
         for day in calendars.iter().rev().flat_map(|it| &it.special_days) {
             self.special_days.extend(parse_date(&day.date).ok().map(|date| (date, day.weekday)));
         }
-        let closed = |date: &&String| {
-            let closes = |it: &Calendar| it.closed_dates.contains(*date);
-            !flows.is_empty()
-                && flows
-                    .iter()
-                    .all(|it| it.closed_to.is_none() && calendar(&it.calendar_id).is_some_and(closes))
-        };
-        let dates = calendars.iter().flat_map(|it| &it.closed_dates).filter(closed);
-        self.closed_dates = dates.filter_map(|it| parse_date(it).ok()).collect();
+        let closed = flows.iter().map(|it| {
+            calendar(&it.calendar_id).filter(|_| it.closed_to.is_none()).map(|it| it.closed_dates.clone())
+        });
+        self.closed_dates = closed.collect::<Option<_>>().unwrap_or_default();
         self.hours = calendars.first().map(|it| Calendar::clone(it));
+    }
+
+    /// Whether no caller reaches it on a day.
+    fn closed_on(&self, date: Date) -> bool {
+        !self.closed_dates.is_empty() && self.closed_dates.iter().all(|it| Holiday::any_on(it, date))
     }
 
     pub fn open_at(&self, at: Timestamp) -> bool {
@@ -131,7 +131,7 @@ impl CompanyForecaster {
                     .iter()
                     .filter(|(it, dates)| dates.contains(&date) && covers(it, queue_id))
                     .map(|it| it.0);
-                let special = series.special_days.contains_key(&date) || series.closed_dates.contains(&date);
+                let special = series.special_days.contains_key(&date) || series.closed_on(date);
                 if special || during.clone().any(|it| it.kind == AdjustmentKind::Exclusion) {
                     DayUse::Excluded
                 } else if during.any(|it| it.promotion && it.kind != AdjustmentKind::Total) {
@@ -288,7 +288,7 @@ impl ForecastRun<'_> {
     ) -> Option<Vec<f64>> {
         let series = self.company.queues.get(queue_id)?;
         let slots = self.models.get(queue_id)?.volume(date, series.like(date))?;
-        let closed = series.closed_dates.contains(&date);
+        let closed = series.closed_on(date);
         Some(quarters.iter().map(|(_, slot)| if closed { 0.0 } else { slots[*slot] }).collect())
     }
 

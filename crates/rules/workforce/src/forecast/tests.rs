@@ -114,7 +114,7 @@ fn a_special_day_is_forecast_like_its_weekday_and_teaches_nothing() {
     let holiday = add_days(TODAY, -7);
     series(&mut company).history.insert(holiday, office(2));
     series(&mut company).special_days = BTreeMap::from([(holiday, 6), (add_days(TODAY, 1), 7)]);
-    series(&mut company).closed_dates.insert(add_days(TODAY, 2));
+    series(&mut company).closed_dates = vec![vec![add_days(TODAY, 2).to_string()]];
     assert_eq!(totals(&company, 4), [320.0, 64.0, 0.0, 320.0]);
 }
 

@@ -40,6 +40,31 @@ fn a_call_over_a_surcharge_is_split_or_priced_at_its_start() {
     costs(&evening(Boundary::Split), &call, "1.5");
 }
 
+#[test]
+fn a_calendars_yearly_holidays_are_surcharged_in_every_year() {
+    use trunkline_model::facts::Calendar;
+
+    let calendar = Calendar {
+        calendar_id: trunkline_model::samples::id("cal_holidays"),
+        name: String::new(),
+        time_zone: "UTC".to_owned(),
+        open: Vec::new(),
+        closed_dates: vec!["12-31..01-02".to_owned()],
+        open_dates: Vec::new(),
+        special_days: Vec::new(),
+    };
+    let holidays = Surcharge {
+        calendar_id: Some(calendar.calendar_id.clone()),
+        ..surcharge("holidays", 10_000, &[], &[])
+    };
+    let calendars = BTreeMap::from([(calendar.calendar_id.clone(), calendar)]);
+    let surcharges =
+        crate::Surcharges::new(&with(vec![holidays], time("1", 1, 1, 1)), "UTC", &calendars).unwrap();
+    let days = ["2026-12-30", "2026-12-31", "2027-01-02", "2027-01-03", "2031-01-01"];
+    let factors = days.map(|day| surcharges.factor_at(at(&format!("{day}T12:00:00Z"))));
+    assert_eq!(factors, [10_000, 20_000, 20_000, 10_000, 20_000]);
+}
+
 /// One second costs 1 by day, and half of it from six in the evening to midnight.
 #[test]
 fn an_evening_is_cheaper() {

@@ -8,8 +8,8 @@ use trunkline_model::facts::{Company, InboxTransport};
 use trunkline_model::vocabulary::Millis;
 
 use super::Check;
-use crate::campaigns::holiday_falls_on;
 use crate::parse_date;
+use trunkline_model::facts::Holiday;
 
 const CAMPAIGN_COUNT_MAX: usize = 200;
 const RULE_SET_COUNT_MAX: usize = 200;
@@ -191,10 +191,8 @@ impl Check<'_> {
         for error in it.time_zones.iter().filter_map(|it| time_zone(it).err()) {
             self.problem(format!("{at}.time_zones"), error.to_string());
         }
-        let any_day = jiff::civil::date(2000, 1, 1);
-        for holiday in it.holidays.iter().filter(|it| holiday_falls_on(it, any_day).is_none()) {
-            let reason = format!("`{holiday}` is not a holiday: expected as 12-25, 2027-05-10 or easter+1");
-            self.problem(format!("{at}.holidays"), reason);
+        for error in it.holidays.iter().filter_map(|it| it.parse::<Holiday>().err()) {
+            self.problem(format!("{at}.holidays"), error.to_string());
         }
         for (index, limit) in it.limits.iter().enumerate() {
             let at = format!("{at}.limits[{index}]");

@@ -2,8 +2,10 @@
 
 import type { ReactNode } from 'react';
 
+import { holidayOf, rangeText, withoutYears } from '../../../format/holiday';
 import { useFormats, useText } from '../../../i18n/text';
 import { DayField } from '../../../parts/LazyDateField';
+import { useHolidayText } from '../../../report/holidayText';
 import { textOf, textsOf } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { DraftInput, Labelled, Problems, type FieldProps } from './Fields';
@@ -103,16 +105,47 @@ export function WeekField({ k, required }: { k: string; required?: boolean }): R
   );
 }
 
-/** Dates; with `timed`, each with hours of its own. */
-export function DatesField({ k, add, timed }: { k: string; add: string; timed?: boolean }): ReactNode {
+/** Single days and ranges. One that recurs is shown in words, and can only be removed. */
+export function HolidaysField({ k }: { k: string }): ReactNode {
+  const t = useText();
+  const { locale } = useFormats();
+  const inWords = useHolidayText();
   return (
-    <Entries k={k} add={add} blank={timed ? ' 09:00-13:00' : ''}>
+    <Entries k={k} add={t('setup.hours.addHoliday')} blank="">
+      {(entry, change, name) => {
+        const holiday = holidayOf(entry, locale);
+        if (holiday.kind !== 'once') return <span>{inWords(entry)}</span>;
+        const { first, last } = holiday;
+        return (
+          <>
+            <DayField aria-label={name} value={first} onChange={(day = '') => change(rangeText(day, last))} />
+            <span className="quiet">{t('setup.hours.to')}</span>
+            <DayField
+              aria-label={`${name}: ${t('setup.hours.lastDay')}`}
+              value={last}
+              onChange={(day = '') => change(rangeText(first, day))}
+            />
+            <button type="button" className="link small" disabled={!first} onClick={() => change(withoutYears(entry))}>
+              {t('setup.hours.repeat')}
+            </button>
+          </>
+        );
+      }}
+    </Entries>
+  );
+}
+
+/** Dates with hours of their own. */
+export function OpenDatesField({ k }: { k: string }): ReactNode {
+  const t = useText();
+  return (
+    <Entries k={k} add={t('setup.hours.addSpecial')} blank=" 09:00-13:00">
       {(entry, change, name) => {
         const [date = '', hours = ''] = entry.split(' ');
         return (
           <>
-            <DayField aria-label={name} value={date} onChange={(day = '') => change(timed ? `${day} ${hours}` : day)} />
-            {timed && <Times value={hours} name={name} change={(it) => change(`${date} ${it}`)} />}
+            <DayField aria-label={name} value={date} onChange={(day = '') => change(`${day} ${hours}`)} />
+            <Times value={hours} name={name} change={(it) => change(`${date} ${it}`)} />
           </>
         );
       }}

@@ -6,7 +6,7 @@ import type { ReactNode } from 'react';
 import { useText } from '../../../i18n/text';
 import { LongText, optionsOf, Problems, ReferenceField, TextField, useChoices, ZoneField } from '../fields/Fields';
 import { ChipsField } from '../fields/Groups';
-import { DatesField, LikeDaysField, WeekField } from '../fields/Hours';
+import { HolidaysField, LikeDaysField, OpenDatesField, WeekField } from '../fields/Hours';
 import { useBound, usePlace } from '../fields/scope';
 import { ScriptPages } from './ScriptPages';
 
@@ -67,12 +67,11 @@ export function CalendarForm(): ReactNode {
 }
 
 export function HoursFields(): ReactNode {
-  const t = useText();
   return (
     <>
       <WeekField k="open" required />
-      <DatesField k="closed_dates" add={t('setup.hours.addHoliday')} />
-      <DatesField k="open_dates" add={t('setup.hours.addSpecial')} timed />
+      <HolidaysField k="closed_dates" />
+      <OpenDatesField k="open_dates" />
       <LikeDaysField k="special_days" />
     </>
   );

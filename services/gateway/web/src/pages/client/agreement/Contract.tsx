@@ -2,6 +2,7 @@ import type { ReactNode } from 'react';
 
 import type { Contracts, ContractVersion, Surcharge, Tariff } from '../../../api/billing/contracts';
 import { useFormats, useText } from '../../../i18n/text';
+import { useHolidayText } from '../../../report/holidayText';
 import { Clauses, type Clause } from './Clauses';
 import { weeklyHours } from './hours';
 import { Prices } from './Prices';
@@ -33,7 +34,8 @@ export function Contract({ company, of, all }: { company: string; of: ContractVe
 
 function Surcharges({ of, calendars }: { of: Tariff; calendars: Contracts['calendars'] }): ReactNode {
   const t = useText();
-  const { weekdayName, shortPercent, calendarDay } = useFormats();
+  const { weekdayName, shortPercent } = useFormats();
+  const holidayText = useHolidayText();
   const weekday = (day: number) => weekdayName(day, 'short');
   const clause = (it: Surcharge): Clause => {
     const hours = weeklyHours(it.hours).map(({ firstDay, lastDay, times }) => {
@@ -41,7 +43,7 @@ function Surcharges({ of, calendars }: { of: Tariff; calendars: Contracts['calen
       return `${weekday(firstDay)}${lastDay > firstDay ? `–${weekday(lastDay)}` : ''} ${times}`;
     });
     const closed = calendars.find((calendar) => calendar.calendarId === it.calendarId)?.closedDates ?? [];
-    const dates = [...new Set([...it.dates, ...closed])].toSorted().map(calendarDay);
+    const dates = [...new Set([...it.dates, ...closed])].toSorted().map(holidayText);
     return {
       name: it.name,
       value: <b>{`${it.basisPoints < 0 ? '−' : '+'}${shortPercent(Math.abs(it.basisPoints) / 10_000)}`}</b>,
