@@ -50,6 +50,7 @@ export function Trunks(): ReactNode {
             <TextField k="address" placeholder="sip.example.net:5060" required />
             <TextField k="caller_id" type="tel" />
             <TextField k="user" />
+            <TextField k="number" type="tel" />
             <CountField k="weight" fallback={0} />
             <TickField k="registers" on="yes" />
           </>
