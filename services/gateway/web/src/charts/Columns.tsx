@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from 'react';
 
 import { useFormats } from '../i18n/text';
-import { linear } from './scale';
+import { linear, spaced } from './scale';
 import { useWidth } from './width';
 
 export interface Part {
@@ -92,7 +92,7 @@ export function Columns({ label, columns, unit, now }: Props): ReactNode {
             </text>
           </g>
         )}
-        {ticks(columns, step).map(([column, index]) => (
+        {spaced(columns, step).map(([column, index]) => (
           <text key={column.key} x={(index + GAP / 2) * step} y={HEIGHT - 5}>
             {column.tick}
           </text>
@@ -114,14 +114,4 @@ function stack(parts: Part[]) {
       from += count;
       return { tone, from: below, to: from };
     });
-}
-
-/** As many ticks as have room, with the places of their columns. */
-function ticks(columns: ColumnOf[], step: number): [ColumnOf, number][] {
-  let free = 0;
-  return columns.flatMap((column, index): [ColumnOf, number][] => {
-    if (column.tick === undefined || index * step < free) return [];
-    free = index * step + TICK_PX;
-    return [[column, index]];
-  });
 }

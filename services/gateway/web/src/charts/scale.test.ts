@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 
-import { linear } from './scale';
+import { linear, spaced } from './scale';
 
 test.each([
   [[0, 24], 3, [0, 10, 20]],
@@ -20,4 +20,12 @@ test('figures stand where they belong, and those beyond an end at it', () => {
   const y = linear([0, 10], [100, 0]);
   expect([0, 2.5, 10, 12, -1].map(y)).toEqual([100, 75, 0, 0, 100]);
   expect(linear([3, 3], [100, 0])(3)).toBe(100);
+});
+
+test.each([
+  ['07:00', [0, 1, 2, 3, 4]],
+  ['07:00 AM', [0, 2, 4]],
+])('labels such as %s keep apart', (tick, expected) => {
+  const hours = Array.from({ length: 5 }, () => ({ tick }));
+  expect(spaced(hours, 53).map(([, index]) => index)).toEqual(expected);
 });

@@ -27,3 +27,20 @@ function ticks(least: number, most: number, count: number): number[] {
   const last = Math.floor(most / (digit * power) + 1e-9);
   return Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => place(first + index));
 }
+
+/** More than the mean width of a character in a chart's label, and the least room between two labels. */
+const [CHARACTER_PX, LABEL_GAP_PX] = [7.5, 14];
+
+/** The columns whose labels have room, with their indexes. A column is `step` pixels wide. */
+export function spaced<Column extends { tick?: string | undefined }>(
+  columns: Column[],
+  step: number,
+): [Column, number][] {
+  const room = Math.max(0, ...columns.map((it) => it.tick?.length ?? 0)) * CHARACTER_PX + LABEL_GAP_PX;
+  let free = 0;
+  return columns.flatMap((column, index): [Column, number][] => {
+    if (column.tick === undefined || index * step < free) return [];
+    free = index * step + room;
+    return [[column, index]];
+  });
+}
