@@ -181,6 +181,10 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.media.v1.SipRelayService", &[
         (&[Media], &["SendSipRequest", "ForwardSipRequest"]),
     ]),
+    ("trunkline.media.v1.SipTraceService", &[
+        // `trunkline sip-trace` runs beside a gateway.
+        (&[Gateway], &["FindSipCalls", "GetSipTrace"]),
+    ]),
     ("trunkline.media.v1.VoicemailService", &[
         (&[Gateway], &["GetVoicemail"]),
     ]),

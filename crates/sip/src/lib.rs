@@ -22,6 +22,7 @@ mod srv;
 pub mod stack;
 mod tcp;
 pub mod tls;
+pub mod trace;
 mod transactions;
 pub mod trunks;
 pub mod validator;

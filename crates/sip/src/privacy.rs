@@ -6,7 +6,7 @@ use super::fields::{NameAddr, Uri, param};
 use super::message::Message;
 
 /// The number of last digits that identify a number, whichever prefix it is written with.
-const SUFFIX_LEN: usize = 7;
+pub(crate) const SUFFIX_LEN: usize = 7;
 /// A user part with fewer digits is not taken for a number.
 const NUMBER_LEN_MIN: usize = 5;
 
@@ -22,8 +22,7 @@ impl WithheldNumbers {
         let users = values.filter_map(|value| Some(Uri::parse(&NameAddr::parse(&value)?.uri)?.user));
         let numbers = users.filter_map(|user| {
             let number = without_separators(user.split(';').next()?.trim_start_matches('+'));
-            let is_number = number.len() >= NUMBER_LEN_MIN && number.bytes().all(|it| it.is_ascii_digit());
-            is_number.then(|| number[number.len().saturating_sub(SUFFIX_LEN)..].to_owned())
+            is_number(&number).then(|| number[number.len().saturating_sub(SUFFIX_LEN)..].to_owned())
         });
         Self(numbers.collect())
     }
@@ -50,7 +49,11 @@ impl WithheldNumbers {
     }
 }
 
+pub(crate) fn is_number(digits: &str) -> bool {
+    digits.len() >= NUMBER_LEN_MIN && digits.bytes().all(|it| it.is_ascii_digit())
+}
+
 /// Without the visual separators of RFC 3966 §3.
-fn without_separators(text: &str) -> String {
+pub(crate) fn without_separators(text: &str) -> String {
     text.replace(['-', '.', '(', ')'], "")
 }

@@ -30,6 +30,7 @@ pub use super::peer::{Peer, Transport};
 use super::srv::SrvResolver;
 use super::tcp;
 use super::tls::Certificates;
+use super::trace::SipTrace;
 use super::transactions::{Transactions, local_response};
 use super::validator::{KEEPALIVE, MessageValidator, Verdict, response_address};
 
@@ -66,6 +67,8 @@ pub struct StackConfig {
     pub trunks: Vec<Network>,
     /// The name servers that know the servers of a domain. Those of the system when there are none.
     pub name_servers: Vec<SocketAddr>,
+    /// How much of the recent calls' messages is kept, in bytes.
+    pub trace_bytes_max: usize,
 }
 
 #[derive(Debug)]
@@ -162,6 +165,7 @@ pub(super) struct Shared {
     pub transactions: Transactions,
     pub flows: tcp::Flows,
     pub relay: Relay,
+    trace: SipTrace,
     /// Takes the requests that other nodes forward.
     pub requests: mpsc::WeakUnboundedSender<ServerTransaction>,
     advertised_host: String,
@@ -206,7 +210,8 @@ impl Stack {
         let tls_port = tls_listeners.first().map(TcpListener::local_addr).transpose();
         let tls_port = tls_port.map_err(BindError::at(listen))?.map(|it| it.port());
         let addresses = LocalAddresses::new(udp, advertised, tls_port).map_err(BindError::at(listen))?;
-        let (transactions, incoming) = Transactions::start(&addresses, token.clone()).await;
+        let trace = SipTrace::new(config.trace_bytes_max, clock.clone());
+        let (transactions, incoming) = Transactions::start(&addresses, trace.clone(), token.clone()).await;
         let tag_salt = AtomicU64::new(mint.random());
         let (sender, requests) = mpsc::unbounded_channel();
         let shared = Arc::new(Shared {
@@ -218,6 +223,7 @@ impl Stack {
             transactions,
             flows: tcp::Flows::default(),
             relay: Relay::new(config.node_id, config.flow_key),
+            trace,
             requests: sender.downgrade(),
             advertised_host: config.advertised_host,
             validator: Mutex::default(),
@@ -255,6 +261,10 @@ impl Stack {
     /// Refuses the calls for which `sheds` is true with 503, before they cost a transaction. Only the first call has an effect.
     pub fn shed(&self, sheds: impl Fn(&Message, &Peer) -> bool + Send + Sync + 'static) {
         let _ = self.0.sheds.set(Box::new(sheds));
+    }
+
+    pub fn trace(&self) -> &SipTrace {
+        &self.0.trace
     }
 
     /// The address that the stack listens on; the main one of two.
@@ -402,6 +412,13 @@ fn ack_key(message: &Message) -> String {
 impl Shared {
     /// Handles one message from the network. Returns an answer that needs no transaction.
     pub async fn receive(self: &Arc<Self>, raw: &[u8], source: &Peer) -> Option<Message> {
+        self.trace.received(raw, source);
+        let answer = self.handle(raw, source).await?;
+        self.trace.sent(&answer.to_bytes(), Some(source));
+        Some(answer)
+    }
+
+    async fn handle(self: &Arc<Self>, raw: &[u8], source: &Peer) -> Option<Message> {
         let now = self.clock.now();
         let verdict = self.validator.lock().admit(raw, source.address, now);
         match verdict {
@@ -472,7 +489,9 @@ impl Shared {
             Transport::Udp => self.send(ack, target).await,
             Transport::Tcp | Transport::Tls => {
                 if let Some(flow) = self.flows.open(target) {
-                    flow.write(ack.to_bytes());
+                    let bytes = ack.to_bytes();
+                    self.trace.sent(&bytes, Some(target));
+                    flow.write(bytes);
                 }
             }
         }
@@ -490,6 +509,7 @@ impl Shared {
     /// Sends a message outside any transaction.
     async fn send(self: &Arc<Self>, message: &Message, target: &Peer) {
         let bytes = message.to_bytes();
+        self.trace.sent(&bytes, Some(target));
         match target.transport {
             Transport::Udp => {
                 if let Err(error) =

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use rsipstack::EndpointBuilder;
 use rsipstack::sip::{Response, SipMessage};
 use rsipstack::transaction::TransactionReceiver;
-use rsipstack::transaction::endpoint::{Endpoint, EndpointOption};
+use rsipstack::transaction::endpoint::{Endpoint, EndpointOption, MessageInspector};
 use rsipstack::transaction::key::{TransactionKey, TransactionRole};
 use rsipstack::transaction::transaction::{Transaction, TransactionEvent, TransactionEventSender};
 use rsipstack::transport::udp::{UdpConnection, UdpInner};
@@ -24,6 +24,7 @@ use super::addresses::{LocalAddress, LocalAddresses};
 use super::fields::Via;
 use super::message::{Message, Method, NOT_SENT, Start};
 use super::stack::{Peer, Respond, Responder, ServerSignal, ServerTransaction, Shared, Transport};
+use super::trace::SipTrace;
 use super::validator::response_address;
 
 pub(super) struct Transactions {
@@ -33,7 +34,11 @@ pub(super) struct Transactions {
 }
 
 impl Transactions {
-    pub async fn start(addresses: &LocalAddresses, token: CancellationToken) -> (Self, TransactionReceiver) {
+    pub async fn start(
+        addresses: &LocalAddresses,
+        trace: SipTrace,
+        token: CancellationToken,
+    ) -> (Self, TransactionReceiver) {
         let mut udp = Vec::new();
         for LocalAddress { udp: conn, local, .. } in addresses.all() {
             let inner = UdpInner { conn: conn.clone(), addr: sip_addr(&Peer::new(*local, Transport::Udp)) };
@@ -46,6 +51,7 @@ impl Transactions {
             .with_user_agent("Trunkline")
             .with_transport_layer(TransportLayer::new(token.clone()))
             .with_cancel_token(token.clone())
+            .with_inspector(Box::new(trace))
             .with_option(option)
             .build();
         let incoming = endpoint.incoming_transactions();
@@ -164,6 +170,29 @@ impl Transactions {
         });
         responses
     }
+}
+
+/// The layer's own messages and its retransmissions pass nowhere else.
+impl MessageInspector for SipTrace {
+    fn before_send(&self, message: SipMessage, target: Option<&SipAddr>) -> SipMessage {
+        if self.is_on() {
+            self.sent(&message.to_bytes(), target.and_then(peer_of).as_ref());
+        }
+        message
+    }
+
+    fn after_received(&self, message: SipMessage, _: Option<&SipAddr>) -> SipMessage {
+        message
+    }
+}
+
+fn peer_of(address: &SipAddr) -> Option<Peer> {
+    let transport = match address.r#type {
+        Some(rsipstack::sip::Transport::Tcp) => Transport::Tcp,
+        Some(rsipstack::sip::Transport::Tls) => Transport::Tls,
+        _ => Transport::Udp,
+    };
+    Some(Peer::new(address.get_socketaddr().ok()?, transport))
 }
 
 /// A response that we make ourselves because none can come. It adds no tag to To.

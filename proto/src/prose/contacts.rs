@@ -10,18 +10,23 @@ use super::{all_of, clock, seconds, short, words};
 pub(super) fn contact(fact: &Fact) -> String {
     match fact {
         Fact::ContactArrived { company_id, caller, dialled, node_id, flow_id, forwarded_by, .. } => {
-            let (caller, dialled) = (number(caller, "unknown caller"), number(dialled, "an unknown number"));
-            let whose = match (company_id, flow_id) {
-                (Some(company), Some(flow)) => format!("for {}, flow {}", short(company), short(flow)),
-                (Some(company), None) => format!("for {}", short(company)),
-                (None, _) => "for an unknown number".to_owned(),
+            let caller = number(caller, "unknown caller");
+            let whose = match (company_id, flow_id, dialled) {
+                (Some(company), Some(flow), _) => format!("for {}, flow {}", short(company), short(flow)),
+                (Some(company), None, _) => format!("for {}", short(company)),
+                (None, _, Some(_)) => "for no company".to_owned(),
+                (None, _, None) => {
+                    "for an address that is no number (`trunkline sip-trace` shows it)".to_owned()
+                }
             };
             let forwarded =
                 forwarded_by.as_ref().map(|by| format!(", forwarded by {by}")).unwrap_or_default();
             if AttemptId::of_contact(fact.contact_id()).is_some() {
+                let dialled = number(dialled, "an unknown number");
                 return format!("a campaign calls {caller} from {dialled} {whose}, on {}", short(node_id));
             }
-            format!("arrived from {caller} to {dialled} {whose}{forwarded}, on {}", short(node_id))
+            let to = dialled.as_ref().map(|it| format!(" to {it}")).unwrap_or_default();
+            format!("arrived from {caller}{to} {whose}{forwarded}, on {}", short(node_id))
         }
         Fact::ContactDescribed { about, .. } => format!("is {}", thing(about.channel)),
         Fact::ContactThreadAssigned { thread_id, inbox_id, message_number, .. } => {

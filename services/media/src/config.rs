@@ -31,6 +31,8 @@ pub struct MediaConfig {
     pub ipv6: Option<Ipv6Addr>,
     /// SIP over TLS.
     pub sip_tls: SipTlsConfig,
+    /// How much memory the SIP messages of the last hour's calls may take, for `trunkline sip-trace`, in bytes. 0 to keep none.
+    pub sip_trace_bytes_max: usize,
     /// Ports, prompts and music.
     pub plane: PlaneConfig,
     /// Browser phones and call buttons.
@@ -95,6 +97,7 @@ impl Default for MediaConfig {
             rtp_ip: None,
             ipv6: None,
             sip_tls: SipTlsConfig::default(),
+            sip_trace_bytes_max: 16 << 20,
             plane: PlaneConfig::default(),
             webrtc: WebrtcConfig::default(),
             trunks: vec!["127.0.0.0/8".to_owned(), "::1/128".to_owned()],
@@ -141,6 +144,7 @@ impl MediaConfig {
         within("contact_count_max", self.contact_count_max, 1..=1_000_000)?;
         within("transaction_count_max", self.transaction_count_max, 1..=10_000_000)?;
         within("connection_count_max", self.connection_count_max, 0..=1_000_000)?;
+        within("sip_trace_bytes_max", self.sip_trace_bytes_max, 0..=1 << 30)?;
         within("ring_ms", self.ring_ms, 0..=600_000)?;
         within("media_timeout_ms", self.media_timeout_ms, 0..=86_400_000)?;
         within("drain_ms", self.drain_ms, 0..=86_400_000)?;

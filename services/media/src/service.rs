@@ -19,6 +19,7 @@ use trunkline_media_api::v1::phone_service_server::PhoneServiceServer;
 use trunkline_media_api::v1::recording_file_service_server::RecordingFileServiceServer;
 use trunkline_media_api::v1::recording_service_server::RecordingServiceServer;
 use trunkline_media_api::v1::sip_relay_service_server::SipRelayServiceServer;
+use trunkline_media_api::v1::sip_trace_service_server::SipTraceServiceServer;
 use trunkline_media_api::v1::voicemail_service_server::VoicemailServiceServer;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::deadline::{self, Deadline};
@@ -61,6 +62,7 @@ use crate::sip::digest::DigestAuthenticator;
 use crate::sip::outbound::{FlowKey, SipRelayApi};
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::tls::Certificates;
+use crate::sip::trace::SipTraceApi;
 use crate::webrtc::BrowserPhones;
 use crate::webrtc::service::PhoneApi;
 
@@ -131,6 +133,7 @@ impl Media {
                 connection_count_max: config.connection_count_max,
                 trunks: networks,
                 name_servers: config.name_servers.clone(),
+                trace_bytes_max: config.sip_trace_bytes_max,
             };
             let (clock, mint, telemetry) =
                 (platform.clock.clone(), platform.mint.clone(), platform.telemetry.clone());
@@ -244,6 +247,7 @@ impl Media {
                 .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
                 .add_service(CampaignCallServiceServer::new(campaigns))
                 .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
+                .add_service(SipTraceServiceServer::new(SipTraceApi(node.stack.trace().clone())))
                 .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
                 .add_service(VoicemailServiceServer::new(recording_api()))
                 .add_service(RecordingFileServiceServer::new(recording_api()))

@@ -122,6 +122,8 @@ enum Command {
     Margin(billing::margin::MarginArgs),
     /// Print everything recorded about one contact: facts, report intervals, invoice items.
     Contact(inspect::contact::ContactArgs),
+    /// Print the SIP messages of a recent call, or list the recent calls.
+    SipTrace(inspect::sip_trace::SipTraceArgs),
     /// Import a campaign's call list, fetch its results, or say why a person was or was not called.
     #[command(subcommand, visible_alias = "lead")]
     Leads(campaigns::leads::LeadsCommand),
@@ -222,6 +224,7 @@ fn main() -> ExitCode {
             Command::Reconcile(args) => billing::reconcile::run(args).await,
             Command::Margin(args) => billing::margin::run(args).await,
             Command::Contact(args) => inspect::contact::run(args).await,
+            Command::SipTrace(args) => inspect::sip_trace::run(args).await,
             Command::Leads(command) => campaigns::leads::run(command).await,
             Command::Load(args) => load::run(args).await,
             Command::Erlang(args) => reports::erlang::run(&args),

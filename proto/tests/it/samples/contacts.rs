@@ -41,7 +41,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
                 directory_revision: 2,
                 forwarded_by: None,
             },
-            "arrived from unknown caller to an unknown number for an unknown number, on nod_m1",
+            "arrived from unknown caller for an address that is no number (`trunkline sip-trace` shows it), on nod_m1",
         ),
         (
             "",

@@ -23,7 +23,7 @@ pub fn flows() -> Vec<Sample<ContactFact>> {
                 directory_revision: 2,
                 forwarded_by: PhoneNumber::parse("+4930555020").ok(),
             },
-            "arrived from unknown caller to an unknown number for cmp_aurora, flow flw_aurora, forwarded by +…20, on nod_m1",
+            "arrived from unknown caller for cmp_aurora, flow flw_aurora, forwarded by +…20, on nod_m1",
         ),
         (
             "",

@@ -142,7 +142,7 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         writer: Arc::clone(writer),
         stream,
         engine: Contact::default(),
-        legs: Legs::new(node, &outbox),
+        legs: Legs::of_contact(node, &outbox, contact_id.clone()),
         audio: Audio::new(node.plane.clone()),
         reservations: Reservations::new(node, writer.epoch()),
         publisher: CallPublisher::default(),

@@ -69,6 +69,7 @@ impl RefusalRecorder {
         let mut by_cell: BTreeMap<Cell, Vec<Recorded<ContactFact>>> = BTreeMap::new();
         for RefusedInvite { message, source, at } in calls.iter().map(|it| &it.invite) {
             let Arrival { call, cell, .. } = arrival::read(node, message, *source, *at);
+            node.stack.trace().link(&call.contact_id, message.call_id());
             let mut stream = FactStream::new(call.contact_id.clone(), cell);
             let facts = Contact::refused(*at, call).into_iter();
             by_cell

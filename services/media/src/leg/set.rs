@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 use trunkline_media_rules::HangUpCause;
-use trunkline_model::vocabulary::{LegId, Timestamp};
+use trunkline_model::vocabulary::{ContactId, LegId, Timestamp};
 
 use super::dial::{DialError, DialTarget};
 use super::requests::DeferredResponse;
@@ -19,6 +19,8 @@ use crate::sip::message::Message;
 pub(crate) struct Legs<R> {
     node: Arc<Node>,
     inbox: Inbox,
+    /// The contact by which a SIP trace finds the legs.
+    contact_id: Option<ContactId>,
     legs: Vec<(R, Leg)>,
     /// Of the legs that have ended, until the call takes them.
     measurements: Vec<(R, LegMeasurement)>,
@@ -41,7 +43,23 @@ pub(crate) struct Pending {
 
 impl<R: Clone + PartialEq> Legs<R> {
     pub fn new(node: &Arc<Node>, inbox: &Inbox) -> Self {
-        Self { node: Arc::clone(node), inbox: inbox.clone(), legs: Vec::new(), measurements: Vec::new() }
+        Self {
+            node: Arc::clone(node),
+            inbox: inbox.clone(),
+            contact_id: None,
+            legs: Vec::new(),
+            measurements: Vec::new(),
+        }
+    }
+
+    pub fn of_contact(node: &Arc<Node>, inbox: &Inbox, contact_id: ContactId) -> Self {
+        Self { contact_id: Some(contact_id), ..Self::new(node, inbox) }
+    }
+
+    /// Called when a leg begins, and again at its end, when a long call's first messages may have left the trace.
+    fn link_in_trace(&self, leg: &Leg) {
+        let Some(contact_id) = &self.contact_id else { return };
+        leg.dialog_ids.iter().for_each(|(call_id, _)| self.node.stack.trace().link(contact_id, call_id));
     }
 
     /// Adds a leg. From now on its requests and the events of its audio come to the call's inbox.
@@ -50,6 +68,7 @@ impl<R: Clone + PartialEq> Legs<R> {
             self.node.route_dialog(call_id, local_tag, self.inbox.clone());
         }
         leg.handle().inspect(|handle| self.node.listen(*handle, &self.inbox));
+        self.link_in_trace(&leg);
         leg.forward_invite_signals(&self.inbox);
         self.legs.push((role, leg));
     }
@@ -135,6 +154,7 @@ impl<R: Clone + PartialEq> Legs<R> {
 
     async fn end(&mut self, index: usize, cause: HangUpCause) {
         let (role, leg) = self.legs.remove(index);
+        self.link_in_trace(&leg);
         self.measurements.extend(leg.measure().await.map(|it| (role, it)));
         leg.hang_up(cause).await;
     }
@@ -152,6 +172,7 @@ impl<R: Clone + PartialEq> Legs<R> {
 
     pub async fn hang_up_all(&mut self, cause: HangUpCause) {
         for (_, leg) in std::mem::take(&mut self.legs) {
+            self.link_in_trace(&leg);
             leg.hang_up(cause).await;
         }
     }

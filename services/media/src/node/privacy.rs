@@ -1,4 +1,4 @@
-//! A media node's part in the protection of personal data: it holds the keys of the next days, and deletes erased recordings.
+//! A media node's part in the protection of personal data: it holds the keys of the next days, and deletes erased recordings and SIP traces.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,13 +30,16 @@ pub(crate) async fn maintain(node: Arc<Node>) {
     let keys = async {
         loop {
             prepare(&node);
+            node.stack.trace().expire();
             tokio::time::sleep(INTERVAL).await;
         }
     };
-    let recordings = &node.recordings;
+    let (recordings, trace) = (&node.recordings, node.stack.trace());
     let mark = recordings.finished_mark().and_own(&node.platform.data_dir);
     let part = "delete erased recordings";
     let deletions = node.platform.keys.follow_erasures_by_company(part, Some(mark), |erasures| async move {
+        // A person's number may also be in a call that became no contact.
+        trace.clear();
         let count = recordings.delete_erased(&erasures).await?;
         if let Some(newest) = erasures.last().filter(|_| count > 0) {
             info!(

@@ -5,6 +5,7 @@ pub(crate) mod contact;
 pub(crate) mod export;
 mod leg_quality;
 pub(crate) mod replay;
+pub(crate) mod sip_trace;
 pub(crate) mod tail;
 pub(crate) mod topics;
 pub(crate) mod verify;

@@ -15,5 +15,6 @@ mod queue_exits;
 mod queue_full;
 mod queue_plan;
 mod rings;
+mod sip_trace;
 mod speech;
 mod voicemail;
