@@ -12,7 +12,7 @@ use super::failed;
 use super::generations::Backup;
 use super::stores::{Store, StoreName};
 
-fn kind(store: StoreName) -> StoreKind {
+pub(super) fn kind(store: StoreName) -> StoreKind {
     match store {
         StoreName::Keys => StoreKind::Keys,
         StoreName::Messages => StoreKind::Messages,

@@ -1,4 +1,4 @@
-//! `trunkline backup` and `trunkline recover` (ADR 0063).
+//! `trunkline backup`, `trunkline recover` and `trunkline doctor` (ADR 0063).
 //!
 //! ```text
 //! <backup>/backup.json            the cluster, the history that writes here, and the time of the newest generation
@@ -21,6 +21,7 @@ mod backup;
 mod branches;
 mod catalog;
 mod config;
+mod doctor;
 mod erasures;
 mod generations;
 mod identity;
@@ -51,6 +52,7 @@ pub use self::acknowledged::acknowledged;
 pub use self::age::export as export_ages;
 pub use self::backup::{BackupArgs, run as backup};
 pub use self::config::BackupConfig;
+pub use self::doctor::{DoctorArgs, VoterState, run as doctor};
 use self::places::ArchivePlaces;
 pub use self::progress::Progress;
 pub use self::restore::{RecoverArgs, run as recover};

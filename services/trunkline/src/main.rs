@@ -82,6 +82,8 @@ enum Command {
     Snapshot(server::snapshots::SnapshotArgs),
     /// Copy the logs, the key store, the messages and the recordings while the cluster runs; list and verify the copies.
     Backup(trunkline_backup::BackupArgs),
+    /// Check the log, the voters, the stores and the backup; say what is wrong, and which commands mend it.
+    Doctor(trunkline_backup::DoctorArgs),
     /// Bring a cluster back from what is left of its voters, log, archive and backup, and say what was lost; or restore one store.
     Recover(trunkline_backup::RecoverArgs),
     /// Go on without the key store, the messages, the recordings, the archive or the journal, when no copy of it is left.
@@ -150,6 +152,7 @@ impl Command {
                 | Self::Topics(_)
                 | Self::Snapshot(_)
                 | Self::Backup(_)
+                | Self::Doctor(_)
                 | Self::Recover(_)
                 | Self::AcceptLoss(_)
                 | Self::Import(_)
@@ -204,6 +207,7 @@ fn main() -> ExitCode {
             Command::Backup(args) => {
                 Box::pin(trunkline_backup::backup(args, recovery::check_invariants)).await
             }
+            Command::Doctor(args) => Box::pin(trunkline_backup::doctor(args, recovery::ask_voters)).await,
             Command::Recover(args) => Box::pin(trunkline_backup::recover(args, recovery::ask_voters)).await,
             Command::AcceptLoss(args) => Box::pin(accept_loss::run(args)).await,
             Command::Export(args) => inspect::export::run(args).await,

@@ -1,4 +1,4 @@
-//! What `trunkline backup verify` and `trunkline recover` need of the rest of the program.
+//! What `trunkline backup verify`, `recover` and `doctor` need of the rest of the program.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use trunkline_agent_state::{LOG_MISMATCH, VOTERS_MISMATCH};
 use trunkline_agent_state_api::v1::ListLeasesRequest;
+use trunkline_backup::VoterState;
 use trunkline_invariants::{Findings, INVARIANTS, RecoveryCut, verify};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::grpc::reason_of;
@@ -21,8 +22,7 @@ use crate::voters::VoterArgs;
 const ASK_TIME_MAX: Duration = Duration::from_secs(2);
 const ASK_COUNT: usize = 3;
 
-/// What the voters say, as a line of the report, and whether it means that the log has lost records.
-pub(crate) async fn ask_voters(data: &Path, config: Option<&Path>) -> Result<(String, bool), Failure> {
+pub(crate) async fn ask_voters(data: &Path, config: Option<&Path>) -> VoterState {
     let voters = VoterArgs {
         data: data.to_owned(),
         config: config.map(Path::to_owned),
@@ -30,23 +30,21 @@ pub(crate) async fn ask_voters(data: &Path, config: Option<&Path>) -> Result<(St
         key: KeyArgs::default(),
     };
     // A stopped all-in-one process leaves no address.
-    let Ok(voters) = voters.read() else { return Ok(("no voter is known".to_owned(), false)) };
+    let Ok(voters) = voters.read() else { return VoterState::Unknown };
     let client = voters.client(ASK_TIME_MAX);
     // A question may end at a follower, which does not say why its leader refuses.
     for _ in 0..ASK_COUNT {
         let Err(status) = client.list_leases(ListLeasesRequest { stale_ok: false }).await else {
-            return Err(Failure::world(
-                "the voters serve this log, so there is nothing to recover; to replace the log or the archive, stop all processes first",
-            ));
+            return VoterState::Serving;
         };
-        if let Some(reason @ (LOG_MISMATCH | VOTERS_MISMATCH)) = reason_of(&status) {
-            return Ok((
-                status.message().split(';').next().unwrap_or_default().to_owned(),
-                reason == LOG_MISMATCH,
-            ));
+        let cause = status.message().split(';').next().unwrap_or_default().to_owned();
+        match reason_of(&status) {
+            Some(LOG_MISMATCH) => return VoterState::AheadOfLog(cause),
+            Some(VOTERS_MISMATCH) => return VoterState::Lost(cause),
+            _ => {}
         }
     }
-    Ok(("no leader of the voters answers".to_owned(), false))
+    VoterState::NoLeader
 }
 
 /// The backup of a running cluster ends in the middle of contacts, which explains what it would explain after a restore.

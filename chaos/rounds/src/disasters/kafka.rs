@@ -29,6 +29,7 @@ pub async fn lose_voters(stage: &mut Stage) -> Result<Value, Failure> {
         stage.start()?;
         stage.refuses("agent-state", "the voters are new and the log is not").await?;
     }
+    stage.doctor(&["the voters are new", "trunkline recover --data"]).await?;
     let report =
         stage.recover(&[], &["found: the voters are new", "kept: the whole log", "agt_1 agt_2"]).await?;
     stage.cluster.ready().await?;
@@ -49,6 +50,7 @@ pub async fn lose_archive(stage: &mut Stage) -> Result<Value, Failure> {
         refused.stderr.contains("cannot be noted in the archive"),
         format!("an invoice has a number that only the log knows: {refused:?}"),
     )?;
+    stage.doctor(&["Repair the mount, network or credentials of log.archive"]).await?;
     stage.kill("").await?;
     stage.start()?;
     for service in ["agent-state", "routing", "media", "gateway"] {
@@ -90,6 +92,7 @@ pub async fn older_kafka(stage: &mut Stage) -> Result<Value, Failure> {
     for service in ["agent-state", "billing", "media"] {
         stage.refuses(service, "the log is older than its archive").await?;
     }
+    stage.doctor(&["it is older than its archive", "trunkline recover --data"]).await?;
     let report = stage.recover(&[], &["restored: "]).await?;
     stage.cluster.ready().await?;
     let found = (stage.item_count().await?, stage.issue().await?);
@@ -118,6 +121,8 @@ pub async fn lose_kafka(stage: &mut Stage) -> Result<Value, Failure> {
     stage.kill("").await?;
     replace_kafka(stage).await?;
 
+    let advice = ["trunkline topics create --cells 1", "trunkline recover --data"];
+    until("the new broker", async || stage.doctor(&advice).await).await?;
     until("topics", async || stage.trunkline.demand(&["topics", "create", "--replicas", "1"]).await).await?;
     let lost = format!("the invoice numbers {} to {last_number} of seller sel_rescue", last_number - 1);
     let report = stage

@@ -40,6 +40,7 @@ pub async fn lose_key_store(stage: &mut Stage) -> Result<Value, Failure> {
     let deleted: Vec<PathBuf> = backed_up.difference(&files(&backup)?).cloned().collect();
     demand(deleted.is_empty(), format!("the failed backup deleted {deleted:?}"))?;
 
+    stage.doctor(&["the key store is empty", "recover --only keys --from COPY"]).await?;
     let report = stage.recover(&["--only", "keys", "--from", &place], &[]).await?;
     refused(stage, 0.0).await?;
     stage.caller = CALLERS[2];

@@ -347,6 +347,15 @@ impl Stage {
         stopped.try_for_each(|process| process.start(&self.cluster.program))
     }
 
+    /// Runs `trunkline doctor`, which must fail and say each of `lines`.
+    pub async fn doctor(&self, lines: &[&str]) -> Result<(), Failure> {
+        let said = self.trunkline.run(&["doctor"]).await?;
+        eprint!("{}", said.stdout);
+        let says_all =
+            said.stderr.contains("found a fault") && lines.iter().all(|it| said.stdout.contains(it));
+        demand(says_all, format!("the doctor does not say {lines:?}: {said:?}"))
+    }
+
     /// Runs `trunkline recover`, whose report must have each of `lines`.
     pub async fn recover(&self, flags: &[&str], lines: &[&str]) -> Result<String, Failure> {
         let said = self.trunkline.demand(&[&["recover", "--author", "chaos"][..], flags].concat()).await?;

@@ -151,6 +151,11 @@ impl Catalog {
         Ok(catalog)
     }
 
+    /// The newest run, good or not; `None` when the catalog cannot be read.
+    pub async fn last_run(backup: &Backup) -> Option<i64> {
+        Some(backup.read::<Self>(CATALOG).await.ok()??.run)
+    }
+
     /// For a run, which gets an id after `newest_run` and all others.
     pub async fn begin_run(
         backup: &Backup,

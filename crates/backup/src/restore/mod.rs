@@ -8,7 +8,7 @@ mod journals;
 pub(crate) mod logs;
 mod losses;
 mod masking;
-mod numbers;
+pub(crate) mod numbers;
 pub(crate) mod stores;
 
 use std::path::{Path, PathBuf};
@@ -39,7 +39,7 @@ use self::stores::RestoreTarget;
 use crate::generations::{Backup, MANIFEST, Manifest};
 use crate::identity::own_marker;
 use crate::stores::{StoreName, Stores};
-use crate::{ClusterArgs, ClusterSettings, failed, failed_at};
+use crate::{ClusterArgs, ClusterSettings, VoterState, failed, failed_at};
 
 /// A new history's epochs begin at the seconds since 2020 times this rate, which no group of voters commits on average. They are
 /// therefore above those of every earlier history, also of one that only a spool or a store remembers.
@@ -47,6 +47,9 @@ const EPOCHS_PER_SECOND: u64 = 10_000;
 const YEAR_2020_MS: i64 = 1_577_836_800_000;
 /// They are also this far above the last epoch in the log, in case a clock is wrong.
 const EPOCH_MARGIN: u64 = 1_000_000_000;
+
+/// Billing's file in a data directory.
+pub(crate) const LEDGER: &str = "billing/ledger.redb";
 
 #[derive(Args)]
 pub struct RecoverArgs {
@@ -108,11 +111,10 @@ impl Source {
     }
 }
 
-/// `ask_voters` gets the data directory and the file of settings of a cluster on Kafka. It returns what the voters say, as a line of
-/// the report, and whether that means that the log has lost records.
+/// `ask_voters` gets the data directory and the file of settings of a cluster on Kafka.
 pub async fn run(
     args: RecoverArgs,
-    ask_voters: impl AsyncFnOnce(&Path, Option<&Path>) -> Result<(String, bool), Failure>,
+    ask_voters: impl AsyncFnOnce(&Path, Option<&Path>) -> VoterState,
 ) -> Result<(), Failure> {
     let (mut settings, mut rest) = args.cluster.read()?;
     let data = &args.cluster.data;
@@ -165,9 +167,14 @@ pub async fn run(
         }
         let target = RestoreTarget { settings: &settings, cluster: &cluster, stores: &stores };
         let voters = match settings.log.kind {
-            LogKind::Embedded => ("the process is stopped".to_owned(), false),
-            LogKind::Kafka => ask_voters(data, args.cluster.config.as_deref()).await?,
+            LogKind::Embedded => VoterState::Stopped,
+            LogKind::Kafka => ask_voters(data, args.cluster.config.as_deref()).await,
         };
+        if voters == VoterState::Serving {
+            return Err(Failure::world(
+                "the voters serve this log, so there is nothing to recover; to replace the log or the archive, stop all processes first",
+            ));
+        }
         Box::pin(recover(&args, &target, &plain, &sources, backup.as_ref(), voters)).await
     };
     let recovered = recovered.await;
@@ -284,8 +291,9 @@ async fn recover(
     log: &SharedLog,
     sources: &[Source],
     backup: Option<&Backup>,
-    (found, log_is_older): (String, bool),
+    voters: VoterState,
 ) -> Result<(), Failure> {
+    let (found, log_is_older) = (voters.text(), matches!(voters, VoterState::AheadOfLog(_)));
     let section = &target.settings.log;
     let archive = sources.last().filter(|_| !section.archive.is_empty() && !args.rehearsal);
     let archives: Vec<&Archive> = sources.iter().map(|it| &it.archive).collect();
@@ -328,7 +336,7 @@ async fn recover(
     let log_lost = log_is_older || newer_ledger || unfinished || backup.is_some() || !plan.is_empty();
     if log_lost && !complete && !args.last_invoice.is_empty() {
         let whole = section.whole(log.clone(), &section.cluster);
-        let sellers = numbers::sellers(&whole, &archives).await.map_err(failed)?;
+        let sellers = numbers::sellers(Some(&whole), &archives).await.map_err(failed)?;
         numbers::check_named(&sellers, &args.last_invoice).map_err(Failure::usage)?;
     } else if log_lost && !complete && !args.dry_run {
         return Err(Failure::usage(
@@ -469,8 +477,7 @@ async fn used_numbers(
     }
     // The releases that write a recovery point also note each number in the archive before they use it.
     let noted = archive.and_then(|it| it.point.as_ref()).is_some_and(|point| point.at_ms > 0);
-    let own = Some(args.cluster.data.join("billing/ledger.redb"))
-        .filter(|it| args.ledger.is_empty() && it.exists());
+    let own = Some(args.cluster.data.join(LEDGER)).filter(|it| args.ledger.is_empty() && it.exists());
     let (mut has_ledger, mut newer) = (false, false);
     let count = record_count(log, LogName::Billing, Cell(0)).await.map_err(failed)?;
     for path in args.ledger.iter().chain(&own) {

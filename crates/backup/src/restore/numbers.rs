@@ -25,16 +25,22 @@ pub(super) fn parse(text: &str) -> Result<(String, u64), String> {
 }
 
 /// The sellers of the newest configuration, which is in the log or in the archive with the most of the directory log.
-pub(super) async fn sellers(whole: &SharedLog, archives: &[&Archive]) -> Result<BTreeSet<String>, LogError> {
+pub(crate) async fn sellers(
+    whole: Option<&SharedLog>,
+    archives: &[&Archive],
+) -> Result<BTreeSet<String>, LogError> {
     let mut sellers = BTreeSet::new();
     let mut fold = |fact: &DirectoryFact| {
         if let DirectoryFact::OperatorDefined(operator) = fact {
             sellers = operator.sellers.iter().map(|it| it.seller_id.to_string()).collect();
         }
     };
-    let mut reader = FactReader::<DirectoryFact>::open(whole, Cell(0), ReadFrom::Start).await?;
-    let end = reader.fold_to_end(|it| it.outcome.facts.iter().for_each(|it| fold(&it.fact))).await?;
-    let mut next = end.map_or(0, |end| end.0 + 1);
+    let mut next = 0;
+    if let Some(whole) = whole {
+        let mut reader = FactReader::<DirectoryFact>::open(whole, Cell(0), ReadFrom::Start).await?;
+        let end = reader.fold_to_end(|it| it.outcome.facts.iter().for_each(|it| fold(&it.fact))).await?;
+        next = end.map_or(0, |end| end.0 + 1);
+    }
     for archive in archives {
         let mut reader = archive.reader(LogName::Directory, Cell(0), Position(next)).await?;
         while let Some(records) = reader.next().await? {

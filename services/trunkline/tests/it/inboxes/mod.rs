@@ -1,6 +1,7 @@
 //! Mailboxes, messengers and SMS through a whole process.
 
 mod backups;
+mod doctor;
 mod mail;
 mod messengers;
 mod notices;

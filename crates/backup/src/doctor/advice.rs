@@ -1,0 +1,318 @@
+//! Decides what an operator has to do about the findings.
+
+use trunkline_runtime_stores::StoreKind;
+
+use super::findings::{BackupState, Findings, LogCopy, LogState, StoreFinding, StoreState, VoterState};
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Step {
+    pub text: String,
+    /// The arguments of `trunkline`, without the cluster's settings.
+    pub command: Option<String>,
+}
+
+#[derive(Default)]
+struct Steps(Vec<Step>);
+
+const STOP: &str = "Stop all processes of the cluster, and its backup timers.";
+const AGAIN: &str = "Then run this command again.";
+
+/// In the order in which they are to be done. The log comes first, because it names the stores.
+pub(super) fn steps(found: &Findings) -> Vec<Step> {
+    let mut steps = Steps::default();
+    steps.log(found);
+    if steps.0.is_empty() {
+        steps.voters(found);
+        found.stores.iter().for_each(|it| steps.store(it));
+        steps.backup(&found.backup);
+    }
+    steps.0
+}
+
+impl Steps {
+    fn say(&mut self, text: impl Into<String>) {
+        self.0.push(Step { text: text.into(), command: None });
+    }
+
+    /// A command that is due twice is run at the later time.
+    fn run(&mut self, text: impl Into<String>, command: impl Into<String>) {
+        let command = Some(command.into());
+        self.0.retain(|it| it.command != command);
+        self.0.push(Step { text: text.into(), command });
+    }
+
+    fn log(&mut self, found: &Findings) {
+        if let (BackupState::Unreadable(reason), false) =
+            (&found.backup, matches!(found.log, LogState::Sound { .. }))
+        {
+            return self.say(format!("Make the backup readable first: {reason}. {AGAIN}"));
+        }
+        match (&found.log, &found.copy) {
+            (LogState::Sound { .. }, _) => {}
+            (LogState::Away(_), _) => self.say(format!(
+                "Bring Kafka back; nothing is lost meanwhile. If its data is gone, set up new brokers and correct log.brokers. {AGAIN}"
+            )),
+            (LogState::Damaged(_), None) => self.say(
+                "Correct what the log's state names. Keep the log: neither backup.place nor log.archive has a copy of it.",
+            ),
+            (LogState::Damaged(_), Some(_)) => self.say(format!(
+                "Correct what the log's state names. If you cannot, stop all processes and {}. {AGAIN}",
+                set_aside(found.on_kafka)
+            )),
+            (LogState::Missing(_), None) => self.say(format!(
+                "Check the settings and the mounts. To restore a cluster, set backup.place or log.archive to where its copy is. {AGAIN}"
+            )),
+            (LogState::Missing(_), Some(copy)) => self.restore(found, copy),
+            (LogState::Foreign { expected, .. }, _) => {
+                self.say("If this cluster is new on purpose, give it its own backup.place and log.cluster, and stop here.");
+                self.say(format!(
+                    "To bring {expected} back: stop all processes, {}, and empty the stores that the new cluster has marked. {AGAIN}",
+                    set_aside(found.on_kafka)
+                ));
+            }
+            (LogState::Older(_), _) => {
+                self.say(STOP);
+                self.recover(found, "Append the records that the log lacks.", "");
+            }
+            (LogState::Forked, _) => {
+                self.say(STOP);
+                self.say(format!("To keep the archive's history, {}. {AGAIN}", set_aside(found.on_kafka)));
+                self.recover(found, "Or keep the log's. The archive's other records go to its folder `superseded`.", " --keep-log");
+            }
+            (LogState::Recovering, _) => self.recover(found, "Wait for the recovery. If it was interrupted, repeat it.", ""),
+        }
+    }
+
+    fn restore(&mut self, found: &Findings, LogCopy { cluster, cell_count, is_backup }: &LogCopy) {
+        self.say("Check that the log is really gone: a volume that is not mounted, or a wrong setting, looks the same.");
+        self.say(
+            "Make sure that the old processes and their backup timers have ended, and cannot start again.",
+        );
+        if found.on_kafka {
+            self.run(
+                format!("Put log.cluster={cluster} into the settings, and create the topics."),
+                format!("topics create --cells {cell_count} --set log.cluster={cluster}"),
+            );
+        }
+        match (is_backup, found.on_kafka) {
+            (true, _) => {
+                self.recover(found, "Restore the backup, with the cluster's master key in the settings.", "")
+            }
+            (false, true) => self.recover(found, "Restore the log from its archive.", ""),
+            (false, false) => {
+                self.recover(found, "Restore the log from its archive.", &format!(" --cluster-id {cluster}"))
+            }
+        }
+    }
+
+    /// A recovery in which records are lost.
+    fn recover(&mut self, found: &Findings, text: &str, flags: &str) {
+        let (note, numbers) = match found.sellers.as_deref() {
+            None => ("", String::new()),
+            Some([]) => ("", " --no-later-invoices".to_owned()),
+            Some(sellers) => (
+                " For NUMBER, take the seller's last invoice or credit note from your books, or 0.",
+                sellers.iter().map(|it| format!(" --last-invoice {it}=NUMBER")).collect(),
+            ),
+        };
+        self.run(format!("{text}{note}"), format!("recover{flags}{numbers}"));
+        self.after_recovery();
+    }
+
+    fn after_recovery(&mut self) {
+        self.say(format!(
+            "Start the processes that are stopped, and deal with what the report names as lost. {AGAIN}"
+        ));
+    }
+
+    fn voters(&mut self, found: &Findings) {
+        match &found.voters {
+            None | Some(VoterState::Serving | VoterState::Stopped | VoterState::Unknown) => {}
+            Some(VoterState::NoLeader) if found.on_kafka => self.say(format!(
+                "Start a majority of the voters. If they have lost their data, delete the folder `agent-state` of the others too, and start all. {AGAIN}"
+            )),
+            Some(VoterState::NoLeader) => self.say(format!("Wait until the process is ready; its log says why it is not. {AGAIN}")),
+            Some(VoterState::Lost(_)) => {
+                self.say("Check that the voters' data is really gone: a volume that is not mounted looks the same.");
+                let stop = if found.on_kafka { "" } else { "Stop the process. " };
+                self.run(format!("{stop}Found the voters again from the log. Agents' sessions end."), "recover");
+                self.after_recovery();
+            }
+            Some(VoterState::AheadOfLog(_)) => {
+                self.say("Stop the processes that have run since before the log was restored.");
+                self.recover(found, "Go on from the older log. What came after it is lost.", "");
+            }
+        }
+    }
+
+    fn store(&mut self, found: &StoreFinding) {
+        let (name, setting) = (found.kind.name(), found.setting);
+        match &found.state {
+            StoreState::Sound | StoreState::NotChecked(_) => {}
+            StoreState::Away(_) => self.say(format!(
+                "Repair the mount, network or credentials of {setting}, and restore nothing. If the folder or bucket is gone for good, make an empty one. {AGAIN}"
+            )),
+            StoreState::Foreign(_) => self.say(format!("Set {setting} to this cluster's own store, or to an empty place. {AGAIN}")),
+            StoreState::DamagedMarker(path) => self.say(format!("Delete {path} in {setting}. {AGAIN}")),
+            StoreState::Refused(refusal) => {
+                let remedy = refusal.split_once("; ").map_or("correct what its state names", |it| it.1);
+                self.say(format!("For {setting}: {remedy}."));
+            }
+            StoreState::LostWithRecords => self.say(format!(
+                "Mount {setting}. If it is gone, copy the cluster's folder of the newest backup there, with its store.json last. {AGAIN}"
+            )),
+            StoreState::Lost(_) => {
+                self.say(format!("Check that {setting} is mounted. If it was not, that is all for the {name}."));
+                self.replace(found);
+            }
+        }
+    }
+
+    fn replace(&mut self, StoreFinding { kind, backed_up, .. }: &StoreFinding) {
+        let name = kind.name();
+        match kind {
+            StoreKind::Archive | StoreKind::Journal => {
+                self.run(format!("Begin a new {name}. The log has its records."), format!("accept-loss {name} --yes"));
+                self.run("Make a backup at once.", "backup");
+            }
+            _ if *backed_up => {
+                self.run(
+                    format!("Restore the {name}. The cluster may go on serving; start the processes that have ended afterwards."),
+                    format!("recover --only {name}"),
+                );
+                self.run("Make a backup. If files that came after the last one are lost, it says how to give them up.", "backup");
+            }
+            _ => self.run(
+                format!("backup.place has no copy of the {name}. Name another backup with `recover --only {name} --from COPY`, or see what you would give up."),
+                format!("accept-loss {name}"),
+            ),
+        }
+    }
+
+    fn backup(&mut self, state: &BackupState) {
+        match state {
+            BackupState::Sound { .. } => {}
+            BackupState::Unset if self.0.is_empty() => {
+                self.say("Set backup.place, and make backups on a schedule.")
+            }
+            BackupState::Empty if self.0.is_empty() => self.run("Make the first backup.", "backup"),
+            // The state of the journal has the steps for the same place.
+            BackupState::Unreadable(reason) if self.0.is_empty() => {
+                self.say(format!("Repair the backup: {reason}."))
+            }
+            BackupState::Unset | BackupState::Empty | BackupState::Unreadable(_) => {}
+            BackupState::RunUnfinished { .. } => {
+                self.run("Make a backup. If it fails, it names the cause and the remedy.", "backup")
+            }
+            BackupState::CheckFailed => {
+                self.run("Make a backup, which compares everything and repairs damaged pieces.", "backup");
+                self.run("Check it.", "backup verify");
+            }
+            BackupState::NotTakenOver => {
+                self.0.retain(|it| it.command.as_deref() != Some("backup"));
+                self.run(
+                    "If the old cluster is gone for good, take its backup over. Otherwise stop this copy.",
+                    "backup --take-over",
+                );
+            }
+            BackupState::Forked => {
+                self.run(
+                    "Keep that backup, and begin one in a new place, NEW. Then move backup.place there.",
+                    "backup --to NEW",
+                );
+            }
+        }
+    }
+}
+
+/// How to make room for a restored log, and keep the present one.
+fn set_aside(on_kafka: bool) -> &'static str {
+    match on_kafka {
+        true => "choose another log.topic_prefix",
+        false => "move the folders `log` and `agent-state` out of the data directory",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_model::vocabulary::Timestamp;
+
+    use super::*;
+
+    fn store(kind: StoreKind, state: StoreState, backed_up: bool) -> StoreFinding {
+        StoreFinding { kind, setting: "place", state, backed_up }
+    }
+
+    #[test]
+    fn each_fault_has_its_commands_in_order_and_a_store_that_is_away_has_none() {
+        type Change = fn(&mut Findings);
+        let rows: [(Change, &[&str]); 11] = [
+            (
+                |it| it.log = LogState::Missing("no log".into()),
+                &["topics create --cells 2 --set log.cluster=c1", "recover"],
+            ),
+            (
+                |it| {
+                    (it.log, it.on_kafka, it.sellers) =
+                        (LogState::Missing("no log".into()), false, Some(vec!["sel_a".into()]));
+                    it.copy.iter_mut().for_each(|copy| copy.is_backup = false);
+                },
+                &["recover --cluster-id c1 --last-invoice sel_a=NUMBER"],
+            ),
+            (
+                |it| {
+                    (it.log, it.backup) =
+                        (LogState::Missing("no log".into()), BackupState::Unreadable("away".into()))
+                },
+                &[],
+            ),
+            (|it| it.log = LogState::Away("no broker".into()), &[]),
+            (|it| it.log = LogState::Forked, &["recover --keep-log"]),
+            (
+                |it| (it.voters, it.sellers) = (Some(VoterState::Lost("new".into())), Some(Vec::new())),
+                &["recover"],
+            ),
+            (
+                |it| {
+                    (it.voters, it.sellers) = (Some(VoterState::AheadOfLog("older".into())), Some(Vec::new()))
+                },
+                &["recover --no-later-invoices"],
+            ),
+            (|it| it.stores = vec![store(StoreKind::Keys, StoreState::Away("token".into()), true)], &[]),
+            (
+                |it| {
+                    let lost = |kind, backed_up| store(kind, StoreState::Lost("empty".into()), backed_up);
+                    it.stores = vec![
+                        lost(StoreKind::Keys, true),
+                        lost(StoreKind::Messages, false),
+                        lost(StoreKind::Archive, false),
+                    ];
+                },
+                &["recover --only keys", "accept-loss messages", "accept-loss archive --yes", "backup"],
+            ),
+            (|it| it.backup = BackupState::CheckFailed, &["backup", "backup verify"]),
+            (|it| it.backup = BackupState::NotTakenOver, &["backup --take-over"]),
+        ];
+        let sound = Findings {
+            on_kafka: true,
+            log: LogState::Sound { cluster: "c1".into() },
+            copy: Some(LogCopy { cluster: "c1".into(), cell_count: 2, is_backup: true }),
+            sellers: None,
+            voters: Some(VoterState::Serving),
+            stores: vec![store(StoreKind::Keys, StoreState::Sound, true)],
+            backup: BackupState::Sound { until: Timestamp(0), verified_at: None },
+        };
+        assert_eq!((steps(&sound), sound.rows().iter().any(|it| it.2)), (Vec::new(), false));
+        for (change, commands) in rows {
+            let mut found = sound.clone();
+            change(&mut found);
+            let steps = steps(&found);
+            assert!(!steps.is_empty() && found.rows().iter().any(|it| it.2), "{found:?}");
+            assert_eq!(
+                Vec::from_iter(steps.iter().filter_map(|it| it.command.as_deref())),
+                commands,
+                "{found:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,338 @@
+//! Looks at the log, the voters, the stores and the backup. It writes only the probe of a store that is the cluster's own.
+
+use std::path::Path;
+
+use trunkline_model::vocabulary::{Cell, Timestamp};
+use trunkline_runtime::command::Failure;
+use trunkline_runtime::{error_chain, rehearsal};
+use trunkline_runtime_log::archive::{Archive, RecoveryPoint};
+use trunkline_runtime_log::history::lane_end;
+use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings, ReadError};
+use trunkline_runtime_log::{EmbeddedLog, KafkaOpenError, SharedLog};
+use trunkline_runtime_places::{Place, PlaceError};
+use trunkline_runtime_stores::{Marker, NamedStore, StoreError, StoreKind, check, check_pieces};
+
+use super::findings::{BackupState, Findings, LogCopy, LogState, StoreFinding, StoreState, VoterState};
+use crate::ClusterSettings;
+use crate::catalog::Catalog;
+use crate::generations::{Backup, CHECK_FAILED, Generation, MANIFEST, Manifest, VERIFIED, Verified};
+use crate::identity::{Identities, kind};
+use crate::restore::logs::{Difference, differences};
+use crate::restore::{LEDGER, numbers};
+use crate::stores::{Store, StoreName, Stores};
+
+/// The folder of the voter in the data directory of an all-in-one process.
+const VOTER_DIR: &str = "agent-state";
+
+/// A backup that can be restored.
+struct LastBackup {
+    backup: Backup,
+    manifest: Manifest,
+    generation: Generation,
+}
+
+/// A backup's or the archive's logs.
+struct Logs {
+    archive: Archive,
+    point: RecoveryPoint,
+}
+
+impl Logs {
+    async fn read(archive: Option<Archive>) -> Option<Self> {
+        let archive = archive?;
+        Some(Self { point: archive.recovery_point().await.ok()??, archive })
+    }
+
+    /// `Some` when the plain `log` does not continue these logs, with whether it has other records.
+    async fn forked_from(&self, log: &SharedLog) -> Option<bool> {
+        self.point.mismatch(log).await?;
+        Some(differences(log, &self.archive).await.is_ok_and(|it| it.iter().any(Difference::forked)))
+    }
+}
+
+pub(super) struct Examination<'a> {
+    pub settings: &'a ClusterSettings,
+    pub stores: &'a Stores,
+    pub data: &'a Path,
+}
+
+impl Examination<'_> {
+    pub(super) async fn run(
+        &self,
+        ask_voters: impl AsyncFnOnce() -> VoterState,
+    ) -> Result<Findings, Failure> {
+        let section = &self.settings.log;
+        let own = self.cluster().await;
+        let is_rehearsal = own.as_deref().is_ok_and(|it| rehearsal::original_of(it).is_some());
+        let (last, backup) = match is_rehearsal {
+            true => (None, BackupState::Unset),
+            false => self.backup().await.unwrap_or_else(|it| (None, BackupState::Unreadable(it.message))),
+        };
+        let expected = match last.as_ref().map(|it| &it.manifest.cluster) {
+            Some(cluster) => Some(cluster.clone()),
+            None if section.kind == LogKind::Kafka && !section.cluster.is_empty() => {
+                Some(section.cluster.clone())
+            }
+            None if own.is_ok() => own.clone().ok(),
+            None => self.archived_cluster().await,
+        };
+        // The points are read before the log, which may grow meanwhile.
+        let archived = Logs::read(expected.as_ref().and_then(|it| section.archive(it))).await;
+        let backed_up = Logs::read(last.as_ref().map(|it| it.backup.archive(&it.manifest.cluster))).await;
+        let copies: Vec<&Logs> = backed_up.iter().chain(&archived).collect();
+        let copy = expected.clone().filter(|_| last.is_some() || archived.is_some()).map(|cluster| LogCopy {
+            cluster,
+            cell_count: copies.iter().map(|it| it.point.cell_count).fold(1, u32::max),
+            is_backup: last.is_some(),
+        });
+        let opened = match (own, expected) {
+            (Ok(cluster), Some(expected)) if cluster != expected => {
+                Err(LogState::Foreign { cluster, expected })
+            }
+            (Ok(cluster), _) => self.open(&cluster).await.map(|log| (cluster, log)),
+            (Err(state), _) => Err(state),
+        };
+        let whole = opened.as_ref().ok().map(|(cluster, log)| section.whole(log.clone(), cluster));
+        let knows_numbers =
+            archived.as_ref().is_some_and(|it| it.point.at_ms > 0) || self.data.join(LEDGER).exists();
+        let archives: Vec<&Archive> = copies.iter().map(|it| &it.archive).collect();
+        let sellers = match knows_numbers {
+            true => None,
+            // If they cannot be read, `recover` asks for the numbers.
+            false => numbers::sellers(whole.as_ref(), &archives).await.ok().map(Vec::from_iter),
+        };
+        let on_kafka = section.kind == LogKind::Kafka;
+        let (voters, stores) = (None, Vec::new());
+        let (cluster, plain) = match opened {
+            Ok(opened) => opened,
+            Err(log) => return Ok(Findings { on_kafka, log, copy, sellers, voters, stores, backup }),
+        };
+        let (log, whole) =
+            (LogState::Sound { cluster: cluster.clone() }, section.whole(plain.clone(), &cluster));
+        let mut found = Findings { on_kafka, log, copy, sellers, voters, stores, backup };
+        if let Some(state) =
+            Box::pin(compare(&plain, archived.as_ref(), backed_up.as_ref(), &mut found.backup)).await
+        {
+            return Ok(Findings { log: state, ..found });
+        }
+        found.voters = Some(self.voters(&whole, ask_voters).await);
+        found.stores = match Identities::read(&whole, &cluster).await {
+            Ok(identities) => {
+                if let Some(last) = &last {
+                    found.backup = branch_state(last, &identities).unwrap_or(found.backup);
+                }
+                Box::pin(self.all_stores(&cluster, &whole, &identities, last.as_ref())).await?
+            }
+            // The beginning of the log is in the archive.
+            Err(error) => match self.archive_state(&cluster, &whole, None).await {
+                Some(archive) if archive.state != StoreState::Sound => vec![archive],
+                _ => return Ok(Findings { log: LogState::Damaged(error.message), ..found }),
+            },
+        };
+        Ok(found)
+    }
+
+    async fn cluster(&self) -> Result<String, LogState> {
+        let cluster = self.settings.log.cluster_of_log(self.data).await.map_err(|it| log_state(&it))?;
+        let missing = || LogState::Missing(format!("there is none in {}", self.data.join(LOG_DIR).display()));
+        Some(cluster).filter(|it| !it.is_empty()).ok_or_else(missing)
+    }
+
+    /// The log without its archive.
+    async fn open(&self, cluster: &str) -> Result<SharedLog, LogState> {
+        let plain =
+            LogSettings { archive: String::new(), cluster: cluster.to_owned(), ..self.settings.log.clone() };
+        plain.open_to_read_ends(self.data).await.map_err(|it| log_state(&it))
+    }
+
+    /// The only cluster in `log.archive`.
+    async fn archived_cluster(&self) -> Option<String> {
+        let names = self.settings.log.archive("")?.place().list("").await.ok()?;
+        <[String; 1]>::try_from(names).ok().map(|[only]| only)
+    }
+
+    async fn backup(&self) -> Result<(Option<LastBackup>, BackupState), Failure> {
+        let Some(backup) = Backup::configured(&self.settings.backup)? else {
+            return Ok((None, BackupState::Unset));
+        };
+        let Some(manifest) = backup.read::<Manifest>(MANIFEST).await? else {
+            return Ok((None, BackupState::Empty));
+        };
+        let generation = backup.generation(None).await?;
+        let until = Timestamp(manifest.backed_up_at_ms.unwrap_or(generation.point.at_ms));
+        let state = if backup.place.get(CHECK_FAILED).await.is_ok() {
+            BackupState::CheckFailed
+        } else if Catalog::last_run(&backup).await.is_some_and(|run| run > generation.run) {
+            BackupState::RunUnfinished { until }
+        } else {
+            let verified = backup.read::<Verified>(VERIFIED).await?;
+            BackupState::Sound { until, verified_at: verified.map(|it| Timestamp(it.verified_at_ms)) }
+        };
+        Ok((Some(LastBackup { backup, manifest, generation }), state))
+    }
+
+    async fn voters(&self, whole: &SharedLog, ask: impl AsyncFnOnce() -> VoterState) -> VoterState {
+        if self.settings.log.kind == LogKind::Kafka {
+            return ask().await;
+        }
+        if EmbeddedLog::in_use(&self.data.join(LOG_DIR)) {
+            // The process writes its addresses when it is ready.
+            return match ask().await {
+                VoterState::Unknown => VoterState::NoLeader,
+                state => state,
+            };
+        }
+        let lane = lane_end(whole, Cell(0)).await;
+        let has_decided = lane.is_ok_and(|it| it.last.is_some() && it.recovered_at.is_none());
+        match has_decided && !self.data.join(VOTER_DIR).is_dir() {
+            true => VoterState::Lost(format!("the data directory has no folder `{VOTER_DIR}`")),
+            false => VoterState::Stopped,
+        }
+    }
+
+    async fn all_stores(
+        &self,
+        cluster: &str,
+        whole: &SharedLog,
+        identities: &Identities,
+        last: Option<&LastBackup>,
+    ) -> Result<Vec<StoreFinding>, Failure> {
+        let mut found = Vec::new();
+        for name in [StoreName::Keys, StoreName::Messages, StoreName::Recordings] {
+            // The backup of an earlier release has no generation that counts its files.
+            let backed_up = last.map(|it| &it.generation).is_some_and(|it| {
+                it.run == 0 || it.stores.iter().any(|it| it.name == name.to_string() && it.file_count > 0)
+            });
+            let (kind, setting) = (kind(name), name.setting());
+            let state = match self.stores.get(name) {
+                Some(store) => {
+                    Box::pin(self.store_state(store, cluster, identities.named(store), backed_up)).await
+                }
+                None if identities.named.get(kind).is_some() => {
+                    StoreState::NotChecked(format!("{setting} is not set"))
+                }
+                None => continue,
+            };
+            found.push(StoreFinding { kind, setting, state, backed_up });
+        }
+        found.extend(self.archive_state(cluster, whole, identities.named.get(StoreKind::Archive)).await);
+        let journal = self.settings.backup.place().map_err(Failure::usage)?;
+        if let Some(place) = journal.filter(|_| rehearsal::original_of(cluster).is_none()) {
+            let kind = StoreKind::Journal;
+            let state = place_state(&*place, cluster, kind, identities.named.get(kind)).await;
+            found.push(StoreFinding { kind, setting: "backup.place", state, backed_up: false });
+        }
+        Ok(found)
+    }
+
+    async fn store_state(
+        &self,
+        store: &Store,
+        cluster: &str,
+        named: Option<&NamedStore>,
+        backed_up: bool,
+    ) -> StoreState {
+        if store.is_absent() {
+            let lost = StoreState::Lost(format!("the data directory has no store of {}", store.name));
+            return if named.is_some() || backed_up { lost } else { StoreState::Sound };
+        }
+        let state = place_state(&*store.place, cluster, kind(store.name), named).await;
+        if state != StoreState::Sound || store.name != StoreName::Keys {
+            return state;
+        }
+        let keys = match self.stores.open_keys() {
+            Ok(keys) => keys,
+            Err(_) if store.is_local() && named.is_some() => {
+                return StoreState::Lost("the master key is missing".to_owned());
+            }
+            Err(reason) => return StoreState::NotChecked(format!("the master key: {reason}")),
+        };
+        // The log does not name the keys of a store that has just replaced a lost one.
+        let marker = Marker::read(&*store.place, cluster, StoreKind::Keys).await.ok().flatten();
+        let named = named.filter(|it| marker.as_ref() == Some(&it.marker));
+        match keys.check_fingerprints(named).await {
+            Ok(()) => StoreState::Sound,
+            Err(StoreError::Away(reason)) => StoreState::Away(reason),
+            Err(StoreError::Refused(refusal)) => StoreState::Refused(refusal),
+        }
+    }
+
+    async fn archive_state(
+        &self,
+        cluster: &str,
+        whole: &SharedLog,
+        named: Option<&NamedStore>,
+    ) -> Option<StoreFinding> {
+        let (kind, place) = (StoreKind::Archive, self.settings.log.archive(cluster)?.place());
+        let mut state = place_state(&*place, cluster, kind, named).await;
+        if matches!(state, StoreState::Sound | StoreState::Lost(_)) && check_pieces(whole).await.is_err() {
+            state = StoreState::LostWithRecords;
+        }
+        Some(StoreFinding { kind, setting: "log.archive", state, backed_up: false })
+    }
+}
+
+fn log_state(error: &ReadError) -> LogState {
+    match error {
+        ReadError::NoLogs { .. } | ReadError::Kafka(KafkaOpenError::Unclaimed { .. }) => {
+            LogState::Missing(error.to_string())
+        }
+        ReadError::Kafka(KafkaOpenError::Unreachable { .. } | KafkaOpenError::Client { .. }) => {
+            LogState::Away(error.to_string())
+        }
+        ReadError::Kafka(_) | ReadError::Embedded(_) => LogState::Damaged(error_chain(error)),
+    }
+}
+
+/// The fault of a log that does not continue its archive or its backup. A backup of another history is no fault of the log.
+async fn compare(
+    plain: &SharedLog,
+    archived: Option<&Logs>,
+    backed_up: Option<&Logs>,
+    backup: &mut BackupState,
+) -> Option<LogState> {
+    if let Some(archived) = archived {
+        if archived.point.recovering {
+            return Some(LogState::Recovering);
+        }
+        if let Some(forked) = archived.forked_from(plain).await {
+            return Some(if forked { LogState::Forked } else { LogState::Older("archive") });
+        }
+    }
+    if !backed_up?.forked_from(plain).await? {
+        return Some(LogState::Older("backup"));
+    }
+    *backup = BackupState::Forked;
+    None
+}
+
+/// `None` when this history writes the backup.
+fn branch_state(last: &LastBackup, identities: &Identities) -> Option<BackupState> {
+    let allows = |take_over| last.backup.check_branch(&last.manifest, &identities.named, take_over).is_ok();
+    (!allows(false)).then(|| if allows(true) { BackupState::NotTakenOver } else { BackupState::Forked })
+}
+
+async fn place_state(
+    place: &dyn Place,
+    cluster: &str,
+    kind: StoreKind,
+    named: Option<&NamedStore>,
+) -> StoreState {
+    let refusal = match check(place, cluster, kind, named).await {
+        Err(StoreError::Away(reason)) => return StoreState::Away(reason),
+        Err(StoreError::Refused(refusal)) => refusal,
+        Ok(_) => {
+            return match place.check_writes().await {
+                Ok(()) => StoreState::Sound,
+                Err(error @ PlaceError::Refused(_)) => StoreState::Refused(error.to_string()),
+                Err(error) => StoreState::Away(error.to_string()),
+            };
+        }
+    };
+    let path = kind.marker_path(cluster);
+    match place.get(&path).await.map(|file| serde_json::from_slice::<Marker>(&file)) {
+        Ok(Err(_)) => StoreState::DamagedMarker(path),
+        Ok(Ok(marker)) if named.is_none_or(|it| it.marker != marker) => StoreState::Foreign(refusal),
+        Ok(Ok(_)) | Err(_) => StoreState::Lost(refusal),
+    }
+}
