@@ -41,12 +41,12 @@ const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(25), Duration::
 /// a command whose answer was lost takes effect once.
 #[derive(Clone)]
 pub struct AgentStateClient {
-    shared: Arc<Shared>,
+    shared: Arc<AgentStateClientInner>,
     time_max: Duration,
     traceparent: String,
 }
 
-struct Shared {
+struct AgentStateClientInner {
     voters: Vec<String>,
     mint: IdGenerator,
     known: Mutex<LeaderCache>,
@@ -185,7 +185,7 @@ calls! {
 impl AgentStateClient {
     /// A client of the voters at these addresses (`host:port`). Connections are made when needed.
     pub fn new(endpoints: &[String], mint: IdGenerator) -> Self {
-        let shared = Shared { voters: endpoints.to_vec(), mint, known: Mutex::default() };
+        let shared = AgentStateClientInner { voters: endpoints.to_vec(), mint, known: Mutex::default() };
         Self { shared: Arc::new(shared), time_max: CALL_TIME_MAX, traceparent: String::new() }
     }
 

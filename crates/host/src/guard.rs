@@ -35,7 +35,7 @@ use trunkline_runtime::tls::{ConnectionInfo, Identity, Mode, Tls};
 
 use crate::credentials::{Caller, Credentials};
 use crate::platform::Platform;
-use crate::projection::{ProjectionHost, Shared};
+use crate::projection::{ProjectionHost, SharedState};
 use crate::sources::Sources;
 use crate::{callers, free_text};
 
@@ -77,7 +77,7 @@ struct Guard {
     rpcs: BTreeMap<String, Kind>,
     secured: Option<Secured>,
     keyless: Vec<Network>,
-    keys: Shared<Credentials>,
+    keys: SharedState<Credentials>,
     /// Ready while `keys` follows the directory.
     following: Component,
     clock: Clock,
@@ -154,7 +154,7 @@ impl Guard {
             rpcs: rpc_kinds(platform.schemas),
             secured: Tls::of_process().map(|tls| Secured { mode: tls.mode(), callers: callers::by_path() }),
             keyless: platform.endpoints.keyless.clone(),
-            keys: Shared::default(),
+            keys: SharedState::default(),
             // Not part of the process's health: everything else works without the keys.
             following: Health::new().component("keys"),
             clock: platform.clock.clone(),
@@ -426,7 +426,7 @@ mod tests {
         ] {
             known.take(&fact);
         }
-        let keys = Shared::<Credentials>::default();
+        let keys = SharedState::<Credentials>::default();
         keys.change(|keys| *keys = known);
         let following = Health::new().component("keys");
         following.ready();

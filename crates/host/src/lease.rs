@@ -266,9 +266,9 @@ pub struct Lease {
 
 /// Tells code that acts under a lease whether the lease is still valid. Cheap to clone.
 #[derive(Clone)]
-pub struct Tenure(Arc<Shared>);
+pub struct Tenure(Arc<TenureInner>);
 
-struct Shared {
+struct TenureInner {
     resource: String,
     epoch: Epoch,
     clock: Clock,
@@ -288,7 +288,7 @@ impl Tenure {
     pub fn new(resource: &str, epoch: Epoch, clock: &Clock, until: Timestamp, doubt: ExpiryPolicy) -> Self {
         let (resource, clock) = (resource.to_owned(), clock.clone());
         let (state, _) = watch::channel(State::Held { until });
-        Self(Arc::new(Shared { resource, epoch, clock, doubt, state, feature_level: AtomicU32::new(0) }))
+        Self(Arc::new(TenureInner { resource, epoch, clock, doubt, state, feature_level: AtomicU32::new(0) }))
     }
 
     /// Resolves when a renewal is refused, the lease expires (unless the policy keeps it in doubt), or it is released.

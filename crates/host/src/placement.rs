@@ -34,9 +34,9 @@ const GRACE_MIN: Millis = Millis::from_secs(2);
 
 /// One process's part in the placement of a service's cells. Cheap to clone.
 #[derive(Clone)]
-pub struct Placement(Arc<Shared>);
+pub struct Placement(Arc<PlacementInner>);
 
-struct Shared {
+struct PlacementInner {
     platform: Platform,
     kind: &'static str,
     /// The cells that this process may own; all when empty.
@@ -72,7 +72,7 @@ impl Placement {
         shutdown: &Shutdown,
     ) -> Self {
         let alone = (platform.log.cell_count() == 1).then_some((Cell(0), Role::Owner));
-        let shared = Arc::new(Shared {
+        let shared = Arc::new(PlacementInner {
             platform: platform.clone(),
             kind,
             only,
@@ -111,7 +111,7 @@ impl Placement {
         R: Future<Output = Result<(), E>>,
         E: Error,
     {
-        let Shared { platform, kind, address, ttl, shutdown, roles, warm, .. } = &*self.0;
+        let PlacementInner { platform, kind, address, ttl, shutdown, roles, warm, .. } = &*self.0;
         let spec = OwnerSpec { resource: format!("{kind}/{cell}"), address: address.clone(), ttl: *ttl };
         let stand_by = move || {
             let begun = stand_by();
@@ -134,7 +134,7 @@ impl Placement {
     }
 }
 
-impl Shared {
+impl PlacementInner {
     fn cells(&self) -> impl Iterator<Item = Cell> + '_ {
         let all = (0..self.platform.log.cell_count()).map(Cell);
         all.filter(|cell| self.only.is_empty() || self.only.contains(cell))

@@ -19,21 +19,21 @@ use crate::sources::{Input, Marks, Sources};
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// A folded state, read by many while one folds. Cheap to clone.
-pub struct Shared<P>(Arc<RwLock<P>>);
+pub struct SharedState<P>(Arc<RwLock<P>>);
 
-impl<P> Clone for Shared<P> {
+impl<P> Clone for SharedState<P> {
     fn clone(&self) -> Self {
         Self(Arc::clone(&self.0))
     }
 }
 
-impl<P: Default> Default for Shared<P> {
+impl<P: Default> Default for SharedState<P> {
     fn default() -> Self {
         Self(Arc::default())
     }
 }
 
-impl<P> Shared<P> {
+impl<P> SharedState<P> {
     /// The state as of now. Held only as long as it takes to copy an answer out; never across an await.
     pub fn read(&self) -> RwLockReadGuard<'_, P> {
         self.0.read()
@@ -61,7 +61,7 @@ impl Projection for DirectoryFold {
 pub struct ProjectionHost<P> {
     pub log: SharedLog,
     pub sources: Vec<(LogName, Cell)>,
-    pub state: Shared<P>,
+    pub state: SharedState<P>,
     pub component: Component,
     pub shutdown: Shutdown,
 }

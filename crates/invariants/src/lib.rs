@@ -13,6 +13,6 @@ mod verifier;
 pub use checks::{INVARIANTS, Invariant, Violation, check, check_all};
 pub use history::{History, LocatedFact, RecordLocation};
 pub use logs::{Logs, Partitions};
-pub use recovered::{Explained, RecoveryCut};
+pub use recovered::{Explained, RecoveryBoundary};
 pub use trunkline_spill::Scratch;
 pub use verifier::{Findings, verify};

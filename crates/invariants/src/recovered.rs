@@ -11,7 +11,7 @@ use crate::verifier::Check;
 use crate::verifier::contacts::ContactPart;
 
 #[derive(Debug, Clone, Default)]
-pub struct RecoveryCut {
+pub struct RecoveryBoundary {
     /// How many records of that history each partition kept.
     pub kept_counts: BTreeMap<(LogName, Cell), u64>,
     /// By seller: the first and the last invoice number that it skipped.
@@ -28,7 +28,7 @@ pub struct Explained {
     skipped_numbers: BTreeMap<String, (u64, u64)>,
 }
 
-impl RecoveryCut {
+impl RecoveryBoundary {
     fn kept(&self, place: RecordLocation) -> bool {
         self.kept_counts.get(&(place.log, place.cell)).is_some_and(|count| place.position.0 < *count)
     }
@@ -36,14 +36,14 @@ impl RecoveryCut {
 
 /// Finds what a cut explains.
 pub(crate) struct Explainer<'a> {
-    cut: &'a RecoveryCut,
+    cut: &'a RecoveryBoundary,
     /// The time of the last kept fact of each partition of the agents log.
     agents_end: BTreeMap<Cell, Timestamp>,
     explained: &'a mut Explained,
 }
 
 impl<'a> Explainer<'a> {
-    pub fn start(cut: &'a RecoveryCut, explained: &'a mut Explained) -> Box<dyn Check + 'a> {
+    pub fn start(cut: &'a RecoveryBoundary, explained: &'a mut Explained) -> Box<dyn Check + 'a> {
         Box::new(Self { cut, agents_end: BTreeMap::new(), explained })
     }
 }
@@ -90,7 +90,7 @@ fn contacts_of<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> impl Iterator<It
 
 impl Explained {
     /// Without the contacts, which an [`Explainer`] adds.
-    pub(crate) fn of(cut: &RecoveryCut) -> Self {
+    pub(crate) fn of(cut: &RecoveryBoundary) -> Self {
         Self { skipped_numbers: cut.skipped_numbers.clone(), ..Self::default() }
     }
 

@@ -42,9 +42,9 @@ pub fn spawn_vital<T: Send + 'static>(
 
 /// The health that the components of a process report. Cheap to clone; clones share their state.
 #[derive(Clone)]
-pub struct Health(Arc<Shared>);
+pub struct Health(Arc<HealthInner>);
 
-struct Shared {
+struct HealthInner {
     components: Mutex<BTreeMap<&'static str, State>>,
     ready: watch::Sender<bool>,
     /// The components that have given up, and why.
@@ -78,7 +78,7 @@ impl Health {
     pub fn new() -> Self {
         let (ready, _) = watch::channel(false);
         let (of_process, disk_full) = (AtomicBool::new(false), AtomicBool::new(false));
-        Self(Arc::new(Shared {
+        Self(Arc::new(HealthInner {
             components: Mutex::default(),
             ready,
             failures: Mutex::default(),

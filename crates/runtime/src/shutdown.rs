@@ -21,10 +21,10 @@ const DRAIN_STRETCH_MAX: u32 = 10;
 
 /// Asks a group of tasks to end, and waits until they have. Cheap to clone; clones are the same group.
 #[derive(Clone, Default)]
-pub struct Shutdown(Arc<Shared>);
+pub struct Shutdown(Arc<ShutdownInner>);
 
 #[derive(Default)]
-struct Shared {
+struct ShutdownInner {
     token: CancellationToken,
     tasks: Mutex<Tasks>,
     ended: Notify,

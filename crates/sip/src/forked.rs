@@ -7,9 +7,9 @@ use tracing::debug;
 use super::dialog::Dialog;
 use super::message::{Message, Method};
 use super::peer::Peer;
-use super::stack::{Shared, Stack, answered_key};
+use super::stack::{Stack, StackInner, answered_key};
 
-impl Shared {
+impl StackInner {
     /// Whether another phone has answered this call before.
     pub fn forked(&self, answer: &Message) -> bool {
         let same = answered_key(answer);

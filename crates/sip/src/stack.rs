@@ -154,9 +154,9 @@ type InviteFilter = Box<dyn Fn(&Message, &Peer) -> bool + Send + Sync>;
 
 /// The stack. Clones share the same sockets, which close when the token is cancelled.
 #[derive(Clone)]
-pub struct Stack(pub(super) Arc<Shared>);
+pub struct Stack(pub(super) Arc<StackInner>);
 
-pub(super) struct Shared {
+pub(super) struct StackInner {
     pub addresses: LocalAddresses,
     pub certificates: Option<Certificates>,
     pub clock: Clock,
@@ -214,7 +214,7 @@ impl Stack {
         let (transactions, incoming) = Transactions::start(&addresses, trace.clone(), token.clone()).await;
         let tag_salt = AtomicU64::new(mint.random());
         let (sender, requests) = mpsc::unbounded_channel();
-        let shared = Arc::new(Shared {
+        let shared = Arc::new(StackInner {
             addresses,
             certificates,
             clock,
@@ -409,7 +409,7 @@ fn ack_key(message: &Message) -> String {
     answered_key(message) + &message.to_tag().unwrap_or_default()
 }
 
-impl Shared {
+impl StackInner {
     /// Handles one message from the network. Returns an answer that needs no transaction.
     pub async fn receive(self: &Arc<Self>, raw: &[u8], source: &Peer) -> Option<Message> {
         self.trace.received(raw, source);
@@ -539,7 +539,7 @@ impl Shared {
     }
 }
 
-async fn read_udp(shared: Arc<Shared>, udp: Arc<UdpSocket>) {
+async fn read_udp(shared: Arc<StackInner>, udp: Arc<UdpSocket>) {
     let mut buffer = vec![0u8; 65_536];
     loop {
         let received = tokio::select! {

@@ -18,7 +18,7 @@ use trunkline_runtime::deadline;
 
 use super::message::{MESSAGE_LEN_MAX, find};
 use super::outbound::keepalive;
-use super::stack::{Peer, Shared, Transport};
+use super::stack::{Peer, StackInner, Transport};
 use super::transactions::sip_addr;
 
 /// How long a connection may be silent. A phone on one has to register more often.
@@ -64,7 +64,7 @@ impl Flows {
 /// The open connection to a peer, or a new one.
 ///
 /// The future is boxed because a message read on one connection may need another connection.
-pub(super) fn flow(shared: &Arc<Shared>, peer: &Peer) -> BoxFuture<'static, std::io::Result<Flow>> {
+pub(super) fn flow(shared: &Arc<StackInner>, peer: &Peer) -> BoxFuture<'static, std::io::Result<Flow>> {
     let (shared, peer) = (Arc::clone(shared), peer.clone());
     Box::pin(async move {
         if let Some(flow) = shared.flows.open(&peer) {
@@ -86,7 +86,7 @@ pub(super) fn flow(shared: &Arc<Shared>, peer: &Peer) -> BoxFuture<'static, std:
 }
 
 /// Connects from the address that the node listens on, because carriers admit their customers by address.
-async fn dial(shared: &Shared, address: SocketAddr) -> std::io::Result<TcpStream> {
+async fn dial(shared: &StackInner, address: SocketAddr) -> std::io::Result<TcpStream> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
     if shared.addresses.reach(address.ip()) {
         socket.bind(SocketAddr::new(shared.addresses.near(address.ip()).local.ip(), 0))?;
@@ -99,7 +99,7 @@ fn configure(stream: &TcpStream) -> std::io::Result<()> {
     keepalive::watch(stream)
 }
 
-pub(super) async fn accept(shared: Arc<Shared>, listener: TcpListener, transport: Transport) {
+pub(super) async fn accept(shared: Arc<StackInner>, listener: TcpListener, transport: Transport) {
     let handshakes = Arc::new(Semaphore::new(HANDSHAKE_COUNT_MAX));
     loop {
         let accepted = tokio::select! {
@@ -137,7 +137,7 @@ pub(super) async fn accept(shared: Arc<Shared>, listener: TcpListener, transport
 }
 
 /// Encrypts a connection that a peer opened, and serves it.
-async fn accept_tls(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> bool {
+async fn accept_tls(shared: &Arc<StackInner>, stream: TcpStream, peer: Peer) -> bool {
     let Some(certificates) = &shared.certificates else { return false };
     let handshake = async {
         configure(&stream)?;
@@ -153,13 +153,13 @@ async fn accept_tls(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> bool
     }
 }
 
-async fn run(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> std::io::Result<Flow> {
+async fn run(shared: &Arc<StackInner>, stream: TcpStream, peer: Peer) -> std::io::Result<Flow> {
     configure(&stream)?;
     serve(shared, stream, peer).await
 }
 
 /// Reads and writes a connection in a task of its own, until it ends.
-async fn serve<S>(shared: &Arc<Shared>, stream: S, peer: Peer) -> std::io::Result<Flow>
+async fn serve<S>(shared: &Arc<StackInner>, stream: S, peer: Peer) -> std::io::Result<Flow>
 where
     S: AsyncRead + AsyncWrite + Send + 'static,
 {
@@ -219,7 +219,7 @@ async fn write_frames(
     }
 }
 
-async fn read_frames(shared: &Arc<Shared>, mut read: impl AsyncRead + Unpin, source: &Peer, flow: &Flow) {
+async fn read_frames(shared: &Arc<StackInner>, mut read: impl AsyncRead + Unpin, source: &Peer, flow: &Flow) {
     let idle_max = if shared.is_trunk(source) { TRUNK_IDLE_MAX } else { IDLE_MAX };
     let mut buffer: Vec<u8> = Vec::with_capacity(4_096);
     loop {

@@ -23,7 +23,7 @@ use trunkline_runtime::telemetry::Counter;
 use super::addresses::{LocalAddress, LocalAddresses};
 use super::fields::Via;
 use super::message::{Message, Method, NOT_SENT, Start};
-use super::stack::{Peer, Respond, Responder, ServerSignal, ServerTransaction, Shared, Transport};
+use super::stack::{Peer, Respond, Responder, ServerSignal, ServerTransaction, StackInner, Transport};
 use super::trace::SipTrace;
 use super::validator::response_address;
 
@@ -85,7 +85,7 @@ impl Transactions {
     /// Turns each new server transaction of the layer into one of ours.
     pub fn accept(
         &self,
-        shared: &Arc<Shared>,
+        shared: &Arc<StackInner>,
         mut incoming: TransactionReceiver,
         sender: mpsc::UnboundedSender<ServerTransaction>,
     ) {
@@ -107,7 +107,12 @@ impl Transactions {
 
     /// Gives a message to its transaction, or begins one for a new request. Returns an answer when the layer cannot
     /// read the message.
-    pub async fn receive(&self, shared: &Arc<Shared>, message: Message, source: &Peer) -> Option<Message> {
+    pub async fn receive(
+        &self,
+        shared: &Arc<StackInner>,
+        message: Message,
+        source: &Peer,
+    ) -> Option<Message> {
         let connection = match source.transport {
             Transport::Udp => self.udp(source.address),
             Transport::Tcp | Transport::Tls => match super::tcp::flow(shared, source).await {
@@ -221,7 +226,7 @@ pub(super) fn sip_addr(peer: &Peer) -> SipAddr {
     SipAddr { r#type: Some(transport), addr: peer.address.into() }
 }
 
-fn serve(shared: &Arc<Shared>, mut transaction: Transaction) -> Option<ServerTransaction> {
+fn serve(shared: &Arc<StackInner>, mut transaction: Transaction) -> Option<ServerTransaction> {
     let request = Message::parse(&transaction.original.to_bytes()).ok()?;
     let source = source_of(shared, &transaction, &request);
     if source.transport == Transport::Udp {
@@ -270,7 +275,7 @@ fn serve(shared: &Arc<Shared>, mut transaction: Transaction) -> Option<ServerTra
 
 /// Where a request came from. Over TCP and TLS that is the other end of the connection; over UDP the validator wrote it into the
 /// Via.
-fn source_of(shared: &Shared, transaction: &Transaction, request: &Message) -> Peer {
+fn source_of(shared: &StackInner, transaction: &Transaction, request: &Message) -> Peer {
     if let Some(SipConnection::Channel(channel)) = &transaction.connection {
         let peer = channel.get_addr();
         let tls = peer.r#type == Some(rsipstack::sip::Transport::Tls);

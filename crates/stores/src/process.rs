@@ -83,9 +83,9 @@ impl StoreHealth {
 
 /// Opens the stores of a process. Cheap to clone. The default checks nothing.
 #[derive(Clone, Default)]
-pub struct Stores(Option<Arc<Shared>>);
+pub struct Stores(Option<Arc<StoresInner>>);
 
-struct Shared {
+struct StoresInner {
     log: Arc<Follower>,
     following: Once,
     recorder: Recorder,
@@ -108,7 +108,7 @@ impl Stores {
     ) -> Self {
         let (log, following, runtime) =
             (Arc::new(Follower::new(log, cluster)), Once::new(), Handle::current());
-        Self(Some(Arc::new(Shared { log, following, recorder, health, telemetry, shutdown, runtime })))
+        Self(Some(Arc::new(StoresInner { log, following, recorder, health, telemetry, shutdown, runtime })))
     }
 
     /// A store in `place`, other than the key store. While it is refused every request to it fails, and the process stays ready.
@@ -201,7 +201,7 @@ async fn in_time<T>(
     checked.unwrap_or_else(|_| Err(store.kind.away("no answer in time")))
 }
 
-impl Shared {
+impl StoresInner {
     fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
         let (_runtime, ended) = (self.runtime.enter(), self.shutdown.clone());
         self.shutdown.spawn("stores", async move {

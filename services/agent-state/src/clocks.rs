@@ -86,9 +86,9 @@ impl Trust {
 
 /// This replica's clock. Cheap to clone; clones share their state.
 #[derive(Clone)]
-pub struct Clocks(Arc<Shared>);
+pub struct Clocks(Arc<ClocksInner>);
 
-struct Shared {
+struct ClocksInner {
     afresh: ClockFactory,
     skew_max: Millis,
     /// The clock that stamps commands. It never goes back, so it is replaced after a wrong reading.
@@ -106,7 +106,7 @@ impl Clocks {
     pub fn new(clock: Clock, afresh: ClockFactory, skew_max: Millis) -> Self {
         let (told, _) = watch::channel(clock);
         let (trust, _) = watch::channel(Trust::Waits);
-        Self(Arc::new(Shared { afresh, skew_max, told, trust, wanted: Notify::new() }))
+        Self(Arc::new(ClocksInner { afresh, skew_max, told, trust, wanted: Notify::new() }))
     }
 
     /// The machine's clock, regardless of earlier readings. This is what voters compare.

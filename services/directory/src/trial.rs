@@ -2,7 +2,7 @@
 
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{
-    Answer, Contact, Customer, DestinationResolver, IncomingCall, Input, Output, Plan, Question,
+    Answer, Contact, Customer, DestinationResolver, FlowQuery, IncomingCall, Input, Output, Plan,
 };
 use trunkline_model::facts::{ContactFact, Flow};
 use trunkline_model::kernel::Engine;
@@ -166,9 +166,9 @@ impl<'a> Trial<'a> {
         Ok(Some(Input::Tick))
     }
 
-    fn answer(&mut self, question: &Question) -> Option<Answer> {
+    fn answer(&mut self, question: &FlowQuery) -> Option<Answer> {
         Some(match question {
-            Question::Way(to) => {
+            FlowQuery::Way(to) => {
                 self.leg_count += 1;
                 let leg = leg(self.leg_count);
                 let leg = || leg.clone();
@@ -182,7 +182,7 @@ impl<'a> Trial<'a> {
                     }
                 }
             }
-            Question::Hours(calendar_id) => {
+            FlowQuery::Hours(calendar_id) => {
                 let open = self
                     .contact
                     .company_id()
@@ -191,7 +191,7 @@ impl<'a> Trial<'a> {
                 self.steps.push(step(kind, calendar_id, format!("{calendar_id} is {kind}")));
                 Answer::Hours { open }
             }
-            Question::Customer { url, .. } => {
+            FlowQuery::Customer { url, .. } => {
                 let answer =
                     self.ask(step("lookup", url, format!("{url} answers (nothing for no answer)")))?;
                 let customer = Customer { answer: answer.to_owned(), ..Customer::default() };

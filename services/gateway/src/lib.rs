@@ -44,7 +44,7 @@ use trunkline_runtime::network::Network;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::audit::AuditTrail;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
-use trunkline_runtime_host::projection::{ProjectionHost, Shared};
+use trunkline_runtime_host::projection::{ProjectionHost, SharedState};
 use trunkline_runtime_host::session_token::LIFE_MAX;
 use trunkline_runtime_host::sources::Sources;
 
@@ -168,7 +168,7 @@ struct Gateway {
     surface: Surface,
     openapi: Bytes,
     upstreams: Arc<Upstreams>,
-    keys: Shared<DirectoryCopy>,
+    keys: SharedState<DirectoryCopy>,
     /// Ready while `keys` follows the directory.
     following: Component,
     platform: Platform,
@@ -254,7 +254,7 @@ pub fn run(
     Box::pin(async move {
         let platform = platform.for_service("gateway");
         let surface = Surface::of_schemas()?;
-        let keys = Shared::<DirectoryCopy>::default();
+        let keys = SharedState::<DirectoryCopy>::default();
         let following = platform.health.component("gateway/directory");
         let fold = ProjectionHost {
             log: platform.log.clone(),

@@ -18,9 +18,9 @@ const AHEAD_MAX: Millis = Millis::from_secs(60);
 
 /// The partitions that have yet to reach the end they had at startup. Cheap to clone; clones share their state.
 #[derive(Clone)]
-pub struct CatchUp(Arc<Shared>);
+pub struct CatchUp(Arc<CatchUpInner>);
 
-struct Shared {
+struct CatchUpInner {
     component: Component,
     /// Whether reports are answered from another book meanwhile, or from this one as it was a moment ago.
     beside: bool,
@@ -80,7 +80,7 @@ impl CatchUp {
             fact_count: 0,
             told: now,
         };
-        Self(Arc::new(Shared { component, beside, behind: Mutex::new(behind), moved: Notify::new() }))
+        Self(Arc::new(CatchUpInner { component, beside, behind: Mutex::new(behind), moved: Notify::new() }))
     }
 
     fn behind(&self) -> MutexGuard<'_, CatchUpProgress> {

@@ -29,10 +29,10 @@ const CHECK_EVERY: Duration = Duration::from_millis(5);
 
 /// The book, shared by the folds and the RPCs. Held for the time of one record or one answer.
 #[derive(Clone, Default)]
-pub struct SharedBook(Arc<Shared>);
+pub struct SharedBook(Arc<FollowedState>);
 
 #[derive(Default)]
-struct Shared {
+struct FollowedState {
     book: Mutex<ReportState>,
     /// Locked before the book.
     writer: Mutex<()>,
@@ -44,7 +44,7 @@ struct Shared {
 
 impl SharedBook {
     pub fn new(book: ReportState) -> Self {
-        Self(Arc::new(Shared { book: Mutex::new(book), ..Shared::default() }))
+        Self(Arc::new(FollowedState { book: Mutex::new(book), ..FollowedState::default() }))
     }
 
     /// Locks the book. A panic under the lock has already stopped the process's task group.

@@ -11,9 +11,9 @@ use trunkline_runtime_host::owner::IdleReason;
 /// The readiness of all cells. A cell that is not ready determines the result; failing that, one that stands by. Cheap to clone;
 /// clones share their state.
 #[derive(Clone)]
-pub(crate) struct Readiness(Arc<Shared>);
+pub(crate) struct Readiness(Arc<ReadinessInner>);
 
-struct Shared {
+struct ReadinessInner {
     component: Component,
     cells: Mutex<BTreeMap<Cell, State>>,
 }
@@ -28,7 +28,7 @@ enum State {
 
 impl Readiness {
     pub(crate) fn new(component: Component) -> Self {
-        Self(Arc::new(Shared { component, cells: Mutex::default() }))
+        Self(Arc::new(ReadinessInner { component, cells: Mutex::default() }))
     }
 
     /// The cell is owned here and its router makes decisions.

@@ -7,7 +7,7 @@ use std::time::Duration;
 use trunkline_agent_state::{LOG_MISMATCH, VOTERS_MISMATCH};
 use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_backup::VoterState;
-use trunkline_invariants::{Findings, INVARIANTS, RecoveryCut, verify};
+use trunkline_invariants::{Findings, INVARIANTS, RecoveryBoundary, verify};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime_log::SharedLog;
@@ -51,13 +51,13 @@ pub(crate) async fn ask_voters(data: &Path, config: Option<&Path>) -> VoterState
 pub(crate) async fn check_invariants(log: &SharedLog, scratch: &Path) -> Result<Vec<String>, Failure> {
     let partitions =
         LogName::ALL.into_iter().flat_map(|name| (0..log.cell_count()).map(move |cell| (name, Cell(cell))));
-    let end = RecoveryCut {
+    let end = RecoveryBoundary {
         kept_counts: partitions.map(|it| (it, u64::MAX)).collect(),
         skipped_numbers: BTreeMap::new(),
     };
     let earlier = recoveries(log).await.map_err(|error| Failure::world(error.to_string()))?;
     let cuts = earlier.iter().map(|it| crate::inspect::verify::cut(it, log.cell_count())).chain([end]);
-    let cuts: Vec<RecoveryCut> = cuts.collect();
+    let cuts: Vec<RecoveryBoundary> = cuts.collect();
     let stream = LogStream::open(log, scratch).await?;
     let Findings { violations, explained, remarks } =
         stream.read(move |logs, scratch| verify(logs, INVARIANTS, &cuts, scratch)).await?;

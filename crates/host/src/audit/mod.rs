@@ -50,9 +50,9 @@ const LAST_TIME_MAX: Duration = Duration::from_secs(1);
 
 /// The trail of one service of this process. Cheap to clone.
 #[derive(Clone)]
-pub struct AuditTrail(Arc<Shared>);
+pub struct AuditTrail(Arc<AuditTrailInner>);
 
-struct Shared {
+struct AuditTrailInner {
     source: String,
     clock: Clock,
     agent_state: AgentStateClient,
@@ -72,7 +72,7 @@ impl AuditTrail {
         let notes = Notes::open(&dir.join("audit.notes"));
         let waiting = platform.telemetry.gauge(names::AUDIT_WAITING, &[]);
         waiting.set(i64::try_from(notes.waiting()).unwrap_or(i64::MAX));
-        Self(Arc::new(Shared {
+        Self(Arc::new(AuditTrailInner {
             source,
             clock: platform.clock.clone(),
             agent_state: AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone()),

@@ -10,7 +10,7 @@ use trunkline_runtime::tls::Identity;
 use crate::agent_state_client::AgentStateClient;
 use crate::owner_client::OwnerClient;
 use crate::platform::Platform;
-use crate::projection::{DirectoryFold, Shared};
+use crate::projection::{DirectoryFold, SharedState};
 
 /// The platform and the configuration of a service. Cheap to clone.
 #[derive(Clone)]
@@ -19,7 +19,7 @@ pub struct ServiceContext {
     pub agent_state: AgentStateClient,
     /// Ready once the configuration is folded.
     pub directory_health: Component,
-    pub(super) directory: Shared<DirectoryFold>,
+    pub(super) directory: SharedState<DirectoryFold>,
 }
 
 impl ServiceContext {
@@ -28,7 +28,7 @@ impl ServiceContext {
             platform: platform.for_service(service),
             agent_state: AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone()),
             directory_health: platform.health.component(format!("{service}/directory").leak()),
-            directory: Shared::default(),
+            directory: SharedState::default(),
         }
     }
 

@@ -95,9 +95,9 @@ pub fn addresses(setting: &str) -> Vec<String> {
 
 /// The processes of one service. Cheap to clone; clones share connections.
 #[derive(Clone)]
-pub struct OwnerClient(Arc<Shared>);
+pub struct OwnerClient(Arc<OwnerClientInner>);
 
-struct Shared {
+struct OwnerClientInner {
     service: Identity,
     kind: &'static str,
     configured: Vec<String>,
@@ -171,7 +171,16 @@ impl OwnerClient {
     ) -> Self {
         let agent_state = agent_state.map(|it| it.with_time_max(READ_TIME_MAX));
         let (connect, (known, reading, presence)) = (Box::new(connect), Default::default());
-        Self(Arc::new(Shared { service, kind, configured, agent_state, connect, known, reading, presence }))
+        Self(Arc::new(OwnerClientInner {
+            service,
+            kind,
+            configured,
+            agent_state,
+            connect,
+            known,
+            reading,
+            presence,
+        }))
     }
 
     /// Lets requests wait for a service that has written to `log`, even if it has never answered this client.

@@ -22,7 +22,7 @@ use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::lease::TTL_DEFAULT;
 use trunkline_runtime_host::owner::{ColdStandby, Grant, IdleReason, OwnerSpec, Standby, hold};
 use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime_host::projection::{ProjectionHost, Shared};
+use trunkline_runtime_host::projection::{ProjectionHost, SharedState};
 use trunkline_runtime_host::sources::{Input, Sources};
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, ReadFrom, SharedLog};
@@ -64,7 +64,7 @@ impl Projection for Skills {
 
 /// Folds what is in the log now and stops.
 async fn fold(log: &SharedLog) -> Skills {
-    let (state, health, shutdown) = (Shared::<Skills>::default(), Health::new(), Shutdown::new());
+    let (state, health, shutdown) = (SharedState::<Skills>::default(), Health::new(), Shutdown::new());
     let host = ProjectionHost {
         log: log.clone(),
         sources: Sources::all_cells(log, &[LogName::Directory]),
@@ -97,7 +97,7 @@ async fn a_projection_that_cannot_read_on_stands_still_and_says_why() {
     let host = ProjectionHost {
         log: log.clone(),
         sources: vec![(LogName::Directory, Cell(99))],
-        state: Shared::<Skills>::default(),
+        state: SharedState::<Skills>::default(),
         component: health.component("skills"),
         shutdown,
     };

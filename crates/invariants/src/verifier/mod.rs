@@ -28,7 +28,7 @@ use self::items::ItemPart;
 use self::months::MonthPart;
 use crate::history::{History, LocatedFact, RecordLocation};
 use crate::logs::{Logs, for_each_record};
-use crate::recovered::{Explained, Explainer, RecoveryCut};
+use crate::recovered::{Explained, Explainer, RecoveryBoundary};
 
 #[derive(Debug)]
 pub struct Findings {
@@ -136,7 +136,7 @@ impl Summary {
 pub fn verify(
     mut logs: Logs<'_>,
     invariants: &[Invariant],
-    cuts: &[RecoveryCut],
+    cuts: &[RecoveryBoundary],
     scratch: &Scratch,
 ) -> io::Result<Findings> {
     let context = Context::read(&mut logs, scratch)?;

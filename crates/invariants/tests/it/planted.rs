@@ -6,7 +6,7 @@ use crate::pen;
 
 use pen::*;
 use trunkline_invariants::checks::contacts_end_once::live;
-use trunkline_invariants::{History, INVARIANTS, RecoveryCut, Scratch, verify};
+use trunkline_invariants::{History, INVARIANTS, RecoveryBoundary, Scratch, verify};
 use trunkline_model::facts::{
     AgentFact, BillingFact, CallFailure, ContactFact, DefinitionKind, DequeueReason, DirectoryFact,
     FlowOutReason, ReleaseOutcome, RoutingFact, UsageUnit,
@@ -440,7 +440,7 @@ fn an_answered_call_that_billing_never_measured_is_found_unless_a_recovery_expla
     let cut = |history: &History| {
         let counts = [(LogName::Contacts, history.contacts.len()), (LogName::Agents, history.agents.len())];
         let kept_counts = counts.map(|(log, count)| ((log, CELL), count as u64 + 1)).into();
-        RecoveryCut { kept_counts, ..RecoveryCut::default() }
+        RecoveryBoundary { kept_counts, ..RecoveryBoundary::default() }
     };
     let mut pen = billed();
     answer_unpublished(&mut pen);
@@ -454,7 +454,7 @@ fn an_answered_call_that_billing_never_measured_is_found_unless_a_recovery_expla
     };
     assert!(covers(at_once));
     // Neither an earlier recovery excuses it, nor one after the agents log went on.
-    for other in [RecoveryCut::default(), cut(&pen.history)] {
+    for other in [RecoveryBoundary::default(), cut(&pen.history)] {
         assert!(!covers(other));
     }
 }

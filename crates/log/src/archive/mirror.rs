@@ -25,9 +25,9 @@ const LISTING: &str = "listing";
 
 /// The local copies of an archive. Cheap to clone.
 #[derive(Clone)]
-pub struct Mirror(Arc<Shared>);
+pub struct Mirror(Arc<MirrorInner>);
 
-struct Shared {
+struct MirrorInner {
     remote: Archive,
     dir: PathBuf,
     /// An empty file stands for one that the archive does not have.
@@ -39,7 +39,7 @@ impl Mirror {
     /// The copies of `remote` in `dir`, which is made with the first one.
     pub fn new(remote: Archive, dir: PathBuf) -> Self {
         let local = trunkline_runtime_places::folder(&dir, Deletion::Optional);
-        Self(Arc::new(Shared { remote, local, dir, failed_at: Mutex::default() }))
+        Self(Arc::new(MirrorInner { remote, local, dir, failed_at: Mutex::default() }))
     }
 
     /// The archive, which answers from the copies while it is away.
@@ -60,7 +60,7 @@ impl Mirror {
 
     /// Copies the pieces of a partition from the one with `from` on, and deletes the copies of earlier ones.
     pub async fn keep_pieces(&self, log: LogName, cell: Cell, from: Position) -> Result<(), PlaceError> {
-        let Shared { remote, local, dir, .. } = &*self.0;
+        let MirrorInner { remote, local, dir, .. } = &*self.0;
         let folder = remote.folder(log, cell);
         let mut names = remote.place.list(&folder).await?;
         names.retain(|name| name.ends_with(".piece"));

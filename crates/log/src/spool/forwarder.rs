@@ -42,7 +42,7 @@ pub(super) struct AppendRequest {
 }
 
 /// A record with its number, in memory until it is durable.
-struct Unsettled {
+struct PendingRecord {
     record: Record,
     since: Instant,
     reply: oneshot::Sender<Result<(), SpoolError>>,
@@ -75,7 +75,7 @@ pub(super) struct Forwarder {
     /// Requests without a sequence number yet, in order.
     waiting: VecDeque<AppendRequest>,
     /// Contiguous, starting right after the last durable record.
-    unsettled: VecDeque<Unsettled>,
+    unsettled: VecDeque<PendingRecord>,
     next_sequence: u64,
     line: LaneSender,
     store: Store,
@@ -323,7 +323,7 @@ impl Forwarder {
     fn take_up(&mut self, record: Record) {
         let Some(AppendRequest { since, reply, .. }) = self.waiting.pop_front() else { return };
         self.next_sequence += 1;
-        self.unsettled.push_back(Unsettled { record, since, reply });
+        self.unsettled.push_back(PendingRecord { record, since, reply });
     }
 
     /// Whether something has waited for too long to be durable, and can be spooled.

@@ -80,9 +80,9 @@ impl SpoolOptions {
 
 /// The spool of a node: one directory, one bound, any number of lanes. Cheap to clone; clones are the same.
 #[derive(Clone)]
-pub struct Spool(Arc<Shared>);
+pub struct Spool(Arc<SpoolInner>);
 
-struct Shared {
+struct SpoolInner {
     options: SpoolOptions,
     /// The backlog and its reasons. It is counted only here.
     state: watch::Sender<SpoolState>,
@@ -119,7 +119,7 @@ impl Spool {
     /// An empty spool. [`Spool::drain`] handles what a previous run left on disk.
     pub fn new(options: SpoolOptions, telemetry: &Telemetry) -> Self {
         let state = SpoolState { bytes_max: options.bytes_max, ..SpoolState::default() };
-        Self(Arc::new(Shared {
+        Self(Arc::new(SpoolInner {
             options,
             state: watch::Sender::new(state),
             records: telemetry.gauge(names::SPOOL_RECORDS, &[]),

@@ -2,8 +2,8 @@
 
 use crate::campaign::TrunkRefusal;
 use crate::failover::lost_call::LostCall;
+use crate::flow_query::Answer;
 use crate::output::LegRef;
-use crate::question::Answer;
 use trunkline_model::facts::{About, AttemptMode, CallFailure, ContactFact, FlowOutReason};
 use trunkline_model::vocabulary::{
     AgentId, Announcement, AttemptId, CalendarId, CampaignId, Clause, CompanyId, ContactEndCause, ContactId,

@@ -32,6 +32,7 @@ mod destinations;
 mod dialling;
 mod failover;
 mod feature_codes;
+mod flow_query;
 mod home_devices;
 mod input;
 mod internal_call;
@@ -40,7 +41,6 @@ mod offer_leg;
 mod output;
 mod owners;
 mod phones;
-mod question;
 mod refusal;
 mod refused_calls;
 mod ring_group;
@@ -70,6 +70,7 @@ pub use failover::live_contacts::{LiveContact, LiveContacts, PendingCallback};
 pub use failover::lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
 pub use failover::neighbours::{Neighbours, Takeovers};
 pub use feature_codes::{FeatureKeyMatch, FeatureKeys, KeyCommand};
+pub use flow_query::{Answer, Customer, FlowQuery};
 pub use home_devices::{FLOW_LOST, HomeDevice, HomeDevices};
 pub use input::{
     CallSignal, ConsultedParty, ExternalNumber, IncomingCall, Input, LeadCall, LeadSignal, NextDestination,
@@ -80,7 +81,6 @@ pub use internal_call::{InternalCall, InternalInput, InternalOutput, InternalPar
 pub use output::{Endpoint, HangUpCause, LegRef, Output, with_rtp_counts};
 pub use owners::RoutingOwners;
 pub use phones::{Phones, Reservation};
-pub use question::{Answer, Customer, Question};
 pub use refusal::CallRefusal;
 pub use refused_calls::{RefusedCall, RefusedCalls};
 pub use sites::Sites;

@@ -1,6 +1,6 @@
 //! Everything that a contact asks the media service to do.
 
-use crate::question::Question;
+use crate::flow_query::FlowQuery;
 use trunkline_model::facts::{ContactFact, FlowOutReason, ReleaseOutcome};
 use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactEndCause, Destination, LegId, Millis, MonitorMode, OfferId, PhoneNumber,
@@ -109,7 +109,7 @@ pub enum Output {
     Ask {
         number: u32,
         /// What the contact has to know.
-        question: Question,
+        question: FlowQuery,
     },
     /// Play the caller's prompts in this language from now on.
     Language {

@@ -78,12 +78,12 @@ impl TelemetryConfig {
 /// Makes spans under one service's name, and metrics of the process. Cheap to clone.
 #[derive(Clone)]
 pub struct Telemetry {
-    shared: Arc<Shared>,
+    shared: Arc<TelemetryInner>,
     /// Absent when telemetry is off.
     tracer: Option<SdkTracer>,
 }
 
-struct Shared {
+struct TelemetryInner {
     /// Absent when telemetry is off.
     spans: Option<SpanSink>,
     registry: Registry,
@@ -125,13 +125,13 @@ impl Telemetry {
         let providers = Mutex::new(BTreeMap::new());
         let sink = SpanSink { providers, collector, instance: instance.to_owned() };
         let tracer = sink.tracer(name);
-        let shared = Shared { spans: Some(sink), registry: Registry::new() };
+        let shared = TelemetryInner { spans: Some(sink), registry: Registry::new() };
         Ok(Self { shared: Arc::new(shared), tracer: Some(tracer) })
     }
 
     /// No spans: a span's `traceparent` is its parent's. Metrics are kept all the same. For tests and tools.
     pub fn off() -> Self {
-        Self { shared: Arc::new(Shared { spans: None, registry: Registry::new() }), tracer: None }
+        Self { shared: Arc::new(TelemetryInner { spans: None, registry: Registry::new() }), tracer: None }
     }
 
     /// The same process, with spans under another service's name.

@@ -126,9 +126,9 @@ impl Identity {
 
 /// The certificate of this process, and those that it trusts. Cheap to clone.
 #[derive(Clone)]
-pub struct Tls(Arc<Shared>);
+pub struct Tls(Arc<TlsInner>);
 
-struct Shared {
+struct TlsInner {
     config: TlsConfig,
     files: Files,
 }
@@ -155,7 +155,7 @@ enum ConnectError {
 impl Tls {
     pub fn open(config: &TlsConfig) -> Result<Self, FilesError> {
         let files = Files::open(&config.files)?;
-        Ok(Self(Arc::new(Shared { config: config.clone(), files })))
+        Ok(Self(Arc::new(TlsInner { config: config.clone(), files })))
     }
 
     /// Makes this the identity of the whole process: clients and servers created afterwards use it. Only the first call has an

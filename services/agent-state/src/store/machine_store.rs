@@ -37,11 +37,11 @@ pub struct MachineStore(Arc<Owned>);
 
 /// The resources that are released when the last clone is dropped.
 struct Owned {
-    shared: Arc<Shared>,
+    shared: Arc<MachineStoreInner>,
     keeper: Checkpointer,
 }
 
-struct Shared {
+struct MachineStoreInner {
     view: Mutex<View>,
     db: Mutex<StateDb>,
     /// The size of the database on disk, in bytes, as last measured.
@@ -82,7 +82,7 @@ impl MachineStore {
         let state_bytes = AtomicU64::new(db.size_on_disk());
         let (view, db) = (Mutex::new(view), Mutex::new(db));
         let snapshot_ms = AtomicU64::new(0);
-        let shared = Arc::new(Shared {
+        let shared = Arc::new(MachineStoreInner {
             view,
             db,
             state_bytes,
@@ -162,7 +162,7 @@ impl MachineStore {
     }
 }
 
-impl Shared {
+impl MachineStoreInner {
     fn view(&self) -> MutexGuard<'_, View> {
         self.view.lock()
     }
@@ -187,9 +187,9 @@ impl Shared {
 }
 
 impl Deref for Owned {
-    type Target = Shared;
+    type Target = MachineStoreInner;
 
-    fn deref(&self) -> &Shared {
+    fn deref(&self) -> &MachineStoreInner {
         &self.shared
     }
 }

@@ -41,7 +41,7 @@ use trunkline_runtime_host::audit::AUDITED;
 use trunkline_runtime_host::owner_client::queues::QueueClient;
 use trunkline_runtime_host::owner_client::{OwnerClient, addresses, select_cell};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_host::projection::Shared;
+use trunkline_runtime_host::projection::SharedState;
 use trunkline_runtime_host::session_token::SessionToken;
 
 use crate::directory_copy::DirectoryCopy;
@@ -75,13 +75,17 @@ pub(crate) struct Upstreams {
     media: MediaNodes,
     channels: MediaNodes,
     agent_state: AgentStateClient,
-    directory: Shared<DirectoryCopy>,
+    directory: SharedState<DirectoryCopy>,
     platform: Platform,
     time_max: Duration,
 }
 
 impl Upstreams {
-    pub(crate) fn new(platform: &Platform, directory: Shared<DirectoryCopy>, time_max: Duration) -> Self {
+    pub(crate) fn new(
+        platform: &Platform,
+        directory: SharedState<DirectoryCopy>,
+        time_max: Duration,
+    ) -> Self {
         let endpoints = &platform.endpoints;
         let services = [
             (Service::Billing, Identity::Billing, "billing", addresses(&endpoints.billing)),

@@ -219,8 +219,8 @@ impl StandIn {
         let pair =
             EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8.as_ref(), &random).unwrap();
         let state = (Arc::clone(&says), Arc::new(pair));
-        type Shared = State<(Arc<Mutex<MockResponse>>, Arc<EcdsaKeyPair>)>;
-        let about = |State((says, _)): Shared| async move {
+        type ProviderState = State<(Arc<Mutex<MockResponse>>, Arc<EcdsaKeyPair>)>;
+        let about = |State((says, _)): ProviderState| async move {
             let issuer = says.lock().issuer.clone();
             axum::Json(json!({
                 "issuer": issuer, "authorization_endpoint": format!("{issuer}/authorize"),
@@ -230,7 +230,7 @@ impl StandIn {
                 "id_token_signing_alg_values_supported": ["ES256"],
             }))
         };
-        let keys = |State((says, pair)): Shared| async move {
+        let keys = |State((says, pair)): ProviderState| async move {
             let mut says = says.lock();
             says.keys_asked += 1;
             let point = pair.public_key().as_ref();
@@ -240,7 +240,7 @@ impl StandIn {
                 json!({"keys": [{"kty": "EC", "crv": "P-256", "use": "sig", "alg": "ES256", "kid": key, "x": x, "y": y}]}),
             )
         };
-        let token = |State((says, pair)): Shared, body: String| async move {
+        let token = |State((says, pair)): ProviderState, body: String| async move {
             let says = says.lock().clone();
             if says.silent {
                 std::future::pending::<()>().await;
@@ -266,7 +266,7 @@ impl StandIn {
                 json!({"access_token": "a", "token_type": "Bearer", "id_token": format!("{text}.{signature}")}),
             )
         };
-        let user_info = |State((says, _)): Shared| async move {
+        let user_info = |State((says, _)): ProviderState| async move {
             let (status, body) = says.lock().user_info.clone();
             (http::StatusCode::from_u16(status).unwrap(), axum::Json(body))
         };

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tracing::warn;
-use trunkline_media_rules::{Answer, Input, Question, place, spoken_value, wait};
+use trunkline_media_rules::{Answer, FlowQuery, Input, place, spoken_value, wait};
 use trunkline_model::vocabulary::{Millis, Spoken, spoken};
 
 use super::ContactTask;
@@ -16,21 +16,21 @@ const LANGUAGE_DEFAULT: &str = "en";
 
 impl ContactTask {
     /// Answers the contact's lookup: at once, or by a message when it needs a CRM lookup.
-    pub(super) fn ask(&mut self, number: u32, question: Question) {
+    pub(super) fn ask(&mut self, number: u32, question: FlowQuery) {
         let answer = match question {
-            Question::Way(to) => {
+            FlowQuery::Way(to) => {
                 let way = self.node.resolve_destination(&to, self.shown_number());
                 let told = |missing: &String| {
                     warn!(contact_id = %self.stream.contact_id, missing, "could not find the destination of a step");
                 };
                 Answer::Way(way.inspect_err(told).ok().map(Box::new))
             }
-            Question::Hours(calendar_id) => {
+            FlowQuery::Hours(calendar_id) => {
                 let directory = self.node.directory.read();
                 let open = |company_id| directory.open_for(company_id, &calendar_id, self.node.now());
                 Answer::Hours { open: self.engine.company_id().is_some_and(open) }
             }
-            Question::Customer { url, wait_ms, digits } => {
+            FlowQuery::Customer { url, wait_ms, digits } => {
                 let asked = LookupRequest {
                     contact_id: self.stream.contact_id.to_string(),
                     company_id: self.engine.company_id().map(ToString::to_string).unwrap_or_default(),

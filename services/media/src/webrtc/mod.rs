@@ -84,13 +84,13 @@ pub(crate) struct BrowserPhones {
 }
 
 /// Removes a phone from the registry when its task ends, also by a panic.
-struct Registered {
+struct RegistrationGuard {
     phones: Arc<BrowserPhones>,
     user: String,
     owner: Owner,
 }
 
-impl Drop for Registered {
+impl Drop for RegistrationGuard {
     fn drop(&mut self) {
         let mut registry = self.phones.registry.lock();
         registry.by_user.remove(&self.user);
@@ -204,7 +204,7 @@ impl BrowserPhones {
         // The guard is made inside the task: a stopped runtime drops the task right here, under the registry's lock.
         self.thread.spawn(async move {
             let context = Arc::clone(&phones.context);
-            let _registered = Registered { phones, user: user.clone(), owner: owner.clone() };
+            let _registered = RegistrationGuard { phones, user: user.clone(), owner: owner.clone() };
             phone::run(context, owner, user, own, commands).await;
         });
         sender

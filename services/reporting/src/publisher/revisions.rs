@@ -95,9 +95,9 @@ pub(super) struct Mark {
 /// The published figures, shared by the readers of the reports log and the RPCs. Cheap to clone; clones share their state. The
 /// methods that return figures or apply records block on disk I/O.
 #[derive(Clone)]
-pub(crate) struct Revisions(Arc<Shared>);
+pub(crate) struct Revisions(Arc<RevisionsInner>);
 
-struct Shared {
+struct RevisionsInner {
     path: PathBuf,
     /// Written only to replace the file.
     db: RwLock<Database>,
@@ -161,7 +161,7 @@ impl Revisions {
         write.commit().map_err(failed("write"))?;
         let (path, published) = (path.to_owned(), Mutex::new(published));
         let (taken, rebuild, unread) = Default::default();
-        Ok(Self(Arc::new(Shared { path, db: RwLock::new(db), taken, rebuild, published, unread })))
+        Ok(Self(Arc::new(RevisionsInner { path, db: RwLock::new(db), taken, rebuild, published, unread })))
     }
 
     /// Damage that `work` meets has the file rebuilt.

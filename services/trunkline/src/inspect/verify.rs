@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::log_stream::LogStream;
 use clap::Args;
-use trunkline_invariants::{INVARIANTS, RecoveryCut, verify};
+use trunkline_invariants::{INVARIANTS, RecoveryBoundary, verify};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime_log::history::{Recovery, recoveries};
 
@@ -35,7 +35,7 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
     let mut checks = Vec::new();
     let mut violations = Vec::new();
     let recoveries = recoveries(&log).await.map_err(|error| Failure::world(error.to_string()))?;
-    let cuts: Vec<RecoveryCut> = recoveries.iter().map(|it| cut(it, log.cell_count())).collect();
+    let cuts: Vec<RecoveryBoundary> = recoveries.iter().map(|it| cut(it, log.cell_count())).collect();
     let findings = stream.read(move |logs, scratch| verify(logs, INVARIANTS, &cuts, scratch)).await?;
     let losses: Vec<_> = recoveries.iter().map(|it| &it.history_id).zip(&findings.explained).collect();
     let mut explained = Vec::new();
@@ -107,10 +107,10 @@ fn scratch_folder(data: &Path) -> PathBuf {
     if !is_usable(&temporary) && is_usable(data) { data.to_owned() } else { temporary }
 }
 
-pub(crate) fn cut(recovery: &Recovery, cell_count: u32) -> RecoveryCut {
+pub(crate) fn cut(recovery: &Recovery, cell_count: u32) -> RecoveryBoundary {
     let partitions =
         LogName::ALL.into_iter().flat_map(|log| (0..cell_count).map(move |cell| (log, Cell(cell))));
-    RecoveryCut {
+    RecoveryBoundary {
         kept_counts: partitions.map(|(log, cell)| ((log, cell), recovery.kept_count(log, cell))).collect(),
         skipped_numbers: recovery.skipped_numbers.clone(),
     }

@@ -6,9 +6,9 @@ use std::collections::VecDeque;
 use super::callback::QueuePlace;
 use super::consultation::disconnected;
 use super::{AfterPrompt, Contact, Phase, Timer};
+use crate::flow_query::{Answer, Customer, FlowQuery};
 use crate::input::{NextDestination, QueueTerms, Service};
 use crate::output::Output;
-use crate::question::{Answer, Customer, Question};
 use trunkline_model::facts::{About, ContactFact};
 use trunkline_model::vocabulary::{
     Channel, ContactEndCause, ContactId, Destination, FlowStep, Key, Millis, NumberOf, PRIORITIES, Party,
@@ -185,10 +185,10 @@ impl Contact {
                 self.play_step(now, session, prompt, collect.tries, facts);
             }
             StepAction::Hours { calendar_id } => {
-                self.ask(now, session, Question::Hours(calendar_id), Millis::ZERO, facts);
+                self.ask(now, session, FlowQuery::Hours(calendar_id), Millis::ZERO, facts);
             }
             StepAction::Lookup { url, wait_ms } => {
-                self.ask(now, session, Question::Customer { url, wait_ms, digits }, wait_ms, facts);
+                self.ask(now, session, FlowQuery::Customer { url, wait_ms, digits }, wait_ms, facts);
             }
             StepAction::Language { language } => {
                 call.ivr.language.clone_from(&language);
@@ -252,7 +252,7 @@ impl Contact {
         &mut self,
         now: Timestamp,
         mut session: IvrSession,
-        question: Question,
+        question: FlowQuery,
         wait_ms: Millis,
         facts: Vec<ContactFact>,
     ) {
@@ -527,7 +527,7 @@ impl Contact {
             StepTarget::To(Destination::Queue(queue_id)) if *queue_id == session.service.queue.queue_id => {
                 self.own_queue(now, session, facts);
             }
-            StepTarget::To(to) => self.ask(now, session, Question::Way(to.clone()), Millis::ZERO, facts),
+            StepTarget::To(to) => self.ask(now, session, FlowQuery::Way(to.clone()), Millis::ZERO, facts),
         }
     }
 

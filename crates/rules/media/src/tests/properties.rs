@@ -94,9 +94,9 @@ pub(crate) fn answered_at_once(output: &Output) -> Option<Input> {
     }
     if let Output::Ask { number, question } = output {
         let answer = match question {
-            Question::Way(to) => Answer::Way(Some(Box::new(way_to(to)))),
-            Question::Hours(_) => Answer::Hours { open: true },
-            Question::Customer { .. } => Answer::Customer(Err(String::new())),
+            FlowQuery::Way(to) => Answer::Way(Some(Box::new(way_to(to)))),
+            FlowQuery::Hours(_) => Answer::Hours { open: true },
+            FlowQuery::Customer { .. } => Answer::Customer(Err(String::new())),
         };
         return Some(Input::Answered { number: *number, answer });
     }

@@ -4,7 +4,7 @@ use crate::input::NextDestination;
 use trunkline_model::vocabulary::{CalendarId, Destination, Millis};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Question {
+pub enum FlowQuery {
     /// Resolves a destination in the current directory.
     Way(Destination),
     /// Whether a calendar is open now.
