@@ -11,7 +11,6 @@ use trunkline_rig::{Brokers, Failure, unix_ms, until};
 use super::stage::{ISSUE, Stage, demand};
 use crate::faults::without_beginning;
 
-/// `docs/runbooks/voters-lost.md`.
 pub async fn lose_voters(stage: &mut Stage) -> Result<Value, Failure> {
     let serving = stage.trunkline.run(&["recover"]).await?;
     demand(
@@ -40,7 +39,6 @@ pub async fn lose_voters(stage: &mut Stage) -> Result<Value, Failure> {
     Ok(json!({"report": report, "explained": stage.bills_a_call().await?}))
 }
 
-/// `docs/runbooks/archive-away.md`.
 pub async fn lose_archive(stage: &mut Stage) -> Result<Value, Failure> {
     let (archive, away) = (stage.cluster.dir.join("archive"), stage.cluster.dir.join("archive.away"));
     without_beginning(&stage.cluster).await?;
@@ -71,7 +69,6 @@ pub async fn lose_archive(stage: &mut Stage) -> Result<Value, Failure> {
     Ok(json!({"explained": stage.bills_a_call().await?}))
 }
 
-/// `docs/runbooks/log-older.md`.
 pub async fn older_kafka(stage: &mut Stage) -> Result<Value, Failure> {
     let (kafka, older) = (stage.cluster.brokers.dir.clone(), stage.cluster.dir.join("kafka.older"));
     let broker = stage.cluster.brokers.broker("kafka-1")?.clone();
@@ -105,7 +102,6 @@ pub async fn older_kafka(stage: &mut Stage) -> Result<Value, Failure> {
     Ok(json!({"report": report, "explained": stage.bills_a_call().await?}))
 }
 
-/// `docs/runbooks/log-lost.md`.
 pub async fn lose_kafka(stage: &mut Stage) -> Result<Value, Failure> {
     let (items, stores_before) = (stage.item_count().await?, set_aside(stage)?);
     let caller = stage.talk().await?;

@@ -10,7 +10,6 @@ use trunkline_rig::{Failure, unix_ms, until};
 
 use super::stage::{Stage, demand};
 
-/// `docs/runbooks/backup.md`.
 pub async fn restore_backup(stage: &mut Stage) -> Result<Value, Failure> {
     let backup = stage.cluster.dir.join("backup").display().to_string();
     let (items, caller) = (stage.item_count().await?, stage.talk().await?);
