@@ -67,16 +67,3 @@ need_schemas() {
     requirements=$PWD/deploy/chart/requirements.txt
     fetch_once "schemas-$(cksum <"$requirements" | cut -d ' ' -f 1)" fetch_schemas
 }
-
-# Fabric8 generates this schema from Chaos Mesh's Go types. No package registry has Chaos Mesh's own CRDs.
-mesh_model=6.10.0
-mesh_schema=$tools/chaos-mesh-$mesh_model/schema/chaosmesh-schema.json
-fetch_mesh_schema() {
-    say "fetching the schema of Chaos Mesh"
-    mvn -q -B dependency:copy -Dartifact="io.fabric8:chaosmesh-model:$mesh_model" -DoutputDirectory=. >&2 &&
-        python3 -m zipfile -e ./*.jar . && rm -r io ./*.jar
-}
-need_mesh_schema() {
-    [[ -e $mesh_schema ]] || command -v mvn >/dev/null || need_packages maven
-    fetch_once "chaos-mesh-$mesh_model" fetch_mesh_schema
-}
