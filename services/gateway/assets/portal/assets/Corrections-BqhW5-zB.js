@@ -1,1 +1,0 @@
-export{n as EarlierState}from"./Corrections-C3yP8s0a.js";

@@ -1,1 +1,0 @@
-import"./store-DlmVyUlZ.js";export{n as PhoneDock}from"./phone-C5s4ro_R.js";
