@@ -47,11 +47,15 @@ pub(crate) struct ImportArgs {
     /// The data directory, on which no process runs.
     #[arg(long, default_value = DATA_DIR, env = "TRUNKLINE_DATA_DIR")]
     data: PathBuf,
+    /// A TOML file with the settings of the cluster.
+    #[arg(long)]
+    config: Option<PathBuf>,
 }
 
 pub(crate) async fn run(args: ImportArgs) -> Result<(), Failure> {
     let company_id = CompanyId::parse(&args.company).map_err(|error| Failure::usage(error.to_string()))?;
-    let settings = log_settings(&args.data, None, &[]).map_err(|error| Failure::usage(error.to_string()))?;
+    let settings = log_settings(&args.data, args.config.as_deref(), &[])
+        .map_err(|error| Failure::usage(error.to_string()))?;
     if settings.kind != LogKind::Embedded {
         return Err(Failure::usage(
             "calls can be imported into an embedded log only; name a directory that has one",
@@ -88,7 +92,8 @@ pub(crate) async fn run(args: ImportArgs) -> Result<(), Failure> {
     if import.calls.is_empty() && import.agents.is_empty() {
         return Err(Failure::world("these files have no complete call"));
     }
-    let config = crate::history::Source { data: args.data.clone(), config: None }.key_store_config()?;
+    let config =
+        crate::history::Source { data: args.data.clone(), config: args.config.clone() }.key_store_config()?;
     let keys = Box::pin(crate::history::checked_keys(&config, Some(&args.data), &log, &cluster)).await?;
     keys.load(import.company_id(), Timestamp(0)..=Timestamp(i64::MAX))
         .await
