@@ -52,7 +52,7 @@ pub use self::acknowledged::acknowledged;
 pub use self::age::export as export_ages;
 pub use self::backup::{BackupArgs, run as backup};
 pub use self::config::BackupConfig;
-pub use self::doctor::{DoctorArgs, VoterState, run as doctor};
+pub use self::doctor::{ClusterState, DoctorArgs, Readiness, VoterState, run as doctor};
 use self::places::ArchivePlaces;
 pub use self::progress::Progress;
 pub use self::restore::{RecoverArgs, run as recover};

@@ -82,14 +82,8 @@ impl CheckedStore {
             Some(marker) => marker,
             None => Box::pin(self.adopt()).await?,
         };
-        if let Some(named) = named.filter(|it| it.marker == marker && !it.keys.is_empty())
-            && !self.fingerprints.is_empty()
-            && !self.fingerprints.iter().any(|it| named.keys.contains_key(it))
-        {
-            let name = self.kind.name();
-            return Err(StoreError::Refused(format!(
-                "the key file of the {name} has none of the keys that the log names; add the cluster's key to it and restart, or, if no copy of that is left, run `trunkline accept-loss {name}`"
-            )));
+        if let Some(named) = named.filter(|it| it.marker == marker) {
+            named.check_key_file(&self.fingerprints)?;
         }
         let replaced = seen.is_some_and(|it| it != marker);
         self.replaced.fetch_or(replaced, Ordering::Relaxed);

@@ -35,6 +35,20 @@ impl StoreRecord {
         log.append(LogName::Directory, Cell(0), record)?.await.map(drop)
     }
 
+    /// Fails when a key file has keys with these `fingerprints`, and none is the store's.
+    pub fn check_key_file(&self, fingerprints: &[String]) -> Result<(), StoreError> {
+        if self.keys.is_empty()
+            || fingerprints.is_empty()
+            || fingerprints.iter().any(|it| self.keys.contains_key(it))
+        {
+            return Ok(());
+        }
+        let name = self.marker.kind.name();
+        Err(StoreError::Refused(format!(
+            "the key file of the {name} has none of the keys that the log names; add the cluster's key to it and restart, or, if no copy of that is left, run `trunkline accept-loss {name}`"
+        )))
+    }
+
     /// Fails when one of the keys is not among `names`.
     pub fn check_present(&self, names: &[String]) -> Result<(), StoreError> {
         match self.keys.keys().find(|name| !names.contains(name)) {

@@ -20,11 +20,13 @@ use crate::settings::{EndpointsSection, identify};
 
 /// The file's name under the data directory.
 const FILE: &str = "endpoints.json";
+/// The same until the process is ready, for `trunkline doctor`. Scripts wait for the other file.
+const STARTING_FILE: &str = "starting.json";
 
 /// Addresses of a running process; printed as its first line.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Addresses {
-    /// Always true: the line is printed when the process is ready.
+    /// True in the line, which is printed when the process is ready.
     pub ready: bool,
     /// REST, pages and gRPC passthrough, where the gateway runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -49,16 +51,21 @@ impl Addresses {
     /// Writes the file whole or not at all.
     pub(crate) fn write(&self, data: &Path) -> Result<(), Failure> {
         let text = serde_json::to_string(self).map_err(|error| Failure::world(error.to_string()))?;
-        trunkline_runtime::files::write_atomically(&data.join(FILE), text)?;
-        Ok(())
+        let name = if self.ready { FILE } else { STARTING_FILE };
+        trunkline_runtime::files::write_atomically(&data.join(name), text)?;
+        if self.ready { remove(&data.join(STARTING_FILE)) } else { Ok(()) }
     }
 
-    /// Removes the file: its addresses no longer answer.
+    /// Removes the files: their addresses no longer answer.
     pub(crate) fn remove(data: &Path) -> Result<(), Failure> {
-        match std::fs::remove_file(data.join(FILE)) {
-            Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error.into()),
-            _ => Ok(()),
-        }
+        remove(&data.join(STARTING_FILE)).and(remove(&data.join(FILE)))
+    }
+
+    /// Those of the process that was started last on this data directory, ready or not.
+    pub(crate) fn newest(data: &Path) -> Option<Self> {
+        let starting =
+            std::fs::read(data.join(STARTING_FILE)).ok().and_then(|it| serde_json::from_slice(&it).ok());
+        starting.or_else(|| Self::read(data).ok())
     }
 
     /// Reads what the process that runs on this data directory wrote.
@@ -77,6 +84,13 @@ impl Addresses {
 
     pub(crate) fn service(&self, name: &str) -> Result<String, Failure> {
         self.grpc.get(name).cloned().ok_or_else(|| Failure::world(format!("no address of service {name}")))
+    }
+}
+
+fn remove(file: &Path) -> Result<(), Failure> {
+    match std::fs::remove_file(file) {
+        Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error.into()),
+        _ => Ok(()),
     }
 }
 

@@ -207,7 +207,7 @@ fn main() -> ExitCode {
             Command::Backup(args) => {
                 Box::pin(trunkline_backup::backup(args, recovery::check_invariants)).await
             }
-            Command::Doctor(args) => Box::pin(trunkline_backup::doctor(args, recovery::ask_voters)).await,
+            Command::Doctor(args) => Box::pin(trunkline_backup::doctor(args, recovery::ask_cluster)).await,
             Command::Recover(args) => Box::pin(trunkline_backup::recover(args, recovery::ask_voters)).await,
             Command::AcceptLoss(args) => Box::pin(accept_loss::run(args)).await,
             Command::Export(args) => inspect::export::run(args).await,

@@ -4,16 +4,22 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
+use futures::future::OptionFuture;
+use http::Request;
+use serde_json::Value;
 use trunkline_agent_state::{LOG_MISMATCH, VOTERS_MISMATCH};
 use trunkline_agent_state_api::v1::ListLeasesRequest;
-use trunkline_backup::VoterState;
+use trunkline_backup::{ClusterState, Readiness, VoterState};
+use trunkline_https::HttpClient;
 use trunkline_invariants::{Findings, INVARIANTS, RecoveryBoundary, verify};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::history::recoveries;
+use trunkline_runtime_log::settings::LogKind;
 
 use crate::Failure;
+use crate::endpoints::Addresses;
 use crate::key::KeyArgs;
 use crate::log_stream::LogStream;
 use crate::voters::VoterArgs;
@@ -21,12 +27,40 @@ use crate::voters::VoterArgs;
 /// How long and how often the voters are asked whether they serve: an election may be under way.
 const ASK_TIME_MAX: Duration = Duration::from_secs(2);
 const ASK_COUNT: usize = 3;
+const READINESS_TIME_MAX: Duration = Duration::from_secs(30);
+
+pub(crate) async fn ask_cluster(data: &Path, config: Option<&Path>, kind: LogKind) -> ClusterState {
+    let addresses = Addresses::newest(data);
+    let own_voter = addresses
+        .iter()
+        .filter(|_| kind == LogKind::Embedded)
+        .filter_map(|it| it.service("agent-state").ok());
+    let voters = ask_voters_at(data, config, own_voter.collect()).await;
+    let process = OptionFuture::from(addresses.as_ref().map(|it| readiness(&it.ops))).await.flatten();
+    ClusterState { voters, process }
+}
+
+async fn readiness(address: &str) -> Option<Readiness> {
+    let request = Request::get(format!("http://{address}/readyz")).body(Default::default()).ok()?;
+    let response = HttpClient::new().ok()?.send(request, READINESS_TIME_MAX, 1 << 20).await.ok()?;
+    let answer: Value = serde_json::from_slice(response.body()).ok()?;
+    let by_component = |list: &str, field: &str| {
+        let entry = |it: &Value| Some((it["component"].as_str()?.to_owned(), it[field].as_str()?.to_owned()));
+        answer[list].as_array().into_iter().flatten().filter_map(entry).collect()
+    };
+    Some(Readiness { reasons: by_component("reasons", "reason"), remarks: by_component("remarks", "remark") })
+}
 
 pub(crate) async fn ask_voters(data: &Path, config: Option<&Path>) -> VoterState {
+    ask_voters_at(data, config, Vec::new()).await
+}
+
+/// Without `voters`, asks those that the settings name.
+async fn ask_voters_at(data: &Path, config: Option<&Path>, voters: Vec<String>) -> VoterState {
     let voters = VoterArgs {
         data: data.to_owned(),
         config: config.map(Path::to_owned),
-        voters: Vec::new(),
+        voters,
         key: KeyArgs::default(),
     };
     // A stopped all-in-one process leaves no address.

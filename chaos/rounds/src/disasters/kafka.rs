@@ -48,7 +48,7 @@ pub async fn lose_archive(stage: &mut Stage) -> Result<Value, Failure> {
         refused.stderr.contains("cannot be noted in the archive"),
         format!("an invoice has a number that only the log knows: {refused:?}"),
     )?;
-    stage.doctor(&["Repair the mount, network or credentials of log.archive"]).await?;
+    stage.doctor(&["Repair the mount, permissions, network or credentials of log.archive"]).await?;
     stage.kill("").await?;
     stage.start()?;
     for service in ["agent-state", "routing", "media", "gateway"] {

@@ -24,7 +24,8 @@ pub(super) fn steps(found: &Findings) -> Vec<Step> {
     if steps.0.is_empty() {
         steps.voters(found);
         found.stores.iter().for_each(|it| steps.store(it));
-        steps.backup(&found.backup);
+        steps.process(found);
+        steps.backup(found);
     }
     steps.0
 }
@@ -56,7 +57,7 @@ impl Steps {
                 "Correct what the log's state names. Keep the log: neither backup.place nor log.archive has a copy of it.",
             ),
             (LogState::Damaged(_), Some(_)) => self.say(format!(
-                "Correct what the log's state names. If you cannot, stop all processes and {}. {AGAIN}",
+                "Correct what the log's state names. If you cannot, restore the log, which loses what came after its copy: stop all processes, and {}. {AGAIN}",
                 set_aside(found.on_kafka)
             )),
             (LogState::Missing(_), None) => self.say(format!(
@@ -65,25 +66,36 @@ impl Steps {
             (LogState::Missing(_), Some(copy)) => self.restore(found, copy),
             (LogState::Foreign { expected, .. }, _) => {
                 self.say("If this cluster is new on purpose, give it its own backup.place and log.cluster, and stop here.");
-                self.say(format!(
-                    "To bring {expected} back: stop all processes, {}, and empty the stores that the new cluster has marked. {AGAIN}",
-                    set_aside(found.on_kafka)
-                ));
+                let fresh = match found.on_kafka {
+                    true => "choose another log.topic_prefix, and give every process an empty data directory",
+                    false => "and move the whole data directory away, except its trunkline.toml",
+                };
+                self.say(format!("To bring {expected} back, stop all processes, {fresh}. {AGAIN}"));
             }
-            (LogState::Older(_), _) => {
+            (LogState::Older(_), copy) => {
                 self.say(STOP);
                 self.recover(found, "Append the records that the log lacks.", "");
+                // The stores in a data directory are as old as its log.
+                for kind in copy.iter().flat_map(|it| &it.stores).filter(|_| !found.on_kafka) {
+                    let name = kind.name();
+                    self.run(format!("Add the files that the {name} lack."), format!("recover --only {name}"));
+                }
+                self.after_recovery();
             }
             (LogState::Forked, _) => {
                 self.say(STOP);
                 self.say(format!("To keep the archive's history, {}. {AGAIN}", set_aside(found.on_kafka)));
                 self.recover(found, "Or keep the log's. The archive's other records go to its folder `superseded`.", " --keep-log");
+                self.after_recovery();
             }
-            (LogState::Recovering, _) => self.recover(found, "Wait for the recovery. If it was interrupted, repeat it.", ""),
+            (LogState::Recovering, _) => {
+                self.recover(found, "Wait for the recovery. If it was interrupted, repeat it.", "");
+                self.after_recovery();
+            }
         }
     }
 
-    fn restore(&mut self, found: &Findings, LogCopy { cluster, cell_count, is_backup }: &LogCopy) {
+    fn restore(&mut self, found: &Findings, LogCopy { cluster, cell_count, is_backup, .. }: &LogCopy) {
         self.say("Check that the log is really gone: a volume that is not mounted, or a wrong setting, looks the same.");
         self.say(
             "Make sure that the old processes and their backup timers have ended, and cannot start again.",
@@ -103,6 +115,7 @@ impl Steps {
                 self.recover(found, "Restore the log from its archive.", &format!(" --cluster-id {cluster}"))
             }
         }
+        self.after_recovery();
     }
 
     /// A recovery in which records are lost.
@@ -116,7 +129,6 @@ impl Steps {
             ),
         };
         self.run(format!("{text}{note}"), format!("recover{flags}{numbers}"));
-        self.after_recovery();
     }
 
     fn after_recovery(&mut self) {
@@ -131,38 +143,38 @@ impl Steps {
             Some(VoterState::NoLeader) if found.on_kafka => self.say(format!(
                 "Start a majority of the voters. If they have lost their data, delete the folder `agent-state` of the others too, and start all. {AGAIN}"
             )),
-            Some(VoterState::NoLeader) => self.say(format!("Wait until the process is ready; its log says why it is not. {AGAIN}")),
+            Some(VoterState::NoLeader) => self.say(format!("Wait for the process to start; its log says what holds it up. {AGAIN}")),
             Some(VoterState::Lost(_)) => {
                 self.say("Check that the voters' data is really gone: a volume that is not mounted looks the same.");
                 let stop = if found.on_kafka { "" } else { "Stop the process. " };
-                self.run(format!("{stop}Found the voters again from the log. Agents' sessions end."), "recover");
+                self.run(format!("{stop}Rebuild the voters' state from the log. Agents' sessions end."), "recover");
                 self.after_recovery();
             }
             Some(VoterState::AheadOfLog(_)) => {
-                self.say("Stop the processes that have run since before the log was restored.");
+                self.say(STOP);
                 self.recover(found, "Go on from the older log. What came after it is lost.", "");
+                self.after_recovery();
             }
         }
     }
 
     fn store(&mut self, found: &StoreFinding) {
-        let (name, setting) = (found.kind.name(), found.setting);
+        let setting = found.setting;
         match &found.state {
             StoreState::Sound | StoreState::NotChecked(_) => {}
             StoreState::Away(_) => self.say(format!(
-                "Repair the mount, network or credentials of {setting}, and restore nothing. If the folder or bucket is gone for good, make an empty one. {AGAIN}"
+                "Repair the mount, permissions, network or credentials of {setting}, and restore nothing. If the folder or bucket is gone for good, make an empty one. {AGAIN}"
             )),
             StoreState::Foreign(_) => self.say(format!("Set {setting} to this cluster's own store, or to an empty place. {AGAIN}")),
             StoreState::DamagedMarker(path) => self.say(format!("Delete {path} in {setting}. {AGAIN}")),
-            StoreState::Refused(refusal) => {
-                let remedy = refusal.split_once("; ").map_or("correct what its state names", |it| it.1);
-                self.say(format!("For {setting}: {remedy}."));
-            }
+            StoreState::Refused(refusal) => self.say(format!("Correct this: {refusal}. {AGAIN}")),
             StoreState::LostWithRecords => self.say(format!(
                 "Mount {setting}. If it is gone, copy the cluster's folder of the newest backup there, with its store.json last. {AGAIN}"
             )),
             StoreState::Lost(_) => {
-                self.say(format!("Check that {setting} is mounted. If it was not, that is all for the {name}."));
+                self.say(format!(
+                    "Check that this command has the cluster's settings, and that {setting} is mounted. If not, correct that instead."
+                ));
                 self.replace(found);
             }
         }
@@ -183,15 +195,32 @@ impl Steps {
                 self.run("Make a backup. If files that came after the last one are lost, it says how to give them up.", "backup");
             }
             _ => self.run(
-                format!("backup.place has no copy of the {name}. Name another backup with `recover --only {name} --from COPY`, or see what you would give up."),
+                format!("The settings name no backup with the {name}. Name one with `recover --only {name} --from COPY`, or see what you would give up."),
                 format!("accept-loss {name}"),
             ),
         }
     }
 
-    fn backup(&mut self, state: &BackupState) {
-        match state {
-            BackupState::Sound { .. } => {}
+    fn process(&mut self, found: &Findings) {
+        // The backup's steps may set this log aside.
+        if !self.0.is_empty() || matches!(found.backup, BackupState::Forked | BackupState::NotTakenOver) {
+            return;
+        }
+        if found.voters == Some(VoterState::Stopped) {
+            self.say(format!(
+                "Start the process: its voter and its log are checked whole only then. {AGAIN}"
+            ));
+        } else if found.process.as_ref().is_some_and(|it| !it.reasons.is_empty()) {
+            self.say("Wait if the process has just started. Otherwise look its reasons up under Readiness, in docs/operate/cluster.md.");
+        }
+    }
+
+    fn backup(&mut self, found: &Findings) {
+        match &found.backup {
+            BackupState::Sound { verified_at: None, .. } if self.0.is_empty() => {
+                self.run("Check the backup.", "backup verify")
+            }
+            BackupState::Sound { .. } | BackupState::NotWanted => {}
             BackupState::Unset if self.0.is_empty() => {
                 self.say("Set backup.place, and make backups on a schedule.")
             }
@@ -204,8 +233,9 @@ impl Steps {
             BackupState::RunUnfinished { .. } => {
                 self.run("Make a backup. If it fails, it names the cause and the remedy.", "backup")
             }
-            BackupState::CheckFailed => {
-                self.run("Make a backup, which compares everything and repairs damaged pieces.", "backup");
+            BackupState::CheckFailed(reason) => {
+                self.say(format!("Do what the check said: {reason}."));
+                self.run("Make a backup, which copies again what is missing.", "backup");
                 self.run("Check it.", "backup verify");
             }
             BackupState::NotTakenOver => {
@@ -216,8 +246,12 @@ impl Steps {
                 );
             }
             BackupState::Forked => {
+                self.say(format!(
+                    "If the log came from an older copy, the backup has the newer data. To restore that, stop all processes, and {}. {AGAIN}",
+                    set_aside(found.on_kafka)
+                ));
                 self.run(
-                    "Keep that backup, and begin one in a new place, NEW. Then move backup.place there.",
+                    "Or go on with the log: keep that backup, and begin one in a new place, NEW. Then move backup.place there.",
                     "backup --to NEW",
                 );
             }
@@ -238,6 +272,7 @@ mod tests {
     use trunkline_model::vocabulary::Timestamp;
 
     use super::*;
+    use crate::doctor::findings::Verdict;
 
     fn store(kind: StoreKind, state: StoreState, backed_up: bool) -> StoreFinding {
         StoreFinding { kind, setting: "place", state, backed_up }
@@ -246,7 +281,12 @@ mod tests {
     #[test]
     fn each_fault_has_its_commands_in_order_and_a_store_that_is_away_has_none() {
         type Change = fn(&mut Findings);
-        let rows: [(Change, &[&str]); 11] = [
+        let rows: [(Change, &[&str]); 13] = [
+            (
+                |it| (it.log, it.on_kafka) = (LogState::Older("backup"), false),
+                &["recover", "recover --only keys"],
+            ),
+            (|it| it.process.get_or_insert_default().reasons = [("log".into(), "a gap".into())].into(), &[]),
             (
                 |it| it.log = LogState::Missing("no log".into()),
                 &["topics create --cells 2 --set log.cluster=c1", "recover"],
@@ -290,24 +330,33 @@ mod tests {
                 },
                 &["recover --only keys", "accept-loss messages", "accept-loss archive --yes", "backup"],
             ),
-            (|it| it.backup = BackupState::CheckFailed, &["backup", "backup verify"]),
+            (|it| it.backup = BackupState::CheckFailed("damaged".into()), &["backup", "backup verify"]),
             (|it| it.backup = BackupState::NotTakenOver, &["backup --take-over"]),
         ];
         let sound = Findings {
             on_kafka: true,
             log: LogState::Sound { cluster: "c1".into() },
-            copy: Some(LogCopy { cluster: "c1".into(), cell_count: 2, is_backup: true }),
+            copy: Some(LogCopy {
+                cluster: "c1".into(),
+                cell_count: 2,
+                is_backup: true,
+                stores: vec![StoreKind::Keys],
+            }),
             sellers: None,
             voters: Some(VoterState::Serving),
+            process: None,
             stores: vec![store(StoreKind::Keys, StoreState::Sound, true)],
-            backup: BackupState::Sound { until: Timestamp(0), verified_at: None },
+            backup: BackupState::Sound { until: Timestamp(0), verified_at: Some(Timestamp(0)) },
         };
-        assert_eq!((steps(&sound), sound.rows().iter().any(|it| it.2)), (Vec::new(), false));
+        assert_eq!(
+            (steps(&sound), sound.rows().iter().any(|it| it.1 == Verdict::Fault)),
+            (Vec::new(), false)
+        );
         for (change, commands) in rows {
             let mut found = sound.clone();
             change(&mut found);
             let steps = steps(&found);
-            assert!(!steps.is_empty() && found.rows().iter().any(|it| it.2), "{found:?}");
+            assert!(!steps.is_empty() && found.rows().iter().any(|it| it.1 == Verdict::Fault), "{found:?}");
             assert_eq!(
                 Vec::from_iter(steps.iter().filter_map(|it| it.command.as_deref())),
                 commands,

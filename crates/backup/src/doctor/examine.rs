@@ -12,23 +12,34 @@ use trunkline_runtime_log::{EmbeddedLog, KafkaOpenError, SharedLog};
 use trunkline_runtime_places::{Place, PlaceError};
 use trunkline_runtime_stores::{Marker, NamedStore, StoreError, StoreKind, check, check_pieces};
 
-use super::findings::{BackupState, Findings, LogCopy, LogState, StoreFinding, StoreState, VoterState};
+use super::findings::{
+    BackupState, ClusterState, Findings, LogCopy, LogState, StoreFinding, StoreState, VoterState,
+};
 use crate::ClusterSettings;
 use crate::catalog::Catalog;
 use crate::generations::{Backup, CHECK_FAILED, Generation, MANIFEST, Manifest, VERIFIED, Verified};
 use crate::identity::{Identities, kind};
-use crate::restore::logs::{Difference, differences};
+use crate::restore::logs::{Difference, differences, partitions};
 use crate::restore::{LEDGER, numbers};
 use crate::stores::{Store, StoreName, Stores};
 
 /// The folder of the voter in the data directory of an all-in-one process.
 const VOTER_DIR: &str = "agent-state";
+const STORES: [StoreName; 3] = [StoreName::Keys, StoreName::Messages, StoreName::Recordings];
 
 /// A backup that can be restored.
 struct LastBackup {
     backup: Backup,
     manifest: Manifest,
     generation: Generation,
+}
+
+impl LastBackup {
+    /// The backup of an earlier release has no generation that counts its files.
+    fn has(&self, store: StoreName) -> bool {
+        let Generation { run, stores, .. } = &self.generation;
+        *run == 0 || stores.iter().any(|it| it.name == store.to_string() && it.file_count > 0)
+    }
 }
 
 /// A backup's or the archive's logs.
@@ -57,15 +68,12 @@ pub(super) struct Examination<'a> {
 }
 
 impl Examination<'_> {
-    pub(super) async fn run(
-        &self,
-        ask_voters: impl AsyncFnOnce() -> VoterState,
-    ) -> Result<Findings, Failure> {
+    pub(super) async fn run(&self, ask: impl AsyncFnOnce() -> ClusterState) -> Result<Findings, Failure> {
         let section = &self.settings.log;
         let own = self.cluster().await;
         let is_rehearsal = own.as_deref().is_ok_and(|it| rehearsal::original_of(it).is_some());
         let (last, backup) = match is_rehearsal {
-            true => (None, BackupState::Unset),
+            true => (None, BackupState::NotWanted),
             false => self.backup().await.unwrap_or_else(|it| (None, BackupState::Unreadable(it.message))),
         };
         let expected = match last.as_ref().map(|it| &it.manifest.cluster) {
@@ -84,6 +92,11 @@ impl Examination<'_> {
             cluster,
             cell_count: copies.iter().map(|it| it.point.cell_count).fold(1, u32::max),
             is_backup: last.is_some(),
+            stores: STORES
+                .into_iter()
+                .filter(|name| last.as_ref().is_some_and(|it| it.has(*name)))
+                .map(kind)
+                .collect(),
         });
         let opened = match (own, expected) {
             (Ok(cluster), Some(expected)) if cluster != expected => {
@@ -102,33 +115,54 @@ impl Examination<'_> {
             false => numbers::sellers(whole.as_ref(), &archives).await.ok().map(Vec::from_iter),
         };
         let on_kafka = section.kind == LogKind::Kafka;
-        let (voters, stores) = (None, Vec::new());
+        let (voters, process, stores) = (None, None, Vec::new());
         let (cluster, plain) = match opened {
             Ok(opened) => opened,
-            Err(log) => return Ok(Findings { on_kafka, log, copy, sellers, voters, stores, backup }),
+            Err(log) => {
+                return Ok(Findings { on_kafka, log, copy, sellers, voters, process, stores, backup });
+            }
         };
         let (log, whole) =
             (LogState::Sound { cluster: cluster.clone() }, section.whole(plain.clone(), &cluster));
-        let mut found = Findings { on_kafka, log, copy, sellers, voters, stores, backup };
+        let mut found = Findings { on_kafka, log, copy, sellers, voters, process, stores, backup };
         if let Some(state) =
             Box::pin(compare(&plain, archived.as_ref(), backed_up.as_ref(), &mut found.backup)).await
         {
             return Ok(Findings { log: state, ..found });
         }
-        found.voters = Some(self.voters(&whole, ask_voters).await);
-        found.stores = match Identities::read(&whole, &cluster).await {
+        Box::pin(self.examine_rest(found, (&cluster, &whole), last.as_ref(), ask)).await
+    }
+
+    /// Adds the parts that can be judged only against a sound log.
+    async fn examine_rest(
+        &self,
+        mut found: Findings,
+        (cluster, whole): (&str, &SharedLog),
+        last: Option<&LastBackup>,
+        ask: impl AsyncFnOnce() -> ClusterState,
+    ) -> Result<Findings, Failure> {
+        let ClusterState { voters, process } = self.running(whole, ask).await;
+        (found.voters, found.process) = (Some(voters), process);
+        found.stores = match Identities::read(whole, cluster).await {
             Ok(identities) => {
-                if let Some(last) = &last {
+                if let Some(last) = last {
                     found.backup = branch_state(last, &identities).unwrap_or(found.backup);
                 }
-                Box::pin(self.all_stores(&cluster, &whole, &identities, last.as_ref())).await?
+                Box::pin(self.all_stores(cluster, whole, &identities, last)).await?
             }
             // The beginning of the log is in the archive.
-            Err(error) => match self.archive_state(&cluster, &whole, None).await {
+            Err(error) => match self.archive_state(cluster, whole, None).await {
                 Some(archive) if archive.state != StoreState::Sound => vec![archive],
                 _ => return Ok(Findings { log: LogState::Damaged(error.message), ..found }),
             },
         };
+        // The process may be another user, or have other credentials.
+        for store in found.stores.iter_mut().filter(|it| it.state == StoreState::Sound) {
+            let component = format!("stores/{}", store.kind.name());
+            if let Some(remark) = found.process.as_ref().and_then(|it| it.remarks.get(&component)) {
+                store.state = StoreState::Away(format!("the process says: {remark}"));
+            }
+        }
         Ok(found)
     }
 
@@ -142,7 +176,12 @@ impl Examination<'_> {
     async fn open(&self, cluster: &str) -> Result<SharedLog, LogState> {
         let plain =
             LogSettings { archive: String::new(), cluster: cluster.to_owned(), ..self.settings.log.clone() };
-        plain.open_to_read_ends(self.data).await.map_err(|it| log_state(&it))
+        let log = plain.open_to_read_ends(self.data).await.map_err(|it| log_state(&it))?;
+        // A partition of Kafka without a leader is not damaged.
+        for (name, cell) in partitions(&log).into_iter().filter(|_| plain.kind == LogKind::Embedded) {
+            log.end(name, cell).await.map_err(|error| LogState::Damaged(error.to_string()))?;
+        }
+        Ok(log)
     }
 
     /// The only cluster in `log.archive`.
@@ -160,8 +199,8 @@ impl Examination<'_> {
         };
         let generation = backup.generation(None).await?;
         let until = Timestamp(manifest.backed_up_at_ms.unwrap_or(generation.point.at_ms));
-        let state = if backup.place.get(CHECK_FAILED).await.is_ok() {
-            BackupState::CheckFailed
+        let state = if let Some(failed) = backup.read::<serde_json::Value>(CHECK_FAILED).await? {
+            BackupState::CheckFailed(failed["reason"].as_str().unwrap_or_default().to_owned())
         } else if Catalog::last_run(&backup).await.is_some_and(|run| run > generation.run) {
             BackupState::RunUnfinished { until }
         } else {
@@ -171,23 +210,26 @@ impl Examination<'_> {
         Ok((Some(LastBackup { backup, manifest, generation }), state))
     }
 
-    async fn voters(&self, whole: &SharedLog, ask: impl AsyncFnOnce() -> VoterState) -> VoterState {
+    async fn running(&self, whole: &SharedLog, ask: impl AsyncFnOnce() -> ClusterState) -> ClusterState {
         if self.settings.log.kind == LogKind::Kafka {
             return ask().await;
         }
         if EmbeddedLog::in_use(&self.data.join(LOG_DIR)) {
-            // The process writes its addresses when it is ready.
+            // The process has not written its addresses yet.
             return match ask().await {
-                VoterState::Unknown => VoterState::NoLeader,
+                ClusterState { voters: VoterState::Unknown, process } => {
+                    ClusterState { voters: VoterState::NoLeader, process }
+                }
                 state => state,
             };
         }
         let lane = lane_end(whole, Cell(0)).await;
         let has_decided = lane.is_ok_and(|it| it.last.is_some() && it.recovered_at.is_none());
-        match has_decided && !self.data.join(VOTER_DIR).is_dir() {
+        let voters = match has_decided && !self.data.join(VOTER_DIR).is_dir() {
             true => VoterState::Lost(format!("the data directory has no folder `{VOTER_DIR}`")),
             false => VoterState::Stopped,
-        }
+        };
+        ClusterState { voters, process: None }
     }
 
     async fn all_stores(
@@ -198,11 +240,8 @@ impl Examination<'_> {
         last: Option<&LastBackup>,
     ) -> Result<Vec<StoreFinding>, Failure> {
         let mut found = Vec::new();
-        for name in [StoreName::Keys, StoreName::Messages, StoreName::Recordings] {
-            // The backup of an earlier release has no generation that counts its files.
-            let backed_up = last.map(|it| &it.generation).is_some_and(|it| {
-                it.run == 0 || it.stores.iter().any(|it| it.name == name.to_string() && it.file_count > 0)
-            });
+        for name in STORES {
+            let backed_up = last.is_some_and(|it| it.has(name));
             let (kind, setting) = (kind(name), name.setting());
             let state = match self.stores.get(name) {
                 Some(store) => {
@@ -237,24 +276,24 @@ impl Examination<'_> {
             return if named.is_some() || backed_up { lost } else { StoreState::Sound };
         }
         let state = place_state(&*store.place, cluster, kind(store.name), named).await;
-        if state != StoreState::Sound || store.name != StoreName::Keys {
+        if state != StoreState::Sound || store.name == StoreName::Messages {
             return state;
+        }
+        // The log does not name the keys of a store that has just replaced a lost one.
+        let marker = Marker::read(&*store.place, cluster, kind(store.name)).await.ok().flatten();
+        let named = named.filter(|it| marker.as_ref() == Some(&it.marker));
+        if store.name == StoreName::Recordings {
+            let fingerprints = self.stores.recording_keys().map(|it| it.fingerprints()).unwrap_or_default();
+            return named.map_or(Ok(()), |it| it.check_key_file(&fingerprints)).into();
         }
         let keys = match self.stores.open_keys() {
             Ok(keys) => keys,
             Err(_) if store.is_local() && named.is_some() => {
                 return StoreState::Lost("the master key is missing".to_owned());
             }
-            Err(reason) => return StoreState::NotChecked(format!("the master key: {reason}")),
+            Err(reason) => return StoreState::NotChecked(reason),
         };
-        // The log does not name the keys of a store that has just replaced a lost one.
-        let marker = Marker::read(&*store.place, cluster, StoreKind::Keys).await.ok().flatten();
-        let named = named.filter(|it| marker.as_ref() == Some(&it.marker));
-        match keys.check_fingerprints(named).await {
-            Ok(()) => StoreState::Sound,
-            Err(StoreError::Away(reason)) => StoreState::Away(reason),
-            Err(StoreError::Refused(refusal)) => StoreState::Refused(refusal),
-        }
+        keys.check_fingerprints(named).await.into()
     }
 
     async fn archive_state(
@@ -269,6 +308,16 @@ impl Examination<'_> {
             state = StoreState::LostWithRecords;
         }
         Some(StoreFinding { kind, setting: "log.archive", state, backed_up: false })
+    }
+}
+
+impl From<Result<(), StoreError>> for StoreState {
+    fn from(checked: Result<(), StoreError>) -> Self {
+        match checked {
+            Ok(()) => Self::Sound,
+            Err(StoreError::Away(reason)) => Self::Away(reason),
+            Err(StoreError::Refused(refusal)) => Self::Refused(refusal),
+        }
     }
 }
 

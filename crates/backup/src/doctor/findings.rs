@@ -1,7 +1,11 @@
 //! What `trunkline doctor` has found, and how it prints that.
 
+use std::collections::BTreeMap;
+
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime_stores::StoreKind;
+
+use self::Verdict::{Fault, NotChecked, Sound};
 
 /// What the voters of agent-state say.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,12 +34,30 @@ impl VoterState {
     }
 }
 
+/// What the running processes say.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ClusterState {
+    pub voters: VoterState,
+    /// `None` when no process on the data directory answers.
+    pub process: Option<Readiness>,
+}
+
+/// The answer of `/readyz`, by component.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Readiness {
+    /// Why the process is not ready; empty when it is.
+    pub reasons: BTreeMap<String, String>,
+    pub remarks: BTreeMap<String, String>,
+}
+
 /// The backup or archive from which a lost log comes back.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct LogCopy {
     pub cluster: String,
     pub cell_count: u32,
     pub is_backup: bool,
+    /// The stores of which the backup has files.
+    pub stores: Vec<StoreKind>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -90,6 +112,8 @@ pub(super) struct StoreFinding {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum BackupState {
     Unset,
+    /// The cluster is a rehearsal.
+    NotWanted,
     Unreadable(String),
     Empty,
     Sound {
@@ -100,7 +124,8 @@ pub(super) enum BackupState {
     RunUnfinished {
         until: Timestamp,
     },
-    CheckFailed,
+    /// For this reason, which has the remedy.
+    CheckFailed(String),
     /// The cluster was restored from it, and has not taken it over.
     NotTakenOver,
     /// It has the records of another history.
@@ -116,66 +141,109 @@ pub(super) struct Findings {
     pub sellers: Option<Vec<String>>,
     /// `None` when the log does not allow the question.
     pub voters: Option<VoterState>,
+    pub process: Option<Readiness>,
     pub stores: Vec<StoreFinding>,
     pub backup: BackupState,
 }
 
 /// A refusal is its cause, a semicolon and its remedy.
-pub(super) fn cause(refusal: &str) -> &str {
+fn cause(refusal: &str) -> &str {
     refusal.split("; ").next().unwrap_or_default()
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Verdict {
+    Sound,
+    NotChecked,
+    Fault,
+}
+
 impl Findings {
-    /// Each part with its state, and whether that is a fault.
-    pub(super) fn rows(&self) -> Vec<(&'static str, String, bool)> {
-        let log = match &self.log {
-            LogState::Sound { cluster } => format!("cluster {cluster}"),
-            LogState::Away(reason) | LogState::Damaged(reason) | LogState::Missing(reason) => reason.clone(),
-            LogState::Foreign { cluster, expected } => {
-                format!("it is of cluster {cluster}, not of {expected}")
-            }
-            LogState::Older(than) => format!("it is older than its {than}"),
-            LogState::Forked => "it has other records than its archive".to_owned(),
-            LogState::Recovering => "a recovery has not ended".to_owned(),
-        };
-        let mut rows = vec![("log", log, !matches!(self.log, LogState::Sound { .. }))];
+    /// Each part with its verdict and what was found.
+    pub(super) fn rows(&self) -> Vec<(&'static str, Verdict, String)> {
+        let mut rows = vec![("log", self.log.describe())];
         rows.extend(self.voters.as_ref().map(|it| {
-            let is_fault = !matches!(it, VoterState::Serving | VoterState::Stopped | VoterState::Unknown);
-            ("voters", it.text().to_owned(), is_fault)
-        }));
-        for StoreFinding { kind, setting, state, .. } in &self.stores {
-            let text = match state {
-                StoreState::Sound => String::new(),
-                StoreState::NotChecked(reason) => format!("not checked: {reason}"),
-                StoreState::LostWithRecords => "it is empty, and the log has deleted records".to_owned(),
-                StoreState::DamagedMarker(path) => format!("{path} in {setting} is damaged"),
-                StoreState::Away(reason) => reason.clone(),
-                StoreState::Lost(reason) | StoreState::Foreign(reason) | StoreState::Refused(reason) => {
-                    cause(reason).to_owned()
-                }
+            let verdict = match it {
+                VoterState::Serving => Sound,
+                VoterState::Stopped | VoterState::Unknown => NotChecked,
+                VoterState::NoLeader | VoterState::Lost(_) | VoterState::AheadOfLog(_) => Fault,
             };
-            rows.push((kind.name(), text, !matches!(state, StoreState::Sound | StoreState::NotChecked(_))));
+            ("voters", (verdict, it.text().to_owned()))
+        }));
+        rows.extend(self.process.as_ref().map(|it| ("process", it.describe())));
+        rows.extend(self.stores.iter().map(|it| (it.kind.name(), it.describe())));
+        rows.push(("backup", self.backup.describe()));
+        rows.into_iter().map(|(part, (verdict, text))| (part, verdict, text)).collect()
+    }
+}
+
+impl LogState {
+    fn describe(&self) -> (Verdict, String) {
+        match self {
+            Self::Sound { cluster } => (Sound, format!("cluster {cluster}")),
+            Self::Away(reason) | Self::Damaged(reason) | Self::Missing(reason) => (Fault, reason.clone()),
+            Self::Foreign { cluster, expected } => {
+                (Fault, format!("it is of cluster {cluster}, not of {expected}"))
+            }
+            Self::Older(than) => (Fault, format!("it is older than its {than}")),
+            Self::Forked => (Fault, "it has other records than its archive".to_owned()),
+            Self::Recovering => (Fault, "a recovery has not ended".to_owned()),
         }
-        let (backup, is_fault) = match &self.backup {
-            BackupState::Unset => ("backup.place is not set".to_owned(), false),
-            BackupState::Empty => ("there is none yet".to_owned(), false),
-            BackupState::Sound { until, verified_at: None } => {
-                (format!("up to {until}, never verified"), false)
-            }
-            BackupState::Sound { until, verified_at: Some(at) } => {
-                (format!("up to {until}, verified at {at}"), false)
-            }
-            BackupState::Unreadable(reason) => (cause(reason).to_owned(), true),
-            BackupState::RunUnfinished { until } => {
-                (format!("up to {until}; a later run has failed, or is under way"), true)
-            }
-            BackupState::CheckFailed => ("its last check has failed".to_owned(), true),
-            BackupState::NotTakenOver => {
-                ("it belongs to the cluster that this one was restored from".to_owned(), true)
-            }
-            BackupState::Forked => ("it has the records of another history".to_owned(), true),
+    }
+}
+
+impl Readiness {
+    fn describe(&self) -> (Verdict, String) {
+        let Some((component, reason)) = self.reasons.first_key_value() else {
+            return (Sound, "it is ready".to_owned());
         };
-        rows.push(("backup", backup, is_fault));
-        rows
+        (
+            Fault,
+            format!(
+                "{} components are not ready, such as {component}: {}",
+                self.reasons.len(),
+                cause(reason)
+            ),
+        )
+    }
+}
+
+impl StoreFinding {
+    fn describe(&self) -> (Verdict, String) {
+        match &self.state {
+            StoreState::Sound => (Sound, String::new()),
+            StoreState::NotChecked(reason) => (NotChecked, reason.clone()),
+            StoreState::LostWithRecords => (Fault, "it is empty, and the log has deleted records".to_owned()),
+            StoreState::DamagedMarker(path) => (Fault, format!("{path} in {} is damaged", self.setting)),
+            StoreState::Away(reason) => (Fault, reason.clone()),
+            StoreState::Lost(refusal) | StoreState::Foreign(refusal) | StoreState::Refused(refusal) => {
+                (Fault, cause(refusal).to_owned())
+            }
+        }
+    }
+}
+
+impl BackupState {
+    fn describe(&self) -> (Verdict, String) {
+        match self {
+            Self::Unset => (NotChecked, "backup.place is not set".to_owned()),
+            Self::NotWanted => (Sound, "a rehearsal has none".to_owned()),
+            Self::Empty => (NotChecked, "there is none yet".to_owned()),
+            Self::Sound { until, verified_at: None } => {
+                (NotChecked, format!("up to {until}, never verified"))
+            }
+            Self::Sound { until, verified_at: Some(at) } => {
+                (Sound, format!("up to {until}, verified at {at}"))
+            }
+            Self::Unreadable(reason) => (Fault, cause(reason).to_owned()),
+            Self::RunUnfinished { until } => {
+                (Fault, format!("up to {until}; a later run has failed, or is under way"))
+            }
+            Self::CheckFailed(_) => (Fault, "its last check has failed".to_owned()),
+            Self::NotTakenOver => {
+                (Fault, "it belongs to the cluster that this one was restored from".to_owned())
+            }
+            Self::Forked => (Fault, "it has other records than the log".to_owned()),
+        }
     }
 }

@@ -20,6 +20,10 @@ impl RecordingKeys {
         MasterKey::read(file).map(Self)
     }
 
+    pub fn fingerprints(&self) -> Vec<String> {
+        self.0.fingerprints()
+    }
+
     fn of(&self, path: &str) -> io::Result<RecordingKey> {
         let name =
             RecordingName::parse(path).ok_or_else(|| io::Error::other("it is in no company's folder"))?;

@@ -331,6 +331,9 @@ pub(crate) async fn run(
         grpc,
         pid: std::process::id(),
     };
+    if let Err(failure) = (Addresses { ready: false, ..addresses.clone() }).write(data) {
+        tracing::warn!(reason = failure.message, "could not note the addresses");
+    }
     starting.ready();
     let announced = tokio::select! {
         biased;

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::json;
 use tempfile::TempDir;
 
-use crate::support::cluster::{Cluster, list, text, told, trunkline};
+use crate::support::cluster::{Cluster, Starting, list, text, told, trunkline};
 use crate::support::operator::document_with;
 use crate::support::{hold, until};
 
@@ -24,17 +24,19 @@ fn doctor(flags: &[&str]) -> (Vec<String>, Vec<Vec<String>>) {
     (faults, stdout.lines().filter_map(|it| it.strip_prefix("   trunkline ")).map(words).collect())
 }
 
-/// Expects these faults, and runs the commands until there is none.
+fn run(command: &[String]) {
+    let command: Vec<String> = command.iter().map(|it| it.replace("=NUMBER", "=0")).collect();
+    let (code, stdout, stderr) = told(&trunkline(&Vec::from_iter(command.iter().map(String::as_str))));
+    assert_eq!(code, Some(0), "{command:?}: {stdout}{stderr}");
+}
+
+/// Expects these faults, and that the commands mend them.
 #[track_caller]
 fn mend(flags: &[&str], expected: &[&str]) {
     let (faults, commands) = doctor(flags);
     assert_eq!(faults, expected);
-    for command in commands {
-        let command: Vec<String> = command.iter().map(|it| it.replace("=NUMBER", "=0")).collect();
-        let (code, stdout, stderr) = told(&trunkline(&Vec::from_iter(command.iter().map(String::as_str))));
-        assert_eq!(code, Some(0), "{command:?}: {stdout}{stderr}");
-    }
-    assert_eq!(doctor(flags), (Vec::new(), Vec::new()));
+    commands.iter().for_each(|it| run(it));
+    assert_eq!(doctor(flags).0, [""; 0]);
 }
 
 #[test]
@@ -62,22 +64,41 @@ fn its_commands_bring_back_a_store_the_voters_and_the_whole_cluster() {
             hold(list(&thread, "messages").iter().any(|it| text(&it["content"], "text") == "hello"), &thread)
         });
     };
-    // No backup is no fault, and has a command all the same.
-    until("voters that serve", || {
-        let (faults, _) = doctor(&flags);
-        hold(faults.is_empty(), faults)
+    // Without a backup there is no fault, and a command all the same.
+    let commands = until("a sound cluster", || {
+        let (faults, commands) = doctor(&flags);
+        hold(faults.is_empty(), faults).map(|()| commands)
     });
-    mend(&flags, &[]);
+    // A running process may make a key after the backup.
     cluster.stop();
+    commands.iter().for_each(|it| run(it));
 
     lose(&data.join("channels/objects"));
     lose(&data.join("keys"));
     mend(&flags, &["keys", "messages"]);
     lose(&data.join("agent-state"));
-    mend(&flags, &["voters"]);
+    assert_eq!(doctor(&flags).0, ["voters"]);
+    // The process makes the folder again, and never becomes ready.
+    let refusing = Starting::new(&data, &flags[2..]);
+    let commands = until("the voter's refusal", || {
+        let (faults, commands) = doctor(&flags);
+        hold(commands.first().is_some_and(|it| it[0] == "recover"), faults).map(|()| commands)
+    });
+    refusing.kill();
+    commands.iter().for_each(|it| run(it));
     let cluster = Cluster::start(&data, &flags[2..]);
     has_message(&cluster);
     cluster.kill();
+
+    std::fs::write(data.join("log/contacts/0/QUARANTINED"), "").unwrap();
+    assert_eq!(doctor(&flags), (vec!["log".to_owned()], Vec::new()));
+    // A new installation's keys and databases must not pass for the restored cluster's.
+    lose(&data);
+    Cluster::start(&data, &[]).stop();
+    assert_eq!(doctor(&flags), (vec!["log".to_owned()], Vec::new()));
+    lose(&data.join("log"));
+    let (code, _, stderr) = told(&trunkline(&[&["recover", "--no-later-invoices"][..], &flags].concat()));
+    assert!(code == Some(64) && stderr.contains("of another installation"), "{stderr}");
 
     lose(&data);
     mend(&flags, &["log"]);
