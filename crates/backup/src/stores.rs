@@ -29,7 +29,8 @@ use super::{failed_at, usage};
 
 pub(super) const FILES_FOLDER: &str = "files";
 /// The files of an all-in-one process that cannot be made again, by their paths in its data directory.
-pub(super) const FILES: [&str; 3] = ["node_id", MASTER_KEY, RECORDINGS_KEY];
+pub(super) const FILES: [&str; 3] = [NODE_ID, MASTER_KEY, RECORDINGS_KEY];
+const NODE_ID: &str = "node_id";
 pub(super) const MASTER_KEY: &str = "keys/master.key";
 const RECORDINGS_KEY: &str = "media/recordings/key";
 /// Marks a store whose restore has begun, so that another attempt completes it.
@@ -315,6 +316,25 @@ impl Stores {
             store.write(CHANGE_TOKEN, Clock::system().now().0.to_string().into_bytes()).await?;
         }
         Ok(due.len())
+    }
+
+    /// Refuses a data directory that another installation has used: a restore would keep its keys and databases.
+    pub(super) async fn check_installation(&self, backup: &Backup) -> Result<(), Failure> {
+        let Some((data, Ok(found))) = self.data.as_ref().map(|it| (it, std::fs::read(it.join(NODE_ID))))
+        else {
+            return Ok(());
+        };
+        let (catalog, base) = (Catalog::load(backup).await?, backup.generation(None).await?.run);
+        let copies = catalog.own_files.copies.select(base);
+        match copies.get(NODE_ID) {
+            Some(copy) if copy.salvage(backup).await?.is_some_and(|it| it != found) => {
+                Err(Failure::usage(format!(
+                    "{} has the files of another installation; move all but its trunkline.toml away, or recover into an empty directory",
+                    data.display()
+                )))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Restores those of the named files of an all-in-one process that are missing. Returns those without a sound copy, and fails

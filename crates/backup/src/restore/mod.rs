@@ -137,6 +137,10 @@ pub async fn run(
     let (mut backup, cluster) = identify(&args, &settings).await?;
     let mut sources = Vec::new();
     if let Some(backup) = &backup {
+        // A log that is there names its cluster, which `identify` has compared.
+        if !data.join(LOG_DIR).exists() {
+            Box::pin(stores.check_installation(backup)).await?;
+        }
         sources.push(Source::open(&backup.name, backup.archive(&cluster)).await?);
     }
     if let Some(archive) = settings.log.archive(&cluster) {
