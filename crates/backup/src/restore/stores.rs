@@ -172,7 +172,14 @@ impl RestoreTarget<'_> {
                 false => Box::pin(identities.check_restored(store, backup)).await,
             };
             lines.extend(checked.err().map(|it| format!("refused: {}", it.message)));
-            lines.extend(loss_line(name, &filled));
+            if kept && filled.lacking_count > 0 && filled.missing.count > 0 {
+                lines.push(format!(
+                    "not restored: {} files of {name} that the backup has; add them with `trunkline recover --only {name}`",
+                    filled.lacking_count
+                ));
+            } else {
+                lines.extend(loss_line(name, &filled));
+            }
         }
         Ok(lines)
     }
