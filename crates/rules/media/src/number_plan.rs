@@ -54,7 +54,7 @@ pub fn defined(
 /// The number that an inbound call is for. `users` are the user parts of the URIs that may name it, the request's own first.
 /// `trunk` is the one at the call's source.
 ///
-/// A company's number counts wherever it stands. A call to another whole number stays that number's, although its trunk has a `number`:
+/// A company's number counts wherever it stands. A call to another whole number reaches no company, although its trunk has a `number`:
 /// on a shared trunk it may be meant for another company.
 pub fn dialled(
     directory: &Directory,
@@ -64,14 +64,38 @@ pub fn dialled(
 ) -> Option<PhoneNumber> {
     let plan = trunk.and_then(|it| it.number_plan.as_ref());
     let named = |user: &String| parse(plan, user, None).filter(PhoneNumber::is_e164);
-    let is_account = |it: &Trunk, user: &str| !it.user.is_empty() && user.split(';').next() == Some(&it.user);
+    let is_account = |it: &Trunk, user: &str| {
+        let name = user.split(';').next().unwrap_or_default();
+        !it.user.is_empty() && name.trim_start_matches('+') == it.user.trim_start_matches('+')
+    };
     // Several accounts may be at one carrier's address.
-    let trunks = || trunk.into_iter().chain(directory.operator(at).into_iter().flat_map(|it| &it.trunks));
-    let account = users.iter().find_map(|user| trunks().find(|it| is_account(it, user)));
+    let all = directory.operator(at).map_or(&[][..], |it| &it.trunks);
+    let account = users.iter().find_map(|user| trunk.into_iter().chain(all).find(|it| is_account(it, user)));
+    let only = trunk
+        .filter(|trunk| all.iter().filter(|it| host(it) == host(trunk)).all(|it| it.number == trunk.number));
     let foreign = |user: &&String| account.is_none_or(|it| it.number.is_none() || !is_account(it, user));
-    (users.iter().find_map(|user| defined(directory, plan, user, at)))
-        .or_else(|| users.iter().filter(foreign).find_map(named))
-        .or_else(|| account.or(trunk)?.number.clone())
+    if let Some(number) = users.iter().find_map(|user| defined(directory, plan, user, at)) {
+        return Some(number);
+    }
+    match users
+        .iter()
+        .enumerate()
+        .filter(|(_, user)| foreign(user))
+        .find_map(|(nth, user)| Some((nth, named(user)?)))
+    {
+        // To may have the private number that forwarded the call, and the dialled number is stored in the clear.
+        Some((nth, number)) => (nth == 0).then_some(number),
+        None => account.or(only)?.number.clone(),
+    }
+}
+
+/// The host of a trunk's address. Calls come from any of its ports.
+fn host(trunk: &Trunk) -> &str {
+    let address = trunk.address.trim_start_matches("sips:").trim_start_matches("sip:");
+    address
+        .split(if address.starts_with('[') { &[']'][..] } else { &[':', ';'][..] })
+        .next()
+        .unwrap_or_default()
 }
 
 /// The number that the digits mean, or the digits themselves.

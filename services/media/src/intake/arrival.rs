@@ -272,14 +272,16 @@ mod tests {
         }
         for (address, called, to, found) in [
             ("acc7", "", "acc7", Some(first)),
-            ("s", "", "s", Some(first)),
+            // It may be meant for any account at that address.
+            ("s", "", "s", None),
+            ("+004912345678", "", "s", Some(second)),
             // Other accounts at the same address.
             ("004912345678", "", "004912345678", Some(second)),
             ("acc9", "", "acc9", None),
             ("acc7", third, "acc7", Some(third)),
             ("acc7", "", third, Some(third)),
             // A number that no company has is not given to the trunk's.
-            ("acc7", "", "+4930999999", Some("+4930999999")),
+            ("acc7", "", "+4930999999", None),
             ("+4930999999", "", "acc7", Some("+4930999999")),
         ] {
             let mut invite =
@@ -291,6 +293,9 @@ mod tests {
             let number = dialled(&invite, trunks.first(), &directory, Timestamp(1));
             assert_eq!(number, found.map(phone), "{address} {called} {to}");
         }
+        let alone = Trunk { address: "192.0.2.2:5060".to_owned(), ..trunk("acc1", Some(third)) };
+        let invite = Message::request(crate::sip::message::Method::Invite, "sip:s@x");
+        assert_eq!(dialled(&invite, Some(&alone), &directory, Timestamp(1)), Some(phone(third)));
     }
 
     fn invite(headers: &str) -> Message {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::Check;
+use trunkline_model::facts::Trunk;
 use trunkline_model::facts::calendar::time_zone;
 use trunkline_model::vocabulary::{CallbackTerms, Millis, TrunkId};
 
@@ -29,6 +30,15 @@ impl Check<'_> {
                 && self.wanted.numbers.iter().all(|it| it.wanted.number != *number)
             {
                 let why = format!("{} is in no company's `numbers`", number.reveal());
+                self.problem(format!("{path}.number"), why);
+            }
+            let same_account = |it: &&Trunk| (&it.address, &it.user) == (&trunk.address, &trunk.user);
+            if let Some(other) = operator.wanted.trunks[..index]
+                .iter()
+                .filter(same_account)
+                .find(|it| it.number != trunk.number)
+            {
+                let why = format!("{} has the same address and user, and another `number`", other.trunk_id);
                 self.problem(format!("{path}.number"), why);
             }
             if trunk.inbound_line_count > trunk.line_count {

@@ -269,5 +269,11 @@ fn the_number_of_a_trunk_is_a_companys() {
     wanted.operator.wanted.trunks = vec![with("known", known), with("other", other)];
     let found = crate::problems(&wanted, Timestamp(0));
     let found: Vec<_> = found.iter().map(|it| format!("{}: {}", it.path, it.reason)).collect();
-    assert_eq!(found, ["operator.trunks[1].number: +4930999999 is in no company's `numbers`"]);
+    assert_eq!(
+        found,
+        [
+            "operator.trunks[1].number: +4930999999 is in no company's `numbers`",
+            "operator.trunks[1].number: trk_known has the same address and user, and another `number`"
+        ]
+    );
 }
