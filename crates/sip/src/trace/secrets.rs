@@ -1,19 +1,35 @@
 //! Overwrites what a trace must not show. Lengths stay, so Content-Length is still right.
 
+use super::header;
+
 /// `method` is that of the message's CSeq.
 pub(super) fn mask(message: &mut [u8], method: &str) {
-    // A digest allows guessing the password offline.
-    mask_after(message, b"response=", |byte| matches!(byte, b',' | b'\r' | b'\n'));
-    // An SRTP key (RFC 4568 §9.2).
-    mask_after(message, b"inline:", |byte| byte == b'|' || byte.is_ascii_whitespace());
-    // DTMF digits may be those of a card.
-    if matches!(method, "INFO" | "MESSAGE") {
-        let blank_line = message.windows(3).position(|it| it == b"\n\r\n" || it.starts_with(b"\n\n"));
-        let body = &mut message[blank_line.unwrap_or(0)..];
-        body.iter_mut()
-            .filter(|it| blank_line.is_some() && !it.is_ascii_whitespace())
-            .for_each(|it| *it = b'*');
+    let body = body_start(message);
+    let start_line_len = message[..body].iter().position(|it| *it == b'\n').unwrap_or(0);
+    // A digest allows guessing the password offline. Its name may have spaces before the `=`.
+    for label in [
+        &b"response="[..],
+        b"response =",
+        b"response  ",
+        b"response\t",
+        b"authorization: basic ",
+        b"authorization: bearer ",
+    ] {
+        mask_after(&mut message[start_line_len..body], label, |byte| matches!(byte, b',' | b'\r' | b'\n'));
     }
+    let kind = header(message, &["content-type", "c"]).unwrap_or_default().to_ascii_lowercase();
+    if matches!(method, "INFO" | "MESSAGE") || kind.contains("dtmf") || kind.contains("kpml") {
+        // DTMF digits may be those of a card.
+        message[body..].iter_mut().filter(|it| !it.is_ascii_whitespace()).for_each(|it| *it = b'*');
+    }
+    // SRTP keys (RFC 4568 §9.2, RFC 4566 §5.12).
+    mask_after(&mut message[body..], b"inline:", |byte| byte == b'|' || byte.is_ascii_whitespace());
+    mask_after(&mut message[body..], b"\nk=", |byte| byte.is_ascii_whitespace());
+}
+
+/// Where the blank line before the body is.
+fn body_start(message: &[u8]) -> usize {
+    message.windows(3).position(|it| it == b"\n\r\n" || it.starts_with(b"\n\n")).unwrap_or(message.len())
 }
 
 fn mask_after(mut rest: &mut [u8], label: &[u8], ends: impl Fn(u8) -> bool) {
@@ -37,6 +53,12 @@ mod tests {
                 "\r\n\r\na=crypto:1 X inline:****|2^20;inline:**\r\n",
             ),
             ("INFO", "l: 10\r\n\r\nSignal=4\r\n", "l: 10\r\n\r\n********\r\n"),
+            (
+                "INVITE",
+                "x\r\nresponse = \"ab\"\r\nAuthorization: Bearer t\r\n\r\nk=a:b",
+                "x\r\nresponse =*\"**\"\r\nAuthorization: Bearer *\r\n\r\nk=***",
+            ),
+            ("NOTIFY", "x\r\nc: audio/DTMF\r\n\r\n4", "x\r\nc: audio/DTMF\r\n\r\n*"),
             ("INFO", "l: 1\n\n4", "l: 1\n\n*"),
             ("INFO", "l: 0\r\n", "l: 0\r\n"),
         ] {

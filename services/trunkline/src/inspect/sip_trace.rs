@@ -97,6 +97,9 @@ pub(crate) async fn run(args: SipTraceArgs) -> Result<(), Failure> {
         }
     }
     messages.sort_by_key(|(_, it)| it.passed_at_ms);
+    if messages.first().is_none_or(|(_, it)| !it.content.trim_ascii_start().starts_with(b"INVITE ")) {
+        eprintln!("trunkline: the first messages are no longer kept; see media.sip_trace_bytes_max");
+    }
     print!("{}", messages.into_iter().map(|(node_id, it)| printed(node_id, it)).collect::<String>());
     Ok(())
 }
@@ -119,7 +122,8 @@ fn merged(calls: impl Iterator<Item = SipCall>) -> Vec<SipCall> {
 
 /// A peer's text must not steer the terminal.
 fn printable(text: &str) -> String {
-    text.replace(|it: char| it.is_control() && it != '\t', "\u{fffd}")
+    let reorders = |it: char| matches!(it, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    text.replace(|it: char| (it.is_control() && it != '\t') || reorders(it), "\u{fffd}")
 }
 
 fn list(calls: &[SipCall]) -> String {
