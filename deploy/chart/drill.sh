@@ -187,6 +187,7 @@ drill() {
     must "phones and agents" begin_calls
     under_calls "calls" true || finish
     touch "$calls/stop"
+    show "their SIP trace" tl sip-trace
     show "a scheduled backup" scheduled_backup
     show "its trial restore" verify_backup
     show "an erasure after the backup" erase
