@@ -166,7 +166,7 @@ readOnlyTest('dates are typed in the order of the portal’s language, not the b
   await page.keyboard.type('31012099');
   await expect(page.locator('.hours-row .date-field').first()).toHaveText('31.01.2099');
   await button(page, 'Повторять ежегодно').click();
-  await expect(page.locator('.hours-row')).toContainText('31 янв. ежегодно');
+  await expect(page.locator('.hours-row').last()).toContainText('31 янв. ежегодно');
 
   // A day without its time does not apply the changes at once.
   const effective = page.getByRole('complementary').getByRole('spinbutton');
