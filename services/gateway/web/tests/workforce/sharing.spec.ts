@@ -23,6 +23,8 @@ test('a call overflows to the client’s centre, and is charged by a price of it
 
   const caller = await phones.dial(SUPPORT.number);
   await expect.poll(() => phones.carrier.inCall).toBe(true);
+  // The carrier has sent its answer. A hang-up that media reads first would end a call that was never handed over.
+  await expect.poll(() => cluster.run('tail', 'contacts')).toContain('connected with an external number');
   await caller.hangUp();
   await page.goto(`/${HELIO}/invoices/${today().slice(0, 7)}`);
   await expect(page.getByRole('link', { name: /^Handed over/ })).toContainText('€0.25');
