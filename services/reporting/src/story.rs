@@ -45,7 +45,9 @@ pub async fn tell(
     chapters: impl IntoIterator<Item = (RecordRef, Option<Position>)>,
 ) -> Result<ContactStory, LogError> {
     let mut told = ContactStory::default();
-    for StoryRecord { chapter, facts, .. } in records(log, chapters).await? {
+    for StoryRecord { chapter, facts, .. } in
+        records(log, chapters.into_iter().take(CHAPTER_COUNT_MAX)).await?
+    {
         for mut event in facts.into_iter().filter(|it| contact_of(&it.fact) == Some(contact_id)) {
             let opened = match keys {
                 Some(keys) => keys.open_any(&mut event.fact).await.is_ok(),
@@ -124,7 +126,7 @@ pub(crate) async fn records(
     log: &SharedLog,
     chapters: impl IntoIterator<Item = (RecordRef, Option<Position>)>,
 ) -> Result<Vec<StoryRecord>, LogError> {
-    let chapters: Vec<_> = chapters.into_iter().take(CHAPTER_COUNT_MAX).collect();
+    let chapters: Vec<_> = chapters.into_iter().collect();
     // Opening a partition of a remote log takes longer than reading from it, so all are opened concurrently.
     let partitions =
         chapters.chunk_by(|((name, cell, _), _), ((next, other, _), _)| (name, cell) == (next, other));

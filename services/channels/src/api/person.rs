@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use futures::{StreamExt as _, TryStreamExt as _, stream};
 use tonic::Status;
 use trunkline_channels_api::v1::MessageContent;
 use trunkline_channels_rules::{MessageParties, MessageRecord, PartyRole, ThreadRecord, address};
@@ -11,11 +12,15 @@ use super::{invalid, text};
 use crate::port::{Port, PortError};
 use crate::recipients;
 
+/// So many threads are read at a time, and so many messages of each. Each message is an object, and a bucket answers slowly.
+const READ_COUNT_MAX: usize = 8;
+
 pub(super) struct Person {
     /// The customers that the request names.
     pub named_ids: Vec<CustomerId>,
     /// Those, and the customers that have no other threads than the person's.
     pub customer_ids: BTreeSet<CustomerId>,
+    /// In the order of their ids.
     pub threads: Vec<PersonalThread>,
 }
 
@@ -65,16 +70,14 @@ pub(super) async fn find(
         named_ids: customer_ids,
         threads: Vec::new(),
     };
+    let mut reads = Vec::new();
     for thread_id in &thread_ids {
         let record = port.query(|index| index.thread_of(company_id, thread_id))?;
-        let thread = Box::pin(read(port, record, own_ids.contains(thread_id), &addresses)).await?;
-        if thread.own {
-            own_ids.insert(thread_id.clone());
-        }
-        if thread.own || !thread.messages.is_empty() {
-            person.threads.push(thread);
-        }
+        reads.push(Box::pin(read(port, record, own_ids.contains(thread_id), &addresses)));
     }
+    person.threads = stream::iter(reads).buffered(READ_COUNT_MAX).try_collect().await?;
+    person.threads.retain(|it| it.own || !it.messages.is_empty());
+    own_ids.extend(person.threads.iter().filter(|it| it.own).map(|it| it.record.thread_id.clone()));
     // The customer of a thread that was found by an alias or a contact goes too, unless another thread needs it.
     for owner in person.threads.iter().filter(|it| it.own).map(|it| &it.record.customer_id) {
         if !person.customer_ids.contains(owner)
@@ -153,8 +156,11 @@ async fn read(
 ) -> Result<PersonalThread, PortError> {
     let owner = shown_address(port, &record.company_id, &record.customer_id).await?;
     let (mut all, mut of_owner) = (Vec::new(), addresses.clone());
-    for message in port.read(|index| index.messages(&record.thread_id, 0, usize::MAX))? {
-        let Some(content) = port.content_of(&record, message.number).await? else { continue };
+    let messages = port.read(|index| index.messages(&record.thread_id, 0, usize::MAX))?;
+    let reads: Vec<_> = messages.iter().map(|it| port.content_of(&record, it.number)).collect();
+    let contents: Vec<_> = stream::iter(reads).buffered(READ_COUNT_MAX).try_collect().await?;
+    for (message, content) in messages.into_iter().zip(contents) {
+        let Some(content) = content else { continue };
         let aliases = content.aliases.iter().chain([&content.claimed_email]);
         let parties = MessageParties {
             kind: message.kind,

@@ -14,8 +14,9 @@ use trunkline_channels_api::v1 as api;
 use trunkline_channels_api::v1::customer_data_service_server::CustomerDataService;
 use trunkline_channels_rules::{PartyRole, Rejection, address};
 use trunkline_model::facts::{InboxKind, MessageKind};
-use trunkline_model::vocabulary::{CompanyId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ThreadId, Timestamp};
 use trunkline_proto::stored_fields::StoredFields;
+use trunkline_runtime::paging::malformed_token;
 use trunkline_runtime_host::platform::stored_fields;
 use trunkline_runtime_keys::Erasure;
 
@@ -57,10 +58,8 @@ fn export_message(stored: &StoredFields, PersonalMessage { record, content, .. }
     })
 }
 
-async fn export(port: &Port, thread: &PersonalThread) -> Result<Value, PortError> {
-    let stored = stored_fields(port.platform().schemas);
-    let messages: Vec<Value> =
-        thread.messages.iter().filter(|it| it.exported).map(|it| export_message(stored, it)).collect();
+/// The cases of a thread, newest first.
+async fn export_cases(port: &Port, thread: &PersonalThread) -> Result<Vec<Value>, PortError> {
     let (mut next, mut cases) =
         (port.read(|index| index.case_of(&thread.record))?.filter(|_| thread.own), Vec::new());
     while let Some(record) = next {
@@ -68,8 +67,54 @@ async fn export(port: &Port, thread: &PersonalThread) -> Result<Value, PortError
         cases.push(json!({"number": case.case_number, "status": record.status.as_str(), "title": case.title, "publicText": case.public_text}));
         next = port.read(|index| index.case(&record.company_id, record.previous_case_number))?;
     }
-    let (thread_id, inbox_id) = (thread.record.thread_id.as_str(), thread.record.inbox_id.as_str());
-    Ok(json!({"threadId": thread_id, "inboxId": inbox_id, "messages": messages, "cases": cases}))
+    Ok(cases)
+}
+
+/// The JSON of a page, and the next page's token. A token is a thread and the number of its first message on the page, or 0 at its beginning.
+async fn export_page(
+    port: &Port,
+    person: &Person,
+    page_byte_count: u32,
+    token: &str,
+) -> Result<(String, String), Status> {
+    let parsed = token
+        .split_once('/')
+        .and_then(|(id, number)| ThreadId::parse(id).ok().zip(number.parse::<u64>().ok()));
+    if parsed.is_none() && !token.is_empty() {
+        return Err(malformed_token());
+    }
+    let stored = stored_fields(port.platform().schemas);
+    let (mut threads, mut byte_count, mut next) = (Vec::new(), 0, String::new());
+    let is_full = |byte_count: usize| page_byte_count > 0 && byte_count >= page_byte_count as usize;
+    for thread in &person.threads {
+        let (thread_id, inbox_id) = (&thread.record.thread_id, thread.record.inbox_id.as_str());
+        let first = match &parsed {
+            Some((first_id, _)) if thread_id < first_id => continue,
+            Some((first_id, number)) if thread_id == first_id => *number,
+            _ => 0,
+        };
+        if is_full(byte_count) {
+            next = format!("{thread_id}/0");
+            break;
+        }
+        let mut messages = Vec::new();
+        for it in thread.messages.iter().filter(|it| it.exported && it.record.number >= first) {
+            if is_full(byte_count) {
+                next = format!("{thread_id}/{}", it.record.number);
+                break;
+            }
+            let message = export_message(stored, it);
+            byte_count += message.to_string().len();
+            messages.push(message);
+        }
+        let cases = if first == 0 { Box::pin(export_cases(port, thread)).await? } else { Vec::new() };
+        byte_count += cases.iter().map(|it| it.to_string().len()).sum::<usize>();
+        threads.push(json!({"threadId": thread_id.as_str(), "inboxId": inbox_id, "messages": messages, "cases": cases}));
+        if !next.is_empty() {
+            break;
+        }
+    }
+    Ok((Value::Array(threads).to_string(), next))
 }
 
 /// The ids of all that an erasure of the person takes.
@@ -199,11 +244,8 @@ impl CustomerDataService for ChannelsApi {
         let mut held = holdings(&port, &person)?;
         Box::pin(describe(&port, &company_id, &person, &mut held)).await?;
         if !it.without_content {
-            let mut threads = Vec::new();
-            for thread in &person.threads {
-                threads.push(Box::pin(export(&port, thread)).await?);
-            }
-            held.json = Value::Array(threads).to_string();
+            (held.json, held.next_page_token) =
+                Box::pin(export_page(&port, &person, it.page_byte_count, &it.page_token)).await?;
         }
         Ok(Response::new(held))
     }

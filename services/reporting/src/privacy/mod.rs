@@ -4,6 +4,7 @@
 //! store, before any key is destroyed. The other services follow the records in the key store (ADR 0065).
 
 mod address;
+mod export;
 mod joined;
 mod journal;
 mod leads;
@@ -15,21 +16,18 @@ mod values;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
 
-use tokio::time::Instant;
 use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1::{EraseCustomerRequest, ExportCustomerRequest, ThreadSummary};
-use trunkline_model::facts::{AnyFact, AuditEntry, Company, ContactFact};
-use trunkline_model::vocabulary::{ContactId, PhoneNumber};
-use trunkline_quality_api::v1::ExportCommentsRequest;
+use trunkline_model::facts::{AuditEntry, Company};
+use trunkline_model::vocabulary::PhoneNumber;
 use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_api::v1::privacy_service_server::PrivacyService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime_host::audit::AuditTrail;
-use trunkline_runtime_host::platform::{Platform, stored_fields};
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_keys::{ErasedContact, Erasure, KeyStoreError};
 use trunkline_runtime_log::archive::Journal;
 
@@ -40,14 +38,9 @@ use self::person::Detail;
 use self::threads::ThreadClient;
 use crate::exports::ExportFiles;
 use crate::service::ReportingApi;
-use crate::story;
 
 /// Contacts in the response to a search.
 const FOUND_COUNT_MAX: usize = 100;
-/// Contacts on a page of an export. Each is read from the logs, so a page also ends after a time.
-const EXPORT_PAGE_LEN: usize = 50;
-const EXPORT_PAGE_LEN_MAX: usize = 1_000;
-const EXPORT_PAGE_TIME: Duration = Duration::from_secs(10);
 const ERASURE_PAGE_SIZES: PageSizes = PageSizes::new(1_000, 1_000);
 const NAMED_COUNT_MAX: usize = 5;
 
@@ -156,25 +149,6 @@ impl PrivacyApi {
             company.ok_or_else(|| status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", "no such company"))
         });
         Ok(company.await?.into_inner())
-    }
-
-    async fn exported(&self, contact: api::ContactRecord) -> Result<api::ExportedContact, Status> {
-        let contact_id =
-            ContactId::parse(&contact.contact_id).map_err(|error| Status::internal(error.to_string()))?;
-        let wanted = contact_id.clone();
-        let folder = self.reports.blocking(move |it| it.folder(&wanted)).await?.into_inner();
-        let voicemail_left = folder.record.is_some_and(|it| it.voicemail.is_some());
-        let records = story::records(&self.reports.log, folder.story).await;
-        let records = records
-            .map_err(|error| status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", error.to_string()))?;
-        let values =
-            values::of_contact(stored_fields(self.schemas), &self.reports.keys, &contact_id, &records)
-                .await?;
-        let recordings = records.iter().flat_map(|it| &it.facts).filter(|it| {
-            matches!(&it.fact, AnyFact::Contacts(fact @ ContactFact::RecordingStarted { .. }) if *fact.contact_id() == contact_id)
-        });
-        let recording_count = recordings.count() as u32;
-        Ok(api::ExportedContact { contact: Some(contact), values, recording_count, voicemail_left })
     }
 
     /// Fills in the erasure, which is not recorded when nothing was held. Returns the joined addresses.
@@ -330,47 +304,7 @@ impl PrivacyService for PrivacyApi {
         &self,
         request: Request<api::ExportPersonalDataRequest>,
     ) -> Result<Response<api::ExportPersonalDataResponse>, Status> {
-        let request = request.into_inner();
-        let company = self.company(request.company_id).await?;
-        let addresses = Address::parse_all(&request.address, &request.other_addresses)?;
-        let until = Instant::now() + EXPORT_PAGE_TIME;
-        let detail = if request.page_token.is_empty() { Detail::Content } else { Detail::Ids };
-        let person = self.person(&company, addresses, detail).await?;
-        let contact_ids = self.contact_ids(&company, &person).await?;
-        // Unlike a list's, this token names the first contact of its page.
-        let first = match request.page_token.as_str() {
-            "" => 0,
-            token => contact_ids.iter().position(|it| it.as_str() == token).ok_or_else(malformed_token)?,
-        };
-        let mut page = api::ExportPersonalDataResponse::default();
-        if detail == Detail::Content {
-            let joined = Box::pin(self.joined(&company, &person, None)).await;
-            (page.left_addresses, page.left_addresses_truncated) = (joined.left(), joined.truncated);
-            (page.leads_json, page.other_numbers_json) = (person.leads_json(), person.other_numbers_json());
-            page.number_json.clone_from(&person.leads[0].number_json);
-            if person.thread_count() > 0 {
-                page.threads_json = person.threads.json;
-            }
-        }
-        let len = match request.page_size as usize {
-            0 => EXPORT_PAGE_LEN,
-            len => len.min(EXPORT_PAGE_LEN_MAX),
-        };
-        for (place, contact_id) in contact_ids.into_iter().skip(first).enumerate() {
-            if place == len || (place >= EXPORT_PAGE_LEN && Instant::now() > until) {
-                page.next_page_token = contact_id.to_string();
-                break;
-            }
-            let company_id = company.company_id.clone();
-            let read = self.reports.blocking(move |it| it.contact_of(&company_id, &contact_id));
-            let Some(contact) = read.await?.into_inner() else { continue };
-            let (contact_id, at_ms) = (contact.contact_id.clone(), contact.ended_at_ms);
-            let request = ExportCommentsRequest { company_id: company.company_id.to_string(), contact_id };
-            let mut exported = self.exported(contact).await?;
-            exported.values.extend(self.reports.quality.comments(company.cell, request, at_ms).await?);
-            page.contacts.push(exported);
-        }
-        Ok(Response::new(page))
+        Box::pin(self.export_page(request.into_inner())).await.map(Response::new)
     }
 
     async fn erase_personal_data(

@@ -14,11 +14,14 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use super::PrivacyApi;
 use super::address::Address;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Detail {
     Ids,
-    /// Also the messages and the leads' rows.
-    Content,
+    /// Also the leads' rows, and a page of the messages as in `ExportCustomerRequest`.
+    Content {
+        page_byte_count: u32,
+        page_token: String,
+    },
 }
 
 pub(super) struct Person {
@@ -80,6 +83,10 @@ impl PrivacyApi {
         detail: Detail,
     ) -> Result<Person, Status> {
         let without_content = detail == Detail::Ids;
+        let (page_byte_count, page_token) = match detail {
+            Detail::Ids => (0, String::new()),
+            Detail::Content { page_byte_count, page_token } => (page_byte_count, page_token),
+        };
         let mut texts = addresses.iter().map(|it| it.of_threads().to_owned());
         let request = ExportCustomerRequest {
             company_id: company.company_id.to_string(),
@@ -87,6 +94,8 @@ impl PrivacyApi {
             other_addresses: texts.collect(),
             without_content,
             everyone: false,
+            page_byte_count,
+            page_token,
         };
         let threads = self.threads.export(company.cell, request).await?;
         if !threads.exact {

@@ -1,8 +1,11 @@
 //! A contact's personal values: the fields of its facts that `stored-fields.txt` declares personal.
 
+use std::collections::BTreeMap;
+
+use trunkline_model::facts::{AnyFact, ContactFact};
 use trunkline_model::vocabulary::{ContactId, is_sealed};
 use trunkline_proto::stored_fields::StoredFields;
-use trunkline_reporting_api::v1::PersonalValue;
+use trunkline_reporting_api::v1::{ExportedContact, PersonalValue};
 use trunkline_runtime_keys::{KeyStore, KeyStoreError};
 
 use crate::story::{StoryRecord, contact_of};
@@ -10,19 +13,20 @@ use crate::story::{StoryRecord, contact_of};
 /// It remains, unless it contains the caller's number. It is then sealed.
 const SIP_CALL_ID: &str = "contacts.ContactArrived.sip_call_id";
 
-/// The values that are not erased, in order of time.
-pub(super) async fn of_contact(
+/// Gives each contact its values that are not erased, in order of time, and counts its recordings.
+pub(super) async fn fill(
     fields: &StoredFields,
     keys: &KeyStore,
-    contact_id: &ContactId,
+    contacts: &mut BTreeMap<ContactId, ExportedContact>,
     records: &[StoryRecord],
-) -> Result<Vec<PersonalValue>, KeyStoreError> {
-    let mut values = Vec::new();
+) -> Result<(), KeyStoreError> {
     for StoryRecord { record, facts, .. } in records {
         for (recorded, texts) in facts.iter().zip(fields.of_facts(&record.payload)) {
-            if contact_of(&recorded.fact) != Some(contact_id) {
+            let Some(contact) = contact_of(&recorded.fact).and_then(|it| contacts.get_mut(it)) else {
                 continue;
-            }
+            };
+            contact.recording_count +=
+                u32::from(matches!(recorded.fact, AnyFact::Contacts(ContactFact::RecordingStarted { .. })));
             for it in texts {
                 let value = match it.class {
                     "sealed" => keys.open(&it.text).await?,
@@ -34,13 +38,13 @@ pub(super) async fn of_contact(
                 };
                 if !value.is_empty() {
                     let (occurred_at_ms, kind) = (recorded.meta.occurred_at.0, kind(&it.field).to_owned());
-                    values.push(PersonalValue { occurred_at_ms, kind, value, field: it.field });
+                    contact.values.push(PersonalValue { occurred_at_ms, kind, value, field: it.field });
                 }
             }
         }
     }
-    values.sort_by_key(|it| it.occurred_at_ms);
-    Ok(values)
+    contacts.values_mut().for_each(|it| it.values.sort_by_key(|it| it.occurred_at_ms));
+    Ok(())
 }
 
 /// The field's own name, unless the API has another.

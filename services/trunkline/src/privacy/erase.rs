@@ -246,12 +246,20 @@ async fn export(
         other_addresses: others.to_vec(),
         page_token: String::new(),
         page_size: 500,
+        paged_threads: true,
     };
-    let mut all = api::ExportPersonalDataResponse::default();
+    let parsed = |what: &str, text: &str, empty: Value| match text {
+        "" => Ok(empty),
+        text => serde_json::from_str::<Value>(text)
+            .map_err(|error| Failure::world(format!("could not read the {what}: {error}"))),
+    };
+    let (mut all, mut threads) = (api::ExportPersonalDataResponse::default(), Vec::new());
     loop {
         let page = client.export_personal_data(request.clone()).await.map_err(refused)?.into_inner();
         all.contacts.extend(page.contacts);
-        all.threads_json.push_str(&page.threads_json);
+        if let Value::Array(more) = parsed("threads", &page.threads_json, Value::Null)? {
+            threads.extend(more);
+        }
         all.leads_json.push_str(&page.leads_json);
         all.number_json.push_str(&page.number_json);
         all.other_numbers_json.push_str(&page.other_numbers_json);
@@ -260,15 +268,9 @@ async fn export(
         if page.next_page_token.is_empty() {
             break;
         }
-        eprintln!("read {} contacts", all.contacts.len());
+        eprintln!("read {} threads and {} contacts", threads.len(), all.contacts.len());
         request.page_token = page.next_page_token;
     }
-    let parsed = |what: &str, text: &str, empty: Value| match text {
-        "" => Ok(empty),
-        text => serde_json::from_str::<Value>(text)
-            .map_err(|error| Failure::world(format!("could not read the {what}: {error}"))),
-    };
-    let threads = parsed("threads", &all.threads_json, json!([]))?;
     let leads = parsed("leads", &all.leads_json, json!([]))?;
     let number = parsed("consents", &all.number_json, Value::Null)?;
     let other_numbers = parsed("consents", &all.other_numbers_json, json!({}))?;

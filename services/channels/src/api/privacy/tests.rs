@@ -126,6 +126,53 @@ fn found<const N: usize>(text: &str, words: [&str; N]) -> [bool; N] {
 }
 
 #[tokio::test]
+async fn the_pages_of_an_export_have_each_message_once_and_in_order() {
+    let centre = Box::pin(Centre::new()).await;
+    for (text, answered) in [("a1", ""), ("a2", "a1"), ("a3", "a1"), ("b1", ""), ("c1", ""), ("c2", "c1")] {
+        centre.mail(ANN, "", text, answered).await;
+    }
+    let page = async |page_byte_count, page_token| {
+        let (company_id, address) = (aurora().to_string(), ANN.to_owned());
+        let request = api::ExportCustomerRequest {
+            company_id,
+            address,
+            page_byte_count,
+            page_token,
+            ..Default::default()
+        };
+        centre.api.export_customer(Request::new(request)).await.map(Response::into_inner)
+    };
+    let messages = |json: &str| {
+        let threads: Vec<Value> = serde_json::from_str(json).unwrap();
+        let of = |thread: &Value| {
+            Vec::from_iter(
+                thread["messages"]
+                    .as_array()
+                    .unwrap()
+                    .iter()
+                    .map(|it| (thread["threadId"].clone(), it.clone())),
+            )
+        };
+        Vec::from_iter(threads.iter().flat_map(of))
+    };
+    let whole = messages(&centre.export(ANN).await);
+    assert_eq!(whole.len(), 6);
+    let two_messages = whole[0].1.to_string().len() as u32 * 3 / 2;
+    for (page_byte_count, page_count) in [(1, 6), (two_messages, 3), (u32::MAX, 1)] {
+        let mut pages = vec![page(page_byte_count, String::new()).await.unwrap()];
+        while let Some(token) = pages.last().map(|it| it.next_page_token.clone()).filter(|it| !it.is_empty())
+        {
+            pages.push(page(page_byte_count, token).await.unwrap());
+        }
+        assert_eq!(
+            (pages.len(), Vec::from_iter(pages.iter().flat_map(|it| messages(&it.json)))),
+            (page_count, whole.clone())
+        );
+    }
+    assert_eq!(page(1, "next".to_owned()).await.unwrap_err().code(), tonic::Code::InvalidArgument);
+}
+
+#[tokio::test]
 async fn a_request_takes_the_persons_messages_and_address_and_leaves_another_customers_thread() {
     let centre = Box::pin(Centre::new()).await;
     let ann = centre.mail(ANN, "Bob@example.com, cy@example.com", "diagnosis", "").await;

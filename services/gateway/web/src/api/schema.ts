@@ -12111,6 +12111,8 @@ export interface components {
             companyId?: string;
             /** @description As in FindPersonalDataRequest. */
             otherAddresses?: string[];
+            /** @description Lets `threads_json` go on in later pages, after 8 MiB. Without it, the request fails when the messages exceed 16 MiB. */
+            pagedThreads?: boolean;
             /** @description How many contacts, at most 1,000; zero for 50. After 50, a page also ends when it has taken 10 s. */
             pageSize?: number;
             /** @description `next_page_token` of the previous page; empty for the first page. */
@@ -12135,7 +12137,10 @@ export interface components {
             numberJson: string;
             /** @description On the first page: `number_json` for each of `other_addresses` that has one, as a JSON object by address; empty when none has. */
             otherNumbersJson: string;
-            /** @description On the first page: the threads with their messages, as a JSON array; empty when there are none. */
+            /**
+             * @description The threads with their messages, as a JSON array; empty when there are none. Later pages have some only with `paged_threads`;
+             *     a thread may then have an entry on several pages.
+             */
             threadsJson: string;
         };
         /** @description One fact in plain text. */

@@ -41,14 +41,15 @@ export const closeContact = (company_id: string, contact_id: string) =>
 
 /** All pages as one document, in the form that `trunkline erase --export` writes. */
 export async function exportPerson(companyId: string, whom: Addresses): Promise<string> {
-  const from = async (pageToken: string): Promise<Schemas['trunkline.reporting.v1.ExportPersonalDataResponse']> => {
-    const request = { params: company(companyId), body: { ...whom, pageToken, pageSize: 500 } };
+  const from = async (pageToken: string): Promise<Schemas['trunkline.reporting.v1.ExportPersonalDataResponse'][]> => {
+    const request = { params: company(companyId), body: { ...whom, pageToken, pageSize: 500, pagedThreads: true } };
     const page = await body(api.POST('/v1/companies/{company_id}/personal-data:export', request));
-    const rest = page.nextPageToken ? (await from(page.nextPageToken)).contacts : [];
-    return { ...page, contacts: [...page.contacts, ...rest] };
+    return page.nextPageToken ? [page, ...(await from(page.nextPageToken))] : [page];
   };
-  const { contacts, threadsJson, leadsJson, numberJson, otherNumbersJson } = await from('');
-  const threads: unknown = JSON.parse(threadsJson || '[]');
+  const pages = await from('');
+  const contacts = pages.flatMap((it) => it.contacts);
+  const threads = pages.flatMap((it): unknown => JSON.parse(it.threadsJson || '[]'));
+  const { leadsJson = '', numberJson = '', otherNumbersJson = '' } = pages[0] ?? {};
   const leads: unknown = JSON.parse(leadsJson || '[]');
   const number: unknown = JSON.parse(numberJson || 'null');
   const otherNumbers: unknown = JSON.parse(otherNumbersJson || '{}');
