@@ -46,6 +46,9 @@ pub(super) struct Manifest {
 pub(super) struct Verified {
     pub generation: String,
     pub verified_at_ms: i64,
+    /// Whether a later check has failed.
+    #[serde(default)]
+    pub failed_since: bool,
 }
 
 /// A good run of `trunkline backup`. The catalog lists its files. Add fields only with a default.

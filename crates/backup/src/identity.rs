@@ -51,7 +51,7 @@ pub(super) async fn own_marker(store: &Store, cluster: &str) -> Result<Option<Ma
 }
 
 pub(super) struct Identities {
-    cluster: String,
+    pub cluster: String,
     pub named: NamedStores,
 }
 

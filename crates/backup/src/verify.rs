@@ -87,6 +87,9 @@ pub(super) async fn run(
         if let Err(failure) = &restored {
             // The failure is reported in any case.
             drop(backup.write(CHECK_FAILED, &serde_json::json!({ "reason": failure.message })).await);
+            if let Ok(Some(verified)) = backup.read::<Verified>(VERIFIED).await {
+                drop(backup.write(VERIFIED, &Verified { failed_since: true, ..verified }).await);
+            }
         }
         lock.release().await;
     }
@@ -112,7 +115,12 @@ pub(super) async fn run(
     let id = if generation.run == 0 { "of an earlier release".to_owned() } else { generation.id() };
     println!("generation {id} of cluster {cluster} can be restored");
     if recorded {
-        backup.write(VERIFIED, &Verified { generation: id, verified_at_ms: Clock::system().now().0 }).await?;
+        backup
+            .write(
+                VERIFIED,
+                &Verified { generation: id, verified_at_ms: Clock::system().now().0, failed_since: false },
+            )
+            .await?;
     }
     Ok(())
 }

@@ -20,6 +20,8 @@ use super::{
 pub const FILE: &str = "trunkline.toml";
 /// The directory of the embedded log under a data directory.
 pub const LOG_DIR: &str = "log";
+/// The directory of a voter under a data directory. An embedded log and this directory are lost and restored together.
+pub const VOTER_DIR: &str = "agent-state";
 
 /// Where facts are kept.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]

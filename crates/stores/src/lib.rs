@@ -62,6 +62,17 @@ impl StoreKind {
         }
     }
 
+    /// Its name in the answer of `/readyz`.
+    pub fn component(self) -> &'static str {
+        match self {
+            Self::Keys => "stores/keys",
+            Self::Messages => "stores/messages",
+            Self::Recordings => "stores/recordings",
+            Self::Archive => "stores/archive",
+            Self::Journal => "stores/journal",
+        }
+    }
+
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|it| it.name() == name)
     }

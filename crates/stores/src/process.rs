@@ -224,13 +224,7 @@ impl StoresInner {
     }
 
     fn health_of(&self, kind: StoreKind) -> StoreHealth {
-        let component = self.health.component(match kind {
-            StoreKind::Keys => "stores/keys",
-            StoreKind::Messages => "stores/messages",
-            StoreKind::Recordings => "stores/recordings",
-            StoreKind::Archive => "stores/archive",
-            StoreKind::Journal => "stores/journal",
-        });
+        let component = self.health.component(kind.component());
         StoreHealth::new(kind.name(), component, &self.telemetry)
     }
 

@@ -131,7 +131,7 @@ async fn replicate(
     if config.advertise.is_empty() {
         config.advertise = listener.local_addr()?.to_string();
     }
-    let dir = platform.data_dir.join("agent-state");
+    let dir = platform.data_dir.join(trunkline_runtime_log::settings::VOTER_DIR);
     std::fs::create_dir_all(&dir)?;
     let (segment_bytes, minted) = (config.wal_segment_bytes, platform.mint.random());
     let store = tokio::task::spawn_blocking(move || Store::open(&dir, segment_bytes, minted)).await??;

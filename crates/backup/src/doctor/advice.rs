@@ -238,6 +238,7 @@ impl Steps {
                 self.run("Make a backup, which copies again what is missing.", "backup");
                 self.run("Check it.", "backup verify");
             }
+            BackupState::CheckDue => self.run("Check the backup again.", "backup verify"),
             BackupState::NotTakenOver => {
                 self.0.retain(|it| it.command.as_deref() != Some("backup"));
                 self.run(
@@ -281,7 +282,7 @@ mod tests {
     #[test]
     fn each_fault_has_its_commands_in_order_and_a_store_that_is_away_has_none() {
         type Change = fn(&mut Findings);
-        let rows: [(Change, &[&str]); 13] = [
+        let rows: [(Change, &[&str]); 14] = [
             (
                 |it| (it.log, it.on_kafka) = (LogState::Older("backup"), false),
                 &["recover", "recover --only keys"],
@@ -331,6 +332,7 @@ mod tests {
                 &["recover --only keys", "accept-loss messages", "accept-loss archive --yes", "backup"],
             ),
             (|it| it.backup = BackupState::CheckFailed("damaged".into()), &["backup", "backup verify"]),
+            (|it| it.backup = BackupState::CheckDue, &["backup verify"]),
             (|it| it.backup = BackupState::NotTakenOver, &["backup --take-over"]),
         ];
         let sound = Findings {

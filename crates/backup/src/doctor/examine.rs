@@ -7,10 +7,10 @@ use trunkline_runtime::command::Failure;
 use trunkline_runtime::{error_chain, rehearsal};
 use trunkline_runtime_log::archive::{Archive, RecoveryPoint};
 use trunkline_runtime_log::history::lane_end;
-use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings, ReadError};
-use trunkline_runtime_log::{EmbeddedLog, KafkaOpenError, SharedLog};
+use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings, ReadError, VOTER_DIR};
+use trunkline_runtime_log::{EmbeddedLog, KafkaOpenError, LogError, SharedLog};
 use trunkline_runtime_places::{Place, PlaceError};
-use trunkline_runtime_stores::{Marker, NamedStore, StoreError, StoreKind, check, check_pieces};
+use trunkline_runtime_stores::{Marker, NamedStore, NamedStores, StoreError, StoreKind, check, check_pieces};
 
 use super::findings::{
     BackupState, ClusterState, Findings, LogCopy, LogState, StoreFinding, StoreState, VoterState,
@@ -23,8 +23,6 @@ use crate::restore::logs::{Difference, differences, partitions};
 use crate::restore::{LEDGER, numbers};
 use crate::stores::{Store, StoreName, Stores};
 
-/// The folder of the voter in the data directory of an all-in-one process.
-const VOTER_DIR: &str = "agent-state";
 const STORES: [StoreName; 3] = [StoreName::Keys, StoreName::Messages, StoreName::Recordings];
 
 /// A backup that can be restored.
@@ -106,8 +104,8 @@ impl Examination<'_> {
             (Err(state), _) => Err(state),
         };
         let whole = opened.as_ref().ok().map(|(cluster, log)| section.whole(log.clone(), cluster));
-        let knows_numbers =
-            archived.as_ref().is_some_and(|it| it.point.at_ms > 0) || self.data.join(LEDGER).exists();
+        let knows_numbers = archived.as_ref().is_some_and(|it| it.point.has_invoice_numbers())
+            || self.data.join(LEDGER).exists();
         let archives: Vec<&Archive> = copies.iter().map(|it| &it.archive).collect();
         let sellers = match knows_numbers {
             true => None,
@@ -143,8 +141,9 @@ impl Examination<'_> {
     ) -> Result<Findings, Failure> {
         let ClusterState { voters, process } = self.running(whole, ask).await;
         (found.voters, found.process) = (Some(voters), process);
-        found.stores = match Identities::read(whole, cluster).await {
-            Ok(identities) => {
+        found.stores = match NamedStores::read(whole, cluster).await {
+            Ok(named) => {
+                let identities = Identities { cluster: cluster.to_owned(), named };
                 if let Some(last) = last {
                     found.backup = branch_state(last, &identities).unwrap_or(found.backup);
                 }
@@ -153,13 +152,16 @@ impl Examination<'_> {
             // The beginning of the log is in the archive.
             Err(error) => match self.archive_state(cluster, whole, None).await {
                 Some(archive) if archive.state != StoreState::Sound => vec![archive],
-                _ => return Ok(Findings { log: LogState::Damaged(error.message), ..found }),
+                Some(archive) if matches!(error, LogError::Archive { .. }) => {
+                    vec![StoreFinding { state: StoreState::Refused(error.to_string()), ..archive }]
+                }
+                _ => return Ok(Findings { log: unread_state(&error, found.on_kafka), ..found }),
             },
         };
         // The process may be another user, or have other credentials.
         for store in found.stores.iter_mut().filter(|it| it.state == StoreState::Sound) {
-            let component = format!("stores/{}", store.kind.name());
-            if let Some(remark) = found.process.as_ref().and_then(|it| it.remarks.get(&component)) {
+            if let Some(remark) = found.process.as_ref().and_then(|it| it.remarks.get(store.kind.component()))
+            {
                 store.state = StoreState::Away(format!("the process says: {remark}"));
             }
         }
@@ -204,8 +206,12 @@ impl Examination<'_> {
         } else if Catalog::last_run(&backup).await.is_some_and(|run| run > generation.run) {
             BackupState::RunUnfinished { until }
         } else {
-            let verified = backup.read::<Verified>(VERIFIED).await?;
-            BackupState::Sound { until, verified_at: verified.map(|it| Timestamp(it.verified_at_ms)) }
+            match backup.read::<Verified>(VERIFIED).await? {
+                Some(Verified { failed_since: true, .. }) => BackupState::CheckDue,
+                verified => {
+                    BackupState::Sound { until, verified_at: verified.map(|it| Timestamp(it.verified_at_ms)) }
+                }
+            }
         };
         Ok((Some(LastBackup { backup, manifest, generation }), state))
     }
@@ -333,6 +339,15 @@ fn log_state(error: &ReadError) -> LogState {
     }
 }
 
+/// An error that may pass must not lead to the advice to replace the log.
+fn unread_state(error: &LogError, on_kafka: bool) -> LogState {
+    if on_kafka && error.transient() {
+        LogState::Away(error.to_string())
+    } else {
+        LogState::Damaged(error.to_string())
+    }
+}
+
 /// The fault of a log that does not continue its archive or its backup. A backup of another history is no fault of the log.
 async fn compare(
     plain: &SharedLog,
@@ -383,5 +398,24 @@ async fn place_state(
         Ok(Err(_)) => StoreState::DamagedMarker(path),
         Ok(Ok(marker)) if named.is_none_or(|it| it.marker != marker) => StoreState::Foreign(refusal),
         Ok(Ok(_)) | Err(_) => StoreState::Lost(refusal),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_model::vocabulary::LogName;
+
+    use super::*;
+
+    #[test]
+    fn a_read_that_kafka_does_not_answer_is_no_damage_of_the_log() {
+        let (log, cell) = (LogName::Directory, Cell(0));
+        let unanswered = LogError::Io { log, cell, action: "read", reason: "timed out".to_owned() };
+        assert!(matches!(unread_state(&unanswered, true), LogState::Away(_)));
+        assert!(matches!(unread_state(&unanswered, false), LogState::Damaged(_)));
+        assert!(matches!(
+            unread_state(&LogError::UnknownPartition { log, cell }, true),
+            LogState::Damaged(_)
+        ));
     }
 }

@@ -126,6 +126,8 @@ pub(super) enum BackupState {
     },
     /// For this reason, which has the remedy.
     CheckFailed(String),
+    /// A run has followed a failed check, and no check has passed since.
+    CheckDue,
     /// The cluster was restored from it, and has not taken it over.
     NotTakenOver,
     /// It has the records of another history.
@@ -239,7 +241,7 @@ impl BackupState {
             Self::RunUnfinished { until } => {
                 (Fault, format!("up to {until}; a later run has failed, or is under way"))
             }
-            Self::CheckFailed(_) => (Fault, "its last check has failed".to_owned()),
+            Self::CheckFailed(_) | Self::CheckDue => (Fault, "its last check has failed".to_owned()),
             Self::NotTakenOver => {
                 (Fault, "it belongs to the cluster that this one was restored from".to_owned())
             }

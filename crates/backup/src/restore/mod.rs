@@ -479,8 +479,7 @@ async fn used_numbers(
     for source in sources {
         used.add(source.archive.reserved_numbers().await.map_err(failed_at(&source.name))?);
     }
-    // The releases that write a recovery point also note each number in the archive before they use it.
-    let noted = archive.and_then(|it| it.point.as_ref()).is_some_and(|point| point.at_ms > 0);
+    let noted = archive.and_then(|it| it.point.as_ref()).is_some_and(RecoveryPoint::has_invoice_numbers);
     let own = Some(args.cluster.data.join(LEDGER)).filter(|it| args.ledger.is_empty() && it.exists());
     let (mut has_ledger, mut newer) = (false, false);
     let count = record_count(log, LogName::Billing, Cell(0)).await.map_err(failed)?;

@@ -424,7 +424,10 @@ async fn the_metrics_are_the_ages_of_the_last_backup_and_of_its_check_or_else_of
     assert_eq!(ages_at_start().await, [90, 500]);
     ok(site
         .backup
-        .write(VERIFIED, &Verified { generation: String::new(), verified_at_ms: NOON.0 + 493_000 })
+        .write(
+            VERIFIED,
+            &Verified { generation: String::new(), verified_at_ms: NOON.0 + 493_000, failed_since: false },
+        )
         .await);
     assert_eq!(ages_at_start().await, [90, 7]);
     ok(site.backup.write(MANIFEST, &manifest("another")).await);

@@ -78,6 +78,11 @@ pub async fn record_at(
 }
 
 impl RecoveryPoint {
+    /// Whether the archive of this point has every invoice number that was used. The releases that write a point's time note each number first.
+    pub fn has_invoice_numbers(&self) -> bool {
+        self.at_ms > 0
+    }
+
     /// The first end that `log` lacks, or at which it has another record.
     pub async fn first_divergence(&self, log: &SharedLog) -> Result<Option<&PartitionEnd>, LogError> {
         for end in &self.ends {

@@ -81,10 +81,9 @@ async fn find(options: &KafkaOptions, asker: &MetadataClient) -> Result<Option<S
     };
     let found = tokio::time::timeout(options.answer_deadline, read).await;
     let late = || {
-        trouble.map_or_else(
-            || unclaimed(options, "its first record could not be read in time".to_owned()),
-            refused,
-        )
+        let reason = format!("the first record of {topic} could not be read in time");
+        trouble
+            .map_or_else(|| KafkaOpenError::Unreachable { brokers: options.brokers.clone(), reason }, refused)
     };
     found.unwrap_or_else(|_| Err(late())).map(Some)
 }

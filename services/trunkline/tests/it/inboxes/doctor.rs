@@ -73,6 +73,15 @@ fn its_commands_bring_back_a_store_the_voters_and_the_whole_cluster() {
     cluster.stop();
     commands.iter().for_each(|it| run(it));
 
+    // A run makes the backup whole again, but only a check shows that.
+    run(&[&["backup", "verify"][..], &flags].concat().into_iter().map(str::to_owned).collect::<Vec<_>>());
+    lose(&place.join("objects/messages/threads"));
+    assert_eq!(told(&trunkline(&[&["backup", "verify"][..], &flags].concat())).0, Some(1));
+    let (faults, commands) = doctor(&flags);
+    assert_eq!((faults, commands.len()), (vec!["backup".to_owned()], 2));
+    run(&commands[0]);
+    mend(&flags, &["backup"]);
+
     lose(&data.join("channels/objects"));
     lose(&data.join("keys"));
     mend(&flags, &["keys", "messages"]);
