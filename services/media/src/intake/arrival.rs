@@ -293,9 +293,16 @@ mod tests {
             let number = dialled(&invite, trunks.first(), &directory, Timestamp(1));
             assert_eq!(number, found.map(phone), "{address} {called} {to}");
         }
-        let alone = Trunk { address: "192.0.2.2:5060".to_owned(), ..trunk("acc1", Some(third)) };
         let invite = Message::request(crate::sip::message::Method::Invite, "sip:s@x");
-        assert_eq!(dialled(&invite, Some(&alone), &directory, Timestamp(1)), Some(phone(third)));
+        // Another address of an account may be the same carrier's.
+        for (user, found) in [("", Some(third)), ("acc1", None)] {
+            let other = Trunk {
+                address: "sip.example".to_owned(),
+                user: user.to_owned(),
+                ..trunk("acc1", Some(third))
+            };
+            assert_eq!(dialled(&invite, Some(&other), &directory, Timestamp(1)), found.map(phone), "{user}");
+        }
     }
 
     fn invite(headers: &str) -> Message {
