@@ -83,6 +83,41 @@ fn a_lost_store_fails_the_backup_and_comes_back_and_a_restore_repeats_an_erasure
     });
 }
 
+/// That release wrote the backup of a cluster with `DOCUMENT`, one message and one imported call. It is never written again.
+#[test]
+fn a_backup_of_the_release_4b834d71_is_verified_restored_and_continued() {
+    let dir = TempDir::new().unwrap();
+    let packed = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/releases/backup-4b834d71.tar.gz");
+    let mut tar = std::process::Command::new("tar");
+    assert!(
+        tar.args(["--no-same-owner", "-xzf", packed]).current_dir(dir.path()).status().unwrap().success()
+    );
+    let (data, setting) =
+        (dir.path().join("data"), format!("backup.place=file://{}/backup", dir.path().display()));
+    let succeed = |args: &[&str]| {
+        let (code, stdout, stderr) =
+            told(&trunkline(&[args, &["--data", &data.to_string_lossy(), "--set", &setting]].concat()));
+        assert_eq!(code, Some(0), "{args:?}: {stdout}{stderr}");
+    };
+    succeed(&["backup", "verify"]);
+    succeed(&["recover", "--no-later-invoices"]);
+
+    let cluster = Cluster::start(&data, &["--set", &setting]);
+    until("the message and the caller's number", || {
+        let thread = cluster.get("/v1/companies/cmp_alpha/threads/thr_01mb2vaphcv03v1fyh6mxj24ah")?;
+        hold(list(&thread, "messages").iter().any(|it| text(&it["content"], "text") == "hello"), &thread)?;
+        let found = cluster
+            .post("/v1/companies/cmp_alpha/personal-data:export", &json!({ "address": "+493023125555" }))?;
+        hold(
+            list(&found, "contacts").iter().any(|it| text(&it["contact"], "caller") == "+493023125555"),
+            &found,
+        )
+    });
+    cluster.stop();
+    succeed(&["backup", "--take-over"]);
+    succeed(&["backup", "verify"]);
+}
+
 #[test]
 fn a_restore_passes_over_a_damaged_attachment_and_says_that_a_key_version_is_not_in_the_backup() {
     let dir = TempDir::new().unwrap();
