@@ -162,3 +162,15 @@ async fn an_acknowledged_violation_passes_later_checks_and_a_new_one_does_not() 
     assert!(ok(among(&journals, &violations[..1], true).await).iter().eq(["old"]));
     assert!(ok(among(&journals, &violations, false).await).iter().eq(["old"]));
 }
+
+#[tokio::test]
+async fn a_restore_says_how_many_files_it_leaves_in_the_backup_for_a_store_that_the_settings_do_not_name() {
+    let site = Site::new();
+    site.write(&format!("data/{RECORDING}"), "audio");
+    site.back_up(30, &[]).await.unwrap();
+    let stores = ok(Stores::of(&mut Settings::new(), LogKind::Kafka, &site.path("new")));
+    let target = RestoreTarget { settings: &ClusterSettings::default(), cluster: CLUSTER, stores: &stores };
+    let lines = ok(Box::pin(target.restore_all(&site.backup, &[], &site.log)).await);
+    let expected = "not restored: 1 files of recordings; set media.recordings.place, and run `trunkline recover --only recordings`";
+    assert!(lines.iter().any(|it| it == expected), "{lines:?}");
+}
