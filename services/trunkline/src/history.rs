@@ -64,7 +64,10 @@ pub(crate) async fn checked_keys(
     let stores = NamedStores::read(log, cluster).await.map_err(|error| Failure::world(error.to_string()))?;
     let named = stores.get(StoreKind::Keys);
     let found = check(&*place, cluster, StoreKind::Keys, named).await;
-    let found = found.map_err(|error| Failure::world(error.to_string()))?;
+    let found = found.map_err(|error| match config.place.is_empty() {
+        true => Failure::world(format!("key_store.place is not set; if the cluster sets it, name its settings with --config. Otherwise {error}")),
+        false => Failure::world(error.to_string()),
+    })?;
     let keys = config.open(embedded_dir).map_err(Failure::world)?;
     // The log does not name the keys of a store that has just replaced a lost one.
     let named = named.filter(|it| found.as_ref() == Some(&it.marker));

@@ -11,6 +11,8 @@ use serde_json::Value;
 use support::cluster::{Cluster, TRUNKLINE, facts, int, list, told, trunkline, verify};
 use support::until;
 use tempfile::TempDir;
+use trunkline_runtime_log::settings::log_settings;
+use trunkline_runtime_stores::{NamedStores, StoreKind};
 
 const DOCUMENT: &str = "\
 operator: { id: opr_test, name: Test Operator, time_zone: Asia/Jerusalem }
@@ -228,4 +230,43 @@ fn abandoned_and_transferred_calls_are_imported_once_for_each_company_and_keep_e
     let output =
         command.arg("verify").arg("--data").arg(&at).env("TMPDIR", at.join("absent")).output().unwrap();
     assert_eq!(output.status.code(), Some(0), "{:?}", told(&output));
+}
+
+#[test]
+fn an_import_needs_the_settings_that_name_the_clusters_key_store() {
+    let dir = TempDir::new().unwrap();
+    let path = |name: &str| dir.path().join(name).display().to_string();
+    std::fs::create_dir(path("keys")).unwrap();
+    let settings = format!(
+        "[key_store]\nplace = \"file://{}\"\nmaster_key_file = \"{}\"\n",
+        path("keys"),
+        path("master")
+    );
+    for (name, content) in
+        [("master", "5a".repeat(32)), ("settings", settings), ("queue_log", FEW.to_owned())]
+    {
+        std::fs::write(path(name), content).unwrap();
+    }
+    let (place, master) = (
+        format!("key_store.place=file://{}", path("keys")),
+        format!("key_store.master_key_file={}", path("master")),
+    );
+    let cluster = Cluster::start(&dir.path().join("data"), &["--set", &place, "--set", &master]);
+    cluster.apply_text(dir.path(), DOCUMENT);
+    until("the key store's record", || {
+        let named = support::now(async || {
+            let data = dir.path().join("data");
+            let section = log_settings(&data, None, &[]).unwrap();
+            let (id, log) =
+                (section.cluster_of_log(&data).await.unwrap(), section.open_to_read(&data).await.unwrap());
+            NamedStores::read(&log, &id).await.map_err(|it| it.to_string())
+        })?;
+        support::hold(named.get(StoreKind::Keys).is_some(), "there is none")
+    });
+    cluster.stop();
+    let import = ["import", &path("queue_log"), "--company", "cmp_twice", "--data", &path("data")];
+    let (code, _, stderr) = told(&trunkline(&import));
+    assert!(code == Some(1) && stderr.contains("name its settings with --config"), "{stderr}");
+    let (code, stdout, stderr) = told(&trunkline(&[&import[..], &["--config", &path("settings")]].concat()));
+    assert!(code == Some(0) && stdout.contains("2 calls written"), "{stdout}{stderr}");
 }
