@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use trunkline_invariants::History;
-use trunkline_model::facts::Delivered;
+use trunkline_model::facts::{Delivered, Recorded};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime_keys::{KEYS_DIR, KeyStore, KeyStoreConfig};
@@ -77,28 +77,39 @@ pub(crate) async fn checked_keys(
 
 /// Reads everything that counts, up to where each partition ends now.
 pub(crate) async fn read(log: &SharedLog) -> Result<History, Failure> {
-    let failed = |error: LogError| Failure::world(error.to_string());
     let history = History {
-        directory: read_all(log).await.map_err(failed)?,
-        contacts: read_all(log).await.map_err(failed)?,
-        routing: read_all(log).await.map_err(failed)?,
-        agents: read_all(log).await.map_err(failed)?,
-        billing: read_all(log).await.map_err(failed)?,
-        reports: read_all(log).await.map_err(failed)?,
-        audit: read_all(log).await.map_err(failed)?,
-        threads: read_all(log).await.map_err(failed)?,
-        campaigns: read_all(log).await.map_err(failed)?,
-        quality: read_all(log).await.map_err(failed)?,
-        workforce: read_all(log).await.map_err(failed)?,
+        directory: read_facts(log, |_| true).await?,
+        contacts: read_facts(log, |_| true).await?,
+        routing: read_facts(log, |_| true).await?,
+        agents: read_facts(log, |_| true).await?,
+        billing: read_facts(log, |_| true).await?,
+        reports: read_facts(log, |_| true).await?,
+        audit: read_facts(log, |_| true).await?,
+        threads: read_facts(log, |_| true).await?,
+        campaigns: read_facts(log, |_| true).await?,
+        quality: read_facts(log, |_| true).await?,
+        workforce: read_facts(log, |_| true).await?,
     };
     Ok(history.with_agents_in_order())
 }
 
-async fn read_all<F: WireFact>(log: &SharedLog) -> Result<Vec<(Cell, Delivered<F>)>, LogError> {
-    let mut records = Vec::new();
+/// The records of a log with only the facts to `keep`.
+pub(crate) async fn read_facts<F: WireFact>(
+    log: &SharedLog,
+    keep: impl Fn(&Recorded<F>) -> bool,
+) -> Result<Vec<(Cell, Delivered<F>)>, Failure> {
+    let (mut records, failed) = (Vec::new(), |error: LogError| Failure::world(error.to_string()));
     for cell in (0..log.cell_count()).map(Cell) {
-        let mut reader = FactReader::<F>::open(log, cell, ReadFrom::Start).await?;
-        reader.fold_to_end(|delivered| records.push((cell, delivered))).await?;
+        let mut reader = FactReader::<F>::open(log, cell, ReadFrom::Start).await.map_err(failed)?;
+        let read = reader.fold_to_end(|mut delivered| {
+            let count = delivered.outcome.facts.len();
+            delivered.outcome.facts.retain(&keep);
+            if count == 0 || !delivered.outcome.facts.is_empty() {
+                delivered.outcome.facts.shrink_to_fit();
+                records.push((cell, delivered));
+            }
+        });
+        read.await.map_err(failed)?;
     }
     Ok(records)
 }

@@ -1,19 +1,26 @@
 //! `trunkline contact ID`: prints all facts of one contact, read from the logs.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 use clap::Args;
 use trunkline_billing_rules::{
     Documents, Item, Ledger, MeasuredItem, Terms, round_per_contact, tariff_items_of_contact,
 };
-use trunkline_model::facts::{AnyFact, LogFact, Meta, Recorded};
+use trunkline_invariants::History;
+use trunkline_model::facts::{AgentFact, AnyFact, BillingFact, LogFact, Meta, Recorded};
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{ContactId, Currency, LogName, Money, Position, Timestamp};
+use trunkline_model::vocabulary::{ContactId, Currency, LogName, Millis, Money, Position, Timestamp};
 use trunkline_proto::prose::prose;
 use trunkline_reporting_rules::{ContactRecord, ContactWork, INTERVAL, Reporting, WorkTotals};
+use trunkline_runtime_log::SharedLog;
 
 use super::leg_quality::{self, MeasuredLeg};
+use crate::history::read_facts;
 use crate::{Failure, history, table};
+
+/// A tariff prices a contact by the other work of its month, which is at most this far from it.
+const MONTH_MAX: Millis = Millis(33 * Millis::DAY.0);
 
 #[derive(Args)]
 pub(crate) struct ContactArgs {
@@ -35,10 +42,47 @@ struct StoryLine {
     text: String,
 }
 
+fn is_about<F: LogFact>(recorded: &Recorded<F>, wanted: &ContactId) -> bool {
+    recorded.meta.correlation_id.as_ref() == Some(wanted) || recorded.fact.contact() == Some(wanted)
+}
+
+/// The facts of a contact, those of its agents, and the items of its company's month. The whole logs may not fit into memory.
+async fn read_related(log: &SharedLog, wanted: &ContactId) -> Result<History, Failure> {
+    let contacts = read_facts(log, |it| is_about(it, wanted)).await?;
+    let mut reporting = Reporting::default();
+    let facts = || contacts.iter().flat_map(|(_, record)| &record.outcome.facts);
+    facts().for_each(|it| drop(reporting.fold_contact(it)));
+    let Some(record) = reporting.contacts.get(wanted) else { return Ok(History::default()) };
+    let last_at = facts().map(|it| it.meta.occurred_at).fold(record.arrived_at, Timestamp::max);
+    let agent_ids: BTreeSet<_> = record.history.agents.iter().map(|it| &it.agent_id).collect();
+    let of_agents = |it: &Recorded<AgentFact>| {
+        is_about(it, wanted) || it.fact.agent_id().is_none_or(|agent_id| agent_ids.contains(agent_id))
+    };
+    let of_month = |it: &Recorded<BillingFact>| {
+        let (from, to) = match it.fact {
+            BillingFact::UsageRated { occurred_at, .. } => (occurred_at, occurred_at),
+            BillingFact::WorkMeasured { began_at, ended_at, .. } => (began_at, ended_at),
+            _ => (last_at, last_at),
+        };
+        let is_near = record.arrived_at - MONTH_MAX <= to && from <= last_at + MONTH_MAX;
+        is_about(it, wanted) || (is_near && record.company_id.as_ref() == Some(it.fact.company_id()))
+    };
+    let history = History {
+        directory: read_facts(log, |_| true).await?,
+        agents: read_facts(log, of_agents).await?,
+        routing: read_facts(log, |it| is_about(it, wanted)).await?,
+        billing: read_facts(log, of_month).await?,
+        reports: read_facts(log, |it| is_about(it, wanted)).await?,
+        contacts,
+        ..History::default()
+    };
+    Ok(history.with_agents_in_order())
+}
+
 pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     let wanted = ContactId::parse(&args.contact_id).map_err(|error| Failure::usage(error.to_string()))?;
     let log = args.source.open().await?;
-    let mut logs = history::read(&log).await?;
+    let mut logs = Box::pin(read_related(&log, &wanted)).await?;
     // The logs can be read without the keys. A value that cannot be opened is printed as encrypted.
     let keys = args.source.keys().unwrap_or_default();
     for recorded in logs.contacts.iter_mut().flat_map(|(_, record)| &mut record.outcome.facts) {
@@ -47,7 +91,7 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
         }
     }
     for recorded in logs.agents.iter_mut().flat_map(|(_, record)| &mut record.outcome.facts) {
-        if let trunkline_model::facts::AgentFact::ContactNoted { contact_id, note, .. } = &mut recorded.fact
+        if let AgentFact::ContactNoted { contact_id, note, .. } = &mut recorded.fact
             && *contact_id == wanted
             && let Ok(opened) = keys.open(note).await
         {
@@ -152,9 +196,7 @@ fn line<F: LogFact>(
     recorded: &Recorded<F>,
     any: fn(F) -> AnyFact,
 ) -> Option<StoryLine> {
-    let ours =
-        recorded.meta.correlation_id.as_ref() == Some(wanted) || recorded.fact.contact() == Some(wanted);
-    ours.then(|| StoryLine {
+    is_about(recorded, wanted).then(|| StoryLine {
         log: F::LOG,
         position,
         meta: recorded.meta.clone(),
