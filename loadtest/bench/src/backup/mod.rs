@@ -27,11 +27,12 @@ const ERASURE_COUNT: u64 = 10_000;
 /// By how much they may delay a start.
 const DELAY_MS_MAX: u128 = 1_000;
 /// Of so many starts, the median counts.
-const START_COUNT: usize = 3;
+const START_COUNT: usize = 5;
 /// How long the first fold of everything may take.
 const FOLDED_WITHIN: Duration = Duration::from_secs(3_600);
-/// Reporting and billing have caught up when their states stay the same for so long.
+/// Reporting, billing and the archive have caught up when their states stay the same for so long.
 const SETTLED: Duration = Duration::from_secs(10);
+const ARCHIVE: &str = "archive";
 const STORES: [&str; 3] = ["keys", "messages", "recordings"];
 
 #[derive(Debug, clap::Args)]
@@ -63,6 +64,7 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
         }
         report("backup verify", site.measure(&["backup", "verify"]).await?, None);
         report("verify", site.measure(&["verify", "--require-stores"]).await?, None);
+        report("doctor", site.measure(&["doctor"]).await?, None);
         let without_ms = site.start_ms().await?;
         site.erase().await?;
         let with_ms = site.start_ms().await?;
@@ -78,20 +80,25 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
     Ok(())
 }
 
+fn file_count(dir: &Path) -> usize {
+    fs::read_dir(dir).map_or(1, |entries| entries.flatten().map(|it| file_count(&it.path())).sum())
+}
+
 impl Site {
-    /// All services in one process, with a folder for each store.
+    /// All services in one process, with a folder for each store. As in any old cluster, most records are only in the archive.
     async fn make(dir: &Path, program: &Path) -> Result<Self, Failure> {
         clear(dir)?;
         let mut cluster = Cluster::make(&dir.join("data"), program, Shape::ONE_PROCESS).await?;
         let dir = dir.canonicalize()?;
-        for store in STORES.iter().chain(&["backup"]) {
+        for store in STORES.iter().chain(&[ARCHIVE, "backup"]) {
             fs::create_dir(dir.join(store))?;
         }
         fs::write(dir.join("master.keys"), "5a".repeat(32))?;
         fs::write(dir.join("recordings.key"), "a5".repeat(32))?;
         let at = dir.display();
         let settings = format!(
-            "[backup]\nplace = \"file://{at}/backup\"\n[channels]\nplace = \"file://{at}/messages\"\n\
+            "[log]\narchive = \"file://{at}/{ARCHIVE}\"\nkept_ms = 0\n\
+             [backup]\nplace = \"file://{at}/backup\"\n[channels]\nplace = \"file://{at}/messages\"\n\
              [key_store]\nplace = \"file://{at}/keys\"\nmaster_key_file = \"{at}/master.keys\"\n\
              [media.recordings]\nplace = \"file://{at}/recordings\"\nkey_file = \"{at}/recordings.key\"\n"
         );
@@ -123,6 +130,7 @@ impl Site {
             .await?;
         self.settle().await?;
         self.cluster.down().await?;
+        self.measure(&["snapshot"]).await?;
         eprintln!("folded and priced them");
 
         for nth in 0..call_count {
@@ -138,12 +146,13 @@ impl Site {
 
     async fn settle(&self) -> Result<(), Failure> {
         let (operator, mut last) = (self.cluster.rest(OPERATOR_KEY), (Instant::now(), Vec::new()));
-        within(FOLDED_WITHIN, "reports and a ledger that stay as they are", async || {
+        within(FOLDED_WITHIN, "reports, a ledger and an archive that stay as they are", async || {
             let mut hashes = Vec::new();
             for path in ["/v1/reporting/state", "/v1/billing/state"] {
                 let state = operator.get(path).await.map_err(|error| error.to_string())?;
                 hashes.push(text(&state, "state_hash").to_owned());
             }
+            hashes.push(file_count(&self.dir.join(ARCHIVE)).to_string());
             if hashes != last.1 {
                 last = (Instant::now(), hashes);
             }
@@ -211,7 +220,7 @@ impl Site {
     }
 
     fn lose_all_but_the_backup(&self) -> Result<(), Failure> {
-        for folder in STORES.iter().chain(&["data"]) {
+        for folder in STORES.iter().chain(&[ARCHIVE, "data"]) {
             fs::remove_dir_all(self.dir.join(folder))?;
             fs::create_dir(self.dir.join(folder))?;
         }
