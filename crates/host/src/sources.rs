@@ -35,17 +35,55 @@ pub enum Input {
     Workforce(Cell, Delivered<WorkforceFact>),
 }
 
+/// Evaluates `$body` with the name and the record of an [`Input`].
+macro_rules! with_record {
+    ($input:expr, |$name:pat_param, $record:ident| $body:expr) => {
+        with_record!($input, $name, $record, $body, Directory Contacts Routing Agents Billing Reports Audit Threads Campaigns Quality Workforce)
+    };
+    ($input:expr, $name:pat_param, $record:ident, $body:expr, $($log:ident)*) => {
+        match $input {
+            $(Input::$log(_, $record) => {
+                let $name = LogName::$log;
+                $body
+            })*
+        }
+    };
+}
+
 impl Input {
     /// The record's log, lane and position.
     pub(crate) fn origin(&self) -> (LogName, &str, Position) {
-        macro_rules! origin {
-            ($($log:ident)*) => {
-                match self {
-                    $(Self::$log(_, record) => (LogName::$log, &record.lane, record.position),)*
-                }
-            };
-        }
-        origin!(Directory Contacts Routing Agents Billing Reports Audit Threads Campaigns Quality Workforce)
+        with_record!(self, |name, record| (name, record.lane.as_str(), record.position))
+    }
+}
+
+/// Records that are folded in one transaction.
+#[derive(Default)]
+pub(crate) struct InputBatch {
+    inputs: Vec<Input>,
+    fact_count: usize,
+}
+
+impl InputBatch {
+    const RECORD_COUNT_MAX: usize = 512;
+    /// The records of an import have hundreds of facts each.
+    const FACT_COUNT_MAX: usize = 4_096;
+
+    pub fn push(&mut self, input: Input) {
+        self.fact_count += with_record!(&input, |_, record| record.outcome.facts.len());
+        self.inputs.push(input);
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.inputs.is_empty()
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.inputs.len() >= Self::RECORD_COUNT_MAX || self.fact_count >= Self::FACT_COUNT_MAX
+    }
+
+    pub fn take(&mut self) -> Vec<Input> {
+        std::mem::take(self).inputs
     }
 }
 
@@ -186,13 +224,13 @@ impl Sources {
         heard
     }
 
-    /// Adds the records that have arrived, without waiting, until `inputs` has `count_max`.
-    pub fn take_ready(&mut self, inputs: &mut Vec<Input>, count_max: usize) -> Result<(), LogError> {
+    /// Adds the records that have arrived, without waiting, until `batch` is full.
+    pub(crate) fn take_ready(&mut self, batch: &mut InputBatch) -> Result<(), LogError> {
         for reader in &mut self.readers {
-            while inputs.len() < count_max
+            while !batch.is_full()
                 && let Some(input) = reader.next().now_or_never()
             {
-                inputs.push(input?);
+                batch.push(input?);
             }
         }
         Ok(())
@@ -284,5 +322,26 @@ impl Reader {
         each!(self, (_cell, of, _input) => {
             Some(Mark { position: of.position()?, fence: of.fence().clone() })
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_model::samples::{self, FactRecorder};
+
+    use super::*;
+
+    #[test]
+    fn a_batch_is_full_with_few_records_of_many_facts() {
+        let records_until_full = |fact_count: usize| {
+            let outcome = FactRecorder::default().outcome(0, vec![samples::call("a").arrived(); fact_count]);
+            let (mut batch, record) =
+                (InputBatch::default(), Delivered { position: Position(0), lane: String::new(), outcome });
+            while !batch.is_full() {
+                batch.push(Input::Contacts(Cell(0), record.clone()));
+            }
+            (batch.take().len(), batch.is_full())
+        };
+        assert_eq!([1, 800].map(records_until_full), [(512, false), (6, false)]);
     }
 }

@@ -29,6 +29,8 @@ use crate::trace::Traces;
 /// routing log shows some as consumed: a paused reader costs nothing, and resumes where it stopped. An active owner records its
 /// consumed position at least every 1,024 records, so the limit is reached only when the cell has no owner.
 const BACKLOG_MAX: usize = 16_384;
+/// The backlog is also full with so many facts for each record of its limit. A record of an import has hundreds.
+const FACTS_PER_RECORD: usize = 4;
 
 /// A cell's logs, folded without deciding anything.
 pub(crate) struct WarmStandby {
@@ -83,6 +85,7 @@ struct Folded {
     cell: Cell,
     known: RecoveredRouter,
     backlog: VecDeque<Delivered<ContactFact>>,
+    backlog_fact_count: usize,
     backlog_max: usize,
 }
 
@@ -122,6 +125,7 @@ impl WarmStandby {
             last.unless_older(cell, &marks).unwrap_or((known, marks, VecDeque::new()));
         let mut define = |it| known.other(platform.clock.now(), Source::Directory(Cell(0), it));
         marks.0.extend(snapshots::begin_directory(log, &mut define).await?.0);
+        let backlog_fact_count = backlog.iter().map(|it| it.outcome.facts.len()).sum();
         let mut warm = Self {
             clock: platform.clock.clone(),
             telemetry: platform.telemetry.clone(),
@@ -132,7 +136,7 @@ impl WarmStandby {
                 contacts: marks.reader(log, cell).await?,
                 others: Sources::open(log, &others, &marks).await?,
             },
-            state: Folded { cell, known, backlog, backlog_max },
+            state: Folded { cell, known, backlog, backlog_fact_count, backlog_max },
             last,
         };
         let Self { clock, own, state, .. } = &mut warm;
@@ -239,7 +243,8 @@ impl Folded {
     fn own(&mut self, clock: &Clock, record: Delivered<RoutingFact>) {
         self.known.own(clock.now(), record.outcome);
         let consumed = self.consumed();
-        while self.backlog.front().is_some_and(|it| Some(it.position) <= consumed) {
+        while let Some(passed) = self.backlog.front().filter(|it| Some(it.position) <= consumed) {
+            self.backlog_fact_count -= passed.outcome.facts.len();
             self.backlog.pop_front();
         }
     }
@@ -250,12 +255,13 @@ impl Folded {
 
     fn keep(&mut self, delivered: Delivered<ContactFact>) {
         if Some(delivered.position) > self.consumed() {
+            self.backlog_fact_count += delivered.outcome.facts.len();
             self.backlog.push_back(delivered);
         }
     }
 
     fn room(&self) -> bool {
-        self.backlog.len() < self.backlog_max
+        self.backlog.len() < self.backlog_max && self.backlog_fact_count < self.backlog_max * FACTS_PER_RECORD
     }
 
     fn consumed(&self) -> Option<Position> {

@@ -162,6 +162,17 @@ async fn a_standby_keeps_of_the_contacts_what_no_owner_has_consumed() {
 }
 
 #[tokio::test]
+async fn a_standby_keeps_fewer_records_when_they_have_many_facts() {
+    let mut scene = Scene::new().await;
+    for nth in 1..=3 {
+        let facts = (0..10).map(|it| call(&format!("{nth}-{it}")).arrived());
+        scene.contacts.append(&record(1, nth, facts)).unwrap().await.unwrap();
+    }
+    let warm = WarmStandby::keeping(&scene.platform, CELL, LastTakeOver::default(), 4).await.unwrap();
+    assert_eq!(warm.backlog_len(), 2);
+}
+
+#[tokio::test]
 async fn a_standby_that_may_keep_no_more_reads_on_when_some_were_consumed_and_a_take_over_misses_none() {
     let mut scene = Scene::new().await;
     let mut owner = scene.own(10).await;

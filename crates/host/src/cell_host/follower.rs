@@ -12,10 +12,8 @@ use trunkline_runtime_log::{LogError, Pace, SharedLog};
 use super::rows::{MARKS, RowDatabase, RowWrite};
 use super::{CellError, ServiceSpec};
 use crate::owner::Standby;
-use crate::sources::{Input, Sources};
+use crate::sources::{Input, InputBatch, Sources};
 
-/// The most records that are folded in one transaction.
-const RECORD_COUNT_MAX: usize = 512;
 const DECIDED: &str = "decided";
 
 /// A cell's rows, and the readers that feed them.
@@ -28,7 +26,7 @@ pub(super) struct Follower {
     sources: Sources,
     fold: fn(&mut dyn RowsMut, &Input),
     /// Records that were read and are not folded yet.
-    pending: Vec<Input>,
+    pending: InputBatch,
     /// The lane's last record in each log that an owner folded when it decided it, ahead of the readers.
     decided: BTreeMap<LogName, Position>,
     recoveries: Vec<Recovery>,
@@ -66,7 +64,7 @@ impl Follower {
             Err(error) => return Err(error.into()),
         };
         sources.pace(Pace::Background);
-        let (lane, log, pending) = (format!("{}/{cell}", spec.name), log.clone(), Vec::new());
+        let (lane, log, pending) = (format!("{}/{cell}", spec.name), log.clone(), InputBatch::default());
         let mut follower = Self { store, lane, log, partitions, sources, fold, pending, decided, recoveries };
         follower.catch_up(&mut |_| {}).await?;
         Ok(follower)
@@ -78,7 +76,7 @@ impl Follower {
             let Some(end) = self.log.end(name, cell).await? else { continue };
             while let Some(input) = self.sources.next_to((name, cell), end).await? {
                 self.pending.push(input);
-                if self.pending.len() >= RECORD_COUNT_MAX {
+                if self.pending.is_full() {
                     self.commit(folded).await?;
                 }
             }
@@ -100,13 +98,13 @@ impl Follower {
 
     /// Folds the records that have arrived, without waiting for more. Cancel-safe.
     pub async fn fold_arrived(&mut self, folded: &mut (dyn FnMut(&Input) + Send)) -> Result<(), CellError> {
-        self.sources.take_ready(&mut self.pending, RECORD_COUNT_MAX)?;
+        self.sources.take_ready(&mut self.pending)?;
         if self.pending.is_empty() { Ok(()) } else { self.commit(folded).await }
     }
 
     async fn commit(&mut self, folded: &mut (dyn FnMut(&Input) + Send)) -> Result<(), CellError> {
         let mut write = self.store.write().await?;
-        let mut inputs = std::mem::take(&mut self.pending);
+        let mut inputs = self.pending.take();
         inputs.retain(|input| !self.has(input));
         write.change(|rows| {
             inputs.iter().for_each(|input| (self.fold)(rows, input));
