@@ -20,7 +20,10 @@ const AGAIN: &str = "Then run this command again.";
 /// In the order in which they are to be done. The log comes first, because it names the stores.
 pub(super) fn steps(found: &Findings) -> Vec<Step> {
     let mut steps = Steps::default();
-    steps.log(found);
+    steps.rehearsal(found);
+    if steps.0.is_empty() {
+        steps.log(found);
+    }
     if steps.0.is_empty() {
         steps.voters(found);
         found.stores.iter().for_each(|it| steps.store(it));
@@ -40,6 +43,19 @@ impl Steps {
         let command = Some(command.into());
         self.0.retain(|it| it.command != command);
         self.0.push(Step { text: text.into(), command });
+    }
+
+    /// The other remedies would need the real cluster's id, or write to its places.
+    fn rehearsal(&mut self, found: &Findings) {
+        let lacks_data = matches!(found.voters, Some(VoterState::Lost(_) | VoterState::AheadOfLog(_)))
+            || found.stores.iter().any(|it| matches!(it.state, StoreState::Lost(_)));
+        if found.backup == BackupState::NotWanted && lacks_data {
+            self.run(
+                "This is a rehearsal. If it has ever been started, stop it, and give it a new, empty log, data directory and stores. Then repeat its recovery.",
+                "recover --rehearsal",
+            );
+            self.after_recovery();
+        }
     }
 
     fn log(&mut self, found: &Findings) {
@@ -282,7 +298,7 @@ mod tests {
     #[test]
     fn each_fault_has_its_commands_in_order_and_a_store_that_is_away_has_none() {
         type Change = fn(&mut Findings);
-        let rows: [(Change, &[&str]); 14] = [
+        let rows: [(Change, &[&str]); 15] = [
             (
                 |it| (it.log, it.on_kafka) = (LogState::Older("backup"), false),
                 &["recover", "recover --only keys"],
@@ -332,6 +348,13 @@ mod tests {
                 &["recover --only keys", "accept-loss messages", "accept-loss archive --yes", "backup"],
             ),
             (|it| it.backup = BackupState::CheckFailed("damaged".into()), &["backup", "backup verify"]),
+            (
+                |it| {
+                    (it.backup, it.voters) = (BackupState::NotWanted, Some(VoterState::Lost("new".into())));
+                    it.stores = vec![store(StoreKind::Keys, StoreState::Lost("empty".into()), false)];
+                },
+                &["recover --rehearsal"],
+            ),
             (|it| it.backup = BackupState::CheckDue, &["backup verify"]),
             (|it| it.backup = BackupState::NotTakenOver, &["backup --take-over"]),
         ];
