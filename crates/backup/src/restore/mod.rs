@@ -390,6 +390,9 @@ async fn recover(
             ));
         } else if count > 0 {
             recovery.report.push(format!("restored: {count} records from {}", source.name));
+        }
+        // An earlier source, or an interrupted run, may have restored this one's records.
+        if !args.keep_log && (unfinished || plan.iter().any(|(it, _)| it.name == source.name)) {
             known_until = known_until.max(Timestamp(source.point.as_ref().map_or(0, |it| it.at_ms)));
         }
     }
