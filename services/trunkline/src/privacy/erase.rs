@@ -1,8 +1,7 @@
 //! `trunkline erase`: shows, exports and erases what is held about a person, or about all customers of a company.
 
-use std::fs::OpenOptions;
-use std::io::Write as _;
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::fs::File;
+use std::io::{BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -77,6 +76,17 @@ fn refused(status: Status) -> Failure {
     }
 }
 
+fn erasure_failed(status: Status) -> Failure {
+    // Reporting says itself what became of an erasure that it fails.
+    let unanswered = std::error::Error::source(&status).is_some()
+        || matches!(status.code(), Code::DeadlineExceeded | Code::Cancelled | Code::Unknown);
+    let mut failure = refused(status);
+    if unanswered {
+        failure.message.push_str("; an erasure that has begun is completed in any case, so look at --list, and repeat the command if it is not there");
+    }
+    failure
+}
+
 /// A message of reporting in the JSON form of the REST routes.
 fn to_json(name: &str, message: &impl Message) -> Value {
     let pool =
@@ -109,7 +119,7 @@ pub(crate) async fn run(args: EraseArgs) -> Result<(), Failure> {
         let everyone_of = if args.everyone { company_id.clone() } else { String::new() };
         let request =
             api::ErasePersonalDataRequest { company_id, address, other_addresses: args.also, everyone_of };
-        let erased = client.erase_personal_data(request).await.map_err(refused)?.into_inner();
+        let erased = client.erase_personal_data(request).await.map_err(erasure_failed)?.into_inner();
         let erasure = erased.erasure.unwrap_or_default();
         match (args.json, erasure.contact_count, erasure.thread_count) {
             (true, ..) => println!("{}", to_json("Erasure", &erasure)),
@@ -240,6 +250,14 @@ async fn export(
     (company_id, address, others): (&str, &str, &[String]),
     file: &Path,
 ) -> Result<(), Failure> {
+    let unwritable =
+        |error: std::io::Error| Failure::world(format!("could not write {}: {error}", file.display()));
+    if file.exists() {
+        return Err(unwritable(std::io::ErrorKind::AlreadyExists.into()));
+    }
+    // For the user's eyes only, and deleted after a failure.
+    let folder = file.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let partial = tempfile::NamedTempFile::new_in(folder).map_err(unwritable)?;
     let mut request = api::ExportPersonalDataRequest {
         company_id: company_id.to_owned(),
         address: address.to_owned(),
@@ -280,10 +298,13 @@ async fn export(
         "companyId": company_id, "address": address, "contacts": contacts, "threads": threads, "leads": leads, "number": number,
         "otherAddresses": others, "otherNumbers": other_numbers,
     });
-    // Durable before an erasure follows, and for the user's eyes only.
-    let created = OpenOptions::new().write(true).create_new(true).mode(0o600).open(file);
-    let written = created.and_then(|mut it| writeln!(it, "{document:#}").and_then(|()| it.sync_all()));
-    written.map_err(|error| Failure::world(format!("could not write {}: {error}", file.display())))?;
+    // Durable before an erasure follows.
+    let mut writer = BufWriter::new(partial.as_file());
+    writeln!(writer, "{document:#}").and_then(|()| writer.flush()).map_err(unwritable)?;
+    drop(writer);
+    partial.as_file().sync_all().map_err(unwritable)?;
+    partial.persist_noclobber(file).map_err(|it| unwritable(it.error))?;
+    File::open(folder).and_then(|it| it.sync_all()).map_err(unwritable)?;
     eprintln!("exported {} contacts to {}", all.contacts.len(), file.display());
     print_left("exported", &all.left_addresses, all.left_addresses_truncated);
     Ok(())

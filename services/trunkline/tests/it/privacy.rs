@@ -265,6 +265,14 @@ fn an_erased_person_is_in_no_log_store_or_trace_and_reports_and_invoices_keep_th
     let file = dir.path().join("anna.json");
     done(&cluster, &["erase", "cmp_alpha", ANNA, "--export", file.to_str().unwrap()]);
     let exported = std::fs::read_to_string(&file).unwrap();
+    let entry_count = || std::fs::read_dir(dir.path()).unwrap().count();
+    let count = entry_count();
+    // An existing file, and a failure after the file was begun.
+    for (company, name) in [("cmp_alpha", "anna.json"), ("cmp_none", "none.json")] {
+        let path = dir.path().join(name);
+        assert_ne!(run(&cluster, &["erase", company, BEN, "--export", path.to_str().unwrap()]).0, Some(0));
+    }
+    assert_eq!((entry_count(), &std::fs::read_to_string(&file).unwrap()), (count, &exported));
     assert_eq!((markers_in(&exported), exported.contains(BEN)), (MARKERS.to_vec(), false));
     assert_eq!(markers_in(&readable(&data)), MARKERS);
     assert_eq!(recorded(&data), [anna.as_str(), &ben]);
