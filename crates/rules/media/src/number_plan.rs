@@ -73,7 +73,7 @@ pub fn dialled(
     let account = users.iter().find_map(|user| trunk.into_iter().chain(all).find(|it| is_account(it, user)));
     // The source address does not tell accounts apart: two host names may be one carrier's.
     let is_alike = |one: &Trunk, other: &Trunk| {
-        one.address == other.address || !(one.user.is_empty() || other.user.is_empty())
+        host(one) == host(other) || !(one.user.is_empty() || other.user.is_empty())
     };
     let only =
         trunk.filter(|trunk| all.iter().filter(|it| is_alike(it, trunk)).all(|it| it.number == trunk.number));
@@ -91,6 +91,15 @@ pub fn dialled(
         Some((nth, number)) => (nth == 0).then_some(number),
         None => account.or(only)?.number.clone(),
     }
+}
+
+/// The host of a trunk's address. Calls come from any of its ports.
+fn host(trunk: &Trunk) -> &str {
+    let address = trunk.address.trim_start_matches("sips:").trim_start_matches("sip:");
+    address
+        .split(if address.starts_with('[') { &[']'][..] } else { &[':', ';'][..] })
+        .next()
+        .unwrap_or_default()
 }
 
 /// The number that the digits mean, or the digits themselves.

@@ -294,14 +294,18 @@ mod tests {
             assert_eq!(number, found.map(phone), "{address} {called} {to}");
         }
         let invite = Message::request(crate::sip::message::Method::Invite, "sip:s@x");
-        // Another address of an account may be the same carrier's.
-        for (user, found) in [("", Some(third)), ("acc1", None)] {
-            let other = Trunk {
-                address: "sip.example".to_owned(),
-                user: user.to_owned(),
-                ..trunk("acc1", Some(third))
-            };
-            assert_eq!(dialled(&invite, Some(&other), &directory, Timestamp(1)), found.map(phone), "{user}");
+        for (address, user, found) in [
+            ("sip.example", "", Some(third)),
+            // Another host of an account may be the same carrier's.
+            ("sip.example", "acc1", None),
+            // A carrier sends from any port, and over any transport.
+            ("192.0.2.1:5080", "", None),
+            ("sip:192.0.2.1;transport=tcp", "", None),
+        ] {
+            let other =
+                Trunk { address: address.to_owned(), user: user.to_owned(), ..trunk("acc1", Some(third)) };
+            let number = dialled(&invite, Some(&other), &directory, Timestamp(1));
+            assert_eq!(number, found.map(phone), "{address} {user}");
         }
     }
 
