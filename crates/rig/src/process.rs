@@ -364,17 +364,22 @@ pub(crate) fn runs_with(pid: i32, word: &str) -> bool {
     if words.split(|byte| *byte == 0).any(|it| it == word.as_bytes()) {
         return true;
     }
-    // Between fork and exec the command line is empty. A dying process loses it from the end, and its main thread ends before its
-    // last thread releases files and ports.
-    let Some(stat) = stat(pid) else { return false };
+    stat(pid).is_some_and(|stat| is_starting_or_dying(&words, &stat))
+}
+
+/// Between fork and exec the command line is empty. A dying process loses it from the end, and its main thread ends before its last
+/// thread releases files and ports.
+fn is_starting_or_dying(words: &[u8], stat: &[String]) -> bool {
     let number = |field: usize| stat.get(field).and_then(|it| it.parse::<u64>().ok()).unwrap_or(0);
     let dies = number(6) & PF_EXITING != 0 && words.last() != Some(&0);
     let ended = matches!(stat.first().map(String::as_str), None | Some("Z" | "X"));
-    (words.is_empty() || dies) && (!ended || number(17) > 1)
+    number(6) & PF_KTHREAD == 0 && (words.is_empty() || dies) && (!ended || number(17) > 1)
 }
 
 /// The flag of an exiting thread (`include/linux/sched.h`).
 const PF_EXITING: u64 = 4;
+/// The flag of a kernel thread, whose command line is always empty.
+const PF_KTHREAD: u64 = 0x0020_0000;
 
 /// A size in KiB by its name in proc(5); `None` when the process does not run.
 fn memory_kib(name: &str, pid: impl fmt::Display) -> Option<u64> {
@@ -433,6 +438,15 @@ mod tests {
                 scope.spawn(|| std::thread::sleep(Duration::from_secs(memory.len() as u64)));
             }
         });
+    }
+
+    #[test]
+    fn a_kernel_thread_with_an_old_process_id_is_no_starting_process() {
+        for (flags, starts) in [(0x0040_0040, true), (0x0020_8040, false)] {
+            let stat = format!("S 0 0 0 0 -1 {flags} 0 0 0 0 0 1 0 0 20 0 1");
+            let stat: Vec<String> = stat.split(' ').map(str::to_owned).collect();
+            assert_eq!(is_starting_or_dying(b"", &stat), starts, "{flags:x}");
+        }
     }
 
     #[test]
