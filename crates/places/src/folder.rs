@@ -59,8 +59,7 @@ impl Folder {
     ) -> Result<Vec<String>, PlaceError> {
         self.on("list", folder, move |root, folder, progress| {
             fs::metadata(root)?;
-            let names =
-                entries(folder, progress)?.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned()));
+            let names = entries(folder, progress)?.map(|entry| Ok(entry?.0));
             names.filter(|name| name.as_ref().map_or(true, &wanted)).take(count_max).collect()
         })
         .await
@@ -177,13 +176,17 @@ fn at(path: &Path) -> impl Fn(io::Error) -> io::Error + '_ {
     move |error| io::Error::new(error.kind(), format!("{}: {error}", path.display()))
 }
 
-/// The entries of a folder that are not foreign; none when there is no such folder.
-fn entries(folder: &Path, progress: &Progress) -> io::Result<impl Iterator<Item = io::Result<DirEntry>>> {
+/// The entries of a folder that are not foreign, with their names; none when there is no such folder.
+fn entries(
+    folder: &Path,
+    progress: &Progress,
+) -> io::Result<impl Iterator<Item = io::Result<(String, DirEntry)>>> {
     let entries = if_there(fs::read_dir(folder)).map_err(at(folder))?.into_iter().flatten();
-    let own = |entry: &io::Result<DirEntry>| {
-        !entry.as_ref().is_ok_and(|it| is_foreign(&it.file_name().to_string_lossy()))
-    };
-    Ok(entries.map(|entry| progress.step().and(entry)).filter(own))
+    // A backup reads millions of names, and the lossy conversion is several times slower.
+    let name =
+        |it: &DirEntry| it.file_name().into_string().unwrap_or_else(|it| it.to_string_lossy().into_owned());
+    let named = entries.map(move |entry| progress.step().and(entry).map(|it| (name(&it), it)));
+    Ok(named.filter(|entry| !entry.as_ref().is_ok_and(|(name, _)| is_foreign(name))))
 }
 
 /// Visits the `wanted` files below a folder, with their names from there on. The name of a folder ends with `/`. What is not wanted
@@ -198,20 +201,23 @@ fn each_file(
     while let Some((mut name, folder)) = open.pop() {
         let len = name.len();
         for entry in entries(&folder, progress)? {
-            let entry = entry?;
+            let (own_name, entry) = entry?;
             name.truncate(len);
-            name.push_str(&entry.file_name().to_string_lossy());
+            name.push_str(&own_name);
             let kind = entry.file_type().ok();
             if kind.is_some_and(|it| it.is_file()) && !wanted(&name) {
                 continue;
             }
             let path = entry.path();
-            let found = match kind.is_some_and(|it| it.is_dir()) {
-                true => None,
-                false => match if_there(fs::metadata(&path)).map_err(at(&path))? {
-                    None => continue,
-                    found => found.filter(|it| !it.is_dir()),
-                },
+            let found = match kind {
+                Some(kind) if kind.is_dir() => None,
+                _ => {
+                    // The entry's own metadata needs no lookup of the path, but follows no link.
+                    let is_file = kind.is_some_and(|it| it.is_file());
+                    let metadata = if is_file { entry.metadata() } else { fs::metadata(&path) };
+                    let Some(found) = if_there(metadata).map_err(at(&path))? else { continue };
+                    Some(found).filter(|it| !it.is_dir())
+                }
             };
             match found {
                 None => open.extend(Some(format!("{name}/")).filter(|it| wanted(it)).map(|it| (it, path))),

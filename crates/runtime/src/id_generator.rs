@@ -156,11 +156,11 @@ pub fn time_of(name: &str) -> Option<Timestamp> {
             .map(Timestamp);
     }
     let digit = |character: u8| DIGITS[usize::from(character)];
-    let name = name.rsplit('_').next()?;
-    if name.len() != 26 || !name.bytes().all(|it| digit(it).is_some()) {
+    let (before, name) = name.as_bytes().split_last_chunk::<26>()?;
+    if before.last().is_some_and(|it| *it != b'_') || !name.iter().all(|it| digit(*it).is_some()) {
         return None;
     }
-    let ms = name.bytes().take(10).try_fold(0_i64, |ms, it| Some(ms << 5 | i64::from(digit(it)?)))?;
+    let ms = name[..10].iter().try_fold(0_i64, |ms, it| Some(ms << 5 | i64::from(digit(*it)?)))?;
     Some(Timestamp(ms))
 }
 
@@ -202,9 +202,14 @@ mod tests {
         assert!(contact_id.as_str().starts_with("ctc_01aryz6s41"));
         assert_eq!(time_of(contact_id.as_str()), Some(Timestamp(1_469_918_176_385)));
         assert_eq!(time_of("ctc_att-1a3185c5000-0-1-1"), Some(Timestamp(1_800_000_000_000)));
-        for no_name in
-            ["", "ctc_1", "ctc_att-1-0", "ctc_01aryz6s41tsv4rrffq69g5fa!", "ctc_o1aryz6s41tsv4rrffq69g5fav"]
-        {
+        for no_name in [
+            "",
+            "ctc_1",
+            "ctc_att-1-0",
+            "ctc_01aryz6s41tsv4rrffq69g5fa!",
+            "ctc_o1aryz6s41tsv4rrffq69g5fav",
+            "ctc_001aryz6s41tsv4rrffq69g5fav",
+        ] {
             assert_eq!(time_of(no_name), None, "{no_name}");
         }
     }
