@@ -46,6 +46,20 @@ fn is_about<F: LogFact>(recorded: &Recorded<F>, wanted: &ContactId) -> bool {
     recorded.meta.correlation_id.as_ref() == Some(wanted) || recorded.fact.contact() == Some(wanted)
 }
 
+/// Whether a fact of its company may affect the price of a contact that lasted from `first_at` to `last_at`.
+fn may_affect_price(fact: &BillingFact, first_at: Timestamp, last_at: Timestamp) -> bool {
+    let (from, to) = match *fact {
+        BillingFact::UsageRated { occurred_at, .. }
+        | BillingFact::MessageCounted { occurred_at, .. }
+        | BillingFact::AttemptCounted { occurred_at, .. }
+        | BillingFact::CostRecorded { occurred_at, .. } => (occurred_at, occurred_at),
+        BillingFact::WorkMeasured { began_at, ended_at, .. }
+        | BillingFact::ContactExempted { began_at, ended_at, .. } => (began_at, ended_at),
+        _ => return true,
+    };
+    first_at - MONTH_MAX <= to && from <= last_at + MONTH_MAX
+}
+
 /// The facts of a contact, those of its agents, and the items of its company's month. The whole logs may not fit into memory.
 async fn read_related(log: &SharedLog, wanted: &ContactId) -> Result<History, Failure> {
     let contacts = read_facts(log, |it| is_about(it, wanted)).await?;
@@ -59,13 +73,8 @@ async fn read_related(log: &SharedLog, wanted: &ContactId) -> Result<History, Fa
         is_about(it, wanted) || it.fact.agent_id().is_none_or(|agent_id| agent_ids.contains(agent_id))
     };
     let of_month = |it: &Recorded<BillingFact>| {
-        let (from, to) = match it.fact {
-            BillingFact::UsageRated { occurred_at, .. } => (occurred_at, occurred_at),
-            BillingFact::WorkMeasured { began_at, ended_at, .. } => (began_at, ended_at),
-            _ => (last_at, last_at),
-        };
-        let is_near = record.arrived_at - MONTH_MAX <= to && from <= last_at + MONTH_MAX;
-        is_about(it, wanted) || (is_near && record.company_id.as_ref() == Some(it.fact.company_id()))
+        let of_company = record.company_id.as_ref() == Some(it.fact.company_id());
+        is_about(it, wanted) || (of_company && may_affect_price(&it.fact, record.arrived_at, last_at))
     };
     let history = History {
         directory: read_facts(log, |_| true).await?,
@@ -321,4 +330,38 @@ fn print_json(
         "legs": legs.iter().map(MeasuredLeg::json).collect::<Vec<_>>(),
     });
     println!("{story}");
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_model::facts::CompletionResult;
+    use trunkline_model::samples::id;
+
+    use super::*;
+
+    #[test]
+    fn work_within_a_month_of_a_contact_and_all_documents_are_kept() {
+        let day = |count: i64| Timestamp(count * Millis::DAY.0);
+        let is_kept = |fact: &BillingFact| may_affect_price(fact, day(100), day(102));
+        for (from, to, expected) in [
+            (60, 66, false),
+            (60, 68, true),
+            (101, 101, true),
+            (134, 200, true),
+            (136, 200, false),
+            (1, 300, true),
+        ] {
+            let exempted = BillingFact::ContactExempted {
+                item_id: id("itm_1"),
+                company_id: id("cmp_a"),
+                contact_id: id("ctc_other"),
+                result: CompletionResult::Spam,
+                began_at: day(from),
+                ended_at: day(to),
+                causes: Vec::new(),
+            };
+            assert_eq!(is_kept(&exempted), expected, "days {from} to {to}");
+        }
+        assert!(is_kept(&BillingFact::DisputeWithdrawn { dispute_id: id("dsp_1"), company_id: id("cmp_a") }));
+    }
 }
