@@ -18,6 +18,7 @@ fn household(dir: &Path) -> Cluster {
         ("$MAIL", "mail.example"),
         ("$YESTERDAY", "2020-01-01"),
         ("$LATER", "2020-01-02"),
+        ("api: { files: true }", "api: { files: true, text_length_max: 100000 }"),
     ]
     .into_iter()
     .fold(include_str!("operator.yaml").to_owned(), |text, (name, value)| text.replace(name, value));
@@ -127,5 +128,29 @@ fn a_request_takes_the_chosen_addresses_and_names_the_joined_ones_that_it_leaves
             .map(|it| entries.matches(it).count());
         hold(counts == [3, 1, 1], entries)
     });
+    cluster.stop();
+}
+
+#[test]
+fn an_export_of_more_messages_than_a_page_holds_has_each_once_and_then_the_contacts() {
+    let dir = TempDir::new().unwrap();
+    let cluster = household(dir.path());
+    // 9 MB, in characters of three bytes.
+    let letters: Vec<String> = (0..30).map(|nth| format!("{nth} {}", "手紙".repeat(49_990))).collect();
+    for (nth, letter) in letters.iter().enumerate() {
+        let message = json!({"externalId": format!("letter-{nth}"), "address": UTE, "text": letter});
+        cluster.post(&company("inboxes/inb_app/messages"), &message).unwrap();
+    }
+    let request = json!({"address": UTE, "pagedThreads": true});
+    let first = cluster.post(&company("personal-data:export"), &request).unwrap();
+    assert!(list(&first, "contacts").is_empty() && !text(&first, "next_page_token").is_empty());
+
+    let file = dir.path().join("ute.json");
+    done(&cluster, &["erase", "cmp_alpha", UTE, "--export", file.to_str().unwrap()]);
+    let exported: Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
+    let messages = || list(&exported, "threads").iter().flat_map(|it| list(it, "messages"));
+    let texts: Vec<&str> = messages().map(|it| text(it, "text")).collect();
+    assert!(texts[0] == "her-order" && texts[1..] == letters, "{} messages", texts.len());
+    assert!(!list(&exported, "contacts").is_empty());
     cluster.stop();
 }
