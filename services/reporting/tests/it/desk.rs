@@ -384,3 +384,26 @@ async fn a_script_keeps_its_version_and_its_answers_after_a_transfer_and_a_resta
         running.stop().await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_agents_day_keeps_only_the_figures_of_a_company_that_the_agent_has_left() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut writers = LogWriters::open(&log).await;
+    writers.call(1, 2_000).await;
+    writers.agents.write(50_000, [noted(&call(1), "Wants a window seat")]).await;
+    let mut queue = samples::queue("orders");
+    for has_left in [false, true] {
+        if has_left {
+            queue.required_skills = vec![trunkline_model::vocabulary::Clause::has(id("skl_german"))];
+            writers.directory.write(0, [DirectoryFact::QueueDefined(queue.clone())]).await;
+        }
+        let running = a_minute_later(&log, dir.path()).await;
+        let request = api::GetAgentDayRequest { agent_id: "agt_anna".to_owned() };
+        let day = running.client.clone().get_agent_day(request).await.unwrap().into_inner();
+        let [contact] = &day.contacts[..] else { panic!("{day:?}") };
+        assert_eq!((day.handled_count, day.handling_ms), (1, 40_000));
+        assert_eq!([contact.caller.is_empty(), contact.notes.is_empty()], [has_left; 2]);
+        running.stop().await;
+    }
+}
