@@ -68,7 +68,7 @@ impl Marker {
             return Ok(Some(marker));
         }
         Err(StoreError::Refused(format!(
-            "{} holds the {} of cluster {}, and the log is that of {cluster}; name this cluster's own place, or bring the other log back with `trunkline recover --from BACKUP`",
+            "{} holds the {} of cluster {}, and the log is that of {cluster}; name this cluster's own place, or bring the other log back with `trunkline recover --from BACKUP`, into an empty data directory or new topics",
             kind.title(),
             marker.kind.name(),
             marker.cluster
