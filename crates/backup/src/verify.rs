@@ -19,6 +19,7 @@ use trunkline_runtime_log::OpenLog;
 use trunkline_runtime_log::archive::{Journal, JournalKind, RecoveryPoint};
 use trunkline_runtime_log::settings::LogSettings;
 use trunkline_runtime_log::{EmbeddedLog, SharedLog};
+use trunkline_runtime_places::says_full;
 use trunkline_runtime_stores::{COMPANIES, StoreError, StoreKind};
 
 use super::acknowledged::among;
@@ -84,7 +85,8 @@ pub(super) async fn run(
     };
     let restored = Box::pin(restored).await;
     if let Some(lock) = lock {
-        if let Err(failure) = &restored {
+        // Only the scratch folder is written, so a full disk says nothing about the backup.
+        if let Some(failure) = restored.as_ref().err().filter(|it| !says_full(&it.message)) {
             // The failure is reported in any case.
             drop(backup.write(CHECK_FAILED, &serde_json::json!({ "reason": failure.message })).await);
             if let Ok(Some(verified)) = backup.read::<Verified>(VERIFIED).await {
@@ -93,10 +95,17 @@ pub(super) async fn run(
         }
         lock.release().await;
     }
-    let (generation, log) = restored?;
+    let unchecked = |failure: Failure| match says_full(&failure.message) {
+        true => Failure::world(format!(
+            "the backup was not checked: {}; name a folder with more room in --scratch",
+            failure.message
+        )),
+        false => failure,
+    };
+    let (generation, log) = restored.map_err(unchecked)?;
     let checked = Box::pin(check_invariants(&log.shared(), scratch.path())).await;
     log.close().await;
-    let violations = checked?;
+    let violations = checked.map_err(unchecked)?;
     let mut journals = vec![backup.journal(&cluster).await?];
     // A process without `backup.place` in its settings reads them there.
     journals.extend(settings.log.archive(&cluster).filter(|_| args.acknowledge).map(|it| it.journal()));

@@ -51,7 +51,11 @@ fn is_foreign(name: &str) -> bool {
 pub fn says_full(error: &str) -> bool {
     let system =
         [rustix::io::Errno::NOSPC, rustix::io::Errno::DQUOT].map(|it| io::Error::from(it).to_string());
-    system.iter().map(String::as_str).chain(["StorageFull", "QuotaExceeded"]).any(|it| error.contains(it))
+    system
+        .iter()
+        .map(String::as_str)
+        .chain(["StorageFull", "QuotaExceeded", " is full"])
+        .any(|it| error.contains(it))
 }
 
 /// Gets the files of [`Place::scan`], by their paths below its folder.
