@@ -36,7 +36,7 @@ mod stores;
 mod tests;
 mod verify;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
@@ -44,6 +44,7 @@ use trunkline_runtime::command::{DATA_DIR, Failure};
 use trunkline_runtime::config::{ConfigError, Settings};
 use trunkline_runtime::deadline;
 use trunkline_runtime_log::archive::{Archive, Journal, JournalError};
+use trunkline_runtime_log::history::RECOVERY_UNFINISHED;
 use trunkline_runtime_log::settings::{LogSettings, settings};
 use trunkline_runtime_log::{LogError, SharedLog};
 use trunkline_runtime_places::PlaceError;
@@ -111,6 +112,14 @@ struct ClusterSettings {
 }
 
 impl ClusterSettings {
+    /// Refuses a log that is half restored.
+    async fn check_recovered(&self, data: &Path) -> Result<(), Failure> {
+        match Box::pin(self.log.is_recovering(data)).await? {
+            true => Err(Failure::world(RECOVERY_UNFINISHED)),
+            false => Ok(()),
+        }
+    }
+
     async fn places(&self, whole: &SharedLog, cluster: &str) -> Result<ArchivePlaces, Failure> {
         let journal = self.backup.place().map_err(Failure::usage)?;
         Box::pin(ArchivePlaces::read(&self.log, journal, whole, cluster)).await

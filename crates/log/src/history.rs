@@ -18,6 +18,9 @@ pub const AGENTS_LANE: &str = "agents";
 /// The lane in which a recovery marks every partition.
 pub const RECOVERY_LANE: &str = "recovery";
 
+/// Why a log may not be used while [`crate::settings::LogSettings::is_recovering`].
+pub const RECOVERY_UNFINISHED: &str = "`trunkline recover` has not ended; wait for it, or run it again";
+
 const HISTORY: &str = "trunkline-history";
 const RECOVERED_AT: &str = "trunkline-recovered-at";
 const REPORT: &str = "trunkline-recovery";

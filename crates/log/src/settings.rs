@@ -225,6 +225,33 @@ impl LogSettings {
         })
     }
 
+    /// Whether `trunkline recover` has begun to restore the log, and has not ended. Nothing else may write it until then.
+    pub async fn is_recovering(&self, data: &Path) -> Result<bool, ReadError> {
+        Ok(match self.kind {
+            LogKind::Embedded => EmbeddedLog::is_recovering(&data.join(LOG_DIR)),
+            LogKind::Kafka => self.open_kafka().await?.is_recovering().await?,
+        })
+    }
+
+    pub async fn set_recovering(&self, data: &Path, recovering: bool) -> Result<(), ReadError> {
+        if self.is_recovering(data).await? != recovering {
+            match self.kind {
+                LogKind::Embedded => EmbeddedLog::set_recovering(&data.join(LOG_DIR), recovering)?,
+                LogKind::Kafka => self.open_kafka().await?.set_recovering(recovering).await?,
+            }
+        }
+        Ok(())
+    }
+
+    /// The topics of `cluster`, or of any cluster if that is not set.
+    async fn open_kafka(&self) -> Result<KafkaLog, KafkaOpenError> {
+        let mut options = self.kafka();
+        if options.cluster.is_empty() {
+            options.cluster = KafkaLog::cluster_of(&options).await?;
+        }
+        KafkaLog::open(options).await
+    }
+
     /// Opens the log for reading; processes may be writing it. Makes nothing. `data` is the data directory that holds an
     /// embedded log.
     ///
@@ -242,12 +269,9 @@ impl LogSettings {
     async fn open_read_only(&self, data: &Path, seeks: bool) -> Result<SharedLog, ReadError> {
         match self.kind {
             LogKind::Kafka => {
-                let mut options = self.kafka();
-                if options.cluster.is_empty() {
-                    options.cluster = KafkaLog::cluster_of(&options).await?;
-                }
-                let cluster = options.cluster.clone();
-                Ok(self.whole(Arc::new(KafkaLog::open(options).await?), &cluster))
+                let log = self.open_kafka().await?;
+                let cluster = log.cluster().to_owned();
+                Ok(self.whole(Arc::new(log), &cluster))
             }
             LogKind::Embedded => {
                 let dir = data.join(LOG_DIR);

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_log::history::RECOVERY_UNFINISHED;
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
 use trunkline_runtime_log::{EmbeddedLog, KafkaLog, KafkaOpenError, OpenError, OpenLog};
 
@@ -73,6 +74,14 @@ async fn add_requested_cells(log: Arc<EmbeddedLog>) {
     }
 }
 
+/// Refuses a data directory that is half restored. Call it before anything is made there.
+pub(crate) fn check_recovered(data: &Path) -> Result<(), Failure> {
+    match EmbeddedLog::is_recovering(&data.join(LOG_DIR)) {
+        true => Err(Failure::world(RECOVERY_UNFINISHED)),
+        false => Ok(()),
+    }
+}
+
 /// Opens or creates the embedded log of a data directory, with the cells that it has or those of the settings, whichever are more.
 /// Also returns which cluster it belongs to.
 pub(crate) fn open_embedded(
@@ -80,6 +89,7 @@ pub(crate) fn open_embedded(
     section: &LogSettings,
     mint: &IdGenerator,
 ) -> Result<(EmbeddedLog, String), Failure> {
+    check_recovered(data)?;
     let failed = |error: OpenError| Failure::world(error.to_string());
     let dir = data.join(LOG_DIR);
     let cluster =

@@ -1,5 +1,6 @@
 //! Decides what an operator has to do about the findings.
 
+use trunkline_runtime_places::says_full;
 use trunkline_runtime_stores::StoreKind;
 
 use super::findings::{BackupState, Findings, LogCopy, LogState, StoreFinding, StoreState, VoterState};
@@ -47,7 +48,8 @@ impl Steps {
 
     /// The other remedies would need the real cluster's id, or write to its places.
     fn rehearsal(&mut self, found: &Findings) {
-        let lacks_data = matches!(found.voters, Some(VoterState::Lost(_) | VoterState::AheadOfLog(_)))
+        let lacks_data = found.log == LogState::Recovering
+            || matches!(found.voters, Some(VoterState::Lost(_) | VoterState::AheadOfLog(_)))
             || found.stores.iter().any(|it| matches!(it.state, StoreState::Lost(_)));
         if found.backup == BackupState::NotWanted && lacks_data {
             self.run(
@@ -178,6 +180,7 @@ impl Steps {
         let setting = found.setting;
         match &found.state {
             StoreState::Sound | StoreState::NotChecked(_) => {}
+            StoreState::Away(reason) if says_full(reason) => self.say(format!("Make room in {setting}. {AGAIN}")),
             StoreState::Away(_) => self.say(format!(
                 "Repair the mount, permissions, network or credentials of {setting}, and restore nothing. If the folder or bucket is gone for good, make an empty one. {AGAIN}"
             )),
@@ -298,7 +301,7 @@ mod tests {
     #[test]
     fn each_fault_has_its_commands_in_order_and_a_store_that_is_away_has_none() {
         type Change = fn(&mut Findings);
-        let rows: [(Change, &[&str]); 15] = [
+        let rows: [(Change, &[&str]); 16] = [
             (
                 |it| (it.log, it.on_kafka) = (LogState::Older("backup"), false),
                 &["recover", "recover --only keys"],
@@ -353,6 +356,10 @@ mod tests {
                     (it.backup, it.voters) = (BackupState::NotWanted, Some(VoterState::Lost("new".into())));
                     it.stores = vec![store(StoreKind::Keys, StoreState::Lost("empty".into()), false)];
                 },
+                &["recover --rehearsal"],
+            ),
+            (
+                |it| (it.backup, it.log) = (BackupState::NotWanted, LogState::Recovering),
                 &["recover --rehearsal"],
             ),
             (|it| it.backup = BackupState::CheckDue, &["backup verify"]),

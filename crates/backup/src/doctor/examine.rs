@@ -123,6 +123,11 @@ impl Examination<'_> {
         let (log, whole) =
             (LogState::Sound { cluster: cluster.clone() }, section.whole(plain.clone(), &cluster));
         let mut found = Findings { on_kafka, log, copy, sellers, voters, process, stores, backup };
+        match Box::pin(section.is_recovering(self.data)).await {
+            Ok(false) => {}
+            Ok(true) => return Ok(Findings { log: LogState::Recovering, ..found }),
+            Err(error) => return Ok(Findings { log: log_state(&error), ..found }),
+        }
         if let Some(state) =
             Box::pin(compare(&plain, archived.as_ref(), backed_up.as_ref(), &mut found.backup)).await
         {

@@ -139,7 +139,9 @@ impl<'a> Appender<'a> {
         loop {
             if self.under_way.len() < UNDER_WAY_MAX && self.under_way_len < UNDER_WAY_LEN_MAX {
                 match self.log.append(self.name, self.cell, record.clone()) {
-                    Err(LogError::Overloaded { .. }) if !self.under_way.is_empty() => {}
+                    // The cause of an interruption is the failure of an earlier append.
+                    Err(LogError::Overloaded { .. } | LogError::Interrupted { .. })
+                        if !self.under_way.is_empty() => {}
                     ticket => {
                         self.under_way.push_back((position, ticket.map_err(failed)?));
                         self.under_way_len += record.size();

@@ -27,6 +27,7 @@ use trunkline_runtime_log::archive::{Archive, RecoveryPoint, record_count};
 use trunkline_runtime_log::history::{Recovery, lane_end, recoveries};
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
 use trunkline_runtime_log::{EmbeddedLog, KafkaLog, OpenError, SharedLog};
+use trunkline_runtime_places::says_full;
 use trunkline_runtime_stores::StoreKind;
 
 use self::journals::Journals;
@@ -116,6 +117,16 @@ pub async fn run(
     args: RecoverArgs,
     ask_voters: impl AsyncFnOnce(&Path, Option<&Path>) -> VoterState,
 ) -> Result<(), Failure> {
+    Box::pin(attempt(args, ask_voters)).await.map_err(|it| match says_full(&it.message) {
+        true => Failure::world(format!("{}; make room, and run this command again", it.message)),
+        false => it,
+    })
+}
+
+async fn attempt(
+    args: RecoverArgs,
+    ask_voters: impl AsyncFnOnce(&Path, Option<&Path>) -> VoterState,
+) -> Result<(), Failure> {
     let (mut settings, mut rest) = args.cluster.read()?;
     let data = &args.cluster.data;
     if args.list {
@@ -127,6 +138,7 @@ pub async fn run(
     }
     let stores = Stores::of(&mut rest, settings.log.kind, data)?;
     if let Some(name) = args.only {
+        settings.check_recovered(data).await?;
         let backup = Backup::named(args.from.as_deref(), &settings.backup, &settings.log)?;
         let cluster = backup.cluster().await?;
         backup.check_cluster(&cluster, &settings.log.cluster_of_log(data).await?)?;
@@ -152,6 +164,9 @@ pub async fn run(
     let log = open(&mut settings.log, &args, cell_count).await?;
     let plain = log.shared();
     let recovered = async {
+        let was_interrupted = Box::pin(settings.log.is_recovering(data)).await?
+            || (!args.rehearsal
+                && sources.iter().any(|it| it.point.as_ref().is_some_and(|point| point.recovering)));
         if let Some(backup) = &backup
             && let Some(damage) = first_damage(&plain, &sources[0].archive).await.map_err(failed)?
         {
@@ -164,7 +179,7 @@ pub async fn run(
         if args.from.is_none()
             && !args.rehearsal
             && backup.is_some()
-            && !needs_backup(&plain, &sources).await?
+            && !needs_backup(&plain, &sources[0].archive, was_interrupted).await?
         {
             backup = None;
             sources.remove(0);
@@ -175,27 +190,27 @@ pub async fn run(
             LogKind::Kafka => ask_voters(data, args.cluster.config.as_deref()).await,
         };
         if voters == VoterState::Serving {
+            // They have taken up a recovery that was killed in its last moment.
+            Box::pin(settings.log.set_recovering(data, false)).await?;
             return Err(Failure::world(
                 "the voters serve this log, so there is nothing to recover; to replace the log or the archive, stop all processes first",
             ));
         }
-        Box::pin(recover(&args, &target, &plain, &sources, backup.as_ref(), voters)).await
+        Box::pin(recover(&args, &target, &plain, &sources, backup.as_ref(), (voters, was_interrupted))).await
     };
     let recovered = recovered.await;
     log.close().await;
     recovered
 }
 
-/// Whether the log needs the backup in `backup.place`, the first of `sources`: it has not gone on beyond it, or a recovery was
-/// interrupted. Otherwise only voters or a few records are lost, and the stores are not touched.
-async fn needs_backup(log: &SharedLog, sources: &[Source]) -> Result<bool, Failure> {
-    let backup = &sources[0].archive;
+/// Whether the log needs the backup in `backup.place`: it has not gone on beyond it, or a recovery was interrupted. Otherwise only
+/// voters or a few records are lost, and the stores are not touched.
+async fn needs_backup(log: &SharedLog, backup: &Archive, was_interrupted: bool) -> Result<bool, Failure> {
     let lacking = differences(log, backup).await.map_err(failed)?;
     if lacking.iter().any(Difference::forked) {
         return Ok(false);
     }
-    if !lacking.is_empty() || sources.iter().any(|it| it.point.as_ref().is_some_and(|point| point.recovering))
-    {
+    if !lacking.is_empty() || was_interrupted {
         return Ok(true);
     }
     for (name, cell) in partitions(log) {
@@ -283,6 +298,10 @@ async fn open(section: &mut LogSettings, args: &RecoverArgs, cell_count: u32) ->
             dir.display()
         )));
     }
+    // A new log has the cluster's id, and must not pass for its whole history.
+    if EmbeddedLog::cluster_of(&dir).map_err(refused)?.is_none() {
+        Box::pin(section.set_recovering(data, true)).await?;
+    }
     section.cells =
         section.cells.max(cell_count).max(EmbeddedLog::cells_of(&dir).map_err(refused)?.unwrap_or(0));
     let (log, _) = EmbeddedLog::open(section.embedded(data, section.cluster.clone())).map_err(refused)?;
@@ -295,7 +314,7 @@ async fn recover(
     log: &SharedLog,
     sources: &[Source],
     backup: Option<&Backup>,
-    voters: VoterState,
+    (voters, unfinished): (VoterState, bool),
 ) -> Result<(), Failure> {
     let (found, log_is_older) = (voters.text(), matches!(voters, VoterState::AheadOfLog(_)));
     let section = &target.settings.log;
@@ -313,7 +332,6 @@ async fn recover(
         }
         plan.extend(lacking(args, log, source).await?.into_iter().map(|it| (source, it)));
     }
-    let unfinished = archive.and_then(|it| it.point.as_ref()).is_some_and(|point| point.recovering);
     let waiting = lane_end(&section.whole(log.clone(), &section.cluster), Cell(0)).await.map_err(failed)?;
     if waiting.recovered_at.is_some() && plan.is_empty() && !unfinished && args.last_invoice.is_empty() {
         println!(
@@ -365,7 +383,8 @@ async fn recover(
         report: vec![format!("found: {found}")],
         ..Recovery::default()
     };
-    // Processes that start meanwhile wait for this flag.
+    // Processes that start meanwhile wait for these flags. The archive's also stops those that still have the old log.
+    Box::pin(section.set_recovering(&args.cluster.data, log_lost)).await?;
     set_point(archive, |point| point.recovering = true).await?;
     let mut known_until = Timestamp(0);
     for source in sources {
@@ -450,6 +469,7 @@ async fn recover(
         point.ends.retain(|_| !args.keep_log);
     })
     .await?;
+    Box::pin(section.set_recovering(&args.cluster.data, false)).await?;
     recovery.report.iter().for_each(|line| println!("{line}"));
     println!(
         "recorded as {}; start the processes that are stopped, and then run `trunkline verify`",

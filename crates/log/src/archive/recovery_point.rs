@@ -103,7 +103,7 @@ impl RecoveryPoint {
     /// A partition that cannot be read is skipped: its readers report that.
     pub async fn mismatch(&self, log: &SharedLog) -> Option<String> {
         if self.recovering {
-            return Some("`trunkline recover` has not ended; wait for it, or run it again".to_owned());
+            return Some(crate::history::RECOVERY_UNFINISHED.to_owned());
         }
         let at = Timestamp(self.at_ms);
         for end in &self.ends {

@@ -1,7 +1,7 @@
 //! The embedded log: segments of checksummed frames in a directory, one writer thread for each partition, group commit.
 //!
 //! ```text
-//! <dir>/LOCK  CLUSTER  [CELLS_REQUESTED]
+//! <dir>/LOCK  CLUSTER  [CELLS_REQUESTED] [RECOVERING]
 //! <dir>/<log>/<cell>/<position of the first record, 20 digits>.seg   [BEGIN] [QUARANTINED]
 //! ```
 //! What is absent: an acknowledgement before the `fdatasync` of its record, a second try of a failed sync, a reader
@@ -45,6 +45,7 @@ use super::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream};
 
 /// The file in which another process asks the writing one for more cells.
 const CELLS_REQUESTED: &str = "CELLS_REQUESTED";
+const RECOVERING: &str = "RECOVERING";
 
 /// How a data directory is opened.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -183,6 +184,21 @@ impl EmbeddedLog {
     /// Whether a process has a directory open for writing.
     pub fn in_use(dir: &Path) -> bool {
         matches!(open::take_lock(dir).inspect(open::let_go), Err(OpenError::Locked { .. }))
+    }
+
+    /// Whether a recovery of a directory has begun and not ended. The directory may have no log yet.
+    pub fn is_recovering(dir: &Path) -> bool {
+        dir.join(RECOVERING).exists()
+    }
+
+    pub(crate) fn set_recovering(dir: &Path, recovering: bool) -> Result<(), OpenError> {
+        let path = dir.join(RECOVERING);
+        std::fs::create_dir_all(dir).map_err(io_error("create", dir))?;
+        // It is empty, so that a full disk takes it.
+        let changed = if recovering { File::create(&path).map(drop) } else { std::fs::remove_file(&path) };
+        changed.map_err(io_error("change", &path))?;
+        sync_dir(dir)?;
+        dir.parent().filter(|it| it.is_dir()).map_or(Ok(()), sync_dir)
     }
 
     /// Asks the process that writes a directory to have so many cells; see [`EmbeddedLog::add_requested_cells`].

@@ -1,5 +1,6 @@
 //! The cluster that owns the topics: the first record of the topic `<prefix>cluster` names it. If two clusters claim
-//! the same topics at once, the order of the log decides: both read the record at offset 0.
+//! the same topics at once, the order of the log decides: both read the record at offset 0. The last record says whether a recovery is
+//! under way; earlier releases read only the first.
 
 use std::time::Duration;
 
@@ -13,6 +14,9 @@ use trunkline_model::vocabulary::Cell;
 use super::client::{ErrorRecorder, MetadataClient, client_error, passes, words};
 use super::{KafkaOpenError, KafkaOptions};
 use crate::Pace;
+
+const RECOVERY_BEGUN: &str = "recovery begun";
+const RECOVERY_ENDED: &str = "recovery ended";
 
 /// The cluster that the topics belong to.
 pub async fn read(options: &KafkaOptions, asker: &MetadataClient) -> Result<String, KafkaOpenError> {
@@ -36,37 +40,50 @@ pub async fn verify(options: &KafkaOptions, asker: &MetadataClient) -> Result<()
 /// Records which cluster owns these topics, unless that is already recorded, and verifies it.
 pub async fn claim(options: &KafkaOptions, asker: &MetadataClient) -> Result<(), KafkaOpenError> {
     if find(options, asker).await?.is_none() {
-        let mut config = options.producer();
-        config.set("message.timeout.ms", options.answer_deadline.as_millis().to_string());
-        config.set("enable.gapless.guarantee", "false");
-        let producer: FutureProducer<ErrorRecorder> =
-            config.create_with_context(options.voice()).map_err(client_error)?;
-        let topic = options.identity_topic();
-        let record = FutureRecord::<(), str>::to(&topic).partition(0).payload(&options.cluster);
-        let sent = producer.send(record, Duration::ZERO).await;
-        sent.map_err(|(error, _)| KafkaOpenError::Client { reason: words(&error) })?;
+        append(options, &options.cluster).await?;
     }
     verify(options, asker).await
 }
 
+pub async fn is_recovering(options: &KafkaOptions, asker: &MetadataClient) -> Result<bool, KafkaOpenError> {
+    match asker.offsets(&options.identity_topic(), Cell(0)).await.map_err(|it| refusal(options, it))? {
+        (_, end @ 2..) => Ok(record_at(options, end - 1).await? == RECOVERY_BEGUN),
+        _ => Ok(false),
+    }
+}
+
+pub async fn set_recovering(options: &KafkaOptions, recovering: bool) -> Result<(), KafkaOpenError> {
+    append(options, if recovering { RECOVERY_BEGUN } else { RECOVERY_ENDED }).await
+}
+
+async fn append(options: &KafkaOptions, text: &str) -> Result<(), KafkaOpenError> {
+    let mut config = options.producer();
+    config.set("message.timeout.ms", options.answer_deadline.as_millis().to_string());
+    config.set("enable.gapless.guarantee", "false");
+    let producer: FutureProducer<ErrorRecorder> =
+        config.create_with_context(options.voice()).map_err(client_error)?;
+    let topic = options.identity_topic();
+    let record = FutureRecord::<(), str>::to(&topic).partition(0).payload(text);
+    let sent = producer.send(record, Duration::ZERO).await;
+    sent.map(drop).map_err(|(error, _)| KafkaOpenError::Client { reason: words(&error) })
+}
+
 /// The cluster named by the first record; `None` when there is no record yet.
 async fn find(options: &KafkaOptions, asker: &MetadataClient) -> Result<Option<String>, KafkaOpenError> {
-    let topic = options.identity_topic();
-    // A transient broker error says nothing about who owns the topics, so it may be retried.
-    let refused = |error: KafkaError| match passes(&error) {
-        true => KafkaOpenError::Unreachable { brokers: options.brokers.clone(), reason: words(&error) },
-        false => unclaimed(options, words(&error)),
-    };
-    match asker.offsets(&topic, Cell(0)).await.map_err(refused)? {
-        (_, 0) => return Ok(None),
-        (0, _) => {}
-        (low, _) => return Err(unclaimed(options, format!("its records before {low} were deleted"))),
+    match asker.offsets(&options.identity_topic(), Cell(0)).await.map_err(|it| refusal(options, it))? {
+        (_, 0) => Ok(None),
+        (0, _) => record_at(options, 0).await.map(Some),
+        (low, _) => Err(unclaimed(options, format!("its records before {low} were deleted"))),
     }
+}
+
+async fn record_at(options: &KafkaOptions, offset: u64) -> Result<String, KafkaOpenError> {
+    let (topic, refused) = (options.identity_topic(), |error| refusal(options, error));
     let consumer: StreamConsumer<ErrorRecorder> =
         options.consumer(Pace::Prompt).create_with_context(options.voice()).map_err(client_error)?;
-    let mut first = TopicPartitionList::new();
-    first.add_partition_offset(&topic, 0, Offset::Offset(0)).map_err(refused)?;
-    consumer.assign(&first).map_err(refused)?;
+    let mut wanted = TopicPartitionList::new();
+    wanted.add_partition_offset(&topic, 0, Offset::Offset(offset.cast_signed())).map_err(refused)?;
+    consumer.assign(&wanted).map_err(refused)?;
     let mut trouble = None;
     let read = async {
         let message = loop {
@@ -77,15 +94,23 @@ async fn find(options: &KafkaOptions, asker: &MetadataClient) -> Result<Option<S
             }
         };
         let text = message.payload().and_then(|payload| std::str::from_utf8(payload).ok());
-        text.map(str::to_owned).ok_or_else(|| unclaimed(options, "its first record is no text".to_owned()))
+        text.map(str::to_owned).ok_or_else(|| unclaimed(options, format!("its record {offset} is no text")))
     };
     let found = tokio::time::timeout(options.answer_deadline, read).await;
     let late = || {
-        let reason = format!("the first record of {topic} could not be read in time");
+        let reason = format!("record {offset} of {topic} could not be read in time");
         trouble
             .map_or_else(|| KafkaOpenError::Unreachable { brokers: options.brokers.clone(), reason }, refused)
     };
-    found.unwrap_or_else(|_| Err(late())).map(Some)
+    found.unwrap_or_else(|_| Err(late()))
+}
+
+/// A transient broker error says nothing about the topics' owner, so it may be retried.
+fn refusal(options: &KafkaOptions, error: KafkaError) -> KafkaOpenError {
+    match passes(&error) {
+        true => KafkaOpenError::Unreachable { brokers: options.brokers.clone(), reason: words(&error) },
+        false => unclaimed(options, words(&error)),
+    }
 }
 
 fn unclaimed(options: &KafkaOptions, reason: String) -> KafkaOpenError {

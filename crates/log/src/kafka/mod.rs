@@ -183,6 +183,19 @@ impl KafkaLog {
         identity::read(options, &asker).await
     }
 
+    pub(crate) fn cluster(&self) -> &str {
+        &self.options.cluster
+    }
+
+    /// Whether a recovery has begun and not ended.
+    pub async fn is_recovering(&self) -> Result<bool, KafkaOpenError> {
+        identity::is_recovering(&self.options, &self.asker).await
+    }
+
+    pub async fn set_recovering(&self, recovering: bool) -> Result<(), KafkaOpenError> {
+        identity::set_recovering(&self.options, recovering).await
+    }
+
     /// Why nothing can be written or read now; `None` when no problem is known. An unacknowledged record counts as stalled after
     /// `stalled_after`. Probes a broker, which takes two seconds when none answers. When the probe shows that a broker has left,
     /// readers and idle producers connect anew, so a process should call this regularly.

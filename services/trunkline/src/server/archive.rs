@@ -13,8 +13,9 @@ use trunkline_runtime::telemetry::{Gauge, Telemetry, names};
 use trunkline_runtime_host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::archive::{Archive, Archiver};
-use trunkline_runtime_log::settings::{LogKind, LogSettings};
-use trunkline_runtime_log::{LogError, SharedLog};
+use trunkline_runtime_log::history::RECOVERY_UNFINISHED;
+use trunkline_runtime_log::settings::LogSettings;
+use trunkline_runtime_log::{LogError, OpenLog};
 
 use crate::Failure;
 use crate::server::snapshots;
@@ -26,27 +27,44 @@ const POINT_WITHIN: Duration = Duration::from_secs(5);
 /// The pause between two comparisons of log and archive, and between two updates of the lag.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// Returns when the plain `log` continues the archive's recovery point, or when that is unknown. No service may start before:
-/// its records would take the positions of those that `trunkline recover` brings back.
+/// Returns when the plain `log` is not being recovered, and continues the archive's recovery point if that is known. No service may
+/// start before: its records would take the positions of those that `trunkline recover` brings back.
 ///
 /// # Errors
 /// The mismatch of an embedded log, which the command cannot open while this process runs.
 pub(crate) async fn await_same_history(
-    archive: &Archive,
-    log: &SharedLog,
-    kind: LogKind,
+    archive: Option<Archive>,
+    log: &OpenLog,
     component: &Component,
     telemetry: &Telemetry,
 ) -> Result<(), Failure> {
     let (gauge, mut refused) = (telemetry.gauge(names::HISTORY_MISMATCH, &[]), None);
     loop {
-        let mismatch = match tokio::time::timeout(POINT_WITHIN, archive.recovery_point()).await {
-            Ok(Ok(Some(point))) => point.mismatch(log).await,
-            _ => refused.clone(),
+        let recovering = match log {
+            OpenLog::Kafka(log) => log.is_recovering().await,
+            // Such a log was not opened.
+            OpenLog::Embedded(_) => Ok(false),
+        };
+        let mismatch = match (recovering, &archive) {
+            (Err(error), _) => {
+                component.not_ready(format!("waits for the event log: {error}"));
+                tokio::time::sleep(PAUSE).await;
+                continue;
+            }
+            (Ok(true), _) => Some(RECOVERY_UNFINISHED.to_owned()),
+            (Ok(false), None) => None,
+            (Ok(false), Some(archive)) => {
+                match tokio::time::timeout(POINT_WITHIN, archive.recovery_point()).await {
+                    Ok(Ok(Some(point))) => point.mismatch(&log.shared()).await,
+                    // A rehearsal writes no recovery point.
+                    Ok(Ok(None)) => refused.clone().filter(|it| it != RECOVERY_UNFINISHED),
+                    _ => refused.clone(),
+                }
+            }
         };
         gauge.set(mismatch.is_some().into());
         let Some(sentence) = mismatch else { return Ok(()) };
-        if kind == LogKind::Embedded {
+        if matches!(log, OpenLog::Embedded(_)) {
             return Err(Failure::world(sentence));
         }
         if refused.is_none() {

@@ -115,6 +115,9 @@ pub(crate) async fn run(
     let mint = IdGenerator::system(clock.clone());
     std::fs::create_dir_all(data)
         .map_err(|error| Failure::world(format!("could not make {}: {error}", data.display())))?;
+    if config.log.kind == LogKind::Embedded {
+        logs::check_recovered(data)?;
+    }
     let node_id = platform::node_id(data, &mint).map_err(|error| Failure::world(error_chain(&error)))?;
     // Without an endpoint no spans are exported, but facts still carry the trace context of their decision.
     let telemetry = Telemetry::start(&config.telemetry, "trunkline", node_id.as_str())
@@ -143,10 +146,7 @@ pub(crate) async fn run(
     let log_health = health.component("log");
     let opened = async {
         let (log, cluster) = logs::open(data, &config.log, &mint, &log_health).await?;
-        if let Some(archive) = config.log.archive(&cluster) {
-            archive::await_same_history(&archive, &log.shared(), config.log.kind, &log_health, &telemetry)
-                .await?;
-        }
+        archive::await_same_history(config.log.archive(&cluster), &log, &log_health, &telemetry).await?;
         Ok::<_, Failure>((log, cluster))
     };
     let (log, cluster) = tokio::select! {

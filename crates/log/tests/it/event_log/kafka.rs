@@ -298,6 +298,21 @@ async fn topics_of_another_cluster_are_refused_by_their_first_record() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs TRUNKLINE_KAFKA"]
+async fn other_processes_see_a_recovery_until_it_ends() {
+    let options = options(&broker(), 1);
+    create(&options, &ALONE).await.unwrap();
+    let command = KafkaLog::open(options.clone()).await.unwrap();
+    assert_eq!(command.is_recovering().await, Ok(false));
+    for recovering in [true, false, true] {
+        command.set_recovering(recovering).await.unwrap();
+        let process = KafkaLog::open(options.clone()).await.unwrap();
+        assert_eq!(process.is_recovering().await, Ok(recovering));
+    }
+    remove_topics(&options).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn of_two_clusters_that_claim_the_same_topics_at_once_one_wins() {
     let options = options(&broker(), 1);
     let claims = (0..4).map(|nth| {

@@ -39,6 +39,17 @@ fn mend(flags: &[&str], expected: &[&str]) {
     assert_eq!(doctor(flags).0, [""; 0]);
 }
 
+#[track_caller]
+fn refuses_all_but_a_recovery(data: &Path, flags: &[&str]) {
+    let mut process = Starting::new(data, &flags[2..]);
+    let code = until("the end of the process", || process.ended().ok_or_else(|| "it runs".to_owned()));
+    assert!(code == Some(1) && process.logged().contains("has not ended"), "{}", process.logged());
+    for command in [&["backup"][..], &["recover", "--only", "keys"]] {
+        let (code, _, stderr) = told(&trunkline(&[command, flags].concat()));
+        assert!(code == Some(1) && stderr.contains("has not ended"), "{command:?}: {stderr}");
+    }
+}
+
 #[test]
 fn its_commands_bring_back_a_store_the_voters_and_the_whole_cluster() {
     let dir = TempDir::new().unwrap();
@@ -110,6 +121,15 @@ fn its_commands_bring_back_a_store_the_voters_and_the_whole_cluster() {
     assert!(code == Some(64) && stderr.contains("of another installation"), "{stderr}");
 
     lose(&data);
+    let recover =
+        |more: &[&str]| told(&trunkline(&[&["recover", "--no-later-invoices"], more, &flags].concat()));
+    assert_eq!(recover(&["--dry-run"]).0, Some(0));
+    refuses_all_but_a_recovery(&data, &flags);
+    // The recovery fails between the logs and the messages.
+    std::fs::write(data.join("channels"), "").unwrap();
+    assert_eq!(recover(&[]).0, Some(1));
+    std::fs::remove_file(data.join("channels")).unwrap();
+    refuses_all_but_a_recovery(&data, &flags);
     mend(&flags, &["log"]);
     has_message(&Cluster::start(&data, &flags[2..]));
 }
