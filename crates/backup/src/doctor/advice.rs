@@ -107,7 +107,7 @@ impl Steps {
                 self.after_recovery();
             }
             (LogState::Recovering, _) => {
-                self.recover(found, "Wait for the recovery. If it was interrupted, repeat it.", "");
+                self.recover(found, "Wait for the recovery. If it was interrupted, repeat it, with its --from if it had one.", "");
                 self.after_recovery();
             }
         }

@@ -196,6 +196,11 @@ async fn attempt(
                 "the voters serve this log, so there is nothing to recover; to replace the log or the archive, stop all processes first",
             ));
         }
+        if was_interrupted && sources.is_empty() && !args.keep_log {
+            return Err(Failure::usage(
+                "the log is not whole yet; name the backup with --from, or give --keep-log to go on with what the log has",
+            ));
+        }
         Box::pin(recover(&args, &target, &plain, &sources, backup.as_ref(), (voters, was_interrupted))).await
     };
     let recovered = recovered.await;
@@ -207,7 +212,10 @@ async fn attempt(
 /// voters or a few records are lost, and the stores are not touched.
 async fn needs_backup(log: &SharedLog, backup: &Archive, was_interrupted: bool) -> Result<bool, Failure> {
     let lacking = differences(log, backup).await.map_err(failed)?;
-    if lacking.iter().any(Difference::forked) {
+    if let Some(Difference { name, cell, .. }) = lacking.iter().find(|it| it.forked()) {
+        eprintln!(
+            "trunkline: the backup is not restored, because the log has other records in {name}/{cell}; `trunkline doctor` says how to restore it"
+        );
         return Ok(false);
     }
     if !lacking.is_empty() || was_interrupted {
@@ -355,7 +363,8 @@ async fn recover(
         it.records_lost && (waiting.recovered_at.is_some() || it.history_id != waiting.history_id)
     });
     let (used, complete, newer_ledger) = used_numbers(args, log, sources, archive).await?;
-    let log_lost = log_is_older || newer_ledger || unfinished || backup.is_some() || !plan.is_empty();
+    let restores = unfinished || backup.is_some() || !plan.is_empty();
+    let log_lost = log_is_older || newer_ledger || restores;
     if log_lost && !complete && !args.last_invoice.is_empty() {
         let whole = section.whole(log.clone(), &section.cluster);
         let sellers = numbers::sellers(Some(&whole), &archives).await.map_err(failed)?;
@@ -384,7 +393,7 @@ async fn recover(
         ..Recovery::default()
     };
     // Processes that start meanwhile wait for these flags. The archive's also stops those that still have the old log.
-    Box::pin(section.set_recovering(&args.cluster.data, log_lost)).await?;
+    Box::pin(section.set_recovering(&args.cluster.data, restores)).await?;
     set_point(archive, |point| point.recovering = true).await?;
     let mut known_until = Timestamp(0);
     for source in sources {

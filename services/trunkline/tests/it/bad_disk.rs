@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use std::fs::{self, OpenOptions};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use prost::Message;
 use serde_json::Value;
@@ -270,20 +269,11 @@ fn append(data: &Path, log_name: LogName, change: impl FnOnce(&mut wire::Outcome
 #[test]
 #[ignore = "needs a mount namespace"]
 fn a_full_disk_under_the_log_is_spooled_for_then_refuses_new_calls_forgets_nothing_and_passes() {
-    const MOUNT: &str = "mount -t tmpfs -o size=4m tmpfs \"$SMALL_DISK\"";
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data");
     fs::create_dir_all(data.join("log")).unwrap();
-    let small_disk = data.join("log");
-    let unshare = [&["-m"][..], &["-r", "-m"]].into_iter().find(|flags| {
-        let mut command = Command::new("unshare");
-        let tried = command.args(*flags).args(["sh", "-c", MOUNT]).env("SMALL_DISK", &small_disk).output();
-        tried.is_ok_and(|output| output.status.success())
-    });
-    let flags = unshare.expect("a file system can be mounted");
-    let (disk, run) =
-        (format!("SMALL_DISK={}", small_disk.display()), format!("{MOUNT} && exec \"$0\" \"$@\""));
-    let wrap = [&["env", &disk, "unshare"][..], flags, &["sh", "-c", &run]].concat();
+    let wrap = support::cluster::on_small_disk(&data.join("log"), "4m");
+    let wrap = Vec::from_iter(wrap.iter().map(String::as_str));
     let cluster = Starting::wrapped(&wrap, &data, &["--set", "media.spool_bytes_max=60000"]).ready();
     // The mount is seen by the cluster alone; this is its view.
     let inside = PathBuf::from(format!("/proc/{}/root{}", cluster.pid(), data.display()));

@@ -130,6 +130,8 @@ fn its_commands_bring_back_a_store_the_voters_and_the_whole_cluster() {
     assert_eq!(recover(&[]).0, Some(1));
     std::fs::remove_file(data.join("channels")).unwrap();
     refuses_all_but_a_recovery(&data, &flags);
+    let (code, _, stderr) = told(&trunkline(&["recover", "--no-later-invoices", "--data", &data_flag]));
+    assert!(code == Some(64) && stderr.contains("name the backup with --from"), "{stderr}");
     mend(&flags, &["log"]);
     has_message(&Cluster::start(&data, &flags[2..]));
 }

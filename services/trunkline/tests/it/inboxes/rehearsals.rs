@@ -14,7 +14,7 @@ use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::settings::{LOG_DIR, LogSettings};
 use trunkline_runtime_log::{EmbeddedLog, OpenLog, SharedLog};
 
-use crate::support::cluster::{Cluster, list, text, told, trunkline};
+use crate::support::cluster::{Cluster, TRUNKLINE, list, on_small_disk, text, told, trunkline};
 use crate::support::{hold, now, until};
 
 /// The machines of one test, which share `backup.place`.
@@ -104,6 +104,43 @@ fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
         if it.is_dir() { files(&it) } else { [(it.clone(), std::fs::read(it).unwrap())].into() }
     };
     entries.flat_map(below).collect()
+}
+
+#[test]
+#[ignore = "needs a mount namespace"]
+fn a_full_disk_is_named_with_its_remedy_and_is_no_fault_of_the_backup() {
+    let machines = Machines::backed_up("", "");
+    let (small, real) = (machines.dir.path().join("small"), machines.dir.path().join("real"));
+    std::fs::create_dir(&small).unwrap();
+    let (small_flag, real_flag) = (small.to_str().unwrap(), real.to_str().unwrap());
+    // Too small for the empty logs, and for their records.
+    for size in ["8k", "52k"] {
+        let wrap = on_small_disk(&small, size);
+        for (args, remedy) in [
+            (&["recover", "--no-later-invoices", "--data", small_flag][..], "make room"),
+            (&["backup", "verify", "--scratch", small_flag, "--data", real_flag], "more room in --scratch"),
+        ] {
+            let mut command = std::process::Command::new(&wrap[0]);
+            command.args(&wrap[1..]).arg(TRUNKLINE).args(args).args(["--set", &machines.setting]);
+            let (code, _, stderr) = told(&command.output().unwrap());
+            assert!(code == Some(1) && stderr.contains(remedy), "{size} {args:?}: {stderr}");
+        }
+    }
+    machines.run("real", &["doctor"], 0);
+}
+
+#[test]
+fn a_recovery_that_keeps_a_log_of_another_history_says_that_it_leaves_the_backup() {
+    let machines = Machines::backed_up("", "");
+    machines.run("spare", &["recover", "--no-later-invoices"], 0);
+    machines.start("real", &[]).stop();
+    machines.run("real", &["backup"], 0);
+    machines.start("spare", &[]).stop();
+    let report = machines.run("spare", &["recover"], 0);
+    assert!(
+        report.contains("the backup is not restored") && report.contains("kept: the whole log"),
+        "{report}"
+    );
 }
 
 #[test]

@@ -24,6 +24,17 @@ pub fn trunkline(args: &[&str]) -> Output {
     Command::new(TRUNKLINE).args(args).env("TRUNKLINE_AUTHOR", "test").output().expect("the binary runs")
 }
 
+/// A wrapper command under which only the program sees a file system of `size` at `folder`.
+pub fn on_small_disk(folder: &Path, size: &str) -> Vec<String> {
+    let disk = format!("SMALL_DISK={}", folder.display());
+    let run = format!("mount -t tmpfs -o size={size} tmpfs \"$SMALL_DISK\" && exec \"$0\" \"$@\"");
+    let wrap = |flags| ["env", &disk, "unshare", flags, "sh", "-c", &run].map(str::to_owned).to_vec();
+    let mounts = |wrap: &Vec<String>| {
+        Command::new(&wrap[0]).args(&wrap[1..]).arg("true").output().is_ok_and(|it| it.status.success())
+    };
+    ["-m", "-rm"].into_iter().map(wrap).find(mounts).expect("a file system can be mounted")
+}
+
 /// Exit code, standard output and standard error of an ended process.
 pub fn told(output: &Output) -> (Option<i32>, String, String) {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
