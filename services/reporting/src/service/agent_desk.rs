@@ -149,8 +149,9 @@ impl ReportingApi {
             let may_read = self.book.lock().directory.works_for(&agent_id, company_id, now);
             let (company_id, page_size) = (company_id.to_string(), u32::MAX);
             let request = api::ListContactsRequest { company_id, page_size, ..Default::default() };
-            let found = self.contacts_of(&request, &wanted)?.contacts.into_iter();
-            contacts.extend(found.map(|it| if may_read { it } else { without_personal_data(it) }));
+            let mut found = self.contacts_of(&request, &wanted)?.contacts;
+            found.iter_mut().filter(|_| !may_read).for_each(|it| self.hide_record(it));
+            contacts.extend(found);
         }
         contacts.sort_by_key(|it| std::cmp::Reverse(it.arrived_at_ms));
         let mut answer = api::GetAgentDayResponse { from_ms: day.from.0, ..Default::default() };
@@ -216,11 +217,6 @@ impl ReportingApi {
         }
         cache.insert((now, Arc::new(backlogs))).1.clone()
     }
-}
-
-fn without_personal_data(contact: api::ContactRecord) -> api::ContactRecord {
-    let (caller, sip_call_id, notes, script_answers, about) = Default::default();
-    api::ContactRecord { caller, sip_call_id, notes, script_answers, about, ..contact }
 }
 
 fn backlog(backlogs: &Backlogs, queue_id: &QueueId) -> api::QueueBacklog {

@@ -44,7 +44,16 @@ impl ReportingApi {
     /// # Errors
     /// When a key cannot be read. The record then lacks those values.
     pub(crate) fn open_record(&self, it: &mut api::ContactRecord) -> Result<(), KeyStoreError> {
-        let erased = self.is_erased(it);
+        self.open_unless(self.is_erased(it), it)
+    }
+
+    /// Empties the personal values of a record, as an erasure does.
+    pub(super) fn hide_record(&self, it: &mut api::ContactRecord) {
+        // No key is read.
+        drop(self.open_unless(true, it));
+    }
+
+    fn open_unless(&self, erased: bool, it: &mut api::ContactRecord) -> Result<(), KeyStoreError> {
         let mut values = vec![&mut it.caller, &mut it.sip_call_id];
         if let Some(about) = &mut it.about {
             values.extend([&mut about.reference, &mut about.subject, &mut about.link]);
