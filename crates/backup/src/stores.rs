@@ -113,8 +113,10 @@ impl Store {
     }
 
     /// Makes its folder in the data directory.
-    pub(super) fn make(&self) -> std::io::Result<()> {
-        self.local.as_ref().map_or(Ok(()), std::fs::create_dir_all)
+    pub(super) fn make(&self) -> Result<(), Failure> {
+        let Some(dir) = &self.local else { return Ok(()) };
+        std::fs::create_dir_all(dir)
+            .map_err(|error| Failure::world(format!("could not make {}: {error}", dir.display())))
     }
 
     pub(super) async fn write(&self, path: &str, content: Vec<u8>) -> Result<(), Failure> {

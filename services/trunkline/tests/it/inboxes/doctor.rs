@@ -127,7 +127,8 @@ fn its_commands_bring_back_a_store_the_voters_and_the_whole_cluster() {
     refuses_all_but_a_recovery(&data, &flags);
     // The recovery fails between the logs and the messages.
     std::fs::write(data.join("channels"), "").unwrap();
-    assert_eq!(recover(&[]).0, Some(1));
+    let (code, _, stderr) = recover(&[]);
+    assert!(code == Some(1) && stderr.contains("channels/objects"), "{stderr}");
     std::fs::remove_file(data.join("channels")).unwrap();
     refuses_all_but_a_recovery(&data, &flags);
     let (code, _, stderr) = told(&trunkline(&["recover", "--no-later-invoices", "--data", &data_flag]));
