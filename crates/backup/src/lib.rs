@@ -112,14 +112,6 @@ struct ClusterSettings {
 }
 
 impl ClusterSettings {
-    /// Refuses a log that is half restored.
-    async fn check_recovered(&self, data: &Path) -> Result<(), Failure> {
-        match Box::pin(self.log.is_recovering(data)).await? {
-            true => Err(Failure::world(RECOVERY_UNFINISHED)),
-            false => Ok(()),
-        }
-    }
-
     async fn places(&self, whole: &SharedLog, cluster: &str) -> Result<ArchivePlaces, Failure> {
         let journal = self.backup.place().map_err(Failure::usage)?;
         Box::pin(ArchivePlaces::read(&self.log, journal, whole, cluster)).await
@@ -133,6 +125,14 @@ impl ClusterSettings {
             .map_err(Failure::usage)?
             .map(|it| Archive::new(it, cluster).journal_of(branch));
         Ok(own.into_iter().chain(self.log.archive(cluster).map(|it| it.journal())).collect())
+    }
+}
+
+/// Refuses a log that is half restored.
+pub async fn check_recovered(log: &LogSettings, data: &Path) -> Result<(), Failure> {
+    match Box::pin(log.is_recovering(data)).await? {
+        true => Err(Failure::world(RECOVERY_UNFINISHED)),
+        false => Ok(()),
     }
 }
 

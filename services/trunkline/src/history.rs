@@ -9,7 +9,7 @@ use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime_keys::{KEYS_DIR, KeyStore, KeyStoreConfig};
 use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime_log::settings::log_settings;
+use trunkline_runtime_log::settings::{LogSettings, log_settings};
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime_stores::{COMPANIES, NamedStores, StoreKind, check};
 
@@ -45,9 +45,12 @@ impl Source {
 
     /// Opens the logs for reading; processes may be writing them.
     pub(crate) async fn open(&self) -> Result<SharedLog, Failure> {
-        let settings = log_settings(&self.data, self.config.as_deref(), &[])
-            .map_err(|error| Failure::usage(error.to_string()))?;
-        Ok(settings.open_to_read(&self.data).await?)
+        Ok(self.log_settings()?.open_to_read(&self.data).await?)
+    }
+
+    pub(crate) fn log_settings(&self) -> Result<LogSettings, Failure> {
+        log_settings(&self.data, self.config.as_deref(), &[])
+            .map_err(|error| Failure::usage(error.to_string()))
     }
 }
 

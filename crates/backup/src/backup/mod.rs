@@ -79,7 +79,7 @@ pub async fn run(
 async fn back_up(args: BackupArgs) -> Result<(), Failure> {
     let (settings, mut rest) = args.cluster.read()?;
     let backup = Backup::named(args.to.as_deref(), &settings.backup, &settings.log)?;
-    settings.check_recovered(&args.cluster.data).await?;
+    crate::check_recovered(&settings.log, &args.cluster.data).await?;
     let log = settings.log.open_to_read_ends(&args.cluster.data).await?;
     let cluster = settings.log.cluster_of_log(&args.cluster.data).await?;
     if rehearsal::original_of(&cluster).is_some() {

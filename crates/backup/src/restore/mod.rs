@@ -138,7 +138,7 @@ async fn attempt(
     }
     let stores = Stores::of(&mut rest, settings.log.kind, data)?;
     if let Some(name) = args.only {
-        settings.check_recovered(data).await?;
+        crate::check_recovered(&settings.log, data).await?;
         let backup = Backup::named(args.from.as_deref(), &settings.backup, &settings.log)?;
         let cluster = backup.cluster().await?;
         backup.check_cluster(&cluster, &settings.log.cluster_of_log(data).await?)?;

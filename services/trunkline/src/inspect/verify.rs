@@ -29,6 +29,7 @@ pub(crate) struct VerifyArgs {
 
 pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
     let log = args.source.open().await?;
+    trunkline_backup::check_recovered(&args.source.log_settings()?, &args.source.data).await?;
     let stores = compare::read(&args.source, &log).await;
     let stream = LogStream::open(&log, &scratch_folder(&args.source.data)).await?;
     let mut rows = Vec::new();

@@ -44,7 +44,9 @@ fn refuses_all_but_a_recovery(data: &Path, flags: &[&str]) {
     let mut process = Starting::new(data, &flags[2..]);
     let code = until("the end of the process", || process.ended().ok_or_else(|| "it runs".to_owned()));
     assert!(code == Some(1) && process.logged().contains("has not ended"), "{}", process.logged());
-    for command in [&["backup"][..], &["recover", "--only", "keys"]] {
+    for (command, flags) in
+        [(&["backup"][..], flags), (&["recover", "--only", "keys"], flags), (&["verify"], &flags[..2])]
+    {
         let (code, _, stderr) = told(&trunkline(&[command, flags].concat()));
         assert!(code == Some(1) && stderr.contains("has not ended"), "{command:?}: {stderr}");
     }
