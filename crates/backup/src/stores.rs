@@ -371,8 +371,9 @@ impl Stores {
                 lost.extend([name.to_owned()]);
                 continue;
             };
-            std::fs::create_dir_all(path.parent().unwrap_or(&path))?;
-            write_secret(&path, content)?;
+            std::fs::create_dir_all(path.parent().unwrap_or(&path))
+                .and_then(|()| write_secret(&path, content))
+                .map_err(|error| Failure::world(format!("could not write {}: {error}", path.display())))?;
         }
         Ok(lost)
     }
