@@ -77,7 +77,7 @@ impl Lower {
                 .unwrap_or_default(),
             incoming: unplaced(self.all(&format!("{at}.incoming"), &node.incoming, Self::rewrite)),
             outgoing: unplaced(self.all(&format!("{at}.outgoing"), &node.outgoing, Self::rewrite)),
-            ..plan.wire()
+            ..plan
         }
     }
 

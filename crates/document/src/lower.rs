@@ -15,13 +15,13 @@ use serde_saphyr::{Location, Spanned};
 use trunkline_directory_rules::{DesiredState, Located, Problem};
 use trunkline_model::facts::{
     Agent, AlertThresholds, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number,
-    Operator, Prompt, Queue, Skill, Team, WrapUpMode,
+    NumberPlan, Operator, Prompt, Queue, Skill, Team, WrapUpMode,
 };
 use trunkline_model::vocabulary::{
     Cell, Channel, ChannelRule, CompanyId, IdError, Millis, PhoneNumber, RecordingRule, Share,
 };
 
-use super::numbers::{self, NumberPlan};
+use super::numbers;
 use super::schema::{self, DocumentSchema, Text};
 use super::secrets::{KeptSecrets, sip_digests};
 use super::terms::Retention;

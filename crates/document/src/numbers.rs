@@ -1,37 +1,11 @@
 //! Telephone numbers as people type them.
 
-use trunkline_model::facts;
-use trunkline_model::vocabulary::PhoneNumber;
+use trunkline_model::facts::NumberPlan;
+use trunkline_model::vocabulary::{DialPlan, PhoneNumber};
 
 use super::lower::Lower;
 use super::schema;
 
-/// How numbers are typed that do not begin with a plus.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct NumberPlan {
-    /// The country code, digits only.
-    country: String,
-    /// The prefix before an area code; empty if there is none.
-    national: String,
-    /// The prefix before a country code.
-    international: String,
-}
-
-impl NumberPlan {
-    /// The same, as facts have it: with numbers in E.164 form and without changes.
-    pub(super) fn wire(self) -> facts::NumberPlan {
-        facts::NumberPlan {
-            country: self.country,
-            national_prefix: self.national,
-            international_prefix: self.international,
-            national: false,
-            incoming: Vec::new(),
-            outgoing: Vec::new(),
-        }
-    }
-}
-
-/// In North America an area code and a number have ten digits altogether, and the 1 before them may be left out.
 const NORTH_AMERICA: &str = "1";
 
 impl Lower {
@@ -55,19 +29,38 @@ impl Lower {
         };
         let national = or("national_prefix", &node.national_prefix, national);
         let international = or("international_prefix", &node.international_prefix, international);
-        NumberPlan { country, national, international }
+        plan(&country, &national, &international)
     }
+}
+
+fn plan(country: &str, national_prefix: &str, international_prefix: &str) -> NumberPlan {
+    NumberPlan {
+        country: country.to_owned(),
+        national_prefix: national_prefix.to_owned(),
+        international_prefix: international_prefix.to_owned(),
+        national: false,
+        incoming: Vec::new(),
+        outgoing: Vec::new(),
+    }
+}
+
+fn dial_plan(plan: Option<&NumberPlan>) -> DialPlan {
+    plan.map(NumberPlan::dial_plan).unwrap_or_default()
 }
 
 /// Reads a number in E.164 form, or as the plan has it.
 pub(super) fn read(plan: Option<&NumberPlan>, text: &str) -> Result<PhoneNumber, String> {
     let digits = digits(plan, text);
-    PhoneNumber::parse(&digits).map_err(|why| match plan {
+    // Without a prefix the area code may be missing. With one, a number that no country has is meant as it is written.
+    let read = dial_plan(plan).read(text).ok().filter(|_| digits.starts_with('+'));
+    read.map_or_else(|| PhoneNumber::parse(&digits), |it| Ok(it.number)).map_err(|why| match plan {
         None if !digits.starts_with('+') => {
             format!("{why}; for others say in operator.number_plan how numbers are typed")
         }
         Some(plan) if !digits.starts_with('+') => {
-            let NumberPlan { country, national, international } = plan;
+            let NumberPlan {
+                country, national_prefix: national, international_prefix: international, ..
+            } = plan;
             format!(
                 "expected a telephone number with +{country}, {international} or {national} and its area code"
             )
@@ -76,35 +69,14 @@ pub(super) fn read(plan: Option<&NumberPlan>, text: &str) -> Result<PhoneNumber,
     })
 }
 
-/// A number or the beginning of one, with a plus and the country code if the plan says how to find them. What people put
-/// between digits is left out, also the `(0)` that is not dialled from abroad.
+/// The beginning of a number, with a plus and the country code if the plan says how to find them.
 pub(super) fn digits(plan: Option<&NumberPlan>, text: &str) -> String {
-    let text = text.trim();
-    let text = if text.starts_with('+') { text.replace("(0)", "") } else { text.to_owned() };
-    let between = |c: char| c.is_whitespace() || matches!(c, '.' | '-' | '–' | '/' | '(' | ')');
-    let typed: String = text.chars().filter(|c| !between(*c)).collect();
-    let Some(NumberPlan { country, national, international }) = plan else { return typed };
-    if typed.starts_with('+') {
-        return typed;
-    }
-    let abroad = typed.strip_prefix(international.as_str()).filter(|_| !international.is_empty());
-    if let Some(rest) = abroad {
-        return format!("+{rest}");
-    }
-    if country == NORTH_AMERICA && typed.len() == 10 && !typed.starts_with(['0', '1']) {
-        return format!("+1{typed}");
-    }
-    typed.strip_prefix(national.as_str()).map_or(typed.clone(), |rest| format!("+{country}{rest}"))
+    dial_plan(plan).number_prefix(text)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn plan(country: &str, national: &str, international: &str) -> NumberPlan {
-        let [country, national, international] = [country, national, international].map(str::to_owned);
-        NumberPlan { country, national, international }
-    }
 
     #[test]
     fn a_number_is_read_as_it_is_typed_in_its_country() {
@@ -116,6 +88,8 @@ mod tests {
             (&germany, "0043 1 5550100", "+4315550100"),
             (&germany, "+49 (0)30 5550 1001", "+493055501001"),
             (&italy, "06 5550 1001", "+390655501001"),
+            (&italy, "39 06 5550 1001", "+390655501001"),
+            (&germany, "0044 (0)20 7946 0958", "+442079460958"),
             (&america, "(212) 555-0100", "+12125550100"),
             (&america, "1 212 555 0100", "+12125550100"),
             (&america, "011 49 30 5550 1001", "+493055501001"),

@@ -1,6 +1,6 @@
 //! Trunks to the telephone network, with number formats, call rules and time zones.
 
-use crate::vocabulary::{PhoneNumber, TrunkId};
+use crate::vocabulary::{DialPlan, PhoneNumber, TrunkId};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trunk {
@@ -66,6 +66,12 @@ pub struct NumberPlan {
     pub incoming: Vec<Rewrite>,
     /// Rewrites of numbers sent to the trunk. The first match wins.
     pub outgoing: Vec<Rewrite>,
+}
+
+impl NumberPlan {
+    pub fn dial_plan(&self) -> DialPlan {
+        DialPlan::configured(&self.country, &self.national_prefix, &self.international_prefix)
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -33,7 +33,7 @@ pub use log::{Cell, Epoch, InputPosition, LogName, Position};
 pub use money::{Currency, Exact, Money, MoneyError};
 pub use month::Month;
 pub use percent::percent;
-pub use phone::{PhoneNumber, PhoneNumberError};
+pub use phone::{DialPlan, PhoneNumber, PhoneNumberError, ReadNumber, spreadsheet_digits};
 pub use queue::announcement::{ANNOUNCEMENTS_MAX, Announcement, Spoken, spoken};
 pub use queue::callback::{CallbackTerms, CalledFirst, CallingHours, Promise};
 pub use queue::exit::{Destination, EXITS_MAX, Exit, ExitCause, OutsideNumber, Unserved};

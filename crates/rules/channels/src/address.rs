@@ -21,10 +21,7 @@ pub fn universal(address: &str) -> Option<String> {
         {
             Some(address.to_lowercase())
         }
-        _ => PhoneNumber::parse(address)
-            .ok()
-            .filter(|_| address.starts_with('+'))
-            .map(|it| it.reveal().to_owned()),
+        _ => PhoneNumber::parse(address).ok().map(|it| it.reveal().to_owned()),
     }
 }
 
@@ -40,19 +37,17 @@ pub fn forms(kind: InboxKind, address: &str) -> Vec<String> {
     let Some(number) = PhoneNumber::parse(address).ok().filter(|_| kind == InboxKind::Sms) else {
         return forms;
     };
-    let digits = &number.reveal()[1..];
-    let mut written = vec![digits.to_owned(), format!("00{digits}")];
-    let code = phonelib::extract_country(number.reveal()).map(|it| it.prefix.to_string());
-    if let Some(national) = code.as_deref().and_then(|code| digits.strip_prefix(code)) {
-        let trunk_prefix = match code.as_deref() {
-            Some("7" | "375") => "8",
-            Some("36") => "06",
-            _ => "0",
-        };
-        written.extend([national.to_owned(), format!("{trunk_prefix}{national}")]);
+    forms.extend(international_forms(&number));
+    if let Some((_, prefix, national)) = number.parts() {
+        forms.extend([of_sender(kind, national), of_sender(kind, &format!("{prefix}{national}"))]);
     }
-    forms.extend(written.iter().map(|it| of_sender(kind, it)));
     forms
+}
+
+/// The other addresses of a number that have its country code, and so are no other person's.
+fn international_forms(number: &PhoneNumber) -> Vec<String> {
+    let sent = ["", "00"].map(|prefix| of_sender(InboxKind::Sms, &number.reveal().replacen('+', prefix, 1)));
+    sent.into_iter().chain(number.legacy_forms().iter().map(|it| it.reveal().to_owned())).collect()
 }
 
 /// The id under which the address with this keyed digest opts out. It is a stored format, and no thread has it as its customer.
@@ -83,7 +78,10 @@ pub fn candidates(typed: &str) -> Vec<String> {
     match typed.split_once(':') {
         Some((prefix, _)) if PREFIXES.contains(&prefix) => vec![typed.to_owned()],
         _ => match universal(typed) {
-            Some(address) => vec![address, of_user(typed)],
+            Some(address) => {
+                let others = PhoneNumber::parse(&address).map(|it| international_forms(&it));
+                [vec![address, of_user(typed)], others.unwrap_or_default()].concat()
+            }
             None => PREFIXES.iter().map(|prefix| format!("{prefix}:{typed}")).collect(),
         },
     }

@@ -306,7 +306,7 @@ impl Directory {
 
     /// Whether a caller hears busy: blocked for everybody, or for the company called.
     pub fn blocked(&self, caller: &PhoneNumber, company_id: Option<&CompanyId>, at: Timestamp) -> bool {
-        self.listed(Some(caller), company_id, at)
+        [caller].into_iter().chain(&caller.legacy_forms()).any(|it| self.listed(Some(it), company_id, at))
     }
 
     /// Whether callers who withhold their number hear busy: for everybody, or for the company called.

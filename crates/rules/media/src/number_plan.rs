@@ -5,7 +5,7 @@
 
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{NumberPlan, Rewrite, Trunk};
-use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
+use trunkline_model::vocabulary::{DialPlan, PhoneNumber, Timestamp};
 
 /// The number in the user part of a URI, with its parameters. `home` is a number of the country that the call came to, for trunks
 /// without a number plan.
@@ -17,7 +17,7 @@ pub fn parse(plan: Option<&NumberPlan>, user: &str, home: Option<&PhoneNumber>) 
     let digits = digits(user)?;
     if let Some(context) = context.filter(|_| !digits.starts_with('+')) {
         // RFC 3966 §5.1.5: a local number is complete with its context. Some carriers leave the 0 of the area code in.
-        let local = digits.strip_prefix('0').unwrap_or(&digits);
+        let local = digits.strip_prefix('0').map_or(digits.clone(), |rest| format!("(0){rest}"));
         return PhoneNumber::parse(&format!("{context}{local}")).ok();
     }
     read(plan, &digits, home)
@@ -32,11 +32,14 @@ pub fn defined(
     at: Timestamp,
 ) -> Option<PhoneNumber> {
     let is_defined = |number: &PhoneNumber| directory.number(number, at).is_some();
-    if let Some(number) = parse(plan, user, None).filter(is_defined) {
+    let as_defined = |number: PhoneNumber| {
+        if is_defined(&number) { Some(number) } else { number.legacy_forms().into_iter().find(is_defined) }
+    };
+    if let Some(number) = parse(plan, user, None).and_then(as_defined) {
         return Some(number);
     }
     let digits = digits(user)?;
-    if let Some(number) = PhoneNumber::parse(&format!("+{digits}")).ok().filter(is_defined) {
+    if let Some(number) = PhoneNumber::parse(&format!("+{digits}")).ok().and_then(as_defined) {
         return Some(number);
     }
     let national = digits.strip_prefix('0').unwrap_or(&digits);
@@ -104,35 +107,10 @@ fn host(trunk: &Trunk) -> &str {
 
 /// The number that the digits mean, or the digits themselves.
 fn read(plan: Option<&NumberPlan>, digits: &str, home: Option<&PhoneNumber>) -> Option<PhoneNumber> {
-    let Some(plan) = plan else { return without_plan(digits, home) };
-    let rewritten = rewrite(&plan.incoming, digits);
+    let rewritten = plan.and_then(|it| rewrite(&it.incoming, digits));
     let digits = rewritten.as_deref().unwrap_or(digits);
-    if digits.starts_with('+') {
-        return PhoneNumber::parse(digits).ok();
-    }
-    let behind = |prefix: &str| digits.strip_prefix(prefix).filter(|_| !prefix.is_empty());
-    let country = &plan.country;
-    let abroad = behind(&plan.international_prefix).map(|rest| format!("+{rest}"));
-    let national = behind(&plan.national_prefix).map(|rest| format!("+{country}{rest}"));
-    let whole = digits.starts_with(country.as_str()).then(|| format!("+{digits}"));
-    let bare = Some(format!("+{country}{digits}"));
-    let written = [abroad.clone(), national.clone(), whole, bare];
-    let valid = written.into_iter().flatten().find(|number| exists(number));
-    // A prefix says clearly what is meant, also for numbers that no list has.
-    let number = valid.or(abroad).or(national);
-    number.and_then(|number| PhoneNumber::parse(&number).ok()).or_else(|| PhoneNumber::as_sent(digits))
-}
-
-/// Without a plan, only a number with `+`, `00`, or the country code of the number that was called is clear.
-fn without_plan(digits: &str, home: Option<&PhoneNumber>) -> Option<PhoneNumber> {
-    if digits.starts_with('+') {
-        return PhoneNumber::parse(digits).ok();
-    }
-    let abroad = digits.strip_prefix("00").and_then(|rest| PhoneNumber::parse(&format!("+{rest}")).ok());
-    let code = home.and_then(country_code);
-    let ours = code.filter(|code| digits.starts_with(code.as_str()));
-    let ours = ours.and_then(|_| PhoneNumber::parse(&format!("+{digits}")).ok());
-    abroad.or(ours).or_else(|| PhoneNumber::as_sent(digits))
+    let plan = plan.map(NumberPlan::dial_plan).or_else(|| home.map(DialPlan::around)).unwrap_or_default();
+    plan.read(digits).ok().map(|it| it.number).or_else(|| PhoneNumber::as_sent(digits))
 }
 
 pub fn for_trunk(plan: Option<&NumberPlan>, number: &PhoneNumber) -> String {
@@ -168,16 +146,6 @@ fn digits(user: &str) -> Option<String> {
 
 fn rewrite(rules: &[Rewrite], digits: &str) -> Option<String> {
     rules.iter().find_map(|rule| Some(format!("{}{}", rule.to, digits.strip_prefix(rule.from.as_str())?)))
-}
-
-/// Whether the country has numbers like this one.
-fn exists(number: &str) -> bool {
-    phonelib::is_valid_phone_number(number)
-}
-
-/// The country code of a number with its `+`.
-fn country_code(number: &PhoneNumber) -> Option<String> {
-    phonelib::extract_country(number.reveal()).map(|country| country.prefix.to_string())
 }
 
 #[cfg(test)]
@@ -228,6 +196,9 @@ mod tests {
             (None, "sip:+4930123456;npdi@x", "+4930123456"),
             (None, "sip:3023125100;phone-context=+49@x;user=phone", "+493023125100"),
             (None, "sip:03023125100;phone-context=+49@x;user=phone", "+493023125100"),
+            (None, "sip:0698765432;phone-context=+39@x;user=phone", "+390698765432"),
+            (None, "sip:+4903023125100@x", "+493023125100"),
+            (Some(&italy), "sip:3931234567@x", "+393931234567"),
             // Kept as they came.
             (None, "sip:84951234567@x", "84951234567"),
             (None, "sip:0301234567@x", "0301234567"),

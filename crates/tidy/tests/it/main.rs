@@ -6,6 +6,7 @@
 mod folders;
 mod host;
 mod links;
+mod phone_numbers;
 mod real_time;
 mod timers;
 mod unused;

@@ -11,13 +11,11 @@ use sha2::Digest as _;
 use tokio::sync::mpsc;
 use tonic::Status;
 use trunkline_dialler_api::v1 as pb;
-use trunkline_dialler_rules::list::{
-    Columns, RowRefusal, RowRules, country_of, has_number_plan, remark_text,
-};
+use trunkline_dialler_rules::list::{Columns, RowRefusal, RowRules, remark_text};
 use trunkline_dialler_rules::{ListRecord, NewRow, hex};
 use trunkline_model::facts::InboxKind;
 use trunkline_model::facts::campaigns::{Campaign, RowFate};
-use trunkline_model::vocabulary::{CampaignId, CompanyId, ListId, Timestamp};
+use trunkline_model::vocabulary::{CampaignId, CompanyId, DialPlan, ListId, PhoneNumber, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_tables::stream::NumberedRow;
 
@@ -134,8 +132,8 @@ impl Destination {
     ) -> Result<Self, Status> {
         let mut format = format.unwrap_or_default();
         format.country = match format.country.to_uppercase().as_str() {
-            "" => campaign.caller_id.as_ref().and_then(country_of).unwrap_or_default().to_owned(),
-            code if has_number_plan(code) => code.to_owned(),
+            "" => campaign.caller_id.as_ref().and_then(PhoneNumber::country).unwrap_or_default().to_owned(),
+            code if DialPlan::of_country(code).is_some() => code.to_owned(),
             code => {
                 return Err(invalid(
                     "UNKNOWN_COUNTRY",

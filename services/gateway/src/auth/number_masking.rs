@@ -43,7 +43,7 @@ pub(crate) fn mask(message: &mut DynamicMessage) {
     for (field, value) in message.fields_mut() {
         each(value, &mut |text| {
             if PERSONAL.contains(field.full_name())
-                && let Ok(number) = PhoneNumber::kept(text)
+                && let Ok(number) = PhoneNumber::kept(text).or_else(|_| PhoneNumber::parse(text))
             {
                 *text = number.to_string();
             }

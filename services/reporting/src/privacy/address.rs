@@ -1,7 +1,7 @@
 //! Reads the addresses by which a request names a person.
 
 use tonic::Status;
-use trunkline_model::vocabulary::{ContactId, PhoneNumber};
+use trunkline_model::vocabulary::{ContactId, DialPlan, PhoneNumber};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 /// The longest e-mail address (RFC 5321 §4.5.3.1): 64 bytes, `@` and 255.
@@ -52,14 +52,14 @@ impl Address {
         if let Ok(contact_id) = ContactId::parse(text) {
             return Ok(Self::Contact(contact_id));
         }
-        if text.starts_with('+') && !text.contains('@') {
-            return PhoneNumber::parse(text).map(Self::Number).map_err(|error| refuse(error.to_string()));
+        match DialPlan::default().read(text) {
+            Ok(read) => Ok(Self::Number(read.number)),
+            Err(error) if text.starts_with('+') && !text.contains('@') => Err(refuse(error.to_string())),
+            Err(_) => {
+                let number = PhoneNumber::as_sent(&text.replace([' ', '-', '(', ')'], ""));
+                Ok(number.map_or_else(|| Self::Other(text.to_owned()), Self::Number))
+            }
         }
-        let digits: String = text.chars().filter(|it| !matches!(it, ' ' | '-' | '(' | ')')).collect();
-        let international =
-            digits.strip_prefix("00").and_then(|rest| PhoneNumber::parse(&format!("+{rest}")).ok());
-        let number = international.or_else(|| PhoneNumber::as_sent(&digits));
-        Ok(number.map_or_else(|| Self::Other(text.to_owned()), Self::Number))
     }
 
     pub fn number(&self) -> Option<&PhoneNumber> {
@@ -90,6 +90,7 @@ mod tests {
         let number = |text| Address::Number(PhoneNumber::kept(text).unwrap());
         for (text, address) in [
             (" +49 (171) 555-0123 ", number("+491715550123")),
+            ("+49 (0)171 5550123", number("+491715550123")),
             ("0049 171 5550123", number("+491715550123")),
             ("8 495 1234567", number("84951234567")),
             ("ctc_abc", Address::Contact("ctc_abc".parse().unwrap())),

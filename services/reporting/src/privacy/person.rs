@@ -139,7 +139,9 @@ impl PrivacyApi {
             for address in addresses {
                 match address {
                     Address::Number(number) => {
-                        found.extend(it.contacts_of_number(&company_id, &number)?.into_iter().map(Reverse));
+                        for form in number.legacy_forms().into_iter().chain([number]) {
+                            found.extend(it.contacts_of_number(&company_id, &form)?.into_iter().map(Reverse));
+                        }
                     }
                     Address::Contact(contact_id) => _ = named.insert(contact_id),
                     Address::Other(_) => {}

@@ -11,7 +11,7 @@ use trunkline_dialler_api::v1::{
     AttemptView, ExplainLeadRequest, LeadExplanation, LoadRegistryRequest, RuleFinding,
 };
 use trunkline_model::facts::calendar::day_start;
-use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
+use trunkline_model::vocabulary::{DialPlan, PhoneNumber, PhoneNumberError, Timestamp};
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owner_client::OwnerChannel;
@@ -73,8 +73,8 @@ pub(crate) struct RegistryArgs {
     #[arg(long, value_parser = instant)]
     dated: i64,
     /// The country code of numbers without +, as 1 or 44.
-    #[arg(long)]
-    country_code: Option<u16>,
+    #[arg(long, value_parser = dial_plan)]
+    country_code: Option<DialPlan>,
 }
 
 fn instant(text: &str) -> Result<i64, &'static str> {
@@ -92,7 +92,9 @@ impl ExplainArgs {
             ..ExplainLeadRequest::default()
         };
         match self.person {
-            it if it.starts_with('+') || it.contains('@') => request.number = it,
+            it if it.starts_with('+') || it.contains('@') || PhoneNumber::parse(&it).is_ok() => {
+                request.number = it
+            }
             it if it.starts_with("led_") => request.lead_id = it,
             it => request.key = it,
         }
@@ -162,28 +164,35 @@ fn explanation(it: &LeadExplanation, at_ms: i64) -> String {
 }
 
 /// The number of a line; `None` for a heading or an empty line. Byte order marks and the zeros of UTF-16 are passed over.
-fn number_in(line: &[u8], country_code: Option<u16>) -> Result<Option<String>, String> {
-    let text: String = line
-        .iter()
-        .filter(|it| it.is_ascii_graphic() && !b"\",".contains(it))
-        .map(|it| char::from(*it))
-        .collect();
-    let text = match (text.trim_end_matches(';'), country_code) {
-        (text, _) if !text.contains(|it: char| it.is_ascii_digit()) => return Ok(None),
-        (text, Some(code)) if !text.starts_with('+') => format!("+{code}{}", text.trim_start_matches('0')),
-        (text, _) => text.to_owned(),
+fn number_in(line: &[u8], plan: &DialPlan) -> Result<Option<String>, String> {
+    let text: String =
+        line.iter().filter(|it| it.is_ascii_graphic() && **it != b'"').map(|it| char::from(*it)).collect();
+    if !text.contains(|it: char| it.is_ascii_digit()) {
+        return Ok(None);
+    }
+    // The registry of the United States has a comma after the area code.
+    let text = text.trim_end_matches([';', ',']).replace(',', ".");
+    let number = match plan.read(&text) {
+        // A registry keeps numbers that are out of use, and no lead has those.
+        Err(PhoneNumberError::Impossible) => {
+            PhoneNumber::parse(&format!("+{}{}", plan.code(), text.trim_start_matches('0')))
+        }
+        read => read.map(|it| it.number),
     };
-    PhoneNumber::parse(&text).map(|it| Some(it.reveal().to_owned())).map_err(|error| error.to_string())
+    number.map(|it| Some(it.reveal().to_owned())).map_err(|error| error.to_string())
+}
+
+fn dial_plan(code: &str) -> Result<DialPlan, &'static str> {
+    DialPlan::of_code(code).ok_or("expected a country code, as 1 or 44")
 }
 
 impl RegistryArgs {
     fn numbers(&self) -> Result<impl Iterator<Item = Result<String, Failure>>, Failure> {
-        let (name, country_code) = (self.file.display().to_string(), self.country_code);
+        let (name, plan) = (self.file.display().to_string(), self.country_code.clone().unwrap_or_default());
         let file = File::open(&self.file)
             .map_err(|error| Failure::usage(format!("could not read {name}: {error}")))?;
         Ok((1..).zip(BufReader::new(file).split(b'\n')).filter_map(move |(line_number, line): (u64, _)| {
-            let number =
-                line.map_err(|error| error.to_string()).and_then(|line| number_in(&line, country_code));
+            let number = line.map_err(|error| error.to_string()).and_then(|line| number_in(&line, &plan));
             number
                 .map_err(|why| Failure::usage(format!("{name}:{line_number}: {why}; nothing was loaded")))
                 .transpose()
@@ -192,7 +201,11 @@ impl RegistryArgs {
 
     pub(super) async fn run(self) -> Result<(), Failure> {
         // The whole file is checked first, so that a bad line loads nothing.
-        let count = self.numbers()?.try_fold(0, |count, number| number.map(|_| count + 1))?;
+        let (mut count, mut doubtful_count) = (0, 0);
+        for number in self.numbers()? {
+            count += 1;
+            doubtful_count += usize::from(PhoneNumber::parse(&number?).and_then(|it| it.check()).is_err());
+        }
         if count == 0 {
             return Err(Failure::usage(format!("{} has no numbers", self.file.display())));
         }
@@ -214,6 +227,11 @@ impl RegistryArgs {
             }
         }
         println!("loaded {count} numbers into {}", self.registry);
+        if doubtful_count > 0 {
+            eprintln!(
+                "warning: {doubtful_count} of them cannot be a lead's number; check the file and --country-code"
+            );
+        }
         Ok(())
     }
 }
@@ -228,12 +246,19 @@ mod tests {
             ("\u{feff}212,5550100\r", Some(1), Ok(Some("+12125550100"))),
             ("\"020 7946 0000\";", Some(44), Ok(Some("+442079460000"))),
             ("+\x004\x009\x003\x000\x002\x003\x001\x002\x00", Some(44), Ok(Some("+49302312"))),
+            ("12125550100", Some(1), Ok(Some("+12125550100"))),
+            ("212,0550100", Some(1), Ok(Some("+12120550100"))),
+            ("0044 20 7946 0000", Some(44), Ok(Some("+442079460000"))),
+            ("8 495 1234567", Some(7), Ok(Some("+74951234567"))),
+            ("02 1234 5678", Some(39), Ok(Some("+390212345678"))),
+            ("493023125100,0", Some(49), Ok(Some("+493023125100"))),
             ("Phone", None, Ok(None)),
             ("2125550100", None, Err(())),
             ("2125550100;1", Some(1), Err(())),
         ] {
+            let plan = code.map(|it: u16| dial_plan(&it.to_string()).unwrap()).unwrap_or_default();
             assert_eq!(
-                number_in(line.as_bytes(), code).map_err(drop),
+                number_in(line.as_bytes(), &plan).map_err(drop),
                 expected.map(|it| it.map(str::to_owned)),
                 "{line}"
             );

@@ -62,10 +62,8 @@ pub(crate) fn run(args: &TryArgs) -> Result<(), Failure> {
     };
     let facts = Directory::default().decide(now, command);
     let directory: Directory = replay(&facts.map_err(|error| Failure::usage(error.to_string()))?);
-    let number = |text: &str| {
-        let digits: String = text.chars().filter(|it| !it.is_whitespace()).collect();
-        PhoneNumber::parse(&digits).map_err(|error| Failure::usage(format!("{text}: {error}")))
-    };
+    let number =
+        |text: &str| PhoneNumber::parse(text).map_err(|error| Failure::usage(format!("{text}: {error}")));
     let caller = number(&args.caller)?;
     let (flow, dialled) = match (&args.flow, &args.number) {
         (Some(flow), _) => {

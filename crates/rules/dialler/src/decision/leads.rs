@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, ListId};
 use super::{Decision, LeadKeys};
 use crate::fold::short_name;
 use crate::index::key;
-use crate::list::{ListedLead, RowNotice, RowRefusal, country_of};
+use crate::list::{ListedLead, RowNotice, RowRefusal};
 use crate::verdict::close_reason;
 use crate::{CampaignAt, LeadRecord, ListRecord, Rejection, RowRecord};
 
@@ -169,7 +169,7 @@ impl Decision<'_> {
     /// The regions of a row and its numbers, and the zones from its column or else from `number_zones`.
     fn place_of(&self, lead: &ListedLead) -> (Vec<String>, Vec<String>) {
         let countries =
-            lead.numbers.iter().map(|it| country_of(it).and_then(|code| code.get(..2)).unwrap_or("ZZ"));
+            lead.numbers.iter().map(|it| it.country().and_then(|code| code.get(..2)).unwrap_or("ZZ"));
         let mut regions: Vec<String> =
             countries.filter(|it| !lead.region.starts_with(it)).map(str::to_owned).collect();
         regions.extend(Some(lead.region.clone()).filter(|it| !it.is_empty()));

@@ -6,8 +6,9 @@ mod row;
 #[cfg(test)]
 mod tests;
 
+use trunkline_model::vocabulary::DialPlan;
+
 pub use columns::{COLUMN_COUNT_MAX, ColumnRole, Columns};
-pub use numbers::{country_of, has_number_plan};
 pub use row::{ListedLead, RowNotice, RowRefusal, RowRules, remark_text};
 
 pub const ROW_COUNT_MAX: u64 = 2_000_000;
@@ -71,6 +72,6 @@ impl TableStart {
 /// Whether a cell has a telephone number. A date has none, although `01.03.2027` could be dialled in some countries.
 fn has_numbers(cell: &str, country: &str) -> bool {
     let mut read = numbers::RowNumbers::default();
-    read.read(cell, country);
+    read.read(cell, &DialPlan::of_country(country).unwrap_or_default());
     !read.numbers.is_empty() && row::date_in(cell, country).is_none()
 }

@@ -2,10 +2,10 @@
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
+use trunkline_model::vocabulary::{DialPlan, PhoneNumber, Timestamp};
 
 use super::columns::{ColumnRole, Columns};
-use super::numbers::{RowNumbers, country_of};
+use super::numbers::RowNumbers;
 
 const NUMBER_COUNT_MAX: usize = 10;
 const ROW_BYTES_MAX: usize = 8_000;
@@ -64,6 +64,7 @@ remarks! {
         NoEmail "no_email" "The row has no valid e-mail address.",
         DigitsLost "digits_lost" "A spreadsheet has rounded the number, and digits are lost: format the column as text.",
         InvalidNumber "invalid_number" "The country has no such telephone number.",
+        AmbiguousNumber "ambiguous_number" "The digits can be two different numbers: write the number with + and one country code.",
         BarredNumber "barred_number" "The operator bars calls to this number (agents_may_not_call).",
         NoCountry "no_country" "The number has no country code, and the list no country.",
         UnknownZone "unknown_zone" "The time zone is no IANA name such as Europe/Berlin.",
@@ -103,8 +104,9 @@ impl RowRules {
             return Err(RowRefusal::TooManyCells);
         }
         let first = |role| self.columns.cells(row, role).next().unwrap_or_default();
+        let plan = DialPlan::of_country(&self.country).unwrap_or_default();
         let mut read = RowNumbers::default();
-        self.columns.cells(row, ColumnRole::Number).for_each(|it| read.read(it, &self.country));
+        self.columns.cells(row, ColumnRole::Number).for_each(|it| read.read(it, &plan));
         if row.iter().map(String::len).sum::<usize>() > ROW_BYTES_MAX || read.numbers.len() > NUMBER_COUNT_MAX
         {
             return Err(RowRefusal::TooLong);
@@ -123,7 +125,7 @@ impl RowRules {
                 .and_then(|it| it.iana_name().map(str::to_owned))
                 .ok_or(RowRefusal::UnknownZone)?,
         };
-        let country = read.numbers.first().and_then(country_of).unwrap_or(&self.country);
+        let country = read.numbers.first().and_then(PhoneNumber::country).unwrap_or(&self.country);
         let (region, consent) =
             (region(first(ColumnRole::Region), country), self.consent(first(ColumnRole::Consent)));
         let notice = consent.err().or(read.refusal.map(|_| RowNotice::NumberSkipped)).or(read.notice);

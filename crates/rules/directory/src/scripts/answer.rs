@@ -2,6 +2,7 @@
 
 use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{ScriptBranch, ScriptField, ScriptFieldKind as Kind};
+use trunkline_model::vocabulary::PhoneNumber;
 
 const LINE_LEN_MAX: usize = 500;
 const TEXT_LEN_MAX: usize = 4_000;
@@ -116,7 +117,11 @@ fn chosen(field: &ScriptField, text: &str) -> Option<String> {
     known.then(|| options.filter(|it| given.contains(it)).collect::<Vec<_>>().join("; "))
 }
 
+/// A form has no country, so a national number or an extension keeps its digits.
 fn phone(text: &str) -> Option<String> {
+    if let Ok(number) = PhoneNumber::parse(text) {
+        return Some(number.reveal().to_owned());
+    }
     let plain = text.replace([' ', '\u{a0}', '-', '(', ')', '/', '.'], "");
     let digits = plain.strip_prefix('+').unwrap_or(&plain);
     let valid = (3..=15).contains(&digits.len()) && digits.bytes().all(|it| it.is_ascii_digit());

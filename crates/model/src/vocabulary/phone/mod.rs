@@ -1,7 +1,17 @@
-//! Phone numbers in E.164 form, and as trunks write them.
+//! Phone numbers, and their one parser: [`PhoneNumber::parse`] for a number with `+`, and [`DialPlan::read`] for any form.
+
+mod countries;
+mod dial_plan;
+mod digits;
+#[cfg(test)]
+mod tests;
 
 use std::fmt;
 
+use self::countries::{corrected, possible};
+pub use self::dial_plan::{DialPlan, ReadNumber};
+use self::digits::TypedDigits;
+pub use self::digits::spreadsheet_digits;
 use super::sealed::{SEALED_PREFIX, is_sealed};
 
 /// This many final digits identify a number in other text, however its prefix is written there.
@@ -26,16 +36,44 @@ pub enum PhoneNumberError {
     /// Fewer than 7 or more than 15 digits.
     #[error("a telephone number has 7 to 15 digits (E.164), this has {0}")]
     Length(usize),
+    #[error("a spreadsheet has rounded the number, and digits are lost")]
+    DigitsLost,
+    #[error("the digits after `/` may be the end of a second number: write each number in full")]
+    Several,
+    #[error("the country has no such telephone number")]
+    Impossible,
+    #[error("the digits can be two different numbers: write the number with `+` and one country code")]
+    Ambiguous,
 }
 
 impl PhoneNumber {
-    /// Reads a number. Spaces, dots, dashes and brackets between digits are dropped.
+    /// Reads a number with `+`. Separators are dropped, and so is a national prefix or a second country code that cannot belong to
+    /// the number: `+49 (0)30 …`, `+49 030 …`, `+44 44 20 …`.
     ///
     /// # Errors
     /// When it is not E.164.
     pub fn parse(text: &str) -> Result<Self, PhoneNumberError> {
-        let rest = text.trim().strip_prefix('+').ok_or(PhoneNumberError::NoPlus)?;
-        let digits: String = rest.chars().filter(|c| !matches!(c, ' ' | '.' | '-' | '(' | ')')).collect();
+        if !text.contains(['+', '＋']) {
+            return Err(PhoneNumberError::NoPlus);
+        }
+        let typed = TypedDigits::of(text)?;
+        if typed.plus { Self::international(&typed, 0) } else { Err(PhoneNumberError::NoPlus) }
+    }
+
+    /// The country code follows `prefix_len` digits.
+    fn international(typed: &TypedDigits, prefix_len: usize) -> Result<Self, PhoneNumberError> {
+        let digits = &typed.digits[prefix_len..];
+        let Some(place) = typed.optional_zero.and_then(|it| it.checked_sub(prefix_len)) else {
+            return Self::e164(&corrected(digits));
+        };
+        let without = [&digits[..place], &digits[place + 1..]].concat();
+        // An Italian fixed line keeps its zero, although letterheads bracket it.
+        let belongs = possible(digits).is_some_and(|it| it.national_number().starts_with('0'))
+            && !possible(&without).is_some_and(|it| it.is_mobile() || it.is_landline());
+        Self::e164(&corrected(if belongs { digits } else { &without }))
+    }
+
+    fn e164(digits: &str) -> Result<Self, PhoneNumberError> {
         if digits.starts_with('0') || !digits.bytes().all(|b| b.is_ascii_digit()) {
             return Err(PhoneNumberError::Digits);
         }
@@ -52,12 +90,15 @@ impl PhoneNumber {
         fits.then(|| Self(digits.to_owned()))
     }
 
-    /// Parses a stored number: in E.164 form, or as a trunk sent it.
+    /// Decodes a number that was read before: in E.164 form, or as a trunk sent it. It corrects nothing, so it is never for input.
     ///
     /// # Errors
     /// When it is neither.
     pub fn kept(text: &str) -> Result<Self, PhoneNumberError> {
-        Self::parse(text).or_else(|why| Self::as_sent(text).ok_or(why))
+        match text.trim().strip_prefix('+') {
+            Some(digits) => Self::e164(&digits.replace([' ', '.', '-', '(', ')'], "")),
+            None => Self::as_sent(text).ok_or(PhoneNumberError::NoPlus),
+        }
     }
 
     /// Parses a number of a log, snapshot or store, which may be sealed. Never for a client's input.
@@ -103,26 +144,5 @@ impl fmt::Display for PhoneNumber {
 impl fmt::Debug for PhoneNumber {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{self}")
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_number_is_e164_and_prints_redacted() {
-        let number = PhoneNumber::parse("+49 (30) 123-456").unwrap();
-        assert_eq!(number.reveal(), "+4930123456");
-        assert_eq!(format!("{number} {number:?}"), "+…56 +…56");
-        let sent = PhoneNumber::kept("84951234567").unwrap();
-        assert_eq!(
-            (sent.reveal(), sent.is_e164(), sent.to_string()),
-            ("84951234567", false, "…67".to_owned())
-        );
-        assert!(PhoneNumber::kept("anna").is_err() && PhoneNumber::kept("+0301234567").is_err());
-        for bad in ["4930123456", "+0301234567", "+49 30 abc", "+12345", "+1234567890123456", ""] {
-            assert!(PhoneNumber::parse(bad).is_err(), "{bad}");
-        }
     }
 }
