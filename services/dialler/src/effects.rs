@@ -2,12 +2,15 @@
 
 use std::time::Duration;
 
+use tonic::Status;
 use trunkline_channels_api::v1::SendNoticeRequest;
 use trunkline_channels_api::v1::notice_service_client::NoticeServiceClient;
-use trunkline_dialler_rules::{AttemptRecord, DialAnswer, Effect, LeadValues, Permit, StandByDemand};
+use trunkline_dialler_rules::{
+    AttemptRecord, DialAnswer, Effect, LeadValues, Permit, StandByDemand, stored_digests,
+};
 use trunkline_media_api::v1::{DialLeadRequest, DialLeadResponse, LeadValue, PermitRefusal};
 use trunkline_model::facts::campaigns::DialMode;
-use trunkline_model::vocabulary::InboxId;
+use trunkline_model::vocabulary::{CompanyId, InboxId};
 use trunkline_proto::contacts::v1::AttemptMode;
 use trunkline_routing_api::v1 as routing;
 use trunkline_routing_api::v1::stand_by_service_client::StandByServiceClient;
@@ -41,29 +44,42 @@ pub(crate) fn carry_out(port: &Port, effect: Effect) {
 
 /// Sends a permit once, and gives a final answer to the rules.
 pub(crate) async fn dial(port: &Port, permit: Permit) -> Dialled {
-    let (attempt_id, failed) =
-        (permit.attempt.attempt_id.clone(), |why: &str| DialAnswer::Failed(why.to_owned()));
-    let dialled = match (port.open(&permit.sealed_number).await, port.cells(&permit.sealed_cells).await) {
-        (Ok(number), _) if number.is_empty() => {
-            Dialled::Answered(DialAnswer::Erased, "the lead was erased".to_owned())
-        }
-        (Ok(number), Ok(cells)) => {
-            let values = LeadValues::new(permit.columns.clone(), cells);
-            match &permit.campaign.inbox_id {
-                Some(inbox_id) => Box::pin(send_notice(port, &permit, inbox_id, number, &values)).await,
-                None => Box::pin(place_call(port, permit, number, values)).await,
-            }
-        }
-        (Err(status), _) | (_, Err(status)) => {
-            Dialled::Answered(failed(status.message()), status.message().to_owned())
-        }
-    };
+    let attempt_id = permit.attempt.attempt_id.clone();
+    let dialled = Box::pin(open_and_send(port, permit)).await.unwrap_or_else(|status| {
+        Dialled::Answered(DialAnswer::Failed(status.message().to_owned()), status.message().to_owned())
+    });
     if let Dialled::Answered(answer, _) = &dialled {
         let answer = answer.clone();
         // After the end of the tenure, the next owner asks the node.
         port.run(move |it| it.answer(&attempt_id, answer)).await.ok();
     }
     dialled
+}
+
+async fn open_and_send(port: &Port, permit: Permit) -> Result<Dialled, Status> {
+    let number = port.open(&permit.sealed_number).await?;
+    if number.is_empty() {
+        return Ok(Dialled::Answered(DialAnswer::Erased, "the lead was erased".to_owned()));
+    }
+    if adopt_legacy_objections(port, &permit.attempt.company_id, &number).await? {
+        let why = "an objection is recorded under another form of the number";
+        return Ok(Dialled::Answered(DialAnswer::NotPlaced, why.to_owned()));
+    }
+    let values = LeadValues::new(permit.columns.clone(), port.cells(&permit.sealed_cells).await?);
+    Ok(match &permit.campaign.inbox_id {
+        Some(inbox_id) => Box::pin(send_notice(port, &permit, inbox_id, number, &values)).await,
+        None => Box::pin(place_call(port, permit, number, values)).await,
+    })
+}
+
+/// Returns whether the permit has overlooked any.
+async fn adopt_legacy_objections(port: &Port, company_id: &CompanyId, number: &str) -> Result<bool, Status> {
+    let digests = stored_digests(number, &port.cached_keys(company_id).await?);
+    let registries: Vec<String> = port.context().with_directory(|it, now| {
+        it.rule_sets(now).iter().map(|it| it.registry.clone()).filter(|it| !it.is_empty()).collect()
+    });
+    let found = port.read(|index| index.legacy_objections(company_id, &digests, &registries))?;
+    Ok(!found.is_empty() && port.without_journal_wait().run(move |it| it.adopt_objections(found)).await?)
 }
 
 /// Asks the permit's node. `request` has the rest of the permit.

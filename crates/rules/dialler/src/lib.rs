@@ -30,7 +30,8 @@ mod verdict;
 
 pub use decision::{
     CampaignStatus, Constraint, Decision, DialAnswer, DiallerState, Effect, LeadKeys, NewRow, NodeReport,
-    Outputs, POLL_MS, Permit, PoolReport, RECOVERY_ALARM, StandByDemand, split_cells, suppression_key_id,
+    Outputs, POLL_MS, Permit, PoolReport, RECOVERY_ALARM, StandByDemand, split_cells, stored_digests,
+    suppression_key_id,
 };
 pub use engine::{Dialler, Input, Output};
 pub use fold::{fold_agents, fold_campaigns, fold_contacts, hex};

@@ -3,7 +3,7 @@
 use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_api::v1::lead_service_server::LeadService;
-use trunkline_dialler_rules::{LeadKeys as _, LeadRecord, Rejection};
+use trunkline_dialler_rules::{LeadKeys as _, LeadRecord, Rejection, stored_digests};
 use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, PhoneNumber, Timestamp};
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 
@@ -47,28 +47,28 @@ fn time(place: &str, ms: i64) -> Result<Option<Timestamp>, Status> {
     }
 }
 
-/// The leads that a request names, and the digest by which it does.
+/// The leads that a request names, and the digests by which it does.
 async fn find(
     port: &Port,
     company_id: &CompanyId,
     number: &str,
     key: &str,
     lead_id: &str,
-) -> Result<(Vec<LeadRecord>, String), Status> {
+) -> Result<(Vec<LeadRecord>, Vec<String>), Status> {
     let sign = match (number, key.trim(), lead_id) {
         ("", "", lead_id) if !lead_id.is_empty() => {
             let lead_id: LeadId = id(lead_id)?;
             return Ok((
                 vec![port.read(|index| index.lead_of(company_id, &lead_id))?.map_err(refused)?],
-                String::new(),
+                Vec::new(),
             ));
         }
         (number, "", "") if !number.is_empty() => address("number", number)?,
         ("", key, "") if !key.is_empty() => format!("key:{key}"),
         _ => return Err(invalid("PERSON_UNNAMED", "expected exactly one of number, key and lead_id")),
     };
-    let digest = port.keys(company_id).await?.digest(&sign);
-    Ok((port.read(|index| index.holders(&digest))?, digest))
+    let digests = stored_digests(&sign, &port.keys(company_id).await?);
+    Ok((port.read(|index| index.holders(&digests[0]))?, digests))
 }
 
 #[tonic::async_trait]
@@ -79,7 +79,7 @@ impl LeadService for DiallerApi {
     ) -> Result<Response<api::ExplainLeadResponse>, Status> {
         let it = request.into_inner();
         let ((port, company_id), asked_at) = (self.company(&it.company_id)?, time("at_ms", it.at_ms)?);
-        let (mut found, digest) = find(&port, &company_id, &it.number, &it.key, &it.lead_id).await?;
+        let (mut found, digests) = find(&port, &company_id, &it.number, &it.key, &it.lead_id).await?;
         let at = asked_at.unwrap_or_else(|| self.context.platform.clock.now());
         found.retain(|lead| it.campaign_id.is_empty() || lead.campaign_id.as_str() == it.campaign_id);
         found.sort_by_key(|lead| std::cmp::Reverse(lead.added_at));
@@ -87,7 +87,9 @@ impl LeadService for DiallerApi {
         for lead in found.iter().take(EXPLAINED_COUNT_MAX) {
             answer.leads.push(explain(&port, lead, at, asked_at.is_none()).await?);
         }
-        if let Some(entry) = port.read(|index| index.suppression(&company_id, &digest))? {
+        if let Some(entry) =
+            port.read(|index| digests.iter().find_map(|it| index.suppression(&company_id, it)))?
+        {
             answer.suppression = Some(suppression_view(&port, entry).await?);
         }
         Ok(Response::new(answer))
@@ -171,8 +173,10 @@ impl LeadService for DiallerApi {
     ) -> Result<Response<api::LiftSuppressionResponse>, Status> {
         let it = request.into_inner();
         let ((port, company_id), number) = (self.company(&it.company_id)?, address("number", &it.number)?);
-        let digest = port.keys(&company_id).await?.digest(&number);
-        let lifted = port.run(move |it| it.lift_suppression(&company_id, &digest)).await?;
+        let digests = stored_digests(&number, &port.keys(&company_id).await?);
+        let lifting = port
+            .run(move |it| digests.iter().filter(|digest| it.lift_suppression(&company_id, digest)).count());
+        let lifted = lifting.await? > 0;
         Ok(Response::new(api::LiftSuppressionResponse { lifted }))
     }
 

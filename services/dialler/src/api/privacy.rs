@@ -4,7 +4,7 @@ use serde_json::{Map, Value, json};
 use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_api::v1::lead_data_service_server::LeadDataService;
-use trunkline_dialler_rules::{Consent, LeadKeys as _, LeadRecord, Suppression, suppression_key_id};
+use trunkline_dialler_rules::{Consent, LeadRecord, Suppression, stored_digests, suppression_key_id};
 use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, Timestamp};
 
 use super::explain::attempts;
@@ -16,19 +16,21 @@ use crate::port::Port;
 /// From this many addresses on, those of further leads are not named. It is more than a search lists.
 const LISTED_COUNT_MAX: usize = 1_000;
 
-/// The leads, the consents and the do-not-call entry of a number, an e-mail address or a client's key.
+/// The leads, the consents and the do-not-call entries of a number, an e-mail address or a client's key.
 async fn find(
     port: &Port,
     company_id: &CompanyId,
     typed: &str,
-) -> Result<(Vec<LeadRecord>, Vec<Consent>, Option<Suppression>), Status> {
+) -> Result<(Vec<LeadRecord>, Vec<Consent>, Vec<Suppression>), Status> {
     if !port.context().platform.keys.is_configured() {
-        return Ok((Vec::new(), Vec::new(), None));
+        return Ok((Vec::new(), Vec::new(), Vec::new()));
     }
     let sign = address("address", typed).unwrap_or_else(|_| format!("key:{}", typed.trim()));
-    let digest = port.keys(company_id).await?.digest(&sign);
+    let digests = stored_digests(&sign, &port.keys(company_id).await?);
     port.read(|index| {
-        (index.personal_leads(&digest), index.consents(&digest), index.suppression(company_id, &digest))
+        let consents = digests.iter().flat_map(|it| index.consents(it)).collect();
+        let entries = digests.iter().filter_map(|it| index.suppression(company_id, it)).collect();
+        (index.personal_leads(&digests[0]), consents, entries)
     })
 }
 
@@ -109,7 +111,7 @@ impl LeadDataService for DiallerApi {
     ) -> Result<Response<api::ExportLeadsResponse>, Status> {
         let it = request.into_inner();
         let (port, company_id) = self.company(&it.company_id)?;
-        let (leads, consents, suppression) = find(&port, &company_id, &it.address).await?;
+        let (leads, consents, suppressions) = find(&port, &company_id, &it.address).await?;
         let (mut answer, mut exported) = (api::ExportLeadsResponse::default(), Vec::new());
         let wanted = address("address", &it.address).unwrap_or_else(|_| it.address.trim().to_owned());
         let merged = lead_rows::merged(&port, &leads).await?;
@@ -120,7 +122,7 @@ impl LeadDataService for DiallerApi {
             exported.extend((!it.without_content).then_some(described));
         }
         let mut do_not_call = Value::Null;
-        if let Some(it) = suppression {
+        for it in suppressions {
             let (number, at) = (port.open(&it.sealed_number).await?, it.suppressed_at);
             // An entry whose number is erased already is nothing to erase.
             if !number.is_empty() {

@@ -4,7 +4,8 @@ use tonic::{Request, Status};
 use trunkline_dialler_api::v1::campaign_service_server::CampaignService as _;
 use trunkline_dialler_api::v1::lead_service_server::LeadService as _;
 use trunkline_dialler_api::v1::{
-    GetCampaignStatusRequest, ListSuppressionsRequest, SuppressNumbersRequest, SwitchCampaignRequest,
+    GetCampaignStatusRequest, LiftSuppressionRequest, ListSuppressionsRequest, SuppressNumbersRequest,
+    SwitchCampaignRequest,
 };
 use trunkline_model::facts::campaigns::{Campaign, CampaignPurpose};
 use trunkline_model::facts::{Company, DirectoryFact};
@@ -146,4 +147,18 @@ async fn the_accepted_loss_of_the_keys_pauses_a_campaign_once() {
     start(&api).await.unwrap();
     let api = DiallerApi::new(cluster.start(Context::new).await);
     assert_eq!(status(&api).await, (true, 0));
+}
+
+#[tokio::test]
+async fn an_entry_under_a_misread_number_is_lifted_by_any_form_of_the_number() {
+    let mut cluster = cluster_with_a_campaign();
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    for typed in ["+4903023125100", "+49 30 23125100"] {
+        let (port, company_id) = api.company("cmp_aurora").unwrap();
+        let keys = port.sealing_keys(&company_id).await.unwrap();
+        let lift = LiftSuppressionRequest { company_id: company_id.to_string(), number: typed.to_owned() };
+        port.run(move |it| it.suppress(&company_id, "+4903023125100", &keys)).await.unwrap();
+        assert!(api.lift_suppression(Request::new(lift)).await.unwrap().into_inner().lifted);
+        assert_eq!(suppressed_count(&api), 0);
+    }
 }

@@ -3,6 +3,7 @@
 mod attempts;
 mod desk;
 mod leads;
+mod legacy;
 mod numbers;
 mod pace;
 mod queue;
@@ -20,6 +21,7 @@ use trunkline_model::vocabulary::{
 
 pub use self::attempts::{DialAnswer, Permit};
 pub use self::leads::{NewRow, split_cells};
+pub use self::legacy::stored_digests;
 pub use self::numbers::suppression_key_id;
 use self::pace::CampaignPace;
 pub use self::pace::{CampaignStatus, Constraint, NodeReport, POLL_MS, PoolReport, StandByDemand};

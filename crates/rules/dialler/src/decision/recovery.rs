@@ -58,8 +58,13 @@ impl Decision<'_> {
         keys.iter().for_each(|key| self.rows.remove(key));
     }
 
-    /// Records a suppression of the journal, unless the log has it or something later that ends it.
+    /// Records a suppression of the journal.
     pub fn restore_suppression(&mut self, change: SuppressionChange) {
+        self.record_missing(change, RESTORED_PROOF);
+    }
+
+    /// Records a suppression, unless the log has it or something later that ends it.
+    pub(super) fn record_missing(&mut self, change: SuppressionChange, proof: &str) {
         let SuppressionChange { company_id, recorded_at, cause, mut number_digests } = change;
         match cause {
             SuppressionCause::DoNotCall { source } => {
@@ -88,7 +93,7 @@ impl Decision<'_> {
                             number_digest: digest.clone(),
                             granted: false,
                             given_at,
-                            proof: RESTORED_PROOF.to_owned(),
+                            proof: proof.to_owned(),
                         });
                         self.review_holders(digest);
                     }

@@ -2,6 +2,7 @@
 
 mod dialling;
 mod examples;
+mod legacy;
 mod recovery;
 
 use std::collections::VecDeque;
