@@ -65,7 +65,7 @@ async fn open_and_send(port: &Port, permit: Permit) -> Result<Dialled, Status> {
         let why = "an objection is recorded under another form of the number";
         return Ok(Dialled::Answered(DialAnswer::NotPlaced, why.to_owned()));
     }
-    let values = LeadValues::new(permit.columns.clone(), port.cells(&permit.sealed_cells).await?);
+    let values = port.values(&permit.rows).await?;
     Ok(match &permit.campaign.inbox_id {
         Some(inbox_id) => Box::pin(send_notice(port, &permit, inbox_id, number, &values)).await,
         None => Box::pin(place_call(port, permit, number, values)).await,

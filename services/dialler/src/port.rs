@@ -6,8 +6,10 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use tonic::Status;
+use trunkline_dialler_rules::list::Columns;
 use trunkline_dialler_rules::{
-    CampaignStatus, Decision, Index, LeadKeys, NewRow, Rejection, RowRecord, hex, split_cells,
+    CampaignAt, CampaignStatus, Decision, Index, LeadKeys, LeadValues, NewRow, Rejection, RowMatcher,
+    RowRecord, SealedRow, hex, split_cells,
 };
 use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, ListId, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
@@ -58,6 +60,8 @@ impl LeadKeys for CompanyKeys {
 pub(crate) struct Port {
     host: CellPort<Context>,
     statuses: Arc<Mutex<BTreeMap<CampaignId, CampaignStatus>>>,
+    /// Held from opening the leads that rows may join until the rows are stored, so that no other list adds one in between.
+    matching: Arc<tokio::sync::Mutex<()>>,
 }
 
 impl Deref for Port {
@@ -70,7 +74,7 @@ impl Deref for Port {
 
 impl Port {
     pub fn new(host: CellPort<Context>) -> Self {
-        Self { host, statuses: Arc::default() }
+        Self { host, statuses: Arc::default(), matching: Arc::default() }
     }
 
     /// A campaign at the last tick.
@@ -84,6 +88,20 @@ impl Port {
 
     pub fn read<T>(&self, query: impl FnOnce(Index<'_>) -> T) -> Result<T, Status> {
         Ok(self.rows(|rows| query(Index(rows)))?)
+    }
+
+    /// Reads the rows with a campaign as it is defined now.
+    pub fn read_campaign<T>(
+        &self,
+        company_id: &CompanyId,
+        campaign_id: &CampaignId,
+        query: impl FnOnce(Index<'_>, CampaignAt<'_>) -> T,
+    ) -> Result<T, Status> {
+        self.context().with_directory(|directory, now| {
+            let subject = CampaignAt::of(directory, company_id, campaign_id, now);
+            let subject = subject.ok_or_else(|| refused(Rejection::UnknownCampaign))?;
+            self.read(|index| query(index, subject))
+        })
     }
 
     /// Has the owner run a command that the rules may refuse. Returns when its facts are durable.
@@ -124,6 +142,7 @@ impl Port {
         company_id: &CompanyId,
         campaign_id: &CampaignId,
         list_id: &ListId,
+        columns: &Columns,
         rows: Vec<NewRow>,
     ) -> Result<Vec<RowRecord>, Status> {
         let (keys, mut rows, mut added) =
@@ -140,13 +159,45 @@ impl Port {
             if part.is_empty() {
                 return Ok(added);
             }
-            let (keys, campaign_id, list_id) = (keys.clone(), campaign_id.clone(), list_id.clone());
+            let _matching = self.matching.lock().await;
+            let mut matcher = RowMatcher::new(list_id.clone(), columns.clone());
+            self.open_candidates(&mut matcher, campaign_id, &part, &keys).await?;
+            let (keys, campaign_id) = (keys.clone(), campaign_id.clone());
             // Finishing the list waits for the journal.
             let owner = self.without_journal_wait();
             let adding =
-                owner.try_run(move |it| it.add_rows(&keys.company_id, &campaign_id, &list_id, part, &keys));
+                owner.try_run(move |it| it.add_rows(&keys.company_id, &campaign_id, matcher, part, &keys));
             added.extend(adding.await?.map_err(refused)?);
         }
+    }
+
+    /// Gives a matcher the values of the leads that these rows may join.
+    pub async fn open_candidates(
+        &self,
+        matcher: &mut RowMatcher,
+        campaign_id: &CampaignId,
+        rows: &[NewRow],
+        keys: &CompanyKeys,
+    ) -> Result<(), Status> {
+        let leads = self.read_campaign(&keys.company_id, campaign_id, |index, subject| {
+            matcher.to_open(index, subject, rows, keys)
+        })?;
+        for (lead_id, sealed) in leads {
+            matcher.learn(lead_id, self.values(&sealed).await?);
+        }
+        Ok(())
+    }
+
+    /// Opens the rows of a lead, oldest first; no values after their erasure.
+    pub async fn values(&self, rows: &[SealedRow]) -> Result<LeadValues, Status> {
+        let mut values = LeadValues::default();
+        for row in rows {
+            let cells = self.cells(&row.sealed_cells).await?;
+            if !cells.is_empty() {
+                values.update(LeadValues::new(row.columns.clone(), cells));
+            }
+        }
+        Ok(values)
     }
 
     /// Opens a sealed text; empty after its erasure.

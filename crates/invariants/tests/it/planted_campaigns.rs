@@ -38,6 +38,8 @@ fn switched(running: bool) -> CampaignFact {
 fn added(line_number: u64, fate: RowFate, of: u64) -> CampaignFact {
     let row = ListRow {
         email_digest: String::new(),
+        other_remarks: Vec::new(),
+        replaces_values: false,
         line_number,
         fate,
         lead_id: lead(of),

@@ -18,7 +18,8 @@ use crate::index::{Index, key};
 use crate::journal::note_suppression;
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, LeadClass, LeadEvent, LeadGroup,
-    LeadRecord, LeadTally, ListRecord, PastCall, Place, RowRecord, Settlement, Suppression,
+    LeadRecord, LeadTally, ListRecord, MergedRow, PastCall, Place, RefusedRow, RemarkTally, RowRecord,
+    Settlement, Suppression,
 };
 
 pub fn hex(digest: &[u8], byte_count: usize) -> String {
@@ -175,78 +176,38 @@ fn open_list(
         taken_count: 0,
         merged_count: 0,
         refused_count: 0,
+        remarks: Vec::new(),
     }
 }
 
 fn add_row(rows: &mut dyn RowsMut, at: Timestamp, list: &mut ListRecord, row: &ListRow) {
-    let ListRow {
-        line_number,
-        fate,
-        lead_id,
-        remark,
-        sealed_cells,
-        person_digest,
-        numbers,
-        regions,
-        time_zones,
-        consent_at,
-        email_digest,
-    } = row.clone();
+    let ListRow { line_number, ref lead_id, ref email_digest, replaces_values, .. } = *row;
     if !email_digest.is_empty() {
-        write(rows, &key::email(&email_digest, &lead_id), &lead_id);
+        write(rows, &key::email(email_digest, lead_id), lead_id);
     }
-    let record = RowRecord { line_number, fate, lead_id: lead_id.clone(), remark, sealed_cells };
-    write(rows, &key::row(&list.list_id, line_number), &record);
+    write(rows, &key::row(&list.list_id, line_number), &RowRecord::from(row));
     list.last_line_number = line_number;
-    let lead = match fate {
+    RemarkTally::count(&mut list.remarks, row);
+    let lead = match row.fate {
         RowFate::Refused => {
             list.refused_count += 1;
+            let (campaign_id, list_id) = (list.campaign_id.clone(), list.list_id.clone());
+            let refused =
+                RefusedRow { lead_id: lead_id.clone(), campaign_id, list_id, line_number, added_at: at };
+            row.numbers.iter().for_each(|it| write(rows, &key::refused_row(&it.digest, lead_id), &refused));
             None
         }
         RowFate::Taken => {
             list.taken_count += 1;
-            let mut lead = LeadRecord {
-                lead_id,
-                list_id: list.list_id.clone(),
-                line_number,
-                campaign_id: list.campaign_id.clone(),
-                company_id: list.company_id.clone(),
-                added_at: at,
-                merged_at: at,
-                person_digest,
-                numbers,
-                place: Place { regions, time_zones },
-                consent_at,
-                erased: false,
-                events: Vec::new(),
-                queue_key: String::new(),
-            };
+            let mut lead = LeadRecord::new(row, &list.list_id, &list.campaign_id, &list.company_id, at);
             store_lead(rows, None, &mut lead);
             Some(lead)
         }
         RowFate::Merged => {
             list.merged_count += 1;
-            change_lead(rows, &lead_id, |lead| {
-                (lead.merged_at, lead.consent_at) = (at, lead.consent_at.max(consent_at));
-                let new: Vec<_> = numbers
-                    .into_iter()
-                    .filter(|it| lead.numbers.iter().all(|own| own.digest != it.digest))
-                    .collect();
-                // A new number of unknown zone makes the lead's zone unknown.
-                let zone_unknown =
-                    !new.is_empty() && time_zones.is_empty() || lead.place.time_zones.is_empty();
-                lead.numbers.extend(new);
-                for (own, added) in
-                    [(&mut lead.place.regions, regions), (&mut lead.place.time_zones, time_zones)]
-                {
-                    own.extend(added);
-                    own.sort();
-                    own.dedup();
-                }
-                if zone_unknown {
-                    lead.place.time_zones.clear();
-                }
-            })
+            let merged = MergedRow { list_id: list.list_id.clone(), line_number, replaces_values };
+            change_lead(rows, lead_id, |lead| lead.merge(row, at))
+                .inspect(|lead| write(rows, &key::merged_row(lead_id, lead.merged_count), &merged))
         }
     };
     if let Some(lead) = lead {

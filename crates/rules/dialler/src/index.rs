@@ -4,14 +4,16 @@ use trunkline_model::facts::campaigns::AttemptCause;
 use trunkline_model::kernel::rows::{Order, Rows, below, between, end_of, read};
 use trunkline_model::vocabulary::{AttemptId, CampaignId, CompanyId, LeadId, ListId, Timestamp};
 
-use crate::Rejection;
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, LeadGroup, LeadRecord, LeadTally, ListRecord,
-    NumberRecord, PastCall, RowRecord, Suppression,
+    MergedRow, NumberRecord, PastCall, RefusedRow, RowRecord, Suppression,
 };
+use crate::{Rejection, SealedRow};
 
 /// The most leads that are looked up for one number.
 const HOLDER_COUNT_MAX: usize = 1_000;
+/// The newest merged rows from which a lead takes values.
+const VALUE_ROW_COUNT_MAX: usize = 100;
 /// The latest calls of a number that limits look at.
 const HISTORY_LEN_MAX: usize = 2_000;
 
@@ -51,6 +53,8 @@ pub(crate) mod key {
         rows(list_id: &ListId) "row/{}/";
         row(list_id: &ListId, line_number: u64) "row/{}/{:010}";
         lead(lead_id: &LeadId) "lead/{}";
+        merged_rows(lead_id: &LeadId) "merged/{}/";
+        merged_row(lead_id: &LeadId, nth: u64) "merged/{}/{:010}";
         tallies(campaign_id: &CampaignId) "tally/{}/";
         tally(campaign_id: &CampaignId, list_id: &ListId) "tally/{}/{}";
         /// The leads that have a number, or that are a person.
@@ -59,6 +63,8 @@ pub(crate) mod key {
         /// The leads that are called, and whose rows also have an e-mail address.
         emails(digest: &str) "email/{}/";
         email(digest: &str, lead_id: &LeadId) "email/{}/{}";
+        refused_rows(digest: &str) "refused/{}/";
+        refused_row(digest: &str, lead_id: &LeadId) "refused/{}/{}";
         groups(campaign_id: &CampaignId) "group/{}/";
         group(campaign_id: &CampaignId, name: &str) "group/{}/{}";
         queue(group: &str, cause: u8) "queue/{}/{}/";
@@ -122,6 +128,48 @@ impl Index<'_> {
         read(self.0, &key::lead(lead_id))
     }
 
+    /// The lists and lines of the rows that joined a lead, oldest first.
+    pub fn merged_rows(self, lead_id: &LeadId) -> Vec<(ListId, u64)> {
+        let rows: Vec<MergedRow> = below(self.0, &key::merged_rows(lead_id), Order::Ascending, usize::MAX);
+        rows.into_iter().map(|it| (it.list_id, it.line_number)).collect()
+    }
+
+    /// The rows that give a lead's values, oldest first. A merged row counts while its list is imported and not withdrawn.
+    pub fn value_rows(self, lead: &LeadRecord) -> Vec<SealedRow> {
+        self.newest_rows(lead, None, VALUE_ROW_COUNT_MAX)
+    }
+
+    /// The first and the newest of [`Index::value_rows`]. `importing` is a list that counts already, with its columns.
+    pub(crate) fn newest_rows(
+        self,
+        lead: &LeadRecord,
+        importing: Option<(&ListId, &[String])>,
+        count_max: usize,
+    ) -> Vec<SealedRow> {
+        let sealed = |list_id: &ListId, line_number| {
+            let columns = match importing {
+                Some((own, columns)) if own == list_id => columns.to_vec(),
+                _ => self.list(list_id).filter(|it| it.is_callable() || *list_id == lead.list_id)?.columns,
+            };
+            let row: RowRecord = read(self.0, &key::row(list_id, line_number))?;
+            Some(SealedRow { columns, sealed_cells: row.sealed_cells })
+        };
+        let merged: Vec<MergedRow> =
+            below(self.0, &key::merged_rows(&lead.lead_id), Order::Descending, VALUE_ROW_COUNT_MAX);
+        let newest = merged
+            .iter()
+            .filter(|it| it.replaces_values)
+            .filter_map(|it| sealed(&it.list_id, it.line_number));
+        let mut rows: Vec<_> =
+            newest.take(count_max).chain(sealed(&lead.list_id, lead.line_number)).collect();
+        rows.reverse();
+        rows
+    }
+
+    pub(crate) fn has_rows(self, prefix: &str) -> bool {
+        !self.0.range(prefix, &end_of(prefix), Order::Ascending, 1).is_empty()
+    }
+
     /// A lead of a company.
     ///
     /// # Errors
@@ -143,6 +191,11 @@ impl Index<'_> {
         ids.sort();
         ids.dedup();
         ids.iter().filter_map(|it| self.lead(it)).filter(|it| !it.erased).collect()
+    }
+
+    /// The refused rows with an address, also the erased ones.
+    pub fn refused_rows(self, digest: &str) -> Vec<RefusedRow> {
+        below(self.0, &key::refused_rows(digest), Order::Ascending, usize::MAX)
     }
 
     /// How many leads each list of a campaign has in each class.

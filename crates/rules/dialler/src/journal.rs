@@ -88,11 +88,6 @@ impl Index<'_> {
         }
         found
     }
-
-    pub(crate) fn has_unjournaled_consents(self, company_id: &CompanyId) -> bool {
-        let from = key::unjournaled_consents(company_id);
-        !self.0.range(&from, &end_of(&from), Order::Ascending, 1).is_empty()
-    }
 }
 
 saved_records! {

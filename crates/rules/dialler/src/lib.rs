@@ -7,7 +7,7 @@
 //! |---|---|
 //! | why a lead may be called or not | `verdict/` |
 //! | the rows, their keys and queries, and their folds | `records.rs`, `index.rs`, `fold.rs` |
-//! | rows of lists, do-not-call lists, consent, erasure | `list/`; `decision/leads.rs`, `decision/numbers.rs` |
+//! | rows of lists, do-not-call lists, consent, erasure | `list/`, `matching.rs`, `preview.rs`; `decision/leads.rs`, `decision/numbers.rs` |
 //! | whose turn it is; how many calls ring; permits | `decision/queue.rs`; `decision/pace.rs`; `decision/attempts.rs` |
 //! | preview and the agent's keys | `decision/desk.rs` |
 //! | suppressions for the journal; the pause and the journal after a recovery | `journal.rs`; `decision/recovery.rs` |
@@ -20,7 +20,9 @@ mod fold;
 mod index;
 mod journal;
 pub mod list;
+mod matching;
 mod other_calls;
+mod preview;
 mod records;
 mod rejection;
 #[cfg(test)]
@@ -29,19 +31,21 @@ mod values;
 mod verdict;
 
 pub use decision::{
-    CampaignStatus, Constraint, Decision, DialAnswer, DiallerState, Effect, LeadKeys, NewRow, NodeReport,
-    Outputs, POLL_MS, Permit, PoolReport, RECOVERY_ALARM, StandByDemand, split_cells, stored_digests,
-    suppression_key_id,
+    CampaignStatus, Constraint, Decision, DialAnswer, DiallerState, Effect, LeadKeys, NodeReport, Outputs,
+    POLL_MS, Permit, PoolReport, RECOVERY_ALARM, StandByDemand, stored_digests, suppression_key_id,
 };
 pub use engine::{Dialler, Input, Output};
 pub use fold::{fold_agents, fold_campaigns, fold_contacts, hex};
 pub use index::Index;
 pub use journal::{SuppressionCause, SuppressionChange};
+pub use list::NewRow;
+pub use matching::RowMatcher;
 pub use other_calls::{OtherCall, fold_other_calls};
+pub use preview::ListPreview;
 pub use records::{
     AttemptRecord, CampaignSwitch, Consent, LeadClass, LeadRecord, LeadState, LeadTally, ListRecord, Place,
-    RowRecord, Settlement, Suppression,
+    RefusedRow, RemarkTally, RowRecord, Settlement, Suppression,
 };
 pub use rejection::Rejection;
-pub use values::LeadValues;
+pub use values::{LeadValues, SealedRow, split_cells};
 pub use verdict::{Answer, CampaignAt, Rule, RuleCheck, Verdict, verdict};

@@ -1,7 +1,7 @@
 //! The values of the rows: lists, leads, attempts, and what a company knows about a number.
 
 use trunkline_model::facts::campaigns::{
-    AttemptCause, AttemptOutcome, CloseReason, DialMode, LeadNumber, PermitEvidence, RowFate,
+    AttemptCause, AttemptOutcome, CloseReason, DialMode, LeadNumber, ListRow, PermitEvidence, RowFate,
     SuppressionSource,
 };
 use trunkline_model::vocabulary::{
@@ -9,6 +9,8 @@ use trunkline_model::vocabulary::{
     Timestamp,
 };
 use trunkline_model::{saved_choices, saved_records};
+
+use crate::list::RowNotice;
 
 /// One upload, or the leads that a client adds by API.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,6 +27,7 @@ pub struct ListRecord {
     pub taken_count: u64,
     pub merged_count: u64,
     pub refused_count: u64,
+    pub remarks: Vec<RemarkTally>,
 }
 
 impl ListRecord {
@@ -39,8 +42,60 @@ pub struct RowRecord {
     pub line_number: u64,
     pub fate: RowFate,
     pub lead_id: LeadId,
-    pub remark: String,
+    /// Those of a refused row begin with the reason.
+    pub remarks: Vec<String>,
     pub sealed_cells: String,
+}
+
+impl From<&ListRow> for RowRecord {
+    fn from(row: &ListRow) -> Self {
+        Self {
+            line_number: row.line_number,
+            fate: row.fate,
+            lead_id: row.lead_id.clone(),
+            remarks: row.remarks().cloned().collect(),
+            sealed_cells: row.sealed_cells.clone(),
+        }
+    }
+}
+
+/// The rows of a list with one fate and one remark.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RemarkTally {
+    pub fate: RowFate,
+    pub remark: String,
+    pub row_count: u64,
+    pub first_line_number: u64,
+}
+
+impl RemarkTally {
+    pub(crate) fn count(tallies: &mut Vec<Self>, row: &ListRow) {
+        let (fate, first_line_number) = (row.fate, row.line_number);
+        for remark in row.remarks() {
+            match tallies.iter_mut().find(|it| it.fate == fate && it.remark == *remark) {
+                Some(tally) => tally.row_count += 1,
+                None => tallies.push(Self { fate, remark: remark.clone(), row_count: 1, first_line_number }),
+            }
+        }
+    }
+}
+
+/// A refused row that has a readable address. Its cells are sealed under `lead_id`, although there is no such lead.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RefusedRow {
+    pub lead_id: LeadId,
+    pub campaign_id: CampaignId,
+    pub list_id: ListId,
+    pub line_number: u64,
+    pub added_at: Timestamp,
+}
+
+/// A row that joined a lead.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct MergedRow {
+    pub list_id: ListId,
+    pub line_number: u64,
+    pub replaces_values: bool,
 }
 
 /// Where a person may be. Every region's rules apply, and every zone must be open.
@@ -66,6 +121,9 @@ pub struct LeadRecord {
     pub numbers: Vec<LeadNumber>,
     pub place: Place,
     pub consent_at: Option<Timestamp>,
+    /// When a row of it first denied consent.
+    pub denied_at: Option<Timestamp>,
+    pub(crate) merged_count: u64,
     pub erased: bool,
     /// Its history, from which [`LeadRecord::state_at`] gives the state of any moment.
     pub(crate) events: Vec<(Timestamp, LeadEvent)>,
@@ -130,7 +188,61 @@ pub(crate) fn reaches(outcome: AttemptOutcome) -> bool {
     matches!(outcome, AttemptOutcome::Connected | AttemptOutcome::Answered | AttemptOutcome::Sent)
 }
 
+fn denies_consent(row: &ListRow) -> bool {
+    row.remarks().any(|it| it == RowNotice::ConsentDenied.as_str())
+}
+
 impl LeadRecord {
+    pub(crate) fn new(
+        row: &ListRow,
+        list_id: &ListId,
+        campaign_id: &CampaignId,
+        company_id: &CompanyId,
+        at: Timestamp,
+    ) -> Self {
+        Self {
+            lead_id: row.lead_id.clone(),
+            list_id: list_id.clone(),
+            line_number: row.line_number,
+            campaign_id: campaign_id.clone(),
+            company_id: company_id.clone(),
+            added_at: at,
+            merged_at: at,
+            person_digest: row.person_digest.clone(),
+            numbers: row.numbers.clone(),
+            place: Place { regions: row.regions.clone(), time_zones: row.time_zones.clone() },
+            consent_at: row.consent_at,
+            denied_at: denies_consent(row).then_some(at),
+            merged_count: 0,
+            erased: false,
+            events: Vec::new(),
+            queue_key: String::new(),
+        }
+    }
+
+    pub(crate) fn merge(&mut self, row: &ListRow, at: Timestamp) {
+        (self.merged_at, self.consent_at) = (at, self.consent_at.max(row.consent_at));
+        self.denied_at = self.denied_at.or(denies_consent(row).then_some(at));
+        self.merged_count += 1;
+        let is_new = |it: &&LeadNumber| self.numbers.iter().all(|own| own.digest != it.digest);
+        let new: Vec<_> = row.numbers.iter().filter(is_new).cloned().collect();
+        // The zones are known if each number has one. The row's zones stand for the numbers that it has.
+        let has_all = row.numbers.len() == self.numbers.len() + new.len();
+        let zone_unknown = !new.is_empty() && row.time_zones.is_empty()
+            || self.place.time_zones.is_empty() && !(has_all && row.replaces_values);
+        self.numbers.extend(new);
+        for (own, added) in
+            [(&mut self.place.regions, &row.regions), (&mut self.place.time_zones, &row.time_zones)]
+        {
+            own.extend_from_slice(added);
+            own.sort();
+            own.dedup();
+        }
+        if zone_unknown {
+            self.place.time_zones.clear();
+        }
+    }
+
     pub fn state(&self) -> LeadState {
         self.state_at(Timestamp(i64::MAX))
     }
@@ -345,13 +457,16 @@ pub(crate) struct LeadGroup {
 saved_records! {
     ListRecord {
         list_id, campaign_id, company_id, title, columns, opened_at, imported_at, withdrawn_at, last_line_number,
-        taken_count, merged_count, refused_count
+        taken_count, merged_count, refused_count, remarks
     }
-    RowRecord { line_number, fate, lead_id, remark, sealed_cells }
+    RowRecord { line_number, fate, lead_id, remarks, sealed_cells }
+    RemarkTally { fate, remark, row_count, first_line_number }
+    RefusedRow { lead_id, campaign_id, list_id, line_number, added_at }
+    MergedRow { list_id, line_number, replaces_values }
     Place { regions, time_zones }
     LeadRecord {
         lead_id, list_id, line_number, campaign_id, company_id, added_at, merged_at, person_digest, numbers, place,
-        consent_at, erased, events, queue_key
+        consent_at, denied_at, merged_count, erased, events, queue_key
     }
     LeadClass { closed, calling, attempted, reached, callback, last_outcome, last_code }
     LeadTally { list_id, class, count }

@@ -1,6 +1,58 @@
 //! A lead's cells as agents, flows and notices use them.
 
-use crate::list::ColumnRole;
+use std::collections::BTreeSet;
+
+use crate::list::{ColumnRole, Columns};
+
+/// Between the cells of a row. A cell's own is replaced by a space.
+const CELL_SEPARATOR: char = '\u{1f}';
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SealedRow {
+    pub columns: Vec<String>,
+    pub sealed_cells: String,
+}
+
+pub(crate) fn join_cells(cells: &[String]) -> String {
+    cells.iter().map(|it| it.replace(CELL_SEPARATOR, " ") + "\u{1f}").collect()
+}
+
+/// The cells of a row whose `sealed_cells` were opened; none after its erasure.
+pub fn split_cells(opened: &str) -> Vec<String> {
+    opened.split_terminator(CELL_SEPARATOR).map(str::to_owned).collect()
+}
+
+/// The words of a name, without what two systems commonly write differently: order, case and accents.
+fn words(name: &str) -> BTreeSet<String> {
+    let mut plain = String::new();
+    for letter in name.chars().flat_map(char::to_lowercase) {
+        match letter {
+            'ä' => plain += "ae",
+            'ö' => plain += "oe",
+            'ü' => plain += "ue",
+            'ß' => plain += "ss",
+            'à'..='ã' => plain += "a",
+            'ç' => plain += "c",
+            'è'..='ë' => plain += "e",
+            'ì'..='ï' => plain += "i",
+            'ñ' => plain += "n",
+            'ò'..='õ' => plain += "o",
+            'ù'..='û' => plain += "u",
+            'ё' => plain += "е",
+            '\'' | '’' => {}
+            _ => plain.push(letter),
+        }
+    }
+    plain.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+}
+
+/// Whether a name leaves out words of another, or has their initials: `Beck` and `J. Beck` for `Jürgen Beck`.
+pub(crate) fn abbreviates(short: &BTreeSet<String>, full: &BTreeSet<String>) -> bool {
+    short.difference(full).all(|word| {
+        let initial = word.chars().count() == 1 && !word.contains(char::is_numeric);
+        initial && full.difference(short).any(|it| it.starts_with(word))
+    })
+}
 
 /// The cells of a row with their headings.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -12,13 +64,50 @@ impl LeadValues {
         Self(columns.into_iter().zip(cells.into_iter().chain(std::iter::repeat(String::new()))).collect())
     }
 
-    /// The cells whose headings suggest a name.
+    /// Takes the cells of a newer row. An empty one changes nothing, nor does a part of the known name. Returns whether a value
+    /// has changed.
+    pub fn update(&mut self, newer: Self) -> bool {
+        let (known_count, mut changed) = (self.0.len(), false);
+        for (column, text) in newer.0 {
+            let known = &self.0[..known_count];
+            let place = known.iter().position(|it| it.0 == column);
+            let place =
+                place.or_else(|| known.iter().position(|it| it.0.to_lowercase() == column.to_lowercase()));
+            let Some((_, old)) = place.map(|it| &mut self.0[it]) else {
+                changed |= !text.is_empty();
+                self.0.push((column, text));
+                continue;
+            };
+            let shortens_name = || {
+                let (old, new) = (words(old), words(&text));
+                new != old && abbreviates(&new, &old) && ColumnRole::of(&column) == ColumnRole::Name
+            };
+            if !text.is_empty() && *old != text && !shortens_name() {
+                (*old, changed) = (text, true);
+            }
+        }
+        changed
+    }
+
+    /// The name as it is compared, by the roles of a list that is imported.
+    pub(crate) fn name_words(&self, columns: &Columns) -> BTreeSet<String> {
+        let parts = self.0.iter().filter(|(column, _)| columns.role_of(column) == ColumnRole::Name);
+        parts.flat_map(|(_, text)| words(text)).collect()
+    }
+
+    /// The cells whose headings suggest a name. One that repeats those before it is left out: lists may divide a name differently.
     pub fn name(&self) -> String {
         let parts = self
             .0
             .iter()
             .filter(|(column, text)| !text.is_empty() && ColumnRole::of(column) == ColumnRole::Name);
-        parts.map(|(_, text)| text.as_str()).collect::<Vec<_>>().join(" ")
+        let mut name = String::new();
+        for (_, text) in parts {
+            if name.is_empty() || !words(text).is_subset(&words(&name)) {
+                name = format!("{name} {text}");
+            }
+        }
+        name.trim_start().to_owned()
     }
 
     /// Replaces each `{heading}` by its cell, whatever its case. A cell is never read as a template.

@@ -37,7 +37,8 @@ facts! {
 }
 
 message!(ListRow {
-    line_number, fate, lead_id, remark, sealed_cells, person_digest, numbers, regions, time_zones, email_digest
+    line_number, fate, lead_id, remark, sealed_cells, person_digest, numbers, regions, time_zones, email_digest,
+    other_remarks, replaces_values
     | consent_at as consent_at_ms
 });
 repeated!(ListRow);

@@ -14,6 +14,8 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
     let text = |text: &str| text.to_owned();
     let row = ListRow {
         email_digest: String::new(),
+        other_remarks: Vec::new(),
+        replaces_values: false,
         line_number: 2,
         fate: RowFate::Taken,
         lead_id: id("led_one"),

@@ -20,7 +20,7 @@ pub(super) async fn lead_view(
     lead: &LeadRecord,
     at: Timestamp,
 ) -> Result<api::LeadView, Status> {
-    let values = super::lead_rows::open(port, &lead.list_id, lead.line_number).await?.values;
+    let values = port.values(&port.read(|index| index.value_rows(lead))?).await?;
     let (state, mut numbers) = (lead.state_at(at), Vec::new());
     for number in &lead.numbers {
         numbers.extend(Some(port.open(&number.sealed).await?).filter(|it| !it.is_empty()));

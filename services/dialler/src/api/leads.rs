@@ -147,7 +147,10 @@ impl LeadService for DiallerApi {
             added_count += added.await?;
         }
         port.journaled().await?;
-        Ok(Response::new(api::SuppressNumbersResponse { added_count }))
+        let doubtful = |text: &str| PhoneNumber::parse(text).is_ok_and(|it| it.check().is_err());
+        let doubtful_indexes =
+            (0..).zip(&numbers).filter(|(_, it)| doubtful(it)).map(|(place, _)| place).collect();
+        Ok(Response::new(api::SuppressNumbersResponse { added_count, doubtful_indexes }))
     }
 
     async fn list_suppressions(

@@ -4,8 +4,10 @@ use serde_json::{Map, Value, json};
 use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_api::v1::lead_data_service_server::LeadDataService;
-use trunkline_dialler_rules::{Consent, LeadRecord, Suppression, stored_digests, suppression_key_id};
-use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, Timestamp};
+use trunkline_dialler_rules::{
+    Consent, LeadRecord, LeadValues, RefusedRow, Suppression, stored_digests, suppression_key_id,
+};
+use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
 
 use super::explain::attempts;
 use super::leads::address;
@@ -16,33 +18,39 @@ use crate::port::Port;
 /// From this many addresses on, those of further leads are not named. It is more than a search lists.
 const LISTED_COUNT_MAX: usize = 1_000;
 
-/// The leads, the consents and the do-not-call entries of a number, an e-mail address or a client's key.
-async fn find(
-    port: &Port,
-    company_id: &CompanyId,
-    typed: &str,
-) -> Result<(Vec<LeadRecord>, Vec<Consent>, Vec<Suppression>), Status> {
+#[derive(Default)]
+struct PersonalRecords {
+    leads: Vec<LeadRecord>,
+    refused_rows: Vec<RefusedRow>,
+    consents: Vec<Consent>,
+    suppressions: Vec<Suppression>,
+}
+
+/// What is stored under a number, an e-mail address or a client's key.
+async fn find(port: &Port, company_id: &CompanyId, typed: &str) -> Result<PersonalRecords, Status> {
     if !port.context().platform.keys.is_configured() {
-        return Ok((Vec::new(), Vec::new(), Vec::new()));
+        return Ok(PersonalRecords::default());
     }
     let sign = address("address", typed).unwrap_or_else(|_| format!("key:{}", typed.trim()));
     let digests = stored_digests(&sign, &port.keys(company_id).await?);
-    port.read(|index| {
-        let consents = digests.iter().flat_map(|it| index.consents(it)).collect();
-        let entries = digests.iter().filter_map(|it| index.suppression(company_id, it)).collect();
-        (index.personal_leads(&digests[0]), consents, entries)
+    port.read(|index| PersonalRecords {
+        leads: digests.iter().flat_map(|it| index.personal_leads(it)).collect(),
+        refused_rows: index.refused_rows(&digests[0]),
+        consents: digests.iter().flat_map(|it| index.consents(it)).collect(),
+        suppressions: digests.iter().filter_map(|it| index.suppression(company_id, it)).collect(),
     })
 }
 
-/// Adds the person's part of a lead to an answer, and returns it for the export. `lines` are the lead's merged rows.
+/// Adds the person's part of a lead to an answer, and returns it for the export.
 async fn describe(
     port: &Port,
-    (lead, lines): (&LeadRecord, &[(ListId, u64)]),
+    lead: &LeadRecord,
     wanted: &str,
     answer: &mut api::ExportLeadsResponse,
 ) -> Result<Value, Status> {
     let mut rows = vec![lead_rows::open(port, &lead.list_id, lead.line_number).await?];
-    for (list_id, line_number) in lines {
+    let lines = port.read(|index| index.merged_rows(&lead.lead_id))?;
+    for (list_id, line_number) in &lines {
         rows.push(lead_rows::open(port, list_id, *line_number).await?);
     }
     // A cell without `+` or `@` is left out: any number would pass for a telephone number.
@@ -77,9 +85,7 @@ async fn describe(
         answer.own_rows.extend(own.iter().map(|it| it.name.clone()));
         answer.other_rows.extend(others.into_iter().map(|it| it.name));
     }
-    let mut cells = own
-        .into_iter()
-        .map(|it| it.values.0.into_iter().map(|(column, text)| (column, text.into())).collect::<Map<_, _>>());
+    let mut cells = own.into_iter().map(|it| cells_json(it.values));
     let attempts = attempts.into_iter().map(|it| {
         json!({"at": it.permitted_at.to_string(), "outcome": it.settlement.map(|it| it.outcome.as_str())})
     });
@@ -93,6 +99,25 @@ async fn describe(
         "timeZones": lead.place.time_zones,
         "attempts": attempts.collect::<Vec<_>>(),
     }))
+}
+
+/// It has the keys of a lead, which programs expect of every entry.
+fn describe_refused(row: &RefusedRow, values: LeadValues) -> Value {
+    json!({
+        "leadId": row.lead_id.as_str(),
+        "campaignId": row.campaign_id.as_str(),
+        "numbers": [],
+        "cells": cells_json(values),
+        "mergedRows": [],
+        "regions": [],
+        "timeZones": [],
+        "attempts": [],
+        "refused": true,
+    })
+}
+
+fn cells_json(values: LeadValues) -> Map<String, Value> {
+    values.0.into_iter().map(|(column, text)| (column, text.into())).collect()
 }
 
 fn sealed(lead_id: &LeadId, first_at: Timestamp, last_at: Timestamp) -> api::SealedLeadData {
@@ -111,16 +136,23 @@ impl LeadDataService for DiallerApi {
     ) -> Result<Response<api::ExportLeadsResponse>, Status> {
         let it = request.into_inner();
         let (port, company_id) = self.company(&it.company_id)?;
-        let (leads, consents, suppressions) = find(&port, &company_id, &it.address).await?;
+        let PersonalRecords { leads, refused_rows, consents, suppressions } =
+            find(&port, &company_id, &it.address).await?;
         let (mut answer, mut exported) = (api::ExportLeadsResponse::default(), Vec::new());
         let wanted = address("address", &it.address).unwrap_or_else(|_| it.address.trim().to_owned());
-        let merged = lead_rows::merged(&port, &leads).await?;
         for lead in &leads {
             answer.sealed.push(sealed(&lead.lead_id, lead.added_at, lead.merged_at));
-            let described =
-                Box::pin(describe(&port, (lead, &merged[&lead.lead_id]), &wanted, &mut answer)).await?;
+            let described = Box::pin(describe(&port, lead, &wanted, &mut answer)).await?;
             exported.extend((!it.without_content).then_some(described));
         }
+        for row in &refused_rows {
+            let values = lead_rows::open(&port, &row.list_id, row.line_number).await?.values;
+            if !values.0.is_empty() {
+                answer.sealed.push(sealed(&row.lead_id, row.added_at, row.added_at));
+                exported.push(describe_refused(row, values));
+            }
+        }
+        answer.lead_count = u32::try_from(answer.sealed.len()).unwrap_or(u32::MAX);
         let mut do_not_call = Value::Null;
         for it in suppressions {
             let (number, at) = (port.open(&it.sealed_number).await?, it.suppressed_at);
@@ -135,7 +167,6 @@ impl LeadDataService for DiallerApi {
             let consents: Vec<Value> = consents.iter().map(consent).collect();
             answer.number_json = json!({"consents": consents, "doNotCall": do_not_call}).to_string();
         }
-        answer.lead_count = u32::try_from(leads.len()).unwrap_or(u32::MAX);
         if !it.without_content {
             answer.json = Value::Array(exported).to_string();
         }
@@ -151,7 +182,7 @@ impl LeadDataService for DiallerApi {
         if it.everyone {
             withdraw_lists(&port, company_id, Timestamp(i64::MAX)).await?;
         } else {
-            let (leads, ..) = find(&port, &company_id, &it.address).await?;
+            let leads = find(&port, &company_id, &it.address).await?.leads;
             port.run(move |it| leads.iter().for_each(|lead| it.erase_lead(&lead.lead_id))).await?;
         }
         Ok(Response::new(api::EraseLeadsResponse {}))

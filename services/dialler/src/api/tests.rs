@@ -7,8 +7,9 @@ use trunkline_dialler_api::v1::{
     GetCampaignStatusRequest, LiftSuppressionRequest, ListSuppressionsRequest, SuppressNumbersRequest,
     SwitchCampaignRequest,
 };
-use trunkline_model::facts::campaigns::{Campaign, CampaignPurpose};
-use trunkline_model::facts::{Company, DirectoryFact};
+use trunkline_dialler_rules::list::{Columns, ListedLead, NewRow};
+use trunkline_model::facts::campaigns::{Campaign, CampaignPurpose, CloseReason, DialMode, RuleSet};
+use trunkline_model::facts::{Company, DirectoryFact, Operator};
 use trunkline_model::samples::{self, id};
 use trunkline_runtime_host::cell_host::testing::{NOW, TestCluster, until};
 use trunkline_runtime_log::archive::JournalKind;
@@ -161,4 +162,35 @@ async fn an_entry_under_a_misread_number_is_lifted_by_any_form_of_the_number() {
         assert!(api.lift_suppression(Request::new(lift)).await.unwrap().into_inner().lifted);
         assert_eq!(suppressed_count(&api), 0);
     }
+}
+
+#[tokio::test]
+async fn an_entry_under_a_misread_number_stops_a_permit_before_it_is_sent() {
+    let campaigns = vec![Campaign {
+        mode: DialMode::Agentless,
+        inbox_id: Some(id("inb_sms")),
+        ..Campaign::new(id("cpg_main"), id("que_sales"), CampaignPurpose::Notice)
+    }];
+    let rule_sets = vec![RuleSet::new(id("rul_any"))];
+    let mut cluster = TestCluster::new([
+        DirectoryFact::OperatorDefined(Operator { rule_sets, ..samples::operator() }),
+        DirectoryFact::CompanyDefined(Company { campaigns, ..samples::company("aurora") }),
+        DirectoryFact::QueueDefined(samples::queue("sales")),
+    ]);
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    let ((port, company_id), campaign_id, list_id) =
+        (api.company("cmp_aurora").unwrap(), id("cpg_main"), id("lst_a"));
+    let lead = ListedLead { numbers: vec![samples::phone("+493023125100")], ..ListedLead::default() };
+    let (columns, rows) = (Columns::new(&[], &[]), vec![NewRow::of(1, Ok(lead))]);
+    let added = port.add_rows(&company_id, &campaign_id, &list_id, &columns, rows).await.unwrap();
+    let keys = port.sealing_keys(&company_id).await.unwrap();
+    let prepared = port.decide(move |it| {
+        it.suppress(&company_id, "+4903023125100", &keys);
+        it.finish_list(&company_id, &campaign_id, &list_id, String::new(), Vec::new())
+    });
+    prepared.await.unwrap();
+    start(&api).await.unwrap();
+    let state = || port.read(|index| index.lead(&added[0].lead_id).unwrap().state()).unwrap();
+    assert_eq!(until(async || state().closed).await, CloseReason::Suppressed);
+    assert_eq!(state().attempts, []);
 }

@@ -36,7 +36,7 @@ impl ListFile {
         }
         let (format, columns) = (format.clone(), Columns::new(&[], &[]));
         let mut this = Self { file, format, separator: ',', header_line: 0, columns, sheets: Vec::new() };
-        let mut best: Option<((bool, usize), char, TableStart)> = None;
+        let mut best: Option<(_, char, TableStart)> = None;
         for separator in Text::SEPARATORS {
             this.separator = separator;
             let mut head = Vec::new();
@@ -45,9 +45,7 @@ impl ListFile {
                 if head.len() < HEAD_ROW_COUNT { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             })?;
             let Some(start) = TableStart::find(&head, &this.format.country, &chosen) else { continue };
-            // The right separator shows a column that reaches people, and makes the header widest.
-            let reaches = start.columns.has(ColumnRole::Number) || start.columns.has(ColumnRole::Email);
-            let rank = (reaches, start.columns.names.len());
+            let rank = start.rank(&head);
             if best.as_ref().is_none_or(|(best, ..)| *best < rank) {
                 best = Some((rank, separator, start));
             }

@@ -11,20 +11,19 @@ use sha2::Digest as _;
 use tokio::sync::mpsc;
 use tonic::Status;
 use trunkline_dialler_api::v1 as pb;
-use trunkline_dialler_rules::list::{Columns, RowRefusal, RowRules, remark_text};
+use trunkline_dialler_rules::list::{Columns, RowRefusal, RowRules};
 use trunkline_dialler_rules::{ListRecord, NewRow, hex};
 use trunkline_model::facts::InboxKind;
-use trunkline_model::facts::campaigns::{Campaign, RowFate};
+use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::vocabulary::{CampaignId, CompanyId, DialPlan, ListId, PhoneNumber, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_tables::stream::NumberedRow;
 
 use super::file::{ListFile, chosen_roles, obstacle};
-use super::results::shown_row;
+use super::results::{shown_remark, shown_row};
 use super::{ListApi, blocking, invalid};
 use crate::port::Port;
 
-const PREVIEW_ROW_COUNT: usize = 20;
 /// The rows that are read ahead while others are stored, and the most leads of one request.
 const BATCH_ROW_COUNT: usize = 1_000;
 const RUNNING_COUNT_MAX: usize = 4;
@@ -113,20 +112,21 @@ fn shown(list: &ListRecord) -> pb::LeadList {
         imported_at_ms: list.imported_at.map_or(0, |it| it.0),
         error,
         columns: list.columns.clone(),
+        remarks: list.remarks.iter().map(shown_remark).collect(),
     }
 }
 
 /// The campaign that rows go to, and how they are read.
-struct Destination {
-    port: Port,
-    company_id: CompanyId,
-    campaign_id: CampaignId,
-    format: pb::ListFormat,
-    by_email: bool,
+pub(super) struct Destination {
+    pub port: Port,
+    pub company_id: CompanyId,
+    pub campaign_id: CampaignId,
+    pub format: pb::ListFormat,
+    pub by_email: bool,
 }
 
 impl Destination {
-    fn new(
+    pub fn new(
         (port, company_id, campaign): (Port, CompanyId, Campaign),
         format: Option<pb::ListFormat>,
     ) -> Result<Self, Status> {
@@ -148,7 +148,7 @@ impl Destination {
         Ok(Self { port, company_id, campaign_id: campaign.campaign_id, format, by_email })
     }
 
-    fn rules(&self, columns: Columns) -> RowRules {
+    pub fn rules(&self, columns: Columns) -> RowRules {
         let now = self.port.context().platform.clock.now();
         RowRules { columns, country: self.format.country.clone(), by_email: self.by_email, now }
     }
@@ -194,7 +194,7 @@ impl Destination {
         title: String,
         stored: u64,
     ) -> Result<(), Status> {
-        let (rules, columns) = (self.rules(file.columns.clone()), file.columns.names.clone());
+        let (rules, columns) = (self.rules(file.columns.clone()), file.columns.clone());
         let (batches, mut read) = mpsc::channel(1);
         let reading = tokio::task::spawn_blocking(move || {
             let mut batch = Vec::new();
@@ -209,53 +209,26 @@ impl Destination {
             Ok::<_, Status>(batch)
         });
         while let Some(rows) = read.recv().await {
-            self.port.add_rows(&self.company_id, &self.campaign_id, list_id, rows).await?;
+            self.port.add_rows(&self.company_id, &self.campaign_id, list_id, &columns, rows).await?;
         }
         let rest = reading.await.map_err(|error| Status::internal(error.to_string()))??;
-        self.port.add_rows(&self.company_id, &self.campaign_id, list_id, rest).await?;
-        self.finish(list_id, title, columns).await.map(drop)
+        self.port.add_rows(&self.company_id, &self.campaign_id, list_id, &columns, rest).await?;
+        self.finish(list_id, title, columns.names).await.map(drop)
     }
 }
 
-fn new_row(rules: &RowRules, (line, cells): NumberedRow) -> NewRow {
-    let lead = cells.as_ref().map_err(|_| RowRefusal::OpenQuote).and_then(|it| rules.read(it));
-    // A record of the log has room for many rows of the usual limit, and an overlong one is not kept.
-    let cells = cells.ok().filter(|_| lead != Err(RowRefusal::TooLong)).unwrap_or_default();
-    NewRow { line_number: line as u64, cells, lead }
+pub(super) fn new_row(rules: &RowRules, (line, cells): NumberedRow) -> NewRow {
+    match cells {
+        Ok(cells) => rules.read(line as u64, cells),
+        Err(_) => NewRow::of(line as u64, Err(RowRefusal::OpenQuote)),
+    }
 }
 
 impl ListApi {
-    async fn open(&self, to: &Destination, upload_id: &str) -> Result<ListFile, Status> {
+    pub(super) async fn open(&self, to: &Destination, upload_id: &str) -> Result<ListFile, Status> {
         let file = self.uploads.file(&to.company_id, upload_id, self.api.context.platform.clock.now())?;
         let format = to.format.clone();
         blocking(move || ListFile::open(file, &format)).await
-    }
-
-    pub(super) async fn preview(
-        &self,
-        request: pb::PreviewListRequest,
-    ) -> Result<pb::PreviewListResponse, Status> {
-        let to =
-            Destination::new(self.api.campaign(&request.company_id, &request.campaign_id)?, request.format)?;
-        let file = self.open(&to, &request.upload_id).await?;
-        blocking(move || {
-            let (rules, mut rows) = (to.rules(file.columns.clone()), Vec::new());
-            file.rows(|row| {
-                rows.push(previewed(new_row(&rules, row)));
-                if rows.len() < PREVIEW_ROW_COUNT {
-                    ControlFlow::Continue(())
-                } else {
-                    ControlFlow::Break(())
-                }
-            })?;
-            let obstacle = obstacle(&file.columns, &to.format, to.by_email).unwrap_or_default();
-            let named = rules.columns.names.into_iter().zip(rules.columns.roles);
-            let columns =
-                named.map(|(name, role)| pb::ListColumn { name, role: role.as_str().to_owned() }).collect();
-            let format = Some(pb::ListFormat { columns, ..to.format });
-            Ok(pb::PreviewListResponse { format, sheets: file.sheets, rows, obstacle })
-        })
-        .await
     }
 
     pub(super) async fn import(
@@ -317,27 +290,11 @@ impl ListApi {
             new_row(&rules, (line as usize, Ok(cells.collect())))
         };
         let rows = (last_line + 1..).zip(&request.leads).map(row).collect();
-        let rows = to.port.add_rows(&to.company_id, &to.campaign_id, &list_id, rows).await?;
+        let rows = to.port.add_rows(&to.company_id, &to.campaign_id, &list_id, &rules.columns, rows).await?;
         let list = to.finish(&list_id, "API".to_owned(), names).await?;
         Ok(pb::AddLeadsResponse {
             list: Some(shown(&list)),
             rows: rows.iter().map(|it| shown_row(it, Vec::new())).collect(),
         })
-    }
-}
-
-fn previewed(row: NewRow) -> pb::LeadRow {
-    let (fate, remark, numbers) = match &row.lead {
-        Ok(lead) => (RowFate::Taken, lead.notice.map_or("", |it| it.as_str()), lead.numbers.as_slice()),
-        Err(refusal) => (RowFate::Refused, refusal.as_str(), &[][..]),
-    };
-    pb::LeadRow {
-        line_number: row.line_number,
-        fate: fate.as_str().to_owned(),
-        remark: remark.to_owned(),
-        remark_text: remark_text(remark).to_owned(),
-        numbers: numbers.iter().map(|it| it.reveal().to_owned()).collect(),
-        cells: row.cells,
-        lead_id: String::new(),
     }
 }

@@ -3,6 +3,7 @@
 pub(crate) mod download;
 mod file;
 mod import;
+mod preview;
 mod results;
 mod uploads;
 

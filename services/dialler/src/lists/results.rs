@@ -8,7 +8,7 @@ use tokio::runtime::Handle;
 use tonic::Status;
 use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_rules::list::remark_text;
-use trunkline_dialler_rules::{Index, ListRecord, RowRecord};
+use trunkline_dialler_rules::{Index, ListRecord, RemarkTally, RowRecord};
 use trunkline_exports::{Column, Kind, Table, Value};
 use trunkline_model::facts::campaigns::{Campaign, RowFate};
 use trunkline_model::facts::decode_answers;
@@ -41,11 +41,26 @@ pub(super) fn shown_row(row: &RowRecord, cells: Vec<String>) -> pb::LeadRow {
     pb::LeadRow {
         line_number: row.line_number,
         fate: row.fate.as_str().to_owned(),
-        remark: row.remark.clone(),
-        remark_text: remark_text(&row.remark).to_owned(),
+        remark: row.remarks.first().cloned().unwrap_or_default(),
+        other_remarks: row.remarks.iter().skip(1).cloned().collect(),
+        remark_text: remarks_text(row),
         cells,
         numbers: Vec::new(),
         lead_id: if row.fate == RowFate::Refused { String::new() } else { row.lead_id.to_string() },
+    }
+}
+
+fn remarks_text(row: &RowRecord) -> String {
+    row.remarks.iter().map(|it| remark_text(it)).collect::<Vec<_>>().join(" ")
+}
+
+pub(super) fn shown_remark(tally: &RemarkTally) -> pb::RemarkCount {
+    pb::RemarkCount {
+        fate: tally.fate.as_str().to_owned(),
+        remark: tally.remark.clone(),
+        remark_text: remark_text(&tally.remark).to_owned(),
+        row_count: tally.row_count,
+        first_line_number: tally.first_line_number,
     }
 }
 
@@ -127,11 +142,8 @@ pub(super) fn download(
 
 /// The values of [`RESULT_COLUMNS`], and the sealed answers of the lead's conversations, oldest first.
 fn result(index: Index<'_>, list: &ListRecord, row: &RowRecord) -> (Vec<Value>, Vec<String>) {
-    let mut values = vec![
-        Value::count(row.line_number),
-        Value::text(row.fate.as_str()),
-        Value::text(remark_text(&row.remark)),
-    ];
+    let mut values =
+        vec![Value::count(row.line_number), Value::text(row.fate.as_str()), Value::text(remarks_text(row))];
     let Some(lead) = index.lead(&row.lead_id).filter(|_| row.fate != RowFate::Refused) else {
         values.resize(RESULT_COLUMNS.len(), Value::Missing);
         return (values, Vec::new());

@@ -11,7 +11,8 @@ use tonic::service::interceptor::InterceptedService;
 use trunkline_dialler_api::v1::lead_list_service_client::LeadListServiceClient;
 use trunkline_dialler_api::v1::{
     DownloadListResultsRequest, ImportListRequest, LeadList, LeadRow, ListColumn, ListFormat,
-    ListLeadListsRequest, ListRowsRequest, PreviewListRequest, UploadListPartRequest,
+    ListLeadListsRequest, ListRowsRequest, PreviewListRequest, PreviewListResponse, RemarkCount,
+    UploadListPartRequest,
 };
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
 use trunkline_runtime::tls::Identity;
@@ -70,10 +71,11 @@ pub(crate) struct ImportArgs {
     /// The sheet of a workbook; the first when absent.
     #[arg(long)]
     sheet: Option<String>,
-    /// What a column holds: number, key, name, zone, region, consent, email or other. May be repeated.
+    /// What a column holds: number, key, name, zone, region, consent, email, do_not_call, status, phone_code, area_code, country
+    /// or other. May be repeated.
     #[arg(long, value_name = "ROLE=HEADER", value_parser = column)]
     column: Vec<ListColumn>,
-    /// Show how the first rows would be read, and import nothing.
+    /// Show what would become of the rows, and import nothing.
     #[arg(long)]
     preview: bool,
 }
@@ -136,9 +138,10 @@ impl ImportArgs {
         if self.preview {
             let request = PreviewListRequest { company_id, campaign_id, upload_id, format };
             let preview = client.preview_list(request).await.map_err(refused)?.into_inner();
+            let summary = summary(&preview);
             let columns = preview.format.unwrap_or_default().columns;
             let columns: Vec<_> = columns.into_iter().map(|it| vec![it.name, it.role]).collect();
-            print!("{}\n{}", table::render(&["column", "role"], &columns), rows(&preview.rows));
+            print!("{}\n{}\n{summary}", table::render(&["column", "role"], &columns), rows(&preview.rows));
             return if preview.obstacle.is_empty() { Ok(()) } else { Err(Failure::usage(preview.obstacle)) };
         }
         let title = self.file.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -166,6 +169,7 @@ impl ImportArgs {
                 println!("`trunkline leads results` gives all rows");
             }
         }
+        print!("{}", remarks(&list.remarks));
         Ok(())
     }
 
@@ -213,6 +217,25 @@ impl ImportArgs {
         }
         if list.state == "failed" { Err(Failure::usage(list.error)) } else { Ok(list) }
     }
+}
+
+fn summary(preview: &PreviewListResponse) -> String {
+    let PreviewListResponse { taken_count, merged_count, refused_count, more, .. } = *preview;
+    let (first, count) = (if more { "the first " } else { "" }, taken_count + merged_count + refused_count);
+    let sum = format!(
+        "{first}{count} rows = {taken_count} taken + {merged_count} merged + {refused_count} refused\n"
+    );
+    let closed = preview.closed_leads.iter();
+    let closed =
+        closed.map(|it| format!("{} of the leads would not be called: {}\n", it.lead_count, it.reason));
+    [sum, remarks(&preview.remarks)].into_iter().chain(closed).collect()
+}
+
+fn remarks(remarks: &[RemarkCount]) -> String {
+    let line = |it: &RemarkCount| {
+        format!("{} {}, first in line {}: {}\n", it.row_count, it.fate, it.first_line_number, it.remark_text)
+    };
+    remarks.iter().map(line).collect()
 }
 
 fn rows(rows: &[LeadRow]) -> String {

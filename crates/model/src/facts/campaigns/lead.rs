@@ -16,6 +16,14 @@ pub struct ListRow {
     pub time_zones: Vec<String>,
     pub consent_at: Option<Timestamp>,
     pub email_digest: String,
+    pub other_remarks: Vec<String>,
+    pub replaces_values: bool,
+}
+
+impl ListRow {
+    pub fn remarks(&self) -> impl Iterator<Item = &String> {
+        [&self.remark].into_iter().chain(&self.other_remarks).filter(|it| !it.is_empty())
+    }
 }
 
 /// A number or an e-mail address of a lead.

@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{AgentId, AttemptId, Epoch, Millis, NodeId};
 use super::{Decision, Effect};
 use crate::records::{CallProgress, reaches};
 use crate::verdict::PERMIT_MS;
-use crate::{AttemptRecord, CampaignAt, LeadRecord, Verdict};
+use crate::{AttemptRecord, CampaignAt, LeadRecord, SealedRow, Verdict};
 
 /// How often a node is asked about an expired permit without a call.
 const INQUIRY_EVERY: Millis = Millis::from_secs(2);
@@ -26,9 +26,8 @@ pub struct Permit {
     pub campaign: Campaign,
     /// The number or e-mail address, sealed.
     pub sealed_number: String,
-    /// The lead's row, sealed.
-    pub sealed_cells: String,
-    pub columns: Vec<String>,
+    /// The rows that give the lead's values, oldest first.
+    pub rows: Vec<SealedRow>,
     /// The node refuses the permit unless so many agents stand by.
     pub stand_by_count_min: u32,
 }
@@ -58,7 +57,7 @@ impl Decision<'_> {
         agent_id: Option<AgentId>,
         stand_by_count_min: u32,
     ) -> Option<Permit> {
-        let number = verdict.number?;
+        let (number, rows) = (verdict.number?, self.index().value_rows(&lead));
         self.state.permit_count += 1;
         // The epoch makes the name unique, and the time sorts it. The retention of recordings reads that time.
         let name = format!(
@@ -87,8 +86,7 @@ impl Decision<'_> {
             attempt: index.attempt(&attempt_id)?,
             campaign: subject.campaign.clone(),
             sealed_number: number.sealed,
-            sealed_cells: index.rows(&lead.list_id, lead.line_number, 1).pop()?.sealed_cells,
-            columns: index.list(&lead.list_id)?.columns,
+            rows,
             stand_by_count_min,
         })
     }

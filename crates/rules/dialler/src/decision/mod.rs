@@ -20,7 +20,6 @@ use trunkline_model::vocabulary::{
 };
 
 pub use self::attempts::{DialAnswer, Permit};
-pub use self::leads::{NewRow, split_cells};
 pub use self::legacy::stored_digests;
 pub use self::numbers::suppression_key_id;
 use self::pace::CampaignPace;

@@ -1,5 +1,11 @@
 //! What the columns of a list mean: by the client's choice, else by their names.
 
+use super::answers::{is_among, letters};
+
+/// The words that may accompany a word for a telephone in a heading, as in `Tel. privat`.
+const PHONE_QUALIFIERS: &str = "no nr home work office business private primary secondary main alt alternate other day daytime \
+                                evening privat geschäftlich dienstlich büro arbeit domicile bureau fixe моб дом раб основной сотовый";
+
 /// What a column holds. Every column also reaches the agent and the flow under its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ColumnRole {
@@ -16,11 +22,21 @@ pub enum ColumnRole {
     /// How and when the person agreed to be called.
     Consent,
     Email,
+    /// Whether the person must not be called.
+    DoNotCall,
+    /// The lead's status in another dialler. Only one that means do-not-call has an effect.
+    Status,
+    /// The country code of the row's numbers, or their country.
+    PhoneCode,
+    /// The area code of the row's local numbers.
+    AreaCode,
+    /// The person's country, for numbers without a country code.
+    Country,
     Other,
 }
 
 impl ColumnRole {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 13] = [
         Self::Number,
         Self::Key,
         Self::Name,
@@ -28,6 +44,11 @@ impl ColumnRole {
         Self::Region,
         Self::Consent,
         Self::Email,
+        Self::DoNotCall,
+        Self::Status,
+        Self::PhoneCode,
+        Self::AreaCode,
+        Self::Country,
         Self::Other,
     ];
 
@@ -40,6 +61,11 @@ impl ColumnRole {
             Self::Region => "region",
             Self::Consent => "consent",
             Self::Email => "email",
+            Self::DoNotCall => "do_not_call",
+            Self::Status => "status",
+            Self::PhoneCode => "phone_code",
+            Self::AreaCode => "area_code",
+            Self::Country => "country",
             Self::Other => "other",
         }
     }
@@ -50,10 +76,17 @@ impl ColumnRole {
 
     /// The role that a column's name suggests, in English, German, French or Russian.
     pub fn of(name: &str) -> Self {
-        let name: String =
-            name.chars().filter(|it| it.is_alphabetic()).flat_map(char::to_lowercase).collect();
-        let known = |role: &Self| role.names().split_whitespace().any(|it| it == name);
-        Self::ALL.into_iter().find(known).unwrap_or(Self::Other)
+        let joined = letters(name);
+        if let Some(role) = Self::ALL.into_iter().find(|it| is_among(it.names(), &joined)) {
+            return role;
+        }
+        let name = name.to_lowercase();
+        let words = || name.split(|it: char| !it.is_alphabetic()).filter(|it| !it.is_empty());
+        let phone = |word: &str| is_among(Self::Number.names(), word);
+        // A `Business number` need not be a telephone's.
+        let fits = words().any(|it| phone(it) && !it.starts_with("number"))
+            && words().all(|it| phone(it) || is_among(PHONE_QUALIFIERS, it));
+        if fits { Self::Number } else { Self::Other }
     }
 
     /// Without digits, blanks and punctuation: `Phone 2` is `phone`.
@@ -77,6 +110,17 @@ impl ColumnRole {
             Self::Region => "region state bundesland région регион",
             Self::Consent => "consent optin einwilligung consentement согласие",
             Self::Email => "email mail emailaddress emailadresse courriel почта элпочта электроннаяпочта",
+            Self::DoNotCall => {
+                "donotcall donotphone donotcontact dnc dncflag optout optedout nichtanrufen werbesperre anrufsperre \
+                 werbewiderspruch nepasappeler незвонить стоплист"
+            }
+            Self::Status => "status leadstatus disposition statut статус",
+            Self::PhoneCode => {
+                "phonecode countrycode phonecountrycode callingcode dialcode dialingcode diallingcode ländervorwahl \
+                 landesvorwahl indicatif indicatifpays кодстраны"
+            }
+            Self::AreaCode => "areacode vorwahl ortsvorwahl кодгорода",
+            Self::Country => "country land pays страна",
             Self::Other => "",
         }
     }
@@ -114,7 +158,13 @@ impl Columns {
     /// The columns of a file without a header, from its first row: `column 1` and so on.
     pub fn unnamed(first: &[String], country: &str, chosen: &[(String, ColumnRole)]) -> Self {
         let names: Vec<String> = (1..=first.len()).map(|nth| format!("column {nth}")).collect();
-        let with_numbers = names.iter().zip(first).filter(|(_, cell)| super::has_numbers(cell, country));
+        // Under a wrong separator, a whole row is one cell with a number somewhere in it.
+        let is_row = |cell: &str| {
+            cell.contains(|it: char| it.is_alphabetic() && it != 'E')
+                && (first.len() == 1 || cell.contains([',', ';', '|', '\t']))
+        };
+        let with_numbers =
+            names.iter().zip(first).filter(|(_, cell)| super::has_numbers(cell, country) && !is_row(cell));
         let mut found: Vec<_> = with_numbers.map(|(name, _)| (name.clone(), ColumnRole::Number)).collect();
         // Of several, one may be a customer number that looks like a telephone number: the client has to choose.
         if found.len() > 1 {
@@ -125,6 +175,19 @@ impl Columns {
 
     pub fn has(&self, role: ColumnRole) -> bool {
         self.roles.contains(&role)
+    }
+
+    /// Whether a column has numbers or addresses.
+    pub(super) fn reaches(&self) -> bool {
+        self.has(ColumnRole::Number) || self.has(ColumnRole::Email)
+    }
+
+    /// The role of a heading, which may be another list's.
+    pub(crate) fn role_of(&self, name: &str) -> ColumnRole {
+        self.names
+            .iter()
+            .position(|it| it == name)
+            .map_or_else(|| ColumnRole::of(name), |nth| self.roles[nth])
     }
 
     /// The cells of a row that have this role and are not empty.

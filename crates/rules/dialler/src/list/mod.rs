@@ -1,7 +1,9 @@
 //! Call lists as clients send them: which row is the header, what the columns mean, and what becomes of each row.
 
+mod answers;
 mod columns;
 mod numbers;
+mod remarks;
 mod row;
 #[cfg(test)]
 mod tests;
@@ -9,7 +11,8 @@ mod tests;
 use trunkline_model::vocabulary::DialPlan;
 
 pub use columns::{COLUMN_COUNT_MAX, ColumnRole, Columns};
-pub use row::{ListedLead, RowNotice, RowRefusal, RowRules, remark_text};
+pub use remarks::{RowNotice, RowRefusal, remark_text};
+pub use row::{ListedLead, NewRow, Objection, RowRules};
 
 pub const ROW_COUNT_MAX: u64 = 2_000_000;
 
@@ -36,8 +39,9 @@ impl TableStart {
             header_line: *line,
         };
         let is_data = |cells: &[String]| cells.iter().any(|it| has_numbers(it, country) || it.contains('@'));
-        let reaches = |it: &Self| it.columns.has(ColumnRole::Number) || it.columns.has(ColumnRole::Email);
-        if let Some(header) = rows.iter().filter(|(_, cells)| !is_data(cells)).map(named).find(reaches) {
+        if let Some(header) =
+            rows.iter().filter(|(_, cells)| !is_data(cells)).map(named).find(|it| it.columns.reaches())
+        {
             return Some(header);
         }
         let first_data = rows.iter().position(|(_, cells)| is_data(cells));
@@ -66,6 +70,17 @@ impl TableStart {
         let found = with_numbers.map(|(name, role)| (name.clone(), *role));
         let chosen: Vec<_> = chosen.iter().cloned().chain(found).collect();
         Some(Self { columns: Columns::new(&header.1, &chosen), header_line: header.0 })
+    }
+
+    /// How well the separator fits with which these rows were split. The right one has the highest rank: it gives known headings,
+    /// splits most rows as it does the header, and makes the most columns.
+    pub fn rank(&self, rows: &[(usize, Vec<String>)]) -> impl Ord + use<> {
+        let width = self.columns.names.len();
+        let data = || rows.iter().filter(|(line, _)| *line > self.header_line).map(|(_, cells)| cells);
+        let fits = |cells: &&Vec<String>| cells.len() > 1 && cells.iter().skip(width).all(String::is_empty);
+        let splits = width > 1 && 2 * data().filter(fits).count() > data().count();
+        let named = Columns::new(&self.columns.names, &[]).reaches();
+        (named, splits.then_some(width), self.columns.reaches(), width)
     }
 }
 

@@ -4,11 +4,30 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use trunkline_model::vocabulary::{DialPlan, PhoneNumber, Timestamp};
 
+use super::answers::{denies_consent, is_among, is_blank, is_do_not_call_status, is_no, is_yes, letters};
 use super::columns::{ColumnRole, Columns};
-use super::numbers::RowNumbers;
+use super::numbers::{RowNumbers, digit_count};
+use super::remarks::{RowNotice, RowRefusal};
 
 const NUMBER_COUNT_MAX: usize = 10;
 const ROW_BYTES_MAX: usize = 8_000;
+/// RFC 5321 §4.5.3.1.
+const EMAIL_LEN_MAX: usize = 320;
+/// A number with more digits has its area code already.
+const LOCAL_DIGIT_COUNT_MAX: usize = 8;
+/// Usual names of countries, beside their two letters and their English names.
+const COUNTRY_NAMES: [(&str, &str); 10] = [
+    ("AT", "aut österreich"),
+    ("BY", "blr беларусь"),
+    ("CA", "can kanada"),
+    ("CH", "che schweiz suisse"),
+    ("DE", "d deu deutschland allemagne германия"),
+    ("FR", "fra frankreich"),
+    ("GB", "uk gbr greatbritain england scotland wales"),
+    ("KZ", "kaz казахстан"),
+    ("RU", "rus russia russianfederation россия рф"),
+    ("US", "usa unitedstatesofamerica сша"),
+];
 
 /// A person as a row describes them.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -26,60 +45,42 @@ pub struct ListedLead {
     /// When the person agreed to be called.
     pub consent_at: Option<Timestamp>,
     /// What the client should know of how the row was read.
-    pub notice: Option<RowNotice>,
+    pub notices: Vec<RowNotice>,
 }
 
-macro_rules! remarks {
-    ($($(#[$doc:meta])* $name:ident { $($arm:ident $word:literal $text:literal,)* })*) => {
-        $(
-            $(#[$doc])*
-            #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-            pub enum $name {
-                $(#[doc = $text] $arm,)*
-            }
-
-            impl $name {
-                /// The word that is stored with the row.
-                pub const fn as_str(self) -> &'static str {
-                    match self {
-                        $(Self::$arm => $word,)*
-                    }
-                }
-            }
-        )*
-
-        /// The sentence for the word of a [`RowRefusal`] or [`RowNotice`]. Any other remark stays as it is.
-        pub fn remark_text(remark: &str) -> &str {
-            match remark {
-                $($($word => $text,)*)*
-                other => other,
-            }
-        }
-    };
+/// A row of a file or of a request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewRow {
+    /// Its line, from 1.
+    pub line_number: u64,
+    /// Its cells as they were sent.
+    pub cells: Vec<String>,
+    pub lead: Result<ListedLead, RowRefusal>,
+    pub objection: Objection,
+    /// Its readable numbers and its e-mail address, by which an erasure finds it also when it is refused.
+    pub addresses: Vec<String>,
 }
 
-remarks! {
-    RowRefusal {
-        NoNumber "no_number" "The row has no telephone number.",
-        NoEmail "no_email" "The row has no valid e-mail address.",
-        DigitsLost "digits_lost" "A spreadsheet has rounded the number, and digits are lost: format the column as text.",
-        InvalidNumber "invalid_number" "The country has no such telephone number.",
-        AmbiguousNumber "ambiguous_number" "The digits can be two different numbers: write the number with + and one country code.",
-        BarredNumber "barred_number" "The operator bars calls to this number (agents_may_not_call).",
-        NoCountry "no_country" "The number has no country code, and the list no country.",
-        UnknownZone "unknown_zone" "The time zone is no IANA name such as Europe/Berlin.",
-        TooManyCells "too_many_cells" "The row has more cells than the header: a value may contain the separator.",
-        TooLong "too_long" "The row has more than 8,000 bytes or more than 10 numbers.",
-        OpenQuote "open_quote" "A quotation mark is opened and never closed.",
+impl NewRow {
+    /// A row without cells.
+    pub fn of(line_number: u64, lead: Result<ListedLead, RowRefusal>) -> Self {
+        Self { line_number, cells: Vec::new(), lead, objection: Objection::default(), addresses: Vec::new() }
     }
-    /// What was assumed or left out in a row that is used.
-    RowNotice {
-        ZeroRestored "zero_restored" "The number lacked its leading zero.",
-        ExtensionDropped "extension_dropped" "The digits after the number were left out.",
-        NumberSkipped "number_skipped" "One of the row's numbers is invalid and was left out.",
-        ConsentDenied "consent_denied" "The row denies consent, and withdraws one that another row gave.",
-        ConsentUnread "consent_unread" "The consent is neither yes, no nor a past date, and counts as none.",
-        RegionUnread "region_unread" "The region is no code such as US-FL, so the number decides it.",
+}
+
+/// A row's own "no". It counts also when the row is refused, because another row may have the same number.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Objection {
+    pub do_not_call: bool,
+    pub consent_denied: bool,
+    /// The row's numbers, and its address in a campaign that writes e-mails. Empty without a "no".
+    pub addresses: Vec<String>,
+}
+
+impl Objection {
+    pub(crate) fn notices(&self) -> impl Iterator<Item = RowNotice> {
+        let denied = self.consent_denied.then_some(RowNotice::ConsentDenied);
+        denied.into_iter().chain(self.do_not_call.then_some(RowNotice::DoNotCall))
     }
 }
 
@@ -95,28 +96,109 @@ pub struct RowRules {
 }
 
 impl RowRules {
-    /// The lead of a row.
-    ///
-    /// # Errors
-    /// When the row cannot be used.
-    pub fn read(&self, row: &[String]) -> Result<ListedLead, RowRefusal> {
-        if row.iter().skip(self.columns.names.len()).any(|it| !it.is_empty()) {
-            return Err(RowRefusal::TooManyCells);
+    pub fn read(&self, line_number: u64, cells: Vec<String>) -> NewRow {
+        let (read, country_notice) = self.numbers(&cells);
+        // A record of the log has room for many rows of the usual limit, and an overlong one is not kept.
+        let too_long = cells.iter().map(String::len).sum::<usize>() > ROW_BYTES_MAX
+            || read.numbers.len() > NUMBER_COUNT_MAX;
+        let numbers = read.numbers.iter().take(NUMBER_COUNT_MAX).map(|it| it.reveal().to_owned());
+        let addresses: Vec<String> =
+            numbers.chain([self.email(&cells)]).filter(|it| !it.is_empty()).collect();
+        // Its cells may stand under the wrong headings, so they say nothing.
+        let shifted = cells.iter().skip(self.columns.names.len()).any(|it| !it.is_empty());
+        let objection = if shifted { Objection::default() } else { self.objection(&cells, &addresses) };
+        let lead = match (shifted, too_long) {
+            (true, _) => Err(RowRefusal::TooManyCells),
+            (_, true) => Err(RowRefusal::TooLong),
+            _ => self.lead(&cells, read, country_notice),
+        };
+        NewRow { line_number, cells: if too_long { Vec::new() } else { cells }, lead, objection, addresses }
+    }
+
+    /// The row's numbers, and a notice if the row's country had a part in them.
+    fn numbers(&self, row: &[String]) -> (RowNumbers, Option<RowNotice>) {
+        let filled = |role| self.columns.cells(row, role).filter(|it| !is_blank(it));
+        let area_code = filled(ColumnRole::AreaCode).next();
+        let read = |plan: &DialPlan| {
+            let mut read = RowNumbers::default();
+            for cell in self.columns.cells(row, ColumnRole::Number) {
+                let local =
+                    (1..=LOCAL_DIGIT_COUNT_MAX).contains(&digit_count(cell)) && !cell.starts_with(['+', '0']);
+                match area_code.filter(|_| local) {
+                    Some(code) => read.read(&format!("{code} {cell}"), plan),
+                    None => read.read(cell, plan),
+                }
+            }
+            read
+        };
+        let of_list = DialPlan::of_country(&self.country).unwrap_or_default();
+        // VICIdial has digits in `phone_code`, and letters in `country_code`. A German `Vorwahl` may be a country's.
+        let code = filled(ColumnRole::PhoneCode).find(|it| digit_count(it) > 0);
+        let code = code.or(area_code.filter(|it| it.starts_with('+') || it.starts_with("00")));
+        let name = filled(ColumnRole::PhoneCode).chain(filled(ColumnRole::Country)).next();
+        let Some(own) = code.map(DialPlan::of_code).or_else(|| name.map(plan_of_name)) else {
+            return (read(&of_list), None);
+        };
+        let (by_list, mut by_row) = (read(&of_list), read(own.as_ref().unwrap_or(&DialPlan::default())));
+        let differs = by_row.numbers != by_list.numbers;
+        match (own, code) {
+            (Some(_), _) => (by_row, differs.then_some(RowNotice::CountryFromRow)),
+            (None, None) => (by_list, differs.then_some(RowNotice::CountryUnread)),
+            (None, Some(_)) => {
+                if by_row.refusal == Some(RowRefusal::NoCountry) {
+                    by_row.refusal = Some(RowRefusal::UnknownPhoneCode);
+                }
+                (by_row, None)
+            }
         }
+    }
+
+    fn email(&self, row: &[String]) -> String {
+        self.columns.cells(row, ColumnRole::Email).find(|it| is_email(it)).unwrap_or_default().to_lowercase()
+    }
+
+    fn objection(&self, row: &[String], addresses: &[String]) -> Objection {
+        let cells = |role| self.columns.cells(row, role);
+        let do_not_call = cells(ColumnRole::DoNotCall).any(|it| self.bars(it))
+            || cells(ColumnRole::Status).any(is_do_not_call_status);
+        let consent_denied = cells(ColumnRole::Consent).any(denies_consent);
+        let used = addresses.iter().filter(|it| self.by_email || !it.contains('@'));
+        let addresses: Vec<String> = used.filter(|_| do_not_call || consent_denied).cloned().collect();
+        if addresses.is_empty() {
+            Objection::default()
+        } else {
+            Objection { do_not_call, consent_denied, addresses }
+        }
+    }
+
+    /// Whether a do-not-call cell says yes.
+    fn bars(&self, cell: &str) -> bool {
+        is_yes(cell)
+            || cell.eq_ignore_ascii_case("x")
+            || is_do_not_call_status(cell)
+            || date_in(cell, &self.country).is_some()
+    }
+
+    fn lead(
+        &self,
+        row: &[String],
+        read: RowNumbers,
+        country_notice: Option<RowNotice>,
+    ) -> Result<ListedLead, RowRefusal> {
         let first = |role| self.columns.cells(row, role).next().unwrap_or_default();
-        let plan = DialPlan::of_country(&self.country).unwrap_or_default();
-        let mut read = RowNumbers::default();
-        self.columns.cells(row, ColumnRole::Number).for_each(|it| read.read(it, &plan));
-        if row.iter().map(String::len).sum::<usize>() > ROW_BYTES_MAX || read.numbers.len() > NUMBER_COUNT_MAX
-        {
-            return Err(RowRefusal::TooLong);
-        }
-        let email = self.columns.cells(row, ColumnRole::Email).find(|it| is_email(it)).unwrap_or_default();
+        let email = self.email(row);
         if self.by_email && email.is_empty() {
             return Err(RowRefusal::NoEmail);
         }
         if !self.by_email && read.numbers.is_empty() {
             return Err(read.refusal.unwrap_or(RowRefusal::NoNumber));
+        }
+        if !self
+            .columns
+            .cells(row, ColumnRole::DoNotCall)
+            .all(|it| is_blank(it) || is_no(it) || self.bars(it))
+        {
+            return Err(RowRefusal::DoNotCallUnread);
         }
         let zone = match first(ColumnRole::Zone) {
             "" => String::new(),
@@ -128,28 +210,29 @@ impl RowRules {
         let country = read.numbers.first().and_then(PhoneNumber::country).unwrap_or(&self.country);
         let (region, consent) =
             (region(first(ColumnRole::Region), country), self.consent(first(ColumnRole::Consent)));
-        let notice = consent.err().or(read.refusal.map(|_| RowNotice::NumberSkipped)).or(read.notice);
+        let notices = [
+            consent.err(),
+            read.refusal.map(|_| RowNotice::NumberSkipped),
+            read.notice,
+            region.is_none().then_some(RowNotice::RegionUnread),
+            country_notice,
+        ];
         Ok(ListedLead {
             key: first(ColumnRole::Key).to_owned(),
             numbers: read.numbers,
-            email: email.to_lowercase(),
+            email,
             zone,
-            notice: notice.or(region.is_none().then_some(RowNotice::RegionUnread)),
+            notices: notices.into_iter().flatten().collect(),
             region: region.unwrap_or_default(),
             consent_at: consent.unwrap_or_default(),
         })
     }
 
-    /// A cell that says anything beside "yes" or a date may be a refusal, as in "revoked 2027-03-01".
+    /// A cell that says anything beside "yes" or a date may be a refusal, as in "not since 2027-03-01".
     fn consent(&self, cell: &str) -> Result<Option<Timestamp>, RowNotice> {
-        match cell.to_lowercase().as_str() {
-            "" | "-" => Ok(None),
-            "0" | "n" | "no" | "false" | "nein" | "falsch" | "non" | "faux" | "нет" | "ложь" => {
-                Err(RowNotice::ConsentDenied)
-            }
-            "1" | "y" | "yes" | "true" | "ja" | "wahr" | "oui" | "vrai" | "да" | "истина" => {
-                Ok(Some(self.now))
-            }
+        match cell {
+            _ if is_blank(cell) || denies_consent(cell) => Ok(None),
+            _ if is_yes(cell) => Ok(Some(self.now)),
             text => {
                 let midnight = date_in(text, &self.country).and_then(|it| it.to_zoned(TimeZone::UTC).ok());
                 let at = midnight.map(|it| Timestamp(it.timestamp().as_millisecond()));
@@ -159,6 +242,13 @@ impl RowRules {
             }
         }
     }
+}
+
+fn plan_of_name(name: &str) -> Option<DialPlan> {
+    let letters = letters(name);
+    let known = COUNTRY_NAMES.iter().find(|(_, names)| is_among(names, &letters));
+    DialPlan::of_country(known.map_or(letters.as_str(), |it| it.0))
+        .or_else(|| DialPlan::of_country_name(name))
 }
 
 /// The date at the start of a cell: `2027-03-01`, `1.3.2027`, or with slashes in the order of the country.
@@ -183,7 +273,7 @@ fn region(cell: &str, country: &str) -> Option<String> {
 }
 
 fn is_email(text: &str) -> bool {
-    let parts = text.split_once('@');
+    let parts = text.split_once('@').filter(|_| text.len() <= EMAIL_LEN_MAX);
     parts.is_some_and(|(local, domain)| !local.is_empty() && domain.contains('.') && !domain.contains('@'))
         && !text.contains([' ', ',', ';', '<', '>'])
 }

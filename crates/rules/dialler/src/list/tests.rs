@@ -10,8 +10,24 @@ fn cells(row: &str) -> Vec<String> {
 }
 
 fn read(header: &str, country: &str, row: &str) -> Result<ListedLead, RowRefusal> {
+    new_row(header, country, row).lead
+}
+
+/// The numbers and notices of a row, or why it is refused.
+fn said(header: &str, country: &str, row: &str) -> String {
+    let row = new_row(header, country, row);
+    let words = match &row.lead {
+        Ok(it) => {
+            it.numbers.iter().map(|it| it.reveal()).chain(it.notices.iter().map(|it| it.as_str())).collect()
+        }
+        Err(refusal) => vec![refusal.as_str()],
+    };
+    words.into_iter().chain(row.objection.notices().map(|it| it.as_str())).collect::<Vec<_>>().join(" ")
+}
+
+fn new_row(header: &str, country: &str, row: &str) -> NewRow {
     let columns = Columns::new(&cells(header), &[]);
-    RowRules { columns, country: country.to_owned(), by_email: false, now: NOW }.read(&cells(row))
+    RowRules { columns, country: country.to_owned(), by_email: false, now: NOW }.read(1, cells(row))
 }
 
 #[test]
@@ -47,13 +63,7 @@ fn numbers_are_read_as_people_write_them_and_no_digit_is_guessed() {
         ("", "030 23125100", "no_country"),
         ("DE", "unknown", "no_number"),
     ] {
-        let said = match read("phone", country, cell) {
-            Ok(lead) => {
-                let numbers = lead.numbers.iter().map(|it| it.reveal());
-                numbers.chain(lead.notice.map(RowNotice::as_str)).collect::<Vec<_>>().join(" ")
-            }
-            Err(refusal) => refusal.as_str().to_owned(),
-        };
+        let said = said("phone", country, cell);
         wrong.extend((said != expected).then(|| format!("{cell}: {said}")));
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
@@ -71,8 +81,13 @@ fn only_yes_or_a_past_date_is_a_consent() {
         ("revoked 2027-01-01", None, true),
         ("2028-01-01", None, true),
     ] {
-        let lead = read("Phone\tOpt-in", "DE", &format!("030 23125100\t{cell}")).unwrap();
-        assert_eq!((lead.consent_at, lead.notice.is_some()), (consent_at, noted), "{cell}");
+        let NewRow { lead, objection, .. } = new_row("Phone\tOpt-in", "DE", &format!("030 23125100\t{cell}"));
+        let lead = lead.unwrap();
+        assert_eq!(
+            (lead.consent_at, objection.consent_denied || !lead.notices.is_empty()),
+            (consent_at, noted),
+            "{cell}"
+        );
     }
 }
 
@@ -100,5 +115,78 @@ fn the_header_is_found_below_titles_with_unknown_names_and_when_there_is_none() 
         let said = start.columns.names.iter().zip(&start.columns.roles);
         let said: Vec<String> = said.map(|(name, role)| format!("{name}:{}", role.as_str())).collect();
         assert_eq!((start.header_line, said.join(" ").as_str()), (header_line, columns));
+    }
+}
+
+#[test]
+fn a_row_s_own_country_or_area_code_completes_its_numbers() {
+    for (header, country, row, expected) in [
+        ("phone_code\tphone", "US", "44\t2079460001", "+442079460001 zero_restored country_from_row"),
+        ("phone_code\tphone", "US", "01144\t442079460001", "+442079460001 country_from_row"),
+        ("phone_code\tphone", "US", "1.0\t2079460001", "+12079460001"),
+        ("phone_code\tphone", "US", "\t2079460001", "+12079460001"),
+        ("phone_code\tphone", "US", "999\t2079460001", "unknown_phone_code"),
+        ("phone_code\tphone", "US", "999\t+442079460001", "+442079460001"),
+        ("country_code\tphone_code\tphone", "US", "USA\t44\t02079460001", "+442079460001 country_from_row"),
+        ("Country\tphone", "DE", "United Kingdom\t020 7946 0001", "+442079460001 country_from_row"),
+        ("Land\tphone", "DE", "Österreich\t01 5550100", "+4315550100 country_from_row"),
+        ("Land\tphone", "DE", "Deutschland\t030 23125100", "+493023125100"),
+        ("Country\tphone", "DE", "40\t030 23125100", "+493023125100 country_unread"),
+        ("Vorwahl\tRufnummer\tHandy", "DE", "030\t23125100\t0171 3920001", "+493023125100 +491713920001"),
+        ("Vorwahl\tRufnummer", "DE", "+44\t020 7946 0001", "+442079460001 country_from_row"),
+        ("Area code\tphone\tcell", "US", "212\t555-0100\t3125550100", "+12125550100 +13125550100"),
+    ] {
+        assert_eq!(said(header, country, row), expected, "{row}");
+    }
+}
+
+#[test]
+fn a_row_s_no_is_read_and_an_unclear_one_refuses_the_row() {
+    for (header, row, expected) in [
+        ("Do not call", "YES", "+493023125100 do_not_call"),
+        ("Werbesperre", "x", "+493023125100 do_not_call"),
+        ("Opt-out", "2026-05-01", "+493023125100 do_not_call"),
+        ("DNC", "0", "+493023125100"),
+        ("DNC", "maybe", "do_not_call_unread"),
+        ("status", "DNCL", "+493023125100 do_not_call"),
+        ("status", "N", "+493023125100"),
+        ("Consent", "widerrufen am 1.5.2026", "+493023125100 consent_denied"),
+        ("Consent\tOpt-in", "yes\tno", "+493023125100 consent_denied"),
+        ("DNC\tZone", "yes\tMars", "unknown_zone do_not_call"),
+        ("DNC", "1\tshifted", "too_many_cells"),
+    ] {
+        assert_eq!(
+            said(&format!("Phone\t{header}"), "DE", &format!("030 23125100\t{row}")),
+            expected,
+            "{header}"
+        );
+    }
+}
+
+#[test]
+fn a_whole_row_is_never_taken_for_a_column_of_numbers() {
+    for (file, roles) in [
+        (
+            "Name;Tel. privat;Tel. mobil;Einwilligung\nA;030 23125100;0171 3920001;ja",
+            "name number number consent",
+        ),
+        ("Name,Primary contact,Secondary contact\nA,030 23125100,0171 3920001", "name other other"),
+        ("Name, Vorname;Erste;Zweite\nBeck, Ute;030 23125100;0171 3920001", "other other other"),
+        ("Name, Vorname, Titel;Telefon\nBeck, Ute, Dr.;030 23125100", "other number"),
+        ("Tel. privat;Tel. mobil\n030 23125100;0171 3920001", "number number"),
+        ("Beck, Ute;030 23125100", "other number"),
+        ("10020030|030 23125100", "other other"),
+        ("Wer~Wo\nUte~030 23125100", "other"),
+        ("030 23125100\n030 23125101", "number"),
+        ("Business number\tWork phone no.\n1\t030 23125100", "other number"),
+    ] {
+        let starts = [',', ';', '\t', '|'].map(|separator| {
+            let split = |line: &str| line.split(separator).map(|it| it.trim().to_owned()).collect();
+            let rows: Vec<_> = (1..).zip(file.lines().map(split)).collect();
+            let start = TableStart::find(&rows, "DE", &[]).unwrap();
+            (start.rank(&rows), start.columns.roles)
+        });
+        let (_, found) = starts.into_iter().max_by(|one, other| one.0.cmp(&other.0)).unwrap();
+        assert_eq!(found.iter().map(|it| it.as_str()).collect::<Vec<_>>().join(" "), roles, "{file}");
     }
 }

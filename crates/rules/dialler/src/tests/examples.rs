@@ -141,8 +141,8 @@ fn a_later_row_that_says_no_withdraws_the_consent_for_every_number_of_its_lead()
     let row = |number| ListedLead { key: "7".to_owned(), ..lead(number) };
     let lead_id = world.import(row("+493023125100"));
     world.now = at("2027-03-25T11:00Z");
-    let notice = Some(crate::list::RowNotice::ConsentDenied);
-    assert_eq!(world.import(ListedLead { consent_at: None, notice, ..row("+493023125101") }), lead_id);
+    let said = super::lists::import(&mut world, "ID,Phone,Consent|7,030 23125101,no", 1);
+    assert!(said.starts_with("merged consent_denied"), "{said}");
     world.check(&lead_id, &[("2027-03-25T10:30Z", "yes"), ("2027-03-25T11:30Z", "no_consent")]);
 }
 
@@ -216,10 +216,11 @@ fn rows_add_up_wait_for_the_end_of_their_list_and_are_added_once() {
     let cells = vec!["a".to_owned(), String::new()];
     let rows: Vec<NewRow> = (1..)
         .zip(leads)
-        .map(|(line_number, lead)| NewRow { line_number, cells: cells.clone(), lead })
+        .map(|(line_number, lead)| NewRow { cells: cells.clone(), ..NewRow::of(line_number, lead) })
         .collect();
     let add = |world: &mut World, rows: &[NewRow]| {
-        world.decide(|it| it.add_rows(&aurora(), &main_id(), &id("lst_a"), rows.to_vec(), &PlainKeys))
+        world
+            .decide(|it| it.add_rows(&aurora(), &main_id(), matcher(&id("lst_a")), rows.to_vec(), &PlainKeys))
     };
     let first = add(&mut world, &rows[..2]).unwrap();
     world.take_over();
@@ -278,7 +279,7 @@ fn a_number_that_the_operator_bars_is_left_out_at_the_import() {
         &main_id(),
         vec![lead("+499001234568"), ListedLead { numbers, ..ListedLead::default() }],
     );
-    assert_eq!(world.dialler.index().rows(&id("lst_1"), 1, 1)[0].remark, "barred_number");
+    assert_eq!(world.dialler.index().rows(&id("lst_1"), 1, 1)[0].remarks, ["barred_number"]);
     let called: Vec<String> = world.tick(5).into_iter().map(|it| it.sealed_number).collect();
     assert_eq!(called, ["+493023125100"]);
 }

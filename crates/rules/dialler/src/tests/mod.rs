@@ -3,6 +3,7 @@
 mod dialling;
 mod examples;
 mod legacy;
+mod lists;
 mod recovery;
 
 use std::collections::VecDeque;
@@ -21,11 +22,11 @@ use trunkline_model::vocabulary::{
 };
 
 use crate::fold::{group_name, short_name};
-use crate::list::ListedLead;
+use crate::list::{Columns, ListedLead};
 use crate::records::Place;
 use crate::{
     Answer, CampaignAt, CampaignStatus, Decision, Dialler, Effect, Input, LeadKeys, NewRow, NodeReport,
-    Output, Permit, PoolReport, Verdict, verdict,
+    Output, Permit, PoolReport, RowMatcher, Verdict, verdict,
 };
 
 /// Seals nothing.
@@ -65,6 +66,10 @@ fn campaign(purpose: CampaignPurpose, mode: DialMode) -> Campaign {
         per_second_count_max: 1_000,
         ..Campaign::new(main_id(), id("que_sales"), purpose)
     }
+}
+
+fn matcher(list_id: &ListId) -> RowMatcher {
+    RowMatcher::new(list_id.clone(), Columns::new(&[], &[]))
 }
 
 fn lead(number: &str) -> ListedLead {
@@ -160,13 +165,10 @@ impl World {
     fn import_into(&mut self, campaign_id: &CampaignId, leads: Vec<ListedLead>) -> Vec<LeadId> {
         self.list_count += 1;
         let list_id = id(&format!("lst_{}", self.list_count));
-        let rows = (1..).zip(leads).map(|(line_number, lead)| NewRow {
-            line_number,
-            cells: Vec::new(),
-            lead: Ok(lead),
-        });
+        let rows = (1..).zip(leads).map(|(line_number, lead)| NewRow::of(line_number, Ok(lead)));
         self.decide(|it| {
-            let added = it.add_rows(&aurora(), campaign_id, &list_id, rows.collect(), &PlainKeys).unwrap();
+            let added =
+                it.add_rows(&aurora(), campaign_id, matcher(&list_id), rows.collect(), &PlainKeys).unwrap();
             it.finish_list(&aurora(), campaign_id, &list_id, String::new(), Vec::new()).unwrap();
             added.into_iter().map(|it| it.lead_id).collect()
         })

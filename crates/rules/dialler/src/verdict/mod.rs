@@ -177,6 +177,14 @@ pub(crate) fn close_reason(
         .find_map(|it| if let Answer::Never(reason) = it.answer { Some(reason) } else { None })
 }
 
+/// Whether a new consent, a new number or a lifted suppression can undo the closing.
+pub(crate) fn is_reversible(reason: CloseReason) -> bool {
+    matches!(
+        reason,
+        CloseReason::Suppressed | CloseReason::NoConsent | CloseReason::Registered | CloseReason::WrongNumber
+    )
+}
+
 /// The checks of one lead, as they are made.
 struct LeadReview<'a> {
     index: Index<'a>,
@@ -282,8 +290,11 @@ impl<'a> LeadReview<'a> {
         let consent = recorded.max_by_key(|it| it.given_at).map(|it| (it.granted, it.given_at, it.proof));
         let asking = self.rules.rule_sets.iter().find(|it| it.consent_modes.contains(&campaign.mode));
         let lacking = Answer::Never(CloseReason::NoConsent);
+        // Earlier releases recorded no withdrawal for a row's "no".
+        let denied =
+            self.lead.denied_at.filter(|it| *it <= at).map(|it| (false, it, "its list says no".to_owned()));
         match (
-            consent.or(self
+            consent.or(denied).or(self
                 .lead
                 .consent_at
                 .map(|at| (true, at, "the list's date, or else that of its import".to_owned()))),

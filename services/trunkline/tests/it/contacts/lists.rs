@@ -13,7 +13,7 @@ use crate::support::{hold, until};
 
 const CAMPAIGN: &str = "/v1/companies/cmp_alpha/campaigns/cpg_alpha";
 /// A title, and four rows: two people, one of them again, and a number that a spreadsheet has rounded.
-const RUSSIAN: &str = "Клиенты\r\nИмя;Телефон\r\nАнна;8 (912) 345-67-89\r\nАня;9123456789\r\nБорис;7,91235E+10\r\n\
+const RUSSIAN: &str = "Клиенты\r\nИмя;Телефон\r\nАнна;8 (912) 345-67-89\r\nАННА;9123456789\r\nБорис;7,91235E+10\r\n\
                        =Вера;89123456780, 89123456781\r\n";
 
 /// Alpha has a paused agentless campaign, and pays for attempts.
@@ -90,7 +90,7 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     let starts = [
         "Имя,Телефон,list_line,",
         "Анна,8 (912) 345-67-89,3,taken,",
-        "Аня,9123456789,4,merged,",
+        "АННА,9123456789,4,merged,",
         "Борис,\"7,91235E+10\",5,refused,",
         "'=Вера,",
     ];
@@ -121,10 +121,51 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     assert!(again.starts_with(&format!("{list_id} was imported before")), "{again}");
     assert_eq!(results(&cluster, dir, list_id), rows);
     assert_eq!(std::fs::read_dir(data.join("dialler/scratch")).unwrap().count(), 0);
-    let cluster = cluster.restart_from_copy("dialler", "leads-0.v2.redb");
+    let cluster = cluster.restart_from_copy("dialler", "leads-0.v3.redb");
     assert_eq!(results(&cluster, dir, list_id), rows);
     cluster.stop();
     verify(&data);
+}
+
+#[test]
+fn a_second_list_updates_its_own_people_and_its_preview_says_what_the_import_does() {
+    let dir = TempDir::new().unwrap();
+    let (dir, cluster) = (dir.path(), cluster(dir.path(), "127.0.0.1:9"));
+    let post = |path: &str, body| cluster.post(&format!("/v1/companies/cmp_alpha/{path}"), &body).unwrap();
+    let barred = post("do-not-call", json!({ "numbers": ["+49 (0)30 23125105", "+1 212 555 010"] }));
+    assert_eq!(barred["doubtfulIndexes"], json!([1]));
+    import(&cluster, dir, b"ID,Name,Phone,Debt\n1,Ute Beck,030 23125101,100\n2,Tom,030 23125102,5\n", &[]);
+    let second = b"ID;Name;Tel. privat;Debt;DNC\n1;Beck, Ute;030 23125103;40;\n2;Eva;030 23125104;4000;\n\
+                   3;Olaf;030 23125105;1;\n4;Ina;030 23125106;1;yes\n";
+    let (_, preview) = import(&cluster, dir, second, &["--preview"]);
+    let (_, said) = import(&cluster, dir, second, &[]);
+    for line in [
+        "4 rows = 2 taken + 1 merged + 1 refused\n",
+        "1 merged, first in line 2: The row's values replace",
+        "1 refused, first in line 3: A lead has this key",
+        "1 taken, first in line 5: The row's numbers go on",
+    ] {
+        assert!(preview.contains(line) && said.contains(line), "{line}\n{preview}\n{said}");
+    }
+    assert!(preview.ends_with("2 of the leads would not be called: suppressed\n"), "{preview}");
+    let rows = results(&cluster, dir, said.split(':').next().unwrap());
+    assert_eq!(rows.matches(",closed,suppressed,").count(), 2, "{rows}");
+    for (key, debt) in [("1", "40"), ("2", "5")] {
+        let cell = &post("leads/explain", json!({ "key": key }))["leads"][0]["lead"]["cells"][3];
+        assert_eq!(cell, &json!({ "column": "Debt", "text": debt }));
+    }
+
+    let eva = json!({ "address": "+49 (0)30 23125104" });
+    assert!(
+        text(&post("personal-data:export", eva.clone()), "leads_json").contains("Eva"),
+        "her refused row"
+    );
+    assert_eq!(int(&post("personal-data:erase", eva)["erasure"], "lead_count"), 1);
+    until("the erasure of the refused row", || {
+        let rows = results(&cluster, dir, said.split(':').next().unwrap());
+        hold(!rows.contains("Eva") && rows.contains("Olaf"), rows)
+    });
+    cluster.stop_and_verify();
 }
 
 #[tokio::test]

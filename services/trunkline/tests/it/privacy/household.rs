@@ -98,8 +98,8 @@ fn a_request_takes_the_chosen_addresses_and_names_the_joined_ones_that_it_leaves
     assert!(list(&first, "contacts").len() == 1 && !text(&first, "next_page_token").is_empty(), "{first}");
     assert!(joined(callback).iter().any(|it| it.starts_with(&format!("{MOBILE}|contact|"))));
 
-    // Two rows without a key are merged by their landline.
-    let row = |name: &str, mobile: &str| json!({"values": {"phone": "+493023125112", "phone2": mobile, "name": name}});
+    // Two rows without a key or a name are merged by their landline.
+    let row = |order: &str, mobile: &str| json!({"values": {"phone": "+493023125112", "phone2": mobile, "order": order}});
     let leads = json!({"leads": [row("row-eva", "+49 171 7770 0202"), row("row-tom", "+49 171 7770 0203")]});
     cluster.post(&company("campaigns/cpg_alpha/leads"), &leads).unwrap();
     for (address, expected, other_row_count) in

@@ -4,9 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_agent_state_rules::Action;
-use trunkline_dialler_rules::list::ListedLead;
+use trunkline_dialler_rules::list::{Columns, ListedLead};
 use trunkline_dialler_rules::{
     self as dialler, DialAnswer, Dialler, Effect, LeadKeys, NewRow, NodeReport, Permit, PoolReport,
+    RowMatcher,
 };
 use trunkline_media_rules::{
     CallSignal, CampaignCalls, Endpoint, Input, LeadCall, LeadSignal, LegRef, Offer, Output, PermitRefusal,
@@ -17,7 +18,7 @@ use trunkline_model::facts::{AttemptMode, CallFailure, ContactFact, DirectoryFac
 use trunkline_model::kernel::{Engine, Rng};
 use trunkline_model::samples::{id, phone};
 use trunkline_model::vocabulary::{
-    AgentId, Cell, ContactId, Epoch, LeadId, LegId, Millis, OfferId, PhoneNumber, Timestamp,
+    AgentId, Cell, ContactId, Epoch, LeadId, LegId, ListId, Millis, OfferId, PhoneNumber, Timestamp,
 };
 use trunkline_routing_rules::StandByDemand;
 
@@ -172,17 +173,15 @@ impl Cluster {
     }
 
     fn add_list(&mut self, list_id: &str, numbers: Vec<PhoneNumber>) {
-        let row = |(line_number, number)| NewRow {
-            line_number,
-            cells: Vec::new(),
-            lead: Ok(ListedLead { numbers: vec![number], ..ListedLead::default() }),
+        let row = |(line_number, number)| {
+            NewRow::of(line_number, Ok(ListedLead { numbers: vec![number], ..ListedLead::default() }))
         };
         let (now, company_id, campaign_id, list_id) = (self.now, id("cmp_aurora"), id("cpg_x"), id(list_id));
         self.campaigning().dialler.as_mut().unwrap().decide(now, |it| {
             it.add_rows(
                 &company_id,
                 &campaign_id,
-                &list_id,
+                RowMatcher::new(ListId::clone(&list_id), Columns::new(&[], &[])),
                 (1..).zip(numbers).map(row).collect(),
                 &PlainKeys,
             )

@@ -1,0 +1,68 @@
+//! What a client is told about a row. The words are stored.
+
+macro_rules! remarks {
+    ($($(#[$doc:meta])* $name:ident { $($arm:ident $word:literal $text:literal,)* })*) => {
+        $(
+            $(#[$doc])*
+            #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+            pub enum $name {
+                $(#[doc = $text] $arm,)*
+            }
+
+            impl $name {
+                /// The word that is stored with the row.
+                pub const fn as_str(self) -> &'static str {
+                    match self {
+                        $(Self::$arm => $word,)*
+                    }
+                }
+            }
+        )*
+
+        /// The sentence for the word of a [`RowRefusal`] or [`RowNotice`]. Any other remark stays as it is.
+        pub fn remark_text(remark: &str) -> &str {
+            match remark {
+                $($($word => $text,)*)*
+                other => other,
+            }
+        }
+    };
+}
+
+remarks! {
+    RowRefusal {
+        NoNumber "no_number" "The row has no telephone number.",
+        NoEmail "no_email" "The row has no valid e-mail address.",
+        DigitsLost "digits_lost" "A spreadsheet has rounded the number, and digits are lost: format the column as text.",
+        InvalidNumber "invalid_number" "The country has no such telephone number.",
+        AmbiguousNumber "ambiguous_number" "The digits can be two different numbers: write the number with + and one country code.",
+        BarredNumber "barred_number" "The operator bars calls to this number (agents_may_not_call).",
+        NoCountry "no_country" "The number has no country code, and the list no country.",
+        UnknownZone "unknown_zone" "The time zone is no IANA name such as Europe/Berlin.",
+        UnknownPhoneCode "unknown_phone_code" "The row's country code is no country's.",
+        DoNotCallUnread "do_not_call_unread" "The do-not-call cell is neither yes, no nor a date.",
+        KeyConflict "key_conflict" "A lead has this key, but neither this name nor this number. If the column only numbers the rows, give it the role other.",
+        SeveralLeads "several_leads" "The row fits several leads with its numbers: give it a key or the full name.",
+        NumberOverused "number_overused" "20 other people in the campaign have this number: give the rows a key if that is right.",
+        TooManyCells "too_many_cells" "The row has more cells than the header: a value may contain the separator.",
+        TooLong "too_long" "The row has more than 8,000 bytes or more than 10 numbers.",
+        OpenQuote "open_quote" "A quotation mark is opened and never closed.",
+    }
+    /// What was assumed or left out in a row that is used.
+    RowNotice {
+        ZeroRestored "zero_restored" "The number lacked its leading zero.",
+        ExtensionDropped "extension_dropped" "The digits after the number were left out.",
+        NumberSkipped "number_skipped" "One of the row's numbers is invalid and was left out.",
+        ConsentDenied "consent_denied" "The row denies consent: no campaign of the company calls its numbers.",
+        DoNotCall "do_not_call" "The row's numbers go on the company's do-not-call list.",
+        BarredSkipped "barred_skipped" "The operator bars one of the row's numbers, which was left out.",
+        CountryFromRow "country_from_row" "The number was read by the row's country, which is not the list's.",
+        CountryUnread "country_unread" "The row's country is not recognised, so the number was read by the list's.",
+        NumberShared "number_shared" "A lead with another name has the same number or address. Both are contacted.",
+        NumberAdded "number_added" "The lead gets a further number, and keeps its earlier ones.",
+        ValuesUpdated "values_updated" "The row's values replace the lead's earlier ones.",
+        LeadClosed "lead_closed" "The lead is closed, and the row does not open it again.",
+        ConsentUnread "consent_unread" "The consent is neither yes, no nor a past date, and counts as none.",
+        RegionUnread "region_unread" "The region is no code such as US-FL, so the number decides it.",
+    }
+}

@@ -1,0 +1,295 @@
+//! Decides whether a row is a new lead, a lead of the campaign again, or refused. An import and its preview share this.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use trunkline_model::facts::InboxKind;
+use trunkline_model::facts::campaigns::{CampaignPurpose, CloseReason, LeadNumber, ListRow, RowFate};
+use trunkline_model::vocabulary::{LeadId, ListId};
+
+use crate::fold::short_name;
+use crate::list::{Columns, ListedLead, NewRow, RowNotice, RowRefusal};
+use crate::values::{SealedRow, abbreviates, join_cells};
+use crate::verdict::{close_reason, is_reversible};
+use crate::{CampaignAt, Index, LeadKeys, LeadRecord, LeadValues};
+
+/// The most leads of a campaign that a row is compared with. A number that more people share is a placeholder.
+const CANDIDATE_COUNT_MAX: usize = 20;
+/// A row is compared with a lead's first row and so many of its newest ones.
+const COMPARED_ROW_COUNT: usize = 3;
+
+/// Matches consecutive rows of one list with the stored leads, and with each other. It stores nothing.
+#[derive(Debug)]
+pub struct RowMatcher {
+    pub(crate) list_id: ListId,
+    columns: Columns,
+    /// The leads that the rows so far have made or changed.
+    leads: BTreeMap<LeadId, LeadRecord>,
+    /// These leads by their digests.
+    holders: BTreeMap<String, BTreeSet<LeadId>>,
+    values: BTreeMap<LeadId, LeadValues>,
+}
+
+/// What identifies the person of a row.
+struct RowPerson {
+    key_digest: Option<String>,
+    /// Of the addresses that the campaign uses.
+    digests: Vec<String>,
+    name: BTreeSet<String>,
+    objects: bool,
+}
+
+impl RowMatcher {
+    pub fn new(list_id: ListId, columns: Columns) -> Self {
+        Self { list_id, columns, leads: BTreeMap::new(), holders: BTreeMap::new(), values: BTreeMap::new() }
+    }
+
+    /// The stored leads that these rows may join. No digest of a name is stored, so the caller opens their rows for
+    /// [`RowMatcher::learn`].
+    pub fn to_open(
+        &self,
+        index: Index<'_>,
+        subject: CampaignAt<'_>,
+        rows: &[NewRow],
+        keys: &dyn LeadKeys,
+    ) -> Vec<(LeadId, Vec<SealedRow>)> {
+        let mut digests = BTreeSet::new();
+        for lead in rows.iter().filter_map(|it| it.lead.as_ref().ok()) {
+            match key_digest(lead, keys) {
+                Some(digest) => _ = digests.insert(digest),
+                None => {
+                    let addresses = lead.numbers.iter().map(|it| it.reveal()).chain([lead.email.as_str()]);
+                    digests.extend(addresses.filter(|it| !it.is_empty()).map(|it| keys.digest(it)));
+                }
+            }
+        }
+        let leads = digests.iter().flat_map(|it| self.stored_candidates(index, subject, it));
+        let unknown = leads.filter(|it| !self.values.contains_key(&it.lead_id));
+        let importing = Some((&self.list_id, self.columns.names.as_slice()));
+        unknown
+            .map(|it| (it.lead_id.clone(), index.newest_rows(&it, importing, COMPARED_ROW_COUNT)))
+            .collect()
+    }
+
+    pub fn learn(&mut self, lead_id: LeadId, values: LeadValues) {
+        self.values.insert(lead_id, values);
+    }
+
+    /// What becomes of the next row.
+    pub(crate) fn place(
+        &mut self,
+        index: Index<'_>,
+        subject: CampaignAt<'_>,
+        new: &NewRow,
+        keys: &dyn LeadKeys,
+    ) -> ListRow {
+        let own_id = format!("{}-{:07}", short_name(self.list_id.as_str()), new.line_number);
+        let mut row = ListRow {
+            line_number: new.line_number,
+            fate: RowFate::Refused,
+            lead_id: LeadId::from_name(&own_id).expect("hex and a number are an id"),
+            remark: String::new(),
+            other_remarks: Vec::new(),
+            sealed_cells: String::new(),
+            person_digest: String::new(),
+            numbers: Vec::new(),
+            regions: Vec::new(),
+            time_zones: Vec::new(),
+            consent_at: None,
+            email_digest: String::new(),
+            replaces_values: false,
+        };
+        let used = self.use_row(index, subject, new, keys, &mut row);
+        if used.is_err() {
+            let number = |it: &String| LeadNumber { digest: keys.digest(it), sealed: String::new() };
+            row.numbers = new.addresses.iter().map(number).collect();
+        }
+        let refusal = used.as_ref().err().map(|it| it.as_str());
+        let notices = new.objection.notices().chain(used.unwrap_or_default()).map(RowNotice::as_str);
+        let mut remarks = refusal.into_iter().chain(notices).map(str::to_owned);
+        row.remark = remarks.next().unwrap_or_default();
+        row.other_remarks = remarks.collect();
+        row.sealed_cells = keys.seal(&row.lead_id, subject.at, &join_cells(&new.cells));
+        row
+    }
+
+    /// Fills in a row that makes or joins a lead. A refused one stays as it is.
+    fn use_row(
+        &mut self,
+        index: Index<'_>,
+        subject: CampaignAt<'_>,
+        new: &NewRow,
+        keys: &dyn LeadKeys,
+        row: &mut ListRow,
+    ) -> Result<Vec<RowNotice>, RowRefusal> {
+        let CampaignAt { directory, company, campaign, at } = subject;
+        let mut listed = without_barred_numbers(subject, new.lead.clone()?)?;
+        let mut notices = std::mem::take(&mut listed.notices);
+        let inbox = campaign.inbox_id.as_ref().and_then(|it| directory.inbox(it, at));
+        let addresses: Vec<&str> = match inbox.map(|it| it.kind()) {
+            Some(InboxKind::Email) => vec![listed.email.as_str()],
+            _ => listed.numbers.iter().map(|it| it.reveal()).collect(),
+        };
+        let values = LeadValues::new(self.columns.names.clone(), new.cells.clone());
+        let person = RowPerson {
+            key_digest: key_digest(&listed, keys),
+            digests: addresses.iter().map(|it| keys.digest(it)).collect(),
+            name: values.name_words(&self.columns),
+            objects: new.objection.do_not_call || new.objection.consent_denied,
+        };
+        let candidates = self.candidates(index, subject, &person);
+        let same = self.same_person(&person, &candidates)?;
+
+        if let Some(lead) = same {
+            row.lead_id = lead.lead_id.clone();
+        }
+        row.person_digest = person.key_digest.or(person.digests.first().cloned()).unwrap_or_default();
+        let number =
+            |(digest, it): (_, &&str)| LeadNumber { digest, sealed: keys.seal(&row.lead_id, at, it) };
+        row.numbers = person.digests.into_iter().zip(&addresses).map(number).collect();
+        row.consent_at = listed.consent_at;
+        if !listed.email.is_empty() && !addresses.contains(&listed.email.as_str()) {
+            row.email_digest = keys.digest(&listed.email);
+        }
+        (row.regions, row.time_zones) = place_of(subject, &listed);
+
+        let known = self.values.entry(row.lead_id.clone()).or_default();
+        let lead = if let Some(before) = same {
+            (row.fate, row.replaces_values) = (RowFate::Merged, true);
+            let mut lead = before.clone();
+            lead.merge(row, at);
+            let closed = lead.state().closed.is_some_and(|it| !is_reversible(it));
+            notices.extend(closed.then_some(RowNotice::LeadClosed));
+            notices.extend((lead.numbers.len() > before.numbers.len()).then_some(RowNotice::NumberAdded));
+            notices.extend(known.update(values).then_some(RowNotice::ValuesUpdated));
+            lead
+        } else {
+            (row.fate, *known) = (RowFate::Taken, values);
+            notices.extend((!candidates.is_empty()).then_some(RowNotice::NumberShared));
+            LeadRecord::new(row, &self.list_id, &campaign.campaign_id, &company.company_id, at)
+        };
+        for digest in lead.digests() {
+            self.holders.entry(digest.clone()).or_default().insert(lead.lead_id.clone());
+        }
+        self.leads.insert(lead.lead_id.clone(), lead);
+        Ok(notices)
+    }
+
+    /// The campaign's stored leads with a digest. A lead that was taken back does not count, and a person whose notice is done may get
+    /// another one from a later list.
+    fn stored_candidates(&self, index: Index<'_>, subject: CampaignAt<'_>, digest: &str) -> Vec<LeadRecord> {
+        let joins = |lead: &LeadRecord| {
+            let own = lead.list_id == self.list_id;
+            let stands = match lead.state().closed {
+                None => true,
+                Some(CloseReason::Withdrawn | CloseReason::Erased) => false,
+                Some(_) if subject.campaign.purpose != CampaignPurpose::Notice => true,
+                Some(_) => own && index.list(&self.list_id).is_none_or(|it| it.imported_at.is_none()),
+            };
+            lead.campaign_id == subject.campaign.campaign_id
+                && stands
+                && (own || index.list(&lead.list_id).is_some_and(|it| it.is_callable()))
+        };
+        index.holders(digest).into_iter().filter(joins).take(CANDIDATE_COUNT_MAX).collect()
+    }
+
+    /// The leads with the row's key, or else with one of its addresses.
+    fn candidates(&self, index: Index<'_>, subject: CampaignAt<'_>, person: &RowPerson) -> Vec<LeadRecord> {
+        let mut found = BTreeMap::new();
+        for digest in person.key_digest.as_ref().map_or(person.digests.as_slice(), std::slice::from_ref) {
+            let changed = self.holders.get(digest).into_iter().flatten().filter_map(|it| self.leads.get(it));
+            let stored = self.stored_candidates(index, subject, digest).into_iter();
+            found.extend(
+                stored.chain(changed.take(CANDIDATE_COUNT_MAX).cloned()).map(|it| (it.lead_id.clone(), it)),
+            );
+        }
+        found.into_values().collect()
+    }
+
+    /// The candidate that is the row's person; `None` for a new person.
+    fn same_person<'a>(
+        &self,
+        person: &RowPerson,
+        candidates: &'a [LeadRecord],
+    ) -> Result<Option<&'a LeadRecord>, RowRefusal> {
+        let name = |lead: &LeadRecord| {
+            self.values.get(&lead.lead_id).map(|it| it.name_words(&self.columns)).unwrap_or_default()
+        };
+        let same_name = |lead: &LeadRecord| !person.name.is_empty() && name(lead) == person.name;
+        // A missing name, or a part of the name, contradicts nothing.
+        let fitting_name = |lead: &LeadRecord| {
+            let known = name(lead);
+            abbreviates(&known, &person.name) || abbreviates(&person.name, &known)
+        };
+        if person.key_digest.is_some() && !candidates.is_empty() {
+            // Between lists, the key alone proves nothing: each may number its rows from 1. A "no" counts in doubt.
+            let same = candidates.iter().find(|lead| {
+                lead.numbers.iter().any(|it| person.digests.contains(&it.digest))
+                    || same_name(lead)
+                    || (lead.list_id == self.list_id || person.objects) && fitting_name(lead)
+            });
+            return same.map(Some).ok_or(RowRefusal::KeyConflict);
+        }
+        let mut same: Vec<&LeadRecord> = candidates.iter().filter(|it| same_name(it)).collect();
+        if same.is_empty() {
+            same.extend(candidates.iter().filter(|it| fitting_name(it)));
+        }
+        match same[..] {
+            [] if candidates.len() >= CANDIDATE_COUNT_MAX => Err(RowRefusal::NumberOverused),
+            [] => Ok(None),
+            [lead] => Ok(Some(lead)),
+            _ => Err(RowRefusal::SeveralLeads),
+        }
+    }
+
+    /// Why the lead of a placed row would not be called, by what is stored. The objections of the placed rows are not.
+    pub(crate) fn close_reason(
+        &self,
+        index: Index<'_>,
+        subject: CampaignAt<'_>,
+        lead_id: &LeadId,
+    ) -> Option<CloseReason> {
+        let lead = self.leads.get(lead_id)?;
+        lead.state().closed.filter(|it| !is_reversible(*it)).or_else(|| close_reason(index, subject, lead))
+    }
+
+    pub(crate) fn lead(&self, lead_id: &LeadId) -> Option<&LeadRecord> {
+        self.leads.get(lead_id)
+    }
+}
+
+fn key_digest(lead: &ListedLead, keys: &dyn LeadKeys) -> Option<String> {
+    (!lead.key.is_empty()).then(|| keys.digest(&format!("key:{}", lead.key)))
+}
+
+fn without_barred_numbers(subject: CampaignAt<'_>, mut lead: ListedLead) -> Result<ListedLead, RowRefusal> {
+    if subject.campaign.inbox_id.is_some() {
+        return Ok(lead);
+    }
+    let count = lead.numbers.len();
+    lead.numbers.retain(|it| subject.directory.call_rule(it, subject.at) != Some(false));
+    lead.notices.extend((lead.numbers.len() < count).then_some(RowNotice::BarredSkipped));
+    if lead.numbers.is_empty() { Err(RowRefusal::BarredNumber) } else { Ok(lead) }
+}
+
+/// The regions of a row and its numbers, and the zones from its column or else from `number_zones`.
+fn place_of(subject: CampaignAt<'_>, lead: &ListedLead) -> (Vec<String>, Vec<String>) {
+    let countries = lead.numbers.iter().map(|it| it.country().and_then(|code| code.get(..2)).unwrap_or("ZZ"));
+    let mut regions: Vec<String> =
+        countries.filter(|it| !lead.region.starts_with(it)).map(str::to_owned).collect();
+    regions.extend(Some(lead.region.clone()).filter(|it| !it.is_empty()));
+    let by_prefix = subject.directory.operator(subject.at).map_or(&[][..], |it| it.number_zones.as_slice());
+    let zones = lead.numbers.iter().map(|number| {
+        let fitting = by_prefix.iter().filter(|it| number.reveal().starts_with(&it.prefix));
+        fitting.max_by_key(|it| it.prefix.len()).map(|it| it.time_zone.clone())
+    });
+    let mut zones = if lead.zone.is_empty() {
+        zones.collect::<Option<Vec<_>>>().unwrap_or_default()
+    } else {
+        vec![lead.zone.clone()]
+    };
+    for list in [&mut regions, &mut zones] {
+        list.sort();
+        list.dedup();
+    }
+    (regions, zones)
+}
