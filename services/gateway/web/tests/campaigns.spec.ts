@@ -6,7 +6,7 @@ import { submit } from './support/dialog';
 import { expect, test } from './support/fixtures';
 import { HELIO, MARKUP, SUPPORT, VERA } from './support/scene';
 
-const LIST = `Kunden\r\nName;Rückruf;Tarif\r\nJürgen Beck;3023125111;${MARKUP}\r\nJ. Beck;030 23125111;Flex\r\nOhne;4,93E+11;Flex\r\n`;
+const LIST = `Kunden\r\nName;Rückruf;Tarif\r\nJürgen Beck;3023125111;${MARKUP}\r\nJ. Beck;030 23125111;\r\nOhne;4,93E+11;Flex\r\n`;
 
 const STATUS = '**/campaigns/cpg_helio/status';
 
@@ -33,6 +33,8 @@ test('a list is previewed and imported, its lead is called, and the portal says 
   await expect(page.getByText('line 2 is not UTF-8')).toBeVisible();
   await page.getByLabel('Code page').selectOption('windows-1252');
   await expect(page.getByRole('row', { name: /Jürgen Beck/ })).toContainText('lacked its leading zero');
+  await expect(page.getByText('New leads: 1. Merged rows: 1. Refused rows: 1.')).toBeVisible();
+  await expect(page.getByRole('table', { name: 'Remarks' })).toContainText('values replace the lead’s earlier ones');
   await expectAccessible(page);
   await button(page, 'Import').click();
   await page

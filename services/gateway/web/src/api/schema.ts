@@ -7907,6 +7907,16 @@ export interface components {
             /** @description What it does now. In the list of all companies it may be absent: GetCampaignStatus has it. */
             status?: components["schemas"]["trunkline.dialler.v1.CampaignStatus"];
         };
+        /** @description The leads that are closed for one reason. */
+        "trunkline.dialler.v1.ClosedLeadCount": {
+            /**
+             * Format: uint64
+             * @description How many leads.
+             */
+            leadCount: string;
+            /** @description As `close_reason` in a list's results, such as `suppressed` or `no_consent`. */
+            reason: string;
+        };
         /** @description The figures of a day or a period. */
         "trunkline.dialler.v1.ComplianceFigures": {
             /** @description Abandoned of connected and abandoned, in hundredths of a percent. */
@@ -8136,6 +8146,8 @@ export interface components {
              * @description Rows that cannot be used.
              */
             refusedCount: string;
+            /** @description The remarks on its rows; empty during the import. */
+            remarks: components["schemas"]["trunkline.dialler.v1.RemarkCount"][];
             /**
              * Format: uint64
              * @description The rows below the header.
@@ -8166,9 +8178,11 @@ export interface components {
             lineNumber: string;
             /** @description In E.164 form; only in a preview. */
             numbers: string[];
+            /** @description The words of the remarks after the first. */
+            otherRemarks: string[];
             /** @description The word for why it was refused, or for a notice; empty when there is nothing to say. */
             remark: string;
-            /** @description The same as an English sentence. */
+            /** @description All its remarks as English sentences. */
             remarkText: string;
         };
         /** @description The values of a lead. */
@@ -8237,7 +8251,10 @@ export interface components {
         "trunkline.dialler.v1.ListColumn": {
             /** @description As in the header; `column 1` and so on in a file without one. */
             name: string;
-            /** @description `number`, `key`, `name`, `zone`, `region`, `consent`, `email` or `other`. */
+            /**
+             * @description `number`, `key`, `name`, `zone`, `region`, `consent`, `email`, `do_not_call`, `status`, `phone_code`, `area_code`,
+             *     `country` or `other`.
+             */
             role: string;
         };
         /** @description How a file is read. What is left empty is found out. */
@@ -8357,14 +8374,35 @@ export interface components {
         };
         /** @description The beginning of a file as it would be imported. */
         "trunkline.dialler.v1.PreviewListResponse": {
+            /** @description The leads of the counted rows that would not be called. */
+            closedLeads: components["schemas"]["trunkline.dialler.v1.ClosedLeadCount"][];
             /** @description How it is read, with every column. */
             format?: components["schemas"]["trunkline.dialler.v1.ListFormat"];
+            /**
+             * Format: uint64
+             * @description Those that would join a lead.
+             */
+            mergedCount: string;
+            /** @description Whether the file has more rows than were counted. */
+            more: boolean;
             /** @description Why it cannot be imported like this; empty when it can. */
             obstacle: string;
-            /** @description The first 20 rows. None is `merged` yet, and none has a lead. */
+            /**
+             * Format: uint64
+             * @description Those that cannot be used.
+             */
+            refusedCount: string;
+            /** @description The remarks on the counted rows. */
+            remarks: components["schemas"]["trunkline.dialler.v1.RemarkCount"][];
+            /** @description The first 20 rows. None has a lead. */
             rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
             /** @description The sheets of a workbook. */
             sheets: string[];
+            /**
+             * Format: uint64
+             * @description Of the first 10,000 rows, those that would become leads.
+             */
+            takenCount: string;
         };
         /** @description A consent, or its withdrawal. */
         "trunkline.dialler.v1.RecordConsentRequest": {
@@ -8384,6 +8422,25 @@ export interface components {
         };
         /** @description The consent is recorded. */
         "trunkline.dialler.v1.RecordConsentResponse": Record<string, never>;
+        /** @description The rows with one fate and one remark. A row with several remarks counts for each. */
+        "trunkline.dialler.v1.RemarkCount": {
+            /** @description `taken`, `merged` or `refused`. */
+            fate: string;
+            /**
+             * Format: uint64
+             * @description The line of the first of them.
+             */
+            firstLineNumber: string;
+            /** @description The word of the remark. */
+            remark: string;
+            /** @description The same as an English sentence. */
+            remarkText: string;
+            /**
+             * Format: uint64
+             * @description How many rows.
+             */
+            rowCount: string;
+        };
         /** @description One reason for or against a call. */
         "trunkline.dialler.v1.RuleFinding": {
             /**
@@ -8434,6 +8491,8 @@ export interface components {
         "trunkline.dialler.v1.SuppressNumbersResponse": {
             /** @description How many were not before. */
             addedCount: number;
+            /** @description The places in `numbers`, from 0, of those that no list would take, such as one that lacks a digit. They bar no lead. */
+            doubtfulIndexes: number[];
         };
         /** @description Starts or pauses a campaign. */
         "trunkline.dialler.v1.SwitchCampaignRequest": {

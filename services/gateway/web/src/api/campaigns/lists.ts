@@ -9,6 +9,8 @@ import type { components } from '../schema';
 type Schemas = components['schemas'];
 export type LeadList = Schemas['trunkline.dialler.v1.LeadList'];
 export type LeadRow = Schemas['trunkline.dialler.v1.LeadRow'];
+export type RemarkCount = Schemas['trunkline.dialler.v1.RemarkCount'];
+export type ListPreview = Schemas['trunkline.dialler.v1.PreviewListResponse'];
 export type ListFormat = NonNullable<Schemas['trunkline.dialler.v1.PreviewListRequest']['format']>;
 export type Funnel = Schemas['trunkline.dialler.v1.GetFunnelResponse'];
 export type CampaignDay = Schemas['trunkline.dialler.v1.GetCampaignDayResponse'];

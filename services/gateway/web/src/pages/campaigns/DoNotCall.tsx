@@ -1,5 +1,5 @@
 import { useInfiniteQuery, useQueryClient } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 
 import { liftSuppression, suppress, suppressionsPage, type Suppressed } from '../../api/campaigns/campaigns';
 import { useMay } from '../../app/session';
@@ -25,9 +25,13 @@ export function DoNotCall({ company }: { company: string }): ReactNode {
     getNextPageParam: (page) => page.nextPageToken || undefined,
   });
   const refresh = () => queries.invalidateQueries({ queryKey: ['lead', company] });
-  const add = (fields: FormData) => {
-    const numbers = String(fields.get('numbers')).split(/[\n,;]/);
-    return suppress(company, numbers.map((it) => it.trim()).filter(Boolean)).then(refresh);
+  const [doubtful, setDoubtful] = useState('');
+  const add = async (fields: FormData) => {
+    const typed = String(fields.get('numbers')).split(/[\n,;]/);
+    const numbers = typed.map((it) => it.trim()).filter(Boolean);
+    const { doubtfulIndexes } = await suppress(company, numbers);
+    setDoubtful(doubtfulIndexes.map((it) => numbers[it]).join(', '));
+    await refresh();
   };
   const rows = read.data?.pages.flatMap((it) => it.suppressions).map((it, nth) => Object.assign({ nth }, it)) ?? [];
   const columns: Column<Suppressed & { nth: number }>[] = [
@@ -79,6 +83,11 @@ export function DoNotCall({ company }: { company: string }): ReactNode {
           </Action>
         )}
       </div>
+      {doubtful && (
+        <p role="alert" className="missed">
+          {t('campaign.doNotCall.doubtful', { numbers: doubtful })}
+        </p>
+      )}
       <Late of={read} />
       {read.data && rows.length === 0 && <p className="quiet">{t('campaign.doNotCall.none')}</p>}
       {rows.length > 0 && (

@@ -14,6 +14,7 @@ import { Late } from '../../parts/Late';
 import { Rows } from '../../parts/Rows';
 import { CampaignFrame, useCampaignPath } from './CampaignFrame';
 import { Download, FormatChoice } from './Download';
+import { Remarks } from './Remarks';
 import { RowTable } from './RowTable';
 import { Upload } from './Upload';
 import { useCampaignWords } from './words';
@@ -128,6 +129,7 @@ function RowsOfList({ path, list, fate }: { path: CampaignPath; list: LeadList; 
     <section>
       <h2 className="token">{title}</h2>
       <Late of={read} />
+      <Remarks remarks={list.remarks.filter((it) => it.fate === fate)} />
       {read.data && <RowTable label={title} names={list.columns} rows={read.data.pages.flatMap((it) => it.rows)} />}
       {read.hasNextPage && (
         <button type="button" className="foot" onClick={() => void read.fetchNextPage()}>

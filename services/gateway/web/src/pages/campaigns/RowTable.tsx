@@ -18,9 +18,13 @@ export function RowTable({ label, names, rows }: { label: string; names: string[
       cell: (it) => (
         <>
           <span className={it.fate === 'refused' ? 'outcome lost' : 'outcome'}>
-            {it.numbers.map(phone).join(', ') || word('fate', it.fate)}
+            {[word('fate', it.fate), it.numbers.map(phone).join(', ')].filter(Boolean).join(': ')}
           </span>{' '}
-          {it.remark && <span className="quiet">{word('remark', it.remark, it.remarkText)}</span>}
+          {it.remark && (
+            <span className="quiet">
+              {[it.remark, ...it.otherRemarks].map((remark) => word('remark', remark, it.remarkText)).join(' ')}
+            </span>
+          )}
         </>
       ),
     },

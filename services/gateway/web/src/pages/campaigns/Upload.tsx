@@ -11,10 +11,25 @@ import {
 } from '../../api/campaigns/lists';
 import { useFormats, useText } from '../../i18n/text';
 import { Failed } from '../../parts/Why';
+import { PreviewCounts } from './Remarks';
 import { RowTable } from './RowTable';
 import { useCampaignWords } from './words';
 
-const ROLES = ['other', 'number', 'key', 'name', 'zone', 'region', 'consent', 'email'];
+const ROLES = [
+  'other',
+  'number',
+  'key',
+  'name',
+  'zone',
+  'region',
+  'consent',
+  'do_not_call',
+  'status',
+  'email',
+  'phone_code',
+  'area_code',
+  'country',
+];
 const ENCODINGS = ['utf-8', 'windows-1252', 'windows-1251', 'windows-1250', 'koi8-r', 'ibm866', 'macintosh'];
 
 /** Takes a file, shows how it would be read, and imports it. */
@@ -140,6 +155,7 @@ function Preview(props: {
           {obstacle}
         </p>
       )}
+      {read.data && !obstacle && <PreviewCounts preview={read.data} />}
       {rows.length > 0 && (
         <RowTable
           label={t('campaign.upload.first', { count: number(rows.length) })}

@@ -1,0 +1,1 @@
+import"./store-CPXhTRMi.js";export{n as PhoneDock}from"./phone-CWehbIIv.js";

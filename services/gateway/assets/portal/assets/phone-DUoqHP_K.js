@@ -1,1 +1,0 @@
-import"./store-BTieJ0Yo.js";export{n as PhoneDock}from"./phone-5vtKgLUT.js";
