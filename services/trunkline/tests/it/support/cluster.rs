@@ -231,7 +231,8 @@ impl Cluster {
     /// Has a service copy its rows to an archive, and starts again without the file.
     #[track_caller]
     pub fn restart_from_copy(self, service: &str, file: &str) -> Self {
-        let (data, name) = (self.data.clone(), format!("{service}-0-rows2.v1"));
+        let (_, version) = file.trim_end_matches(".redb").rsplit_once(".v").unwrap();
+        let (data, name) = (self.data.clone(), format!("{service}-0-rows{version}.v1"));
         self.stop();
         let archive = data.with_file_name("archive");
         std::fs::create_dir_all(&archive).unwrap();
