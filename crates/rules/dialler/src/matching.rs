@@ -16,6 +16,7 @@ use crate::{CampaignAt, Index, LeadKeys, LeadRecord, LeadValues};
 const CANDIDATE_COUNT_MAX: usize = 20;
 /// A row is compared with a lead's first row and so many of its newest ones.
 const COMPARED_ROW_COUNT: usize = 3;
+const ROW_NUMBER_LEN_MAX: usize = 6;
 
 /// Matches consecutive rows of one list with the stored leads, and with each other. It stores nothing.
 #[derive(Debug)]
@@ -36,6 +37,8 @@ struct RowPerson {
     digests: Vec<String>,
     name: BTreeSet<String>,
     objects: bool,
+    /// Whether the key may be the number of the row.
+    short_key: bool,
 }
 
 impl RowMatcher {
@@ -104,7 +107,9 @@ impl RowMatcher {
             row.numbers = new.addresses.iter().map(number).collect();
         }
         let refusal = used.as_ref().err().map(|it| it.as_str());
-        let notices = new.objection.notices().chain(used.unwrap_or_default()).map(RowNotice::as_str);
+        let heeded = used.is_ok() || !new.objection.addresses.is_empty();
+        let notices =
+            new.objection.notices().filter(|_| heeded).chain(used.unwrap_or_default()).map(RowNotice::as_str);
         let mut remarks = refusal.into_iter().chain(notices).map(str::to_owned);
         row.remark = remarks.next().unwrap_or_default();
         row.other_remarks = remarks.collect();
@@ -125,22 +130,27 @@ impl RowMatcher {
         let mut listed = without_barred_numbers(subject, new.lead.clone()?)?;
         let mut notices = std::mem::take(&mut listed.notices);
         let inbox = campaign.inbox_id.as_ref().and_then(|it| directory.inbox(it, at));
-        let addresses: Vec<&str> = match inbox.map(|it| it.kind()) {
-            Some(InboxKind::Email) => vec![listed.email.as_str()],
-            _ => listed.numbers.iter().map(|it| it.reveal()).collect(),
+        let (mut addresses, lacking) = match inbox.map(|it| it.kind()) {
+            Some(InboxKind::Email) => (vec![listed.email.as_str()], RowRefusal::NoEmail),
+            _ => (listed.numbers.iter().map(|it| it.reveal()).collect(), RowRefusal::NoNumber),
         };
+        addresses.retain(|it| !it.is_empty());
         let values = LeadValues::new(self.columns.names.clone(), new.cells.clone());
         let person = RowPerson {
             key_digest: key_digest(&listed, keys),
             digests: addresses.iter().map(|it| keys.digest(it)).collect(),
             name: values.name_words(&self.columns),
-            objects: new.objection.do_not_call || new.objection.consent_denied,
+            objects: new.objection.is_made(),
+            short_key: listed.key.len() <= ROW_NUMBER_LEN_MAX && listed.key.parse::<u32>().is_ok(),
         };
         let candidates = self.candidates(index, subject, &person);
         let same = self.same_person(&person, &candidates)?;
 
         if let Some(lead) = same {
             row.lead_id = lead.lead_id.clone();
+            notices.extend((!self.fits_name(&person, lead)).then_some(RowNotice::NameChanged));
+        } else if addresses.is_empty() {
+            return Err(lacking);
         }
         row.person_digest = person.key_digest.or(person.digests.first().cloned()).unwrap_or_default();
         let number =
@@ -205,26 +215,29 @@ impl RowMatcher {
         found.into_values().collect()
     }
 
+    fn name(&self, lead: &LeadRecord) -> BTreeSet<String> {
+        self.values.get(&lead.lead_id).map(|it| it.name_words(&self.columns)).unwrap_or_default()
+    }
+
+    /// A missing name, or a part of the name, contradicts nothing.
+    fn fits_name(&self, person: &RowPerson, lead: &LeadRecord) -> bool {
+        let known = self.name(lead);
+        abbreviates(&known, &person.name) || abbreviates(&person.name, &known)
+    }
+
     /// The candidate that is the row's person; `None` for a new person.
     fn same_person<'a>(
         &self,
         person: &RowPerson,
         candidates: &'a [LeadRecord],
     ) -> Result<Option<&'a LeadRecord>, RowRefusal> {
-        let name = |lead: &LeadRecord| {
-            self.values.get(&lead.lead_id).map(|it| it.name_words(&self.columns)).unwrap_or_default()
-        };
-        let same_name = |lead: &LeadRecord| !person.name.is_empty() && name(lead) == person.name;
-        // A missing name, or a part of the name, contradicts nothing.
-        let fitting_name = |lead: &LeadRecord| {
-            let known = name(lead);
-            abbreviates(&known, &person.name) || abbreviates(&person.name, &known)
-        };
+        let same_name = |lead: &LeadRecord| !person.name.is_empty() && self.name(lead) == person.name;
+        let fitting_name = |lead: &LeadRecord| self.fits_name(person, lead);
         if person.key_digest.is_some() && !candidates.is_empty() {
             // Between lists, the key alone proves nothing: each may number its rows from 1. A "no" counts in doubt.
             let same = candidates.iter().find(|lead| {
                 lead.numbers.iter().any(|it| person.digests.contains(&it.digest))
-                    || same_name(lead)
+                    || same_name(lead) && (person.name.len() > 1 || !person.short_key)
                     || (lead.list_id == self.list_id || person.objects) && fitting_name(lead)
             });
             return same.map(Some).ok_or(RowRefusal::KeyConflict);
@@ -262,7 +275,7 @@ fn key_digest(lead: &ListedLead, keys: &dyn LeadKeys) -> Option<String> {
 }
 
 fn without_barred_numbers(subject: CampaignAt<'_>, mut lead: ListedLead) -> Result<ListedLead, RowRefusal> {
-    if subject.campaign.inbox_id.is_some() {
+    if subject.campaign.inbox_id.is_some() || lead.numbers.is_empty() {
         return Ok(lead);
     }
     let count = lead.numbers.len();

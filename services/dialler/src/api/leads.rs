@@ -4,7 +4,7 @@ use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_api::v1::lead_service_server::LeadService;
 use trunkline_dialler_rules::{LeadKeys as _, LeadRecord, Rejection, stored_digests};
-use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, PhoneNumber, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, PhoneNumber, PhoneNumberError, Timestamp};
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 
 use super::explain::{explain, suppression_view};
@@ -148,9 +148,8 @@ impl LeadService for DiallerApi {
         }
         port.journaled().await?;
         let doubtful = |text: &str| PhoneNumber::parse(text).is_ok_and(|it| it.check().is_err());
-        let doubtful_indexes =
-            (0..).zip(&numbers).filter(|(_, it)| doubtful(it)).map(|(place, _)| place).collect();
-        Ok(Response::new(api::SuppressNumbersResponse { added_count, doubtful_indexes }))
+        let doubtful_numbers = it.numbers.into_iter().filter(|it| doubtful(it)).collect();
+        Ok(Response::new(api::SuppressNumbersResponse { added_count, doubtful_numbers }))
     }
 
     async fn list_suppressions(
@@ -191,6 +190,11 @@ impl LeadService for DiallerApi {
             request.into_inner();
         let ((port, company_id), given_at) = (self.company(&company_id)?, time("given_at_ms", given_at_ms)?);
         let number = address("number", &number)?;
+        if let Err(error @ PhoneNumberError::Ambiguous) =
+            PhoneNumber::parse(&number).and_then(|it| it.check())
+        {
+            return Err(invalid("MALFORMED_NUMBER", format!("number: {error}")));
+        }
         if proof.trim().is_empty() || proof.len() > TEXT_LEN_MAX {
             return Err(invalid("BAD_TEXT", format!("proof: expected 1 to {TEXT_LEN_MAX} bytes")));
         }

@@ -73,8 +73,8 @@ impl ListFile {
     }
 
     /// Reads the whole file, so that a damaged or overlong one is refused before any row is stored. Gives the number of rows, and
-    /// a hash of their lines and cells, which encoding and separator do not change.
-    pub fn survey(&self) -> Result<(u64, Sha256), Status> {
+    /// a hash of their lines, cells, columns and country, which encoding and separator do not change.
+    pub fn survey(&self) -> Result<(u64, Vec<u8>), Status> {
         let (mut row_count, mut hash) = (0, Sha256::new());
         self.rows(|(line, cells)| {
             row_count += 1;
@@ -85,9 +85,11 @@ impl ListFile {
             ));
             if row_count > ROW_COUNT_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })?;
+        let roles: Vec<&str> = self.columns.roles.iter().map(|it| it.as_str()).collect();
+        hash.update([self.format.country.clone(), roles.join(","), self.columns.names.join("\n")].join("\n"));
         match row_count {
             0 => Err(invalid("EMPTY_LIST", "the file has no rows below its header")),
-            1..=ROW_COUNT_MAX => Ok((row_count, hash)),
+            1..=ROW_COUNT_MAX => Ok((row_count, hash.finalize().to_vec())),
             _ => Err(invalid(
                 "LIST_TOO_LARGE",
                 format!("a list has at most {ROW_COUNT_MAX} rows: split the file"),

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use parking_lot::Mutex;
-use sha2::Digest as _;
 use tokio::sync::mpsc;
 use tonic::Status;
 use trunkline_dialler_api::v1 as pb;
@@ -159,7 +158,7 @@ impl Destination {
     }
 
     /// The id of the list with this content, and the list if it exists. A withdrawn list makes room for a new one.
-    async fn list(&self, content: &[u8]) -> Result<(ListId, Option<ListRecord>), Status> {
+    pub async fn list(&self, content: &[u8]) -> Result<(ListId, Option<ListRecord>), Status> {
         // Keyed, because the plain hash of a short list would give its numbers away.
         let key = Box::pin(self.port.context().platform.keys.digest_key(&self.company_id)).await?;
         let mut generation = 0;
@@ -242,10 +241,8 @@ impl ListApi {
         }
         let file = self.open(&to, &request.upload_id).await?;
         to.check(&file.columns)?;
-        let ((row_count, mut hash), file) = blocking(move || Ok((file.survey()?, file))).await?;
-        let roles: Vec<&str> = file.columns.roles.iter().map(|it| it.as_str()).collect();
-        hash.update([to.format.country.clone(), roles.join(","), file.columns.names.join("\n")].join("\n"));
-        let (list_id, stored) = to.list(&hash.finalize()).await?;
+        let ((row_count, hash), file) = blocking(move || Ok((file.survey()?, file))).await?;
+        let (list_id, stored) = to.list(&hash).await?;
         if let Some(list) = stored.as_ref().filter(|it| it.imported_at.is_some()) {
             self.uploads.forget(&request.upload_id);
             return Ok(pb::ImportListResponse { list: Some(shown(list)), repeated_import: true });

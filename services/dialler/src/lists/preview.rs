@@ -59,6 +59,9 @@ fn preview(
             })?;
         rows.extend(part.iter().zip(&placed).take(SHOWN_ROW_COUNT - rows.len()).map(previewed));
     }
+    let repeated_import = !more
+        && !read.is_empty()
+        && runtime.block_on(to.list(&file.survey()?.1))?.1.is_some_and(|it| it.imported_at.is_some());
     let count = |fate| preview.fates.get(&fate).copied().unwrap_or(0);
     let closed = preview.closed_leads().into_iter();
     let obstacle = obstacle(&file.columns, &to.format, to.by_email).unwrap_or_default();
@@ -73,6 +76,7 @@ fn preview(
         merged_count: count(RowFate::Merged),
         refused_count: count(RowFate::Refused),
         more,
+        repeated_import,
         remarks: preview.remarks.iter().map(shown_remark).collect(),
         closed_leads: closed
             .map(|(reason, lead_count)| pb::ClosedLeadCount {

@@ -43,7 +43,7 @@ impl Address {
         // As a mail program shows it: `Ada <ada@example.org>`.
         let bracketed = text.trim().strip_suffix('>').and_then(|it| it.rsplit_once('<')).map(|(_, it)| it);
         let text = bracketed.filter(|it| it.contains('@')).unwrap_or(text).trim();
-        let text = text.strip_prefix("mailto:").unwrap_or(text);
+        let text = text.strip_prefix("mailto:").or(text.strip_prefix("tel:")).unwrap_or(text);
         if text.is_empty() || text.len() > LEN_MAX {
             return Err(refuse(format!(
                 "expected a number, an e-mail address or a contact's id, of at most {LEN_MAX} bytes"
@@ -99,7 +99,7 @@ mod tests {
         ] {
             assert_eq!(Address::parse("address", text).unwrap(), address, "{text}");
         }
-        for text in ["", " ", "+49 17", "+49 171 55x0123", &"a".repeat(321)] {
+        for text in ["", " ", "+49 17", "tel:+491715550123;ext=1", "+49 171 55x0123", &"a".repeat(321)] {
             assert_eq!(
                 Address::parse("address", text).unwrap_err().code(),
                 tonic::Code::InvalidArgument,

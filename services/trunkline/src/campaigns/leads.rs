@@ -220,6 +220,9 @@ impl ImportArgs {
 }
 
 fn summary(preview: &PreviewListResponse) -> String {
+    if preview.repeated_import {
+        return "this file was imported before, so an import changes nothing\n".to_owned();
+    }
     let PreviewListResponse { taken_count, merged_count, refused_count, more, .. } = *preview;
     let (first, count) = (if more { "the first " } else { "" }, taken_count + merged_count + refused_count);
     let sum = format!(

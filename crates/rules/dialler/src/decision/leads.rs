@@ -54,7 +54,7 @@ impl Decision<'_> {
             company_id: company_id.clone(),
             rows,
         });
-        for (row, new) in added.iter().zip(&new_rows).filter(|(_, new)| !new.objection.addresses.is_empty()) {
+        for (row, new) in added.iter().zip(&new_rows).filter(|(_, new)| new.objection.is_made()) {
             self.record_objection(company_id, &list_id, row, &new.objection, keys)?;
         }
         for row in added.iter().filter(|it| it.fate != RowFate::Refused) {

@@ -4,7 +4,12 @@ use super::answers::{is_among, letters};
 
 /// The words that may accompany a word for a telephone in a heading, as in `Tel. privat`.
 const PHONE_QUALIFIERS: &str = "no nr home work office business private primary secondary main alt alternate other day daytime \
-                                evening privat geschäftlich dienstlich büro arbeit domicile bureau fixe моб дом раб основной сотовый";
+                                evening privat geschäftlich dienstlich büro arbeit domicile bureau fixe моб дом раб основной другой сотовый";
+/// What may stand before and after another known heading, as in `Contact: Do Not Call`, `Do_Not_Call__c` and `Vorwahl Mobil`.
+const HEADING_STARTS: &str = "contact lead has phone call telefon tel mobile";
+const HEADING_ENDS: &str = "c phone call calls tocall telefon tel mobile mobil handy privat region назвонки";
+/// A heading with one of these may bar or redirect a call, but does not say enough for a role: `DNC checked`, `Marketing consent`.
+const DOUBTFUL_STEMS: &str = "consent optin optout optedout donot dnc einwilligung sperr widerspruch соглас country phone telefon телефон";
 
 /// What a column holds. Every column also reaches the agent and the flow under its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -80,6 +85,15 @@ impl ColumnRole {
         if let Some(role) = Self::ALL.into_iter().find(|it| is_among(it.names(), &joined)) {
             return role;
         }
+        let starts = HEADING_STARTS.split_whitespace().chain([""]).filter_map(|it| joined.strip_prefix(it));
+        let mut cores = starts.flat_map(|rest| {
+            HEADING_ENDS.split_whitespace().chain([""]).filter_map(move |it| rest.strip_suffix(it))
+        });
+        let qualified = [Self::DoNotCall, Self::Consent, Self::PhoneCode, Self::AreaCode, Self::Country];
+        if let Some(role) = cores.find_map(|core| qualified.into_iter().find(|it| is_among(it.names(), core)))
+        {
+            return role;
+        }
         let name = name.to_lowercase();
         let words = || name.split(|it: char| !it.is_alphabetic()).filter(|it| !it.is_empty());
         let phone = |word: &str| is_among(Self::Number.names(), word);
@@ -104,15 +118,15 @@ impl ColumnRole {
             }
             Self::Name => {
                 "name fullname firstname lastname surname customer customername vorname nachname nom prénom имя фамилия \
-                 отчество фио клиент"
+                 отчество фио клиент контактноелицо contactname contactperson ansprechpartner kunde kundenname namevorname"
             }
             Self::Zone => "zone timezone tz zeitzone fuseauhoraire часовойпояс",
             Self::Region => "region state bundesland région регион",
-            Self::Consent => "consent optin einwilligung consentement согласие",
+            Self::Consent => "consent optin oktocall einwilligung consentement согласие",
             Self::Email => "email mail emailaddress emailadresse courriel почта элпочта электроннаяпочта",
             Self::DoNotCall => {
                 "donotcall donotphone donotcontact dnc dncflag optout optedout nichtanrufen werbesperre anrufsperre \
-                 werbewiderspruch nepasappeler незвонить стоплист"
+                 donotallowphonecalls werbewiderspruch nepasappeler незвонить стоплист"
             }
             Self::Status => "status leadstatus disposition statut статус",
             Self::PhoneCode => {
@@ -120,7 +134,7 @@ impl ColumnRole {
                  landesvorwahl indicatif indicatifpays кодстраны"
             }
             Self::AreaCode => "areacode vorwahl ortsvorwahl кодгорода",
-            Self::Country => "country land pays страна",
+            Self::Country => "country mailingcountry mailingcountrycode land lkz pays страна",
             Self::Other => "",
         }
     }
@@ -134,6 +148,8 @@ pub struct Columns {
     pub names: Vec<String>,
     /// One for each name.
     pub roles: Vec<ColumnRole>,
+    /// The places of the columns that may need a role, and for which the client has chosen none.
+    pub(super) doubtful: Vec<usize>,
 }
 
 impl Columns {
@@ -148,11 +164,17 @@ impl Columns {
                 _ => name.clone(),
             });
         }
-        let role = |name: &String| {
-            let choice = chosen.iter().find(|(it, _)| it.to_lowercase() == name.to_lowercase());
-            choice.map_or_else(|| ColumnRole::of(name), |(_, role)| *role)
+        let choice = |name: &str| {
+            chosen.iter().find(|(it, _)| it.to_lowercase() == name.to_lowercase()).map(|it| it.1)
         };
-        Self { roles: names.iter().map(role).collect(), names }
+        let roles: Vec<_> = names.iter().map(|it| choice(it).unwrap_or_else(|| ColumnRole::of(it))).collect();
+        let is_doubtful = |nth: &usize| {
+            let joined = letters(&names[*nth]);
+            roles[*nth] == ColumnRole::Other
+                && choice(&names[*nth]).is_none()
+                && DOUBTFUL_STEMS.split_whitespace().any(|it| joined.contains(it))
+        };
+        Self { doubtful: (0..names.len()).filter(is_doubtful).collect(), roles, names }
     }
 
     /// The columns of a file without a header, from its first row: `column 1` and so on.
@@ -175,6 +197,22 @@ impl Columns {
 
     pub fn has(&self, role: ColumnRole) -> bool {
         self.roles.contains(&role)
+    }
+
+    /// The cells with numbers, each with its area code. That stands before it, unless the list has only one such column.
+    pub(super) fn number_cells<'a>(&self, row: &'a [String]) -> Vec<(&'a str, &'a str)> {
+        let single = self.roles.iter().filter(|it| **it == ColumnRole::Number).count() == 1;
+        let mut area_code =
+            self.cells(row, ColumnRole::AreaCode).next().filter(|_| single).unwrap_or_default();
+        let mut cells = Vec::new();
+        for (cell, role) in row.iter().zip(&self.roles) {
+            match role {
+                ColumnRole::AreaCode => area_code = cell,
+                ColumnRole::Number => cells.push((std::mem::take(&mut area_code), cell.as_str())),
+                _ => {}
+            }
+        }
+        cells
     }
 
     /// Whether a column has numbers or addresses.

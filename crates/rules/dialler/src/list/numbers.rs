@@ -2,6 +2,7 @@
 
 use trunkline_model::vocabulary::{DialPlan, PhoneNumber, PhoneNumberError, spreadsheet_digits};
 
+use super::answers::{is_among, letters};
 use super::{RowNotice, RowRefusal};
 
 /// A part with fewer digits is an area code or an extension, never a number of its own.
@@ -82,7 +83,9 @@ fn number(text: &str, plan: &DialPlan) -> Result<(PhoneNumber, Option<RowNotice>
     // A letter that touches a digit may stand for one, as O does for 0.
     let touches = label.ends_with(char::is_alphabetic)
         || text.ends_with(char::is_numeric) && !remark.is_empty() && !remark.starts_with(['x', 'e']);
-    if touches || digit_count(text) < DIGIT_COUNT_MIN || text.contains(['*', '?', '#']) {
+    // In `030 555019 9-17 Uhr`, the hours would become digits of the number.
+    let hours = is_among("uhr h am pm ч", &letters(remark)) && digit_count(remark) == 0;
+    if touches || hours || digit_count(text) < DIGIT_COUNT_MIN || text.contains(['*', '?', '#']) {
         return Err(RowRefusal::InvalidNumber);
     }
     let read =

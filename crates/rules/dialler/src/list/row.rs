@@ -4,7 +4,9 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use trunkline_model::vocabulary::{DialPlan, PhoneNumber, Timestamp};
 
-use super::answers::{denies_consent, is_among, is_blank, is_do_not_call_status, is_no, is_yes, letters};
+use super::answers::{
+    denies_consent, is_among, is_blank, is_do_not_call_status, is_key, is_no, is_yes, letters,
+};
 use super::columns::{ColumnRole, Columns};
 use super::numbers::{RowNumbers, digit_count};
 use super::remarks::{RowNotice, RowRefusal};
@@ -13,7 +15,7 @@ const NUMBER_COUNT_MAX: usize = 10;
 const ROW_BYTES_MAX: usize = 8_000;
 /// RFC 5321 §4.5.3.1.
 const EMAIL_LEN_MAX: usize = 320;
-/// A number with more digits has its area code already.
+/// A number with more digits may have its area code already.
 const LOCAL_DIGIT_COUNT_MAX: usize = 8;
 /// Usual names of countries, beside their two letters and their English names.
 const COUNTRY_NAMES: [(&str, &str); 10] = [
@@ -34,7 +36,7 @@ const COUNTRY_NAMES: [(&str, &str); 10] = [
 pub struct ListedLead {
     /// The client's own id of the person; empty without one.
     pub key: String,
-    /// In the order in which they are tried. Empty only in a campaign that writes e-mails.
+    /// In the order in which they are tried. Empty only in a campaign that writes e-mails, or with a key and a "no".
     pub numbers: Vec<PhoneNumber>,
     /// In lower case; empty without one.
     pub email: String,
@@ -78,6 +80,10 @@ pub struct Objection {
 }
 
 impl Objection {
+    pub(crate) fn is_made(&self) -> bool {
+        self.do_not_call || self.consent_denied
+    }
+
     pub(crate) fn notices(&self) -> impl Iterator<Item = RowNotice> {
         let denied = self.consent_denied.then_some(RowNotice::ConsentDenied);
         denied.into_iter().chain(self.do_not_call.then_some(RowNotice::DoNotCall))
@@ -110,7 +116,7 @@ impl RowRules {
         let lead = match (shifted, too_long) {
             (true, _) => Err(RowRefusal::TooManyCells),
             (_, true) => Err(RowRefusal::TooLong),
-            _ => self.lead(&cells, read, country_notice),
+            _ => self.lead(&cells, &objection, read, country_notice),
         };
         NewRow { line_number, cells: if too_long { Vec::new() } else { cells }, lead, objection, addresses }
     }
@@ -121,12 +127,13 @@ impl RowRules {
         let area_code = filled(ColumnRole::AreaCode).next();
         let read = |plan: &DialPlan| {
             let mut read = RowNumbers::default();
-            for cell in self.columns.cells(row, ColumnRole::Number) {
-                let local =
-                    (1..=LOCAL_DIGIT_COUNT_MAX).contains(&digit_count(cell)) && !cell.starts_with(['+', '0']);
-                match area_code.filter(|_| local) {
-                    Some(code) => read.read(&format!("{code} {cell}"), plan),
-                    None => read.read(cell, plan),
+            for (area_code, cell) in self.columns.number_cells(row) {
+                if date_in(cell, &self.country).is_some() {
+                    read.refusal = read.refusal.or(Some(RowRefusal::InvalidNumber));
+                } else if lacks_area_code(cell, area_code, plan) {
+                    read.read(&format!("{area_code} {cell}"), plan);
+                } else {
+                    read.read(cell, plan);
                 }
             }
             read
@@ -160,20 +167,16 @@ impl RowRules {
     fn objection(&self, row: &[String], addresses: &[String]) -> Objection {
         let cells = |role| self.columns.cells(row, role);
         let do_not_call = cells(ColumnRole::DoNotCall).any(|it| self.bars(it))
-            || cells(ColumnRole::Status).any(is_do_not_call_status);
+            || cells(ColumnRole::Status).chain(cells(ColumnRole::Number)).any(is_do_not_call_status);
         let consent_denied = cells(ColumnRole::Consent).any(denies_consent);
         let used = addresses.iter().filter(|it| self.by_email || !it.contains('@'));
         let addresses: Vec<String> = used.filter(|_| do_not_call || consent_denied).cloned().collect();
-        if addresses.is_empty() {
-            Objection::default()
-        } else {
-            Objection { do_not_call, consent_denied, addresses }
-        }
+        Objection { do_not_call, consent_denied, addresses }
     }
 
     /// Whether a do-not-call cell says yes.
     fn bars(&self, cell: &str) -> bool {
-        is_yes(cell)
+        is_yes(cell.split([' ', ',']).next().unwrap_or_default())
             || cell.eq_ignore_ascii_case("x")
             || is_do_not_call_status(cell)
             || date_in(cell, &self.country).is_some()
@@ -182,21 +185,25 @@ impl RowRules {
     fn lead(
         &self,
         row: &[String],
+        objection: &Objection,
         read: RowNumbers,
         country_notice: Option<RowNotice>,
     ) -> Result<ListedLead, RowRefusal> {
         let first = |role| self.columns.cells(row, role).next().unwrap_or_default();
         let email = self.email(row);
-        if self.by_email && email.is_empty() {
+        let key = Some(first(ColumnRole::Key)).filter(|it| is_key(it));
+        // A "no" needs no address if its key finds the lead.
+        let needs_address = key.is_none() || !objection.is_made();
+        if needs_address && self.by_email && email.is_empty() {
             return Err(RowRefusal::NoEmail);
         }
-        if !self.by_email && read.numbers.is_empty() {
+        if needs_address && !self.by_email && read.numbers.is_empty() {
             return Err(read.refusal.unwrap_or(RowRefusal::NoNumber));
         }
         if !self
             .columns
             .cells(row, ColumnRole::DoNotCall)
-            .all(|it| is_blank(it) || is_no(it) || self.bars(it))
+            .all(|it| is_blank(it) || is_no(it) || it.eq_ignore_ascii_case("allow") || self.bars(it))
         {
             return Err(RowRefusal::DoNotCallUnread);
         }
@@ -210,15 +217,19 @@ impl RowRules {
         let country = read.numbers.first().and_then(PhoneNumber::country).unwrap_or(&self.country);
         let (region, consent) =
             (region(first(ColumnRole::Region), country), self.consent(first(ColumnRole::Consent)));
+        let unused = self.columns.doubtful.iter().filter_map(|nth| row.get(*nth)).any(|it| !is_blank(it));
         let notices = [
             consent.err(),
             read.refusal.map(|_| RowNotice::NumberSkipped),
             read.notice,
             region.is_none().then_some(RowNotice::RegionUnread),
             country_notice,
+            (key.is_none() && !is_blank(first(ColumnRole::Key))).then_some(RowNotice::KeyUnread),
+            unused.then_some(RowNotice::ColumnUnused),
+            row.iter().any(|it| has_rows(it)).then_some(RowNotice::RowsInCell),
         ];
         Ok(ListedLead {
-            key: first(ColumnRole::Key).to_owned(),
+            key: key.unwrap_or_default().to_owned(),
             numbers: read.numbers,
             email,
             zone,
@@ -242,6 +253,21 @@ impl RowRules {
             }
         }
     }
+}
+
+fn lacks_area_code(cell: &str, area_code: &str, plan: &DialPlan) -> bool {
+    let cell = cell.trim_start_matches('(');
+    // In North America ten digits are complete. Elsewhere a local number may have a long extension.
+    let complete = digit_count(cell) > LOCAL_DIGIT_COUNT_MAX
+        && (plan.code() == "1" || cell.starts_with(area_code.trim_start_matches(['+', '0'])));
+    digit_count(area_code) > 0 && digit_count(cell) > 0 && !cell.starts_with(['+', '0']) && !complete
+}
+
+/// Whether a cell has further lines that look like rows, as between two stray quotation marks.
+fn has_rows(cell: &str) -> bool {
+    cell.lines()
+        .skip(1)
+        .any(|line| line.contains([',', ';', '|', '\t']) && digit_count(line) > LOCAL_DIGIT_COUNT_MAX)
 }
 
 fn plan_of_name(name: &str) -> Option<DialPlan> {

@@ -81,7 +81,14 @@ fn a_row_joins_only_its_own_person() {
         (KEYED, "ID,Name,Phone|1,Ute,#02", "refused key_conflict"),
         (KEYED, "ID,Phone|1,#02", "refused key_conflict"),
         (KEYED, "ID,Surname,First name,Phone|1,MUELLER,Ute,#02", "merged number_added values_updated"),
-        (KEYED, "ID,Name,Phone|1,Ute Beck,#01", "merged values_updated"),
+        (KEYED, "ID,Name,Phone|1,Ute Beck,#01", "merged name_changed values_updated"),
+        ("ID,Name,Phone|1,Ute,#01", "ID,Name,Phone|1,Ute,#02", "refused key_conflict"),
+        (
+            KEYED,
+            "ID,Phone|1.2E+11,#02|1.2E+11,#03|NULL,#04|NULL,#05",
+            "taken key_unread, taken key_unread, taken, taken",
+        ),
+        (KEYED, "ID,Phone,DNC|1,,yes|2,,yes", "merged do_not_call values_updated, refused no_number"),
         (KEYED, "ID,Name,Phone|2,Ute Müller,#01", "taken"),
         (KEYED, "ID,Phone|2,#02|2,#03", "taken, merged number_added values_updated"),
         (KEYED, "ID,Name,Phone|2,Eva,#02|2,Tom,#03", "taken, refused key_conflict"),
@@ -132,8 +139,7 @@ fn a_call_has_the_newest_values_of_the_lists_that_are_not_withdrawn() {
 fn a_row_s_no_bars_its_numbers_in_earlier_and_later_lists_and_reaches_the_journal() {
     let mut world = world();
     import(&mut world, "ID,Phone,Mobile,Name|1,#01,#02|2,#03,#04|3,#05,,Ute", 1);
-    let file =
-        "ID,Phone,Opt-in,DNC,Name|1,#01,no,|2,#03,,yes|3,#06,,yes,Tom|4,#07,yes,|5,#07,no,|6,#08,yes,no";
+    let file = "ID,Phone,Opt-in,DNC,Name|1,#01,no,|2,,,yes|3,#06,,yes,Tom|4,#07,yes,|5,#07,no,|6,#08,yes,no";
     assert!(import(&mut world, file, 2).contains("refused key_conflict do_not_call"));
     import(&mut world, "ID,Phone,Opt-in|7,#02,yes|8,#04,yes|9,#06,yes|5,#07,no", 2);
     let called: BTreeSet<String> = world.tick(20).into_iter().map(|it| it.sealed_number).collect();

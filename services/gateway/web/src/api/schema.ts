@@ -8394,6 +8394,8 @@ export interface components {
             refusedCount: string;
             /** @description The remarks on the counted rows. */
             remarks: components["schemas"]["trunkline.dialler.v1.RemarkCount"][];
+            /** @description Whether the campaign has this list already, so that an import changes nothing. Not known when `more` is set. */
+            repeatedImport: boolean;
             /** @description The first 20 rows. None has a lead. */
             rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
             /** @description The sheets of a workbook. */
@@ -8491,8 +8493,8 @@ export interface components {
         "trunkline.dialler.v1.SuppressNumbersResponse": {
             /** @description How many were not before. */
             addedCount: number;
-            /** @description The places in `numbers`, from 0, of those that no list would take, such as one that lacks a digit. They bar no lead. */
-            doubtfulIndexes: number[];
+            /** @description Those of `numbers` that no list would take, such as one that lacks a digit. They bar no lead. */
+            doubtfulNumbers: string[];
         };
         /** @description Starts or pauses a campaign. */
         "trunkline.dialler.v1.SwitchCampaignRequest": {

@@ -133,7 +133,10 @@ fn a_second_list_updates_its_own_people_and_its_preview_says_what_the_import_doe
     let (dir, cluster) = (dir.path(), cluster(dir.path(), "127.0.0.1:9"));
     let post = |path: &str, body| cluster.post(&format!("/v1/companies/cmp_alpha/{path}"), &body).unwrap();
     let barred = post("do-not-call", json!({ "numbers": ["+49 (0)30 23125105", "+1 212 555 010"] }));
-    assert_eq!(barred["doubtfulIndexes"], json!([1]));
+    assert_eq!(barred["doubtfulNumbers"], json!(["+1 212 555 010"]));
+    let doubled = json!({ "number": "+49 49 30 23125101", "proof": "letter" });
+    let answer = ask(cluster.http(), "POST", "/v1/companies/cmp_alpha/consents", ALPHA_KEY, Some(&doubled));
+    assert_eq!(answer.unwrap().0, 400);
     import(&cluster, dir, b"ID,Name,Phone,Debt\n1,Ute Beck,030 23125101,100\n2,Tom,030 23125102,5\n", &[]);
     let second = b"ID;Name;Tel. privat;Debt;DNC\n1;Beck, Ute;030 23125103;40;\n2;Eva;030 23125104;4000;\n\
                    3;Olaf;030 23125105;1;\n4;Ina;030 23125106;1;yes\n";
@@ -147,6 +150,7 @@ fn a_second_list_updates_its_own_people_and_its_preview_says_what_the_import_doe
     ] {
         assert!(preview.contains(line) && said.contains(line), "{line}\n{preview}\n{said}");
     }
+    assert!(import(&cluster, dir, second, &["--preview"]).1.ends_with("an import changes nothing\n"));
     assert!(preview.ends_with("2 of the leads would not be called: suppressed\n"), "{preview}");
     let rows = results(&cluster, dir, said.split(':').next().unwrap());
     assert_eq!(rows.matches(",closed,suppressed,").count(), 2, "{rows}");

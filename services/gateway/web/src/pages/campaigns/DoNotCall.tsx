@@ -29,8 +29,8 @@ export function DoNotCall({ company }: { company: string }): ReactNode {
   const add = async (fields: FormData) => {
     const typed = String(fields.get('numbers')).split(/[\n,;]/);
     const numbers = typed.map((it) => it.trim()).filter(Boolean);
-    const { doubtfulIndexes } = await suppress(company, numbers);
-    setDoubtful(doubtfulIndexes.map((it) => numbers[it]).join(', '));
+    const { doubtfulNumbers } = await suppress(company, numbers);
+    setDoubtful(doubtfulNumbers.join(', '));
     await refresh();
   };
   const rows = read.data?.pages.flatMap((it) => it.suppressions).map((it, nth) => Object.assign({ nth }, it)) ?? [];

@@ -34,6 +34,7 @@ export function PreviewCounts({ preview }: { preview: ListPreview }): ReactNode 
   const t = useText();
   const word = useCampaignWords();
   const { number } = useFormats();
+  if (preview.repeatedImport) return <p>{t('campaign.upload.repeated')}</p>;
   const { takenCount, mergedCount, refusedCount, closedLeads } = preview;
   const counts = { taken: number(takenCount), merged: number(mergedCount), refused: number(refusedCount) };
   const count = number(Number(takenCount) + Number(mergedCount) + Number(refusedCount));

@@ -98,8 +98,11 @@ function Preview(props: {
   });
   const { rows = [], sheets = [], obstacle, format: found } = read.data ?? {};
   const columns = found?.columns ?? [];
-  const choose = (name: string, role: string) =>
-    setFormat({ ...format, columns: columns.map((it) => (it.name === name ? { name, role } : it)) });
+  const choose = (name: string, role: string) => {
+    // A column that is sent as `other` counts as checked, and loses its remark.
+    const kept = columns.filter((it) => it.role !== 'other' || format.columns.some((own) => own.name === it.name));
+    setFormat({ ...format, columns: [...kept.filter((it) => it.name !== name), { name, role }] });
+  };
   return (
     <section>
       <h2 className="token">{title}</h2>

@@ -1,1 +1,0 @@
-import"./store-CPXhTRMi.js";export{n as PhoneDock}from"./phone-CWehbIIv.js";
