@@ -113,6 +113,22 @@ impl Check<'_> {
         }
     }
 
+    /// Whether a number, a call button, a queue, or a flow that is no campaign's leads to a flow.
+    pub(super) fn takes_callers(&self, flow: &Flow) -> bool {
+        let wanted = self.wanted;
+        let here = |to: &Destination| matches!(to, Destination::Flow(it) if *it == flow.flow_id);
+        let dialled = |flow: &Flow| {
+            flow.call_button.is_some() || wanted.numbers.iter().any(|it| it.wanted.flow_id == flow.flow_id)
+        };
+        let campaigns = || wanted.companies.iter().flat_map(|it| &it.wanted.campaigns);
+        let inbound =
+            |flow: &Flow| dialled(flow) || campaigns().all(|it| it.flow_id.as_ref() != Some(&flow.flow_id));
+        let mut flows = wanted.flows.iter().map(|it| &it.wanted);
+        dialled(flow)
+            || wanted.queues.iter().any(|it| ways_of("", &it.wanted).iter().any(|it| here(it.2)))
+            || flows.any(|it| ways_of_flow("", it).iter().any(|it| here(it.2)) && inbound(it))
+    }
+
     /// Exits must lead to defined destinations and form no cycle, in which a caller would loop for ever.
     pub(super) fn ways_out(&mut self) {
         let wanted = self.wanted;

@@ -170,10 +170,10 @@ impl Check<'_> {
             let why = format!("never taken: no way leads to step {}", step.name);
             self.problem(format!("{path}.steps[{index}]"), why);
         }
-        // A survey follows the agent, so it need not reach another person.
+        // A survey follows the agent, so it need not reach another person. Nor need a campaign's notice.
         let surveys =
             self.wanted.flows.iter().any(|it| it.wanted.survey_flow_id.as_ref() == Some(&flow.flow_id));
-        if !person && !surveys {
+        if !person && !surveys && self.takes_callers(flow) {
             let why = "no person can be reached from here: no way leads to a queue, a number or a callback";
             self.problem(format!("{path}.steps"), why);
         }

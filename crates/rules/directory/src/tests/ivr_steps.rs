@@ -154,3 +154,31 @@ fn a_call_button_names_exact_origins_and_reaches_no_external_number_unasked() {
         "#]],
     );
 }
+
+#[test]
+fn a_flow_that_no_caller_enters_may_say_a_notice_and_hang_up() {
+    for entered in [false, true] {
+        check(
+            |it| {
+                let mut notice = it.flows[0].clone();
+                let end = StepTarget::To(Destination::End { prompt: String::new() });
+                (notice.wanted.flow_id, notice.wanted.steps) =
+                    (id("flw_car"), vec![step("ready", say("car"), &[], end)]);
+                notice.path = "companies[0].flows[1]".to_owned();
+                it.flows.push(notice);
+                if entered {
+                    it.flows[0].wanted.closed_to = Some(Destination::Flow(id("flw_car")));
+                }
+            },
+            if entered {
+                expect![[r#"
+                    companies[0].flows[1].steps: no person can be reached from here: no way leads to a queue, a number or a callback
+                "#]]
+            } else {
+                expect![[r#"
+                    Added flow flw_car queue que_aurora, company cmp_aurora
+                "#]]
+            },
+        );
+    }
+}
