@@ -65,7 +65,7 @@ facts! {
     CallbackFailed { contact_id, leg_id, reason, rang_ms }
     AttemptBegun { contact_id, company_id, queue_id, campaign_id, lead_id, attempt_id, mode }
     AttemptAnswered { contact_id, attempt_id, rang_ms }
-    AttemptFailed { contact_id, attempt_id, outcome, sip_status, q850_cause, rang, rang_ms }
+    AttemptFailed { contact_id, attempt_id, outcome, sip_status, q850_cause, rang, rang_ms, retry_after_ms }
     AttemptAbandoned { contact_id, attempt_id, cause }
     OptOutHeard { contact_id, attempt_id, campaign_id, lead_id }
     VoicemailBegun { contact_id, company_id }

@@ -306,6 +306,7 @@ facts! {
             /// Whether the trunk signalled ringing or early media.
             rang: bool,
             rang_ms: Millis,
+            retry_after_ms: Millis,
         },
         /// The lead answered a progressive or predictive call, and no agent was connected.
         AttemptAbandoned { contact_id: ContactId, attempt_id: AttemptId, cause: AbandonCause },

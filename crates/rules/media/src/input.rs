@@ -354,8 +354,14 @@ pub struct LeadCall {
 /// A trunk's response to the call to a lead.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LeadSignal {
-    /// Ringing or early media: the lead may have noticed the call.
+    /// The trunk has not responded in time. It may have passed the call on all the same.
+    Silent,
+    /// Any response from 180 to 199, or early media: the lead may have noticed the call.
+    Progress,
+    /// 180: the phone rings.
     Ringing,
+    /// 2xx, whether or not its audio can be used.
+    Answered,
     Refused(TrunkRefusal),
 }
 

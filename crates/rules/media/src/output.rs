@@ -67,6 +67,8 @@ pub enum Output {
         leg_id: LegId,
         to: Endpoint,
     },
+    /// Send a CANCEL to a lead. The leg stays until its final response, which may still be an answer.
+    CancelLeadCall,
     /// Tell a party that its call rings (180).
     Ring(LegRef),
     /// Complete the setup of a leg: answer the caller, or acknowledge the answer of a dialled phone.

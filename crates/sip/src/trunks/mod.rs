@@ -3,9 +3,10 @@
 pub mod account;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
 
 use trunkline_model::facts::Trunk;
-use trunkline_model::vocabulary::TrunkId;
+use trunkline_model::vocabulary::{Timestamp, TrunkId};
 
 use crate::stack::{Peer, Transport};
 
@@ -34,6 +35,8 @@ pub struct Trunks {
     peers: BTreeMap<TrunkId, Vec<Peer>>,
     /// Why a trunk cannot be connected to, for the health report.
     unreachable: BTreeMap<TrunkId, String>,
+    /// Until when a server wants no calls. Without a server: all of the trunk's.
+    pauses: BTreeMap<(TrunkId, Option<SocketAddr>), Timestamp>,
 }
 
 impl Trunks {
@@ -60,6 +63,22 @@ impl Trunks {
         self.unreachable.insert(trunk_id.clone(), why.clone()) != Some(why)
     }
 
+    /// A server has answered 503 with Retry-After. Without an `other_server` left to try, the whole trunk pauses.
+    pub fn pause(&mut self, trunk_id: &TrunkId, server: SocketAddr, until: Timestamp, other_server: bool) {
+        for server in [Some(server)].into_iter().chain((!other_server).then_some(None)) {
+            let known = self.pauses.entry((trunk_id.clone(), server)).or_default();
+            *known = until.max(*known);
+        }
+    }
+
+    pub fn is_paused(&self, trunk_id: &TrunkId, now: Timestamp) -> bool {
+        self.pauses.get(&(trunk_id.clone(), None)).is_some_and(|until| now < *until)
+    }
+
+    pub fn is_server_paused(&self, trunk_id: &TrunkId, server: SocketAddr, now: Timestamp) -> bool {
+        self.pauses.get(&(trunk_id.clone(), Some(server))).is_some_and(|until| now < *until)
+    }
+
     pub fn peer(&self, trunk_id: &TrunkId) -> Option<&Peer> {
         self.peers.get(trunk_id)?.first()
     }
@@ -82,6 +101,7 @@ impl Trunks {
     pub fn retain(&mut self, defined: &[Trunk]) {
         let there = |trunk_id: &TrunkId| defined.iter().any(|trunk| trunk.trunk_id == *trunk_id);
         self.silent.retain(there);
+        self.pauses.retain(|(trunk_id, _), _| there(trunk_id));
         self.unregistered.retain(|trunk_id, _| there(trunk_id));
         self.peers.retain(|trunk_id, _| there(trunk_id));
         self.unreachable.retain(|trunk_id, _| there(trunk_id));
@@ -100,8 +120,14 @@ impl Trunks {
     }
 
     /// The trunks for a call, in the order in which they are tried: the named one, then one by weight, then the rest.
-    /// Trunks that do not answer come last. `random` is a random number.
-    pub fn order(&self, trunks: &[Trunk], named: Option<&TrunkId>, random: u64) -> Vec<Trunk> {
+    /// Trunks that pause or do not answer come last. `random` is a random number.
+    pub fn order(
+        &self,
+        trunks: &[Trunk],
+        named: Option<&TrunkId>,
+        random: u64,
+        now: Timestamp,
+    ) -> Vec<Trunk> {
         let mut left: Vec<&Trunk> = trunks.iter().collect();
         let mut order = Vec::new();
         if let Some(at) = left.iter().position(|trunk| Some(&trunk.trunk_id) == named) {
@@ -120,7 +146,7 @@ impl Trunks {
         }
         left.sort_by_key(|trunk| std::cmp::Reverse(trunk.weight));
         order.extend(left);
-        order.sort_by_key(|trunk| self.silent.contains(&trunk.trunk_id));
+        order.sort_by_key(|it| (self.silent.contains(&it.trunk_id), self.is_paused(&it.trunk_id, now)));
         order.into_iter().cloned().collect()
     }
 }
@@ -139,7 +165,7 @@ mod tests {
         let mut known = Trunks::default();
         let order = |known: &Trunks, named: Option<&str>, random| {
             let named = named.map(|name| TrunkId::from_name(name).unwrap());
-            let order = known.order(&trunks, named.as_ref(), random);
+            let order = known.order(&trunks, named.as_ref(), random, Timestamp(0));
             order.iter().map(|it| it.trunk_id.as_str()[4..].to_owned()).collect::<Vec<_>>().join(" ")
         };
         let firsts: Vec<String> = (0..4).map(|random| order(&known, None, random)).collect();
@@ -198,9 +224,23 @@ mod tests {
     }
 
     #[test]
+    fn a_trunk_comes_last_while_all_its_servers_ask_for_a_pause() {
+        let (trunks, mut known) = ([trunk("first", 0), trunk("second", 0)], Trunks::default());
+        let [one, two] = ["192.0.2.1:5060", "192.0.2.2:5060"].map(|it| it.parse().unwrap());
+        let first = &trunks[0].trunk_id;
+        let leads = |known: &Trunks, at| known.order(&trunks, Some(first), 0, Timestamp(at)) == trunks;
+        known.pause(first, one, Timestamp(100), true);
+        assert_eq!([one, two].map(|it| known.is_server_paused(first, it, Timestamp(99))), [true, false]);
+        assert!(leads(&known, 99));
+        known.pause(first, two, Timestamp(100), false);
+        known.pause(first, two, Timestamp(50), false);
+        assert_eq!([99, 100].map(|at| leads(&known, at)), [false, true]);
+    }
+
+    #[test]
     fn without_weights_the_first_trunk_is_tried_first() {
         let trunks = [trunk("first", 0), trunk("second", 0)];
-        let order = Trunks::default().order(&trunks, None, 77);
+        let order = Trunks::default().order(&trunks, None, 77, Timestamp(0));
         assert_eq!(order, trunks);
     }
 }

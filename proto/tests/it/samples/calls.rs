@@ -228,7 +228,7 @@ pub fn attempts() -> Vec<Sample<ContactFact>> {
         attempt_id: id("att_a1"),
         rang_ms: Millis(9_500),
     };
-    let failed = ContactFact::AttemptFailed {
+    let failed = |retry_after_ms| ContactFact::AttemptFailed {
         contact_id: id("ctc_a1"),
         attempt_id: id("att_a1"),
         outcome: AttemptOutcome::WrongNumber,
@@ -236,6 +236,7 @@ pub fn attempts() -> Vec<Sample<ContactFact>> {
         q850_cause: 1,
         rang: true,
         rang_ms: Millis(1_500),
+        retry_after_ms,
     };
     let abandoned = ContactFact::AttemptAbandoned {
         contact_id: id("ctc_a1"),
@@ -251,7 +252,12 @@ pub fn attempts() -> Vec<Sample<ContactFact>> {
     vec![
         ("", begun, "cpg_renewals calls led_7 (predictive)"),
         ("", answered, "the lead answered after 9.500 s"),
-        ("", failed, "the lead was not reached after 1.500 s: wrong number (SIP 404)"),
+        ("", failed(Millis::ZERO), "the lead was not reached after 1.500 s: wrong number (SIP 404)"),
+        (
+            "retry-after",
+            failed(Millis(120_000)),
+            "the lead was not reached after 1.500 s: wrong number (SIP 404)",
+        ),
         ("", abandoned, "the call was abandoned: no agent"),
         ("", opted_out, "the lead opted out"),
     ]

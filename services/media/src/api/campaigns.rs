@@ -127,12 +127,15 @@ impl CampaignCallService for CampaignApi {
         let writer = node.admitting_writer().filter(|_| node.spool.state().reason().is_none());
         let trunks = node.directory.read().operator(now).map(|it| it.trunks.clone()).unwrap_or_default();
         let trunks: Vec<_> = trunks.iter().map(|trunk| node.trunk_share(trunk)).collect();
+        let paused = trunks.iter().map(|it| &it.trunk_id).filter(|it| node.trunks.lock().is_paused(it, now));
+        let paused_trunk_ids = paused.map(ToString::to_string).collect();
         let campaigns = node.campaigns.lock();
         Ok(Response::new(pb::DescribePoolsResponse {
             node_id: node.platform.node_id.to_string(),
             media_epoch: writer.as_ref().map_or(0, |writer| writer.epoch().borrow().0),
             takes_calls: writer.is_some(),
             free_line_count: campaigns.free_line_count(&trunks),
+            paused_trunk_ids,
             pools: campaigns.pools(now).into_iter().map(pool).collect(),
         }))
     }

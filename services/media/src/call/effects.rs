@@ -25,6 +25,7 @@ impl ContactTask {
                 }
             }
             Output::HangUp { leg, cause } => self.hang_up(&Role::Party(leg), cause).await,
+            Output::CancelLeadCall => self.legs.get(&CALLER).into_iter().for_each(|leg| leg.cancel()),
             Output::KeepRinging { offer_id, agent_id } => {
                 let role = Role::Party(LegRef::Agent(offer_id));
                 if let Some(leg_id) = self.legs.get(&role).map(|leg| leg.leg_id.clone()) {

@@ -144,7 +144,7 @@ fn prepare(
         return Err("a rule of operator.agents_may_call forbids this number".to_owned());
     }
     let defined = directory.operator(now).map(|it| it.trunks.as_slice()).unwrap_or_default();
-    let mut trunks = node.trunks.lock().order(defined, None, node.platform.mint.random());
+    let mut trunks = node.trunks.lock().order(defined, None, node.platform.mint.random(), now);
     trunks.retain(|trunk| call.trunk_id.as_ref().is_none_or(|only| *only == trunk.trunk_id));
     let first = trunks.first().ok_or("no trunk is defined: add one to the operator's `trunks`")?;
     let company_number = number_of(&directory, company, queue, now);

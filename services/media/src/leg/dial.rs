@@ -169,6 +169,7 @@ impl Leg {
                 all,
                 call.lead.map(|it| &it.trunk_id).or(call.trunk_id),
                 node.platform.mint.random(),
+                node.now(),
             )
         };
         trunks.retain(|trunk| call.lead.is_none_or(|it| !it.trunk_fixed || it.trunk_id == trunk.trunk_id));
@@ -221,7 +222,7 @@ impl Leg {
         let LegState::Dialling(dialling) = &mut self.state else { return None };
         let (external, browser) = (dialling.external, dialling.browser);
         let status = match signal {
-            PhoneSignal::Trying | PhoneSignal::Cause { .. } => return None,
+            PhoneSignal::Trying | PhoneSignal::Ringing | PhoneSignal::Cause(_) => return None,
             PhoneSignal::Alerting => return Some(LegEvent::Alerting),
             PhoneSignal::Answerable(mut dialog) => {
                 dialog.skip(PRACK_COUNT_MAX);

@@ -87,7 +87,7 @@ pub(crate) async fn call_phones(
             PhoneSignal::Answerable(_) => {
                 let _ = contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await;
             }
-            PhoneSignal::Trying | PhoneSignal::Early(_) | PhoneSignal::Cause { .. } => {}
+            PhoneSignal::Trying | PhoneSignal::Early(_) | PhoneSignal::Ringing | PhoneSignal::Cause(_) => {}
             // Two phones were answered at the same moment.
             PhoneSignal::Answered { dialog, .. } if answered || refused => {
                 live -= 1;

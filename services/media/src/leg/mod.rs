@@ -245,6 +245,13 @@ impl Leg {
         }
     }
 
+    /// Cancels the INVITE of a leg that is being dialled. The leg still reports how that ends.
+    pub fn cancel(&self) {
+        if let LegState::Dialling(it) = &self.state {
+            it.cancel.cancel(None);
+        }
+    }
+
     /// Ends the leg however far it has come, and closes its ports.
     pub async fn hang_up(mut self, cause: HangUpCause) {
         self.acknowledge().await;

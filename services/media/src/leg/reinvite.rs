@@ -9,7 +9,7 @@ use trunkline_model::facts::SipDialog;
 use trunkline_model::vocabulary::{LegId, Millis, Timestamp};
 use trunkline_runtime::deadline;
 
-use super::ringing::{bye, credentials, next_hop, send};
+use super::ringing::{bye, credentials, next_hop, retry_after_s, send};
 use super::session::{CODECS, SDP, Session};
 use super::{EndReason, Leg, LegEvent, LegState};
 use crate::node::Node;
@@ -203,6 +203,5 @@ async fn exchange(node: &Node, dialog: &mut Dialog, offer: Option<&str>) -> Opti
 }
 
 fn retry_after(answer: &Message) -> Option<Duration> {
-    let seconds: u64 = answer.value("retry-after")?.split([' ', ';', '(']).next()?.parse().ok()?;
-    Some(Duration::from_secs(seconds.min(RETRY_AFTER_S_MAX)))
+    retry_after_s(answer).map(|it| Duration::from_secs(u64::from(it).min(RETRY_AFTER_S_MAX)))
 }

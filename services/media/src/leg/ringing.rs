@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::mpsc;
+use trunkline_media_rules::TrunkRefusal;
+use trunkline_model::facts::campaigns::CANCELLED_WAIT_MAX;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use crate::leg::session::{Cancel, SDP, Session};
@@ -43,10 +45,6 @@ pub(crate) fn invitation(
     (invite, local_tag, call_id)
 }
 
-/// How long a cancelled INVITE waits for its final response: 64·T1, "the client … SHOULD consider the original
-/// transaction cancelled" (RFC 3261 §9.1).
-const CANCELLED_WAIT_MAX: Millis = Millis(64 * 500);
-
 pub(crate) const REDIRECT_COUNT_MAX: u32 = 2;
 
 /// How long a BYE waits for a phone that has lost its flow. Without the BYE, the phone stays in a silent call.
@@ -60,16 +58,19 @@ pub(crate) struct Callee {
     pub peer: Option<Peer>,
     /// Answers a carrier that asks for a password.
     pub account: Option<Account>,
+    /// A campaign's call: its contact also gets an answer that crosses the CANCEL.
+    pub lead: bool,
 }
 
 impl Callee {
     pub fn phone(uri: String) -> Self {
-        Self { uri, peer: None, account: None }
+        Self { uri, peer: None, account: None, lead: false }
     }
 }
 
 /// Calls a phone until its final response, and tells the contact. When a 2xx crosses our CANCEL, it is acknowledged
 /// and ended here (RFC 3261 §9.1: "the UAC … SHOULD … send a BYE"). The same happens when the contact has ended.
+/// A lead's contact gets such a 2xx like any other.
 pub(crate) async fn call_phone(
     node: Arc<Node>,
     mut invite: Message,
@@ -78,7 +79,7 @@ pub(crate) async fn call_phone(
     cancel: Cancel,
     contact: mpsc::Sender<CallMessage>,
 ) {
-    let Callee { uri, peer, mut account } = callee;
+    let Callee { uri, peer, mut account, lead } = callee;
     let tell = async |signal: PhoneSignal, at: Timestamp| {
         contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await.is_ok()
     };
@@ -158,6 +159,9 @@ pub(crate) async fn call_phone(
                 if response.status() != Some(100) && !cancelled && !std::mem::replace(&mut alerted, true) {
                     tell(PhoneSignal::Alerting, now).await;
                 }
+                if lead && response.status() == Some(180) {
+                    tell(PhoneSignal::Ringing, now).await;
+                }
             }
             200..300 => {
                 let dialog = Dialog::from_response(&call.request, &response, target.clone());
@@ -169,7 +173,7 @@ pub(crate) async fn call_phone(
                 // Without a binding, the parameter marks a NAT in a registration of an older release.
                 dialog.flow = binding.as_ref().map_or(uri.contains(";received="), |it| !it.direct);
                 dialog.binding = binding.take();
-                if cancelled {
+                if cancelled && !lead {
                     hang_up_late(&node, dialog).await;
                     tell(PhoneSignal::Gone, now).await;
                     return;
@@ -208,7 +212,7 @@ pub(crate) async fn call_phone(
             }
             status => {
                 if to_trunk {
-                    tell(cause_of(&response), now).await;
+                    tell(PhoneSignal::Cause(refusal_of(status, &response)), now).await;
                 }
                 let signal = match status {
                     _ if cancelled => PhoneSignal::Gone,
@@ -222,13 +226,19 @@ pub(crate) async fn call_phone(
     }
 }
 
-/// The Q.850 cause of a refusal (RFC 3326), and whether a US carrier marks it as its own.
-fn cause_of(response: &Message) -> PhoneSignal {
+fn refusal_of(status: u16, response: &Message) -> TrunkRefusal {
     let reasons = response.list("reason");
     let reason = reasons.iter().find(|it| it.trim_start().to_ascii_uppercase().starts_with("Q.850"));
-    let q850 = reason.and_then(|it| param(it, "cause")?.trim().parse().ok()).unwrap_or(0);
+    let cause = reason.and_then(|it| param(it, "cause")?.trim().parse().ok()).unwrap_or(0);
     let network_blocked = matches!(&response.start, Start::Response { reason, .. } if reason.eq_ignore_ascii_case("Network Blocked"));
-    PhoneSignal::Cause { q850, network_blocked }
+    let retry_after_ms = Millis::from_secs(retry_after_s(response).unwrap_or(0).into());
+    TrunkRefusal { status, cause, network_blocked, retry_after_ms }
+}
+
+/// The seconds of a Retry-After, which may have a comment and parameters (RFC 3261 §20.33).
+pub(super) fn retry_after_s(response: &Message) -> Option<u32> {
+    let seconds: u64 = response.value("retry-after")?.split([' ', ';', '(']).next()?.parse().ok()?;
+    Some(u32::try_from(seconds).unwrap_or(u32::MAX))
 }
 
 /// Makes an INVITE a new request of the same call (RFC 3261 §8.1.3.4, §22.2).

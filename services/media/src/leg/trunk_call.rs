@@ -93,11 +93,16 @@ impl TrunkCall {
         })
     }
 
-    /// The servers of a trunk, starting with the one that answered last.
+    /// The servers of a trunk, starting with the one that answered last. Those that have asked for a pause are left out, unless all
+    /// have: then a campaign has no line on the trunk, and any other call may be urgent.
     async fn servers(&self, route: &Route) -> Vec<Option<Peer>> {
         let Ok(mut servers) = self.node.stack.resolve_all(&route.uri).await else { return vec![None] };
-        let answered = self.node.trunks.lock().peer(&route.trunk.trunk_id).cloned();
-        servers.sort_by_key(|server| Some(server) != answered.as_ref());
+        let (trunks, trunk_id, now) = (self.node.trunks.lock(), &route.trunk.trunk_id, self.node.now());
+        let willing = |server: &Peer| !trunks.is_server_paused(trunk_id, server.address, now);
+        if servers.iter().any(willing) {
+            servers.retain(willing);
+        }
+        servers.sort_by_key(|server| Some(server) != trunks.peer(trunk_id));
         servers.into_iter().map(Some).collect()
     }
 
@@ -110,10 +115,11 @@ impl TrunkCall {
         (last, other_server): (bool, bool),
     ) -> Attempt {
         let Self { node, called, cancel, contact, lead } = self;
-        let (campaign, mut cause) = (lead.is_some(), (0, false));
+        let (campaign, mut cause) = (lead.is_some(), TrunkRefusal::default());
+        let server = peer.as_ref().map(|it| it.address);
         let (outbox, mut signals) = mpsc::channel(16);
         let (own, account) = (Cancel::default(), node.account(&route.trunk));
-        let callee = Callee { uri: route.uri.clone(), peer, account };
+        let callee = Callee { uri: route.uri.clone(), peer, account, lead: campaign };
         tokio::spawn(call_phone(Arc::clone(node), invite, callee, called.clone(), own.clone(), outbox));
         let mut deadline = Some(node.now() + RESPONSE_TIME_MAX);
         let (mut responded, mut rang) = (false, false);
@@ -131,6 +137,11 @@ impl TrunkCall {
                     if !other_server && !responded {
                         node.trunks.lock().set_responding(trunk_id, false);
                     }
+                    if campaign {
+                        deadline = None;
+                        let _ = contact.send(CallMessage::Lead(LeadSignal::Silent)).await;
+                        continue;
+                    }
                     // A late answer is hung up on.
                     own.cancel(None);
                     None
@@ -147,8 +158,12 @@ impl TrunkCall {
             };
             let mut lead_signal = None;
             let (passes, over) = match &signal {
-                PhoneSignal::Cause { q850, network_blocked } => {
-                    cause = (*q850, *network_blocked);
+                PhoneSignal::Cause(refusal) => {
+                    cause = *refusal;
+                    if let Some((server, pause)) = server.zip(refusal.server_pause()) {
+                        info!(%trunk_id, %server, pause_ms = pause.0, "a carrier asked for a pause");
+                        node.trunks.lock().pause(trunk_id, server, at + pause, other_server);
+                    }
                     continue;
                 }
                 PhoneSignal::Trying => {
@@ -159,8 +174,16 @@ impl TrunkCall {
                 }
                 // Early media may be the ringing of the number too.
                 PhoneSignal::Alerting | PhoneSignal::Answerable(_) | PhoneSignal::Early(_) => {
-                    (rang, deadline, lead_signal) = (true, None, Some(LeadSignal::Ringing));
+                    (rang, deadline, lead_signal) = (true, None, Some(LeadSignal::Progress));
                     (false, false)
+                }
+                PhoneSignal::Ringing => {
+                    lead_signal = Some(LeadSignal::Ringing);
+                    (false, false)
+                }
+                PhoneSignal::Answered { .. } => {
+                    lead_signal = Some(LeadSignal::Answered);
+                    (false, true)
                 }
                 PhoneSignal::Unreachable if campaign => {
                     if !responded {
@@ -169,13 +192,13 @@ impl TrunkCall {
                     (false, true)
                 }
                 PhoneSignal::Refused(status) if campaign => {
-                    let refusal = TrunkRefusal { status: *status, cause: cause.0, network_blocked: cause.1 };
+                    let refusal = TrunkRefusal { status: *status, ..cause };
                     lead_signal = Some(LeadSignal::Refused(refusal));
                     (refusal.allows_next_trunk(rang), true)
                 }
                 PhoneSignal::Unreachable => (true, true),
                 PhoneSignal::Refused(status) => (is_trunk_failure(*status), true),
-                PhoneSignal::Answered { .. } | PhoneSignal::Gone => (false, true),
+                PhoneSignal::Gone => (false, true),
             };
             // Once the number has rung, another trunk would ring it a second time.
             if passes && !last && !cancelled && !rang {

@@ -6,7 +6,7 @@ use std::fmt;
 
 use tokio::sync::{mpsc, oneshot};
 use trunkline_media_rules::{
-    Answer, CallControl, CallRefusal, KeyCommand, LeadSignal, NextDestination, Offer, Target,
+    Answer, CallControl, CallRefusal, KeyCommand, LeadSignal, NextDestination, Offer, Target, TrunkRefusal,
 };
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Key, Millis, OfferId, Timestamp};
@@ -162,6 +162,8 @@ pub(crate) enum PhoneSignal {
     /// The trunk has the call (100).
     Trying,
     Alerting,
+    /// A lead's phone rings (180). `Alerting` also stands for a 183.
+    Ringing,
     /// The phone that rings answers on a NOTIFY `Event: talk` in this early dialog.
     Answerable(Box<Dialog>),
     /// The other side sends audio before the answer (RFC 3960), with this session description.
@@ -172,10 +174,7 @@ pub(crate) enum PhoneSignal {
         body: Vec<u8>,
     },
     /// What a trunk's refusal says beyond its status, which follows.
-    Cause {
-        q850: u32,
-        network_blocked: bool,
-    },
+    Cause(TrunkRefusal),
     Refused(u16),
     Unreachable,
     /// Media cancelled the call, and the phone has stopped ringing.

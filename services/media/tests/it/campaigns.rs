@@ -275,3 +275,35 @@ async fn no_lead_is_called_while_the_log_is_away() {
     rig.world.outage.end();
     rig.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_answer_that_crosses_the_cancel_hears_the_message_and_counts() {
+    let mut rig = Rig::new(0).await;
+    let invite = rig.rings(DialLeadRequest { ring_ms: 2_000, ..rig.permit(1, Mode::Predictive) }).await;
+    rig.carriers[0].respond(&invite, 180, false).await;
+    rig.carriers[0].accept(Method::Cancel).await;
+    let _lead = rig.carriers[0].pick_up(&invite, Rtp::new()).await;
+    rig.carriers[0].accept(Method::Bye).await;
+    let names = names(&rig.world.ended(1).await);
+    assert!(
+        names.ends_with(&["AttemptAbandoned", "PromptStarted", "PromptFinished", "ContactEnded"]),
+        "{names:?}"
+    );
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn retry_after_pauses_the_trunk_on_a_503_and_is_recorded_for_a_busy_number() {
+    let mut rig = Rig::new(0).await;
+    let invite = rig.rings(rig.permit(1, Mode::Agentless)).await;
+    let overloaded = Message::response(&invite, 503, "phone").with("Retry-After", "3000 (load);duration=60");
+    rig.carriers[0].send(&overloaded).await;
+    let invite = rig.carriers[1].request(Method::Invite).await;
+    rig.carriers[1].send(&Message::response(&invite, 486, "phone").with("Retry-After", "900")).await;
+    let fact = rig.world.fact("AttemptFailed").await.fact;
+    assert!(matches!(fact, ContactFact::AttemptFailed { retry_after_ms: Millis(900_000), .. }), "{fact:?}");
+    assert_eq!(rig.pools_until(|_| true).await.paused_trunk_ids, ["trk_t1"]);
+    let fixed = DialLeadRequest { trunk_id: "trk_t1".to_owned(), ..rig.permit(2, Mode::Agentless) };
+    assert_eq!(rig.dial(fixed).await, PermitRefusal::NoLine);
+    rig.stop().await;
+}

@@ -93,6 +93,7 @@ impl Tenant<'_> {
             Output::Ring(_)
             | Output::Answer(_)
             | Output::HangUp { .. }
+            | Output::CancelLeadCall
             | Output::Ringback(_)
             | Output::Music { .. }
             // No node takes calls over here, no agent consults, and no supervisor monitors.

@@ -1,7 +1,14 @@
 //! Modes, outcomes, and what a permit records.
 
 use crate::saved_records;
-use crate::vocabulary::{AttemptId, ContactId, Timestamp};
+use crate::vocabulary::{AttemptId, ContactId, Millis, Timestamp};
+
+/// The most by which a network's post-dial delay postpones the end of a call's ring time.
+pub const POST_DIAL_ALLOWANCE: Millis = Millis(30_000);
+/// How long a cancelled INVITE may still be answered: 64·T1 (RFC 3261 §9.1).
+pub const CANCELLED_WAIT_MAX: Millis = Millis(64 * 500);
+/// How much longer than its ring time a campaign's call may wait for an answer.
+pub const RING_OVERRUN_MAX: Millis = Millis(POST_DIAL_ALLOWANCE.0 + CANCELLED_WAIT_MAX.0);
 
 /// How a campaign places its calls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

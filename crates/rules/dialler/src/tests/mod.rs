@@ -238,6 +238,7 @@ impl World {
                 sip_status,
                 q850_cause,
                 rang,
+                retry_after_ms: Millis::ZERO,
                 rang_ms,
             });
             return self.end(permit, ContactEndCause::NotReached);

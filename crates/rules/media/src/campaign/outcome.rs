@@ -1,15 +1,21 @@
 //! What a carrier's refusal says about a lead's number.
 
 use trunkline_model::facts::AttemptOutcome;
+use trunkline_model::vocabulary::Millis;
 
-/// The final response of a trunk to a campaign's INVITE.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// One mistaken header must not stop the campaigns for days.
+const SERVER_PAUSE_MAX: Millis = Millis::from_secs(3_600);
+
+/// The final response of a trunk to an INVITE.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct TrunkRefusal {
     pub status: u16,
     /// The Q.850 cause in its `Reason` header (RFC 3326); zero without one.
     pub cause: u32,
     /// Whether its reason phrase is `Network Blocked`, with which US carriers mark a 603 of their own.
     pub network_blocked: bool,
+    /// Its `Retry-After` (RFC 3261 §20.33); zero without one.
+    pub retry_after_ms: Millis,
 }
 
 impl TrunkRefusal {
@@ -30,6 +36,12 @@ impl TrunkRefusal {
             (603, _) => AttemptOutcome::Declined,
             _ => AttemptOutcome::Failed,
         }
+    }
+
+    /// How long the server that refused wants no further calls (RFC 3261 §21.5.4). A 503 with the cause "busy" is about the number.
+    pub fn server_pause(self) -> Option<Millis> {
+        let overloaded = self.status == 503 && self.outcome() == AttemptOutcome::Failed;
+        (overloaded && self.retry_after_ms > Millis::ZERO).then(|| self.retry_after_ms.min(SERVER_PAUSE_MAX))
     }
 
     /// Whether another trunk may be tried: the trunk failed, and the lead's phone has not rung.

@@ -48,8 +48,8 @@ pub struct PermitTerms {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrunkShare {
     pub trunk_id: TrunkId,
-    line_count: u32,
-    per_second_count: u32,
+    pub line_count: u32,
+    pub per_second_count: u32,
 }
 
 impl TrunkShare {
@@ -165,7 +165,7 @@ impl CampaignCalls {
     pub fn take_line(&mut self, now: Timestamp, contact_id: &ContactId, trunk: &TrunkShare) -> bool {
         let Some(call) = self.calls.get_mut(contact_id) else { return false };
         if call.trunk_id.as_ref() == Some(&trunk.trunk_id) {
-            return true;
+            return trunk.line_count > 0;
         }
         let load = self.trunks.entry(trunk.trunk_id.clone()).or_default();
         load.begun_at.retain(|at| now.since(*at) < SECOND);

@@ -5,13 +5,14 @@
 use std::collections::BTreeMap;
 
 use super::permits::{AgentNeed, CampaignCalls, RING_MAX};
+use trunkline_model::facts::campaigns::RING_OVERRUN_MAX;
 use trunkline_model::facts::{AgentFact, ReleaseOutcome};
 use trunkline_model::vocabulary::{
     AgentId, CampaignId, ContactId, Millis, NodeId, OfferId, QueueId, Timestamp,
 };
 
 /// A stand-by covers a call only if it outlasts the call's ringing and the wait for an agent.
-const COVER_MIN: Millis = Millis(RING_MAX.0 + 10_000);
+const COVER_MIN: Millis = Millis(RING_MAX.0 + RING_OVERRUN_MAX.0 + 10_000);
 /// How long an agent's phone rings for an open line.
 const LINE_RING_MAX: Millis = Millis(20_000);
 /// How long a line stays open for an agent that is free and gets no stand-by.

@@ -183,7 +183,7 @@ fn a_cause_wins_over_the_status_and_only_a_failed_trunk_leads_to_the_next() {
         (404, 3, false, Failed),
         (503, 0, false, Failed),
     ] {
-        let refusal = TrunkRefusal { status, cause, network_blocked };
+        let refusal = TrunkRefusal { status, cause, network_blocked, ..TrunkRefusal::default() };
         let next = (refusal.allows_next_trunk(false), refusal.allows_next_trunk(true));
         assert_eq!((refusal.outcome(), next), (outcome, (outcome == Failed, false)), "{refusal:?}");
     }
@@ -238,10 +238,8 @@ fn every_attempt_is_begun_before_its_invite_and_settled_once() {
     let leg_id = || id(&format!("leg_{}-1", &contact(1).as_str()[4..]));
     let answered = (9_000, Input::Called { leg_id: leg_id(), signal: CallSignal::Answered });
     let failed = |why| (9_000, Input::Called { leg_id: leg_id(), signal: CallSignal::Failed(why) });
-    let gone = (
-        8_999,
-        Input::Lead(LeadSignal::Refused(TrunkRefusal { status: 404, cause: 0, network_blocked: false })),
-    );
+    let gone =
+        (8_999, Input::Lead(LeadSignal::Refused(TrunkRefusal { status: 404, ..TrunkRefusal::default() })));
     let Input::Offer(stand_by) = offer(1, 99_000) else { panic!() };
     let stand_by = (9_001, Input::StandBy(stand_by));
     let (granted, refused) =
@@ -253,8 +251,59 @@ fn every_attempt_is_begun_before_its_invite_and_settled_once() {
     ];
     let (bye, nine, late) =
         ((12_000, Input::CallerBye), (11_500, Input::Key("9".parse().unwrap())), (11_000, Input::Tick));
+    let (crossing, last_bye) = ((25_100, answered.1.clone()), (90_000, Input::CallerBye));
+    let silent = (3_000, Input::Lead(LeadSignal::Silent));
+    let agent_left = (8_900, Input::AgentBye { offer_id: offer_id(1) });
     for (mode, script, story) in [
-        (Predictive, vec![(25_000, Input::Tick)], "INVITE Unanswered"),
+        (Predictive, vec![(25_100, failed(CallFailure::Unreachable).1)], "INVITE CANCEL Unanswered"),
+        (Predictive, vec![(25_000, Input::Tick), (57_000, Input::Tick)], "INVITE CANCEL Unanswered"),
+        (Predictive, vec![silent.clone(), (35_000, Input::Tick)], "INVITE CANCEL Failed"),
+        (
+            Predictive,
+            vec![silent, answered.clone(), bye.clone()],
+            "INVITE CANCEL AttemptAnswered NoAgent sorry",
+        ),
+        (
+            Predictive,
+            vec![crossing.clone(), (25_101, stand_by.1.clone()), (25_110, granted.clone()), last_bye.clone()],
+            "INVITE CANCEL AttemptAnswered ContactConnected Completed",
+        ),
+        (Predictive, vec![crossing.clone(), last_bye.clone()], "INVITE CANCEL AttemptAnswered NoAgent sorry"),
+        (
+            Preview,
+            [agent.clone(), vec![agent_left.clone(), answered.clone(), bye.clone()]].concat(),
+            "INVITE CANCEL CallerGone AttemptAnswered AgentLost sorry",
+        ),
+        (
+            Preview,
+            [agent.clone(), vec![agent_left.clone(), failed(CallFailure::Unreachable)]].concat(),
+            "INVITE CANCEL CallerGone Cancelled",
+        ),
+        (
+            Preview,
+            [agent.clone(), vec![(500, Input::Lead(LeadSignal::Ringing)), agent_left, (40_900, Input::Tick)]]
+                .concat(),
+            "INVITE CANCEL CallerGone Unanswered",
+        ),
+        (
+            Preview,
+            [agent.clone(), vec![crossing, last_bye]].concat(),
+            "INVITE CANCEL AttemptAnswered ContactConnected Completed",
+        ),
+        (
+            Agentless,
+            vec![(9_000, Input::Lead(LeadSignal::Answered)), failed(CallFailure::Unreachable)],
+            "INVITE AgentLost",
+        ),
+        (
+            Agentless,
+            vec![
+                answered.clone(),
+                (10_000, Input::PromptFinished { played_ms: Millis(1_000) }),
+                nine.clone(),
+            ],
+            "INVITE AttemptAnswered hello OptOutHeard",
+        ),
         (Predictive, vec![gone.clone(), failed(CallFailure::Refused)], "INVITE WrongNumber"),
         (Predictive, vec![failed(CallFailure::Unreachable)], "INVITE Failed"),
         (Predictive, vec![(10, Input::Drain)], "INVITE Cancelled"),
@@ -309,6 +358,7 @@ fn every_attempt_is_begun_before_its_invite_and_settled_once() {
                 match output {
                     Output::Record { facts, .. } => words.extend(facts.iter().filter_map(word)),
                     Output::Dial { leg: LegRef::Caller, .. } => words.push("INVITE".to_owned()),
+                    Output::CancelLeadCall => words.push("CANCEL".to_owned()),
                     Output::Play { prompt } => words.push(prompt),
                     Output::Release { outcome, .. } => words.push(format!("{outcome:?}")),
                     Output::Closed => words.push("closed".to_owned()),
@@ -321,6 +371,31 @@ fn every_attempt_is_begun_before_its_invite_and_settled_once() {
             (format!("AttemptBegun {story} closed"), None),
             "{mode:?}"
         );
+    }
+}
+
+#[test]
+fn the_ring_time_runs_from_the_first_ringing_to_the_cancel() {
+    use LeadSignal::{Progress, Ringing};
+    for (signals, cancelled_at, expected_ms) in [
+        (vec![], 25_000, 0),
+        (vec![(5_000, Ringing), (9_000, Ringing)], 30_000, 25_000),
+        (vec![(100, Progress)], 25_100, 25_000),
+        (vec![(100, Progress), (6_000, Ringing), (7_000, Progress)], 31_000, 25_000),
+        (vec![(20_000, Progress), (40_000, Ringing)], 55_000, 15_000),
+    ] {
+        let mut contact = Contact::default();
+        contact.handle(Timestamp(0), lead_call(AttemptMode::Predictive));
+        signals.iter().for_each(|(at, it)| contact.handle(Timestamp(*at), Input::Lead(*it)));
+        assert_eq!(contact.next_timeout(), Some(Timestamp(cancelled_at)), "{signals:?}");
+        while let Some(at) = contact.next_timeout() {
+            contact.handle(at, Input::Tick);
+        }
+        let rang = std::iter::from_fn(|| contact.poll()).find_map(|output| {
+            let Output::Record { facts, .. } = output else { return None };
+            if let ContactFact::AttemptFailed { rang_ms, .. } = facts[0] { Some(rang_ms) } else { None }
+        });
+        assert_eq!(rang, Some(Millis(expected_ms)), "{signals:?}");
     }
 }
 

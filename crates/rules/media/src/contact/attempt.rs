@@ -4,15 +4,18 @@
 //! agent that stands by, or is abandoned. The facts about the attempt are added to whichever record settles it, so no path that
 //! ends a contact can leave them out.
 
+mod ring_time;
+
+use self::ring_time::RingTime;
 use super::callback::{QueuePlace, leg_of};
 use super::{AfterPrompt, Call, Contact, IvrResult, Phase, Timer};
 use crate::campaign::TrunkRefusal;
 use crate::dialling::placed_terms;
-use crate::input::{CallSignal, LeadCall, LeadSignal, Offer, OpenedContact};
+use crate::input::{CallSignal, LeadCall, LeadSignal, NextDestination, Offer, OpenedContact};
 use crate::offer_leg::release;
 use crate::output::{Endpoint, LegRef, Output};
 use trunkline_model::facts::{
-    AbandonCause, About, AttemptMode, AttemptOutcome, CallFailure, ContactFact, ReleaseOutcome,
+    AbandonCause, About, AttemptMode, AttemptOutcome, CallFailure, ContactFact, FlowOutReason, ReleaseOutcome,
 };
 use trunkline_model::vocabulary::{
     CallbackTerms, CallerDigest, ContactEndCause, Key, LegId, Millis, OfferId, Party, Promise, StepAction,
@@ -28,8 +31,9 @@ const PREVIEW_WAIT_MAX: Millis = Millis(30_000);
 pub(super) struct Attempt {
     call: LeadCall,
     stage: AttemptStage,
-    dialled_at: Option<Timestamp>,
-    rang: bool,
+    ring: RingTime,
+    /// Whether the trunk has sent a 2xx.
+    picked_up: bool,
     refusal: Option<TrunkRefusal>,
     failure: Option<CallFailure>,
     /// Whether an agent stood by and could not be connected.
@@ -48,10 +52,10 @@ impl Attempt {
     /// The fact that goes before `fact`, if that one begins or settles the attempt.
     fn fact_before(&mut self, at: Timestamp, fact: &ContactFact) -> Option<ContactFact> {
         let (contact_id, attempt_id) = (fact.contact_id().clone(), self.call.attempt_id.clone());
-        let rang_ms = self.dialled_at.map_or(Millis::ZERO, |since| at.since(since));
+        let rang_ms = self.ring.rang_ms(at);
         match (self.stage, fact) {
             (AttemptStage::Unanswered, ContactFact::CallPlaced { .. }) => return Some(self.begun()),
-            (AttemptStage::Unanswered, ContactFact::CallbackBegun { .. }) => self.dialled_at = Some(at),
+            (AttemptStage::Unanswered, ContactFact::CallbackBegun { .. }) => self.ring.dialled_at = at,
             (AttemptStage::Unanswered, ContactFact::CallbackFailed { reason, .. }) => {
                 self.failure = Some(*reason)
             }
@@ -60,8 +64,11 @@ impl Attempt {
                     if self.call.mode.has_pool() { AttemptStage::NeedsAgent } else { AttemptStage::Settled };
                 return Some(ContactFact::AttemptAnswered { contact_id, attempt_id, rang_ms });
             }
+            (AttemptStage::Unanswered, ContactFact::ContactEnded { .. }) if self.picked_up => {
+                return Some(self.abandoned(AbandonCause::AgentLost));
+            }
             (AttemptStage::Unanswered, ContactFact::ContactEnded { .. }) => {
-                let outcome = match (self.refusal, self.failure) {
+                let outcome = match (self.refusal, self.ring.cancelled.map(|it| it.1).or(self.failure)) {
                     (Some(refusal), _) => refusal.outcome(),
                     (None, Some(CallFailure::Unanswered)) => AttemptOutcome::Unanswered,
                     (None, Some(CallFailure::TakenBack) | None) => AttemptOutcome::Cancelled,
@@ -69,15 +76,15 @@ impl Attempt {
                 };
                 let (sip_status, q850_cause) =
                     (self.refusal.map(|it| it.status), self.refusal.map_or(0, |it| it.cause));
-                let rang = self.rang;
                 return Some(ContactFact::AttemptFailed {
                     contact_id,
                     attempt_id,
                     outcome,
                     sip_status,
                     q850_cause,
-                    rang,
+                    rang: self.ring.began_at().is_some(),
                     rang_ms,
+                    retry_after_ms: self.refusal.unwrap_or_default().retry_after_ms,
                 });
             }
             (AttemptStage::NeedsAgent, ContactFact::ContactConnected { .. }) => {
@@ -150,8 +157,8 @@ impl Contact {
         let attempt = self.attempt.insert(Box::new(Attempt {
             call,
             stage: AttemptStage::Unanswered,
-            dialled_at: None,
-            rang: false,
+            ring: RingTime::default(),
+            picked_up: false,
             refusal: None,
             failure: None,
             agent_lost: false,
@@ -172,7 +179,7 @@ impl Contact {
                 OpenedContact { contact_id, node_id, service, about, directory_revision, callback },
             );
         }
-        attempt.dialled_at = Some(now);
+        attempt.ring.dialled_at = now;
         let company_id = service.company_id.clone();
         let facts = vec![
             ContactFact::ContactArrived {
@@ -207,11 +214,73 @@ impl Contact {
         self.phase = Phase::CallingLead(service);
     }
 
-    pub(super) fn lead_signal(&mut self, signal: LeadSignal) {
-        let Some(attempt) = &mut self.attempt else { return };
+    /// Whether the INVITE of an attempt has no final response yet.
+    pub(super) fn rings_lead(&self) -> bool {
+        matches!(self.phase, Phase::CallingLead(_) | Phase::CallingBack { .. })
+            && self.attempt.as_ref().is_some_and(|it| it.stage == AttemptStage::Unanswered)
+    }
+
+    fn ringing_attempt(&mut self) -> Option<&mut Attempt> {
+        let rings = self.rings_lead();
+        self.attempt.as_deref_mut().filter(|_| rings)
+    }
+
+    pub(super) fn lead_signal(&mut self, now: Timestamp, signal: LeadSignal) {
+        let Some(attempt) = self.ringing_attempt() else { return };
         match signal {
-            LeadSignal::Ringing => attempt.rang = true,
+            LeadSignal::Silent => _ = self.cancel_lead_call(now, CallFailure::Unreachable),
+            LeadSignal::Answered => attempt.picked_up = true,
             LeadSignal::Refused(refusal) => attempt.refusal = Some(refusal),
+            LeadSignal::Progress | LeadSignal::Ringing => {
+                let ring = &mut attempt.ring;
+                let first =
+                    if signal == LeadSignal::Ringing { &mut ring.ringing_at } else { &mut ring.progress_at };
+                first.get_or_insert(now);
+                let deadline = ring.deadline(attempt.call.ring_ms);
+                self.timers.set(Timer::RingLimit, deadline);
+            }
+        }
+    }
+
+    /// Gives up the call to a lead, once. The contact keeps its agent: the lead may have picked up already. RFC 3261 §15 lets a UAC
+    /// "continue with the sessions established by any 2xx responses" that cross its CANCEL. Returns whether there was such a call.
+    pub(super) fn cancel_lead_call(&mut self, now: Timestamp, reason: CallFailure) -> bool {
+        let Some(attempt) = self.ringing_attempt().filter(|it| it.ring.cancelled.is_none()) else {
+            return false;
+        };
+        attempt.ring.cancelled = Some((now, reason));
+        let deadline = attempt.ring.deadline(attempt.call.ring_ms);
+        self.timers.set(Timer::RingLimit, deadline);
+        self.outputs.push_back(Output::CancelLeadCall);
+        true
+    }
+
+    /// The agent of a preview call hangs up while the lead's phone rings. The agent is free at once, and the contact waits for the
+    /// final response: a lead who has just picked up is abandoned.
+    pub(super) fn preview_agent_left(&mut self, now: Timestamp) {
+        let Phase::CallingBack { leg_id, .. } = &self.phase else { return };
+        let leg_id = leg_id.clone();
+        // A phone that has rung was not answered, and gets the wait after that.
+        let rang = self.attempt.as_ref().is_some_and(|it| it.ring.began_at().is_some());
+        self.cancel_lead_call(now, if rang { CallFailure::Unanswered } else { CallFailure::TakenBack });
+        let Some((place, facts, effects)) =
+            self.leave_callback_call(now, CallFailure::TakenBack, FlowOutReason::CallbackFailed)
+        else {
+            return;
+        };
+        self.record(now, facts);
+        self.outputs.extend(effects);
+        if let (Some(call), Some(attempt)) = (&mut self.call, &mut self.attempt) {
+            (call.leg_id, call.callback, attempt.agent_lost) = (leg_id, None, true);
+        }
+        self.phase = Phase::CallingLead(place.service);
+    }
+
+    /// A cancelled call to a lead has failed for the reason for which it was given up.
+    pub(super) fn with_cancel_reason(&mut self, signal: CallSignal) -> CallSignal {
+        match (signal, self.ringing_attempt().and_then(|it| it.ring.cancelled)) {
+            (CallSignal::Failed(_), Some((_, reason))) => CallSignal::Failed(reason),
+            _ => signal,
         }
     }
 
@@ -231,7 +300,6 @@ impl Contact {
         };
         attempt.failure = Some(reason);
         let ended = call.ended(ContactEndCause::NotReached, Party::System, None);
-        // The CANCEL does not wait for the fact: the lead must not answer a call that the log calls unanswered.
         self.outputs.push_back(Output::hang_up(LegRef::Caller));
         self.close(now, vec![ended]);
     }
@@ -242,8 +310,7 @@ impl Contact {
         else {
             return;
         };
-        let (service, has_pool, contact_id) =
-            (service.clone(), attempt.call.mode.has_pool(), call.contact_id.clone());
+        let (service, mode, contact_id) = (service.clone(), attempt.call.mode, call.contact_id.clone());
         let leg_id = call.leg_id.clone();
         let mut facts = vec![ContactFact::LegAnswered {
             contact_id: contact_id.clone(),
@@ -253,15 +320,25 @@ impl Contact {
             dialog: None,
         }];
         self.timers.cancel(&Timer::RingLimit);
-        if has_pool {
-            self.record(now, facts);
-            self.timers.set(Timer::AgentWait, now + AGENT_WAIT_MAX);
-            self.phase = Phase::AwaitingAgent { service, since: now, offer: None };
-        } else {
+        if mode == AttemptMode::Agentless {
             facts.extend(service.hours.clone().map(|(calendar_id, open)| {
                 ContactFact::BusinessHoursChecked { contact_id, calendar_id, open }
             }));
-            self.begin_flow(now, service, facts, None, AfterPrompt::Queue { visit: 1, enqueued_at: None });
+            return self.begin_flow(
+                now,
+                service,
+                facts,
+                None,
+                AfterPrompt::Queue { visit: 1, enqueued_at: None },
+            );
+        }
+        self.record(now, facts);
+        self.phase = Phase::AwaitingAgent { service, since: now, offer: None };
+        if mode.has_pool() {
+            self.timers.set(Timer::AgentWait, now + AGENT_WAIT_MAX);
+        } else {
+            // The agent of this preview call has left.
+            self.abandon(now);
         }
     }
 
@@ -335,8 +412,8 @@ impl Contact {
         self.tell(now, service, prompt, AfterPrompt::End(ContactEndCause::Abandoned), facts);
     }
 
-    /// Takes the opt-out key while the lead hears the flow or the abandon message, except as one of several digits. Returns whether
-    /// it was that key.
+    /// Takes the opt-out key while the lead hears the flow, a queue or the abandon message, except as one of several digits. Returns
+    /// whether it was that key.
     pub(super) fn opt_out(&mut self, now: Timestamp, key: Key) -> bool {
         let in_digits =
             self.collecting_step().is_some_and(|step| matches!(step.act, StepAction::Digits { .. }));
@@ -357,13 +434,23 @@ impl Contact {
                 played_ms: now.since(*since),
             }),
             Phase::Ivr(session) => session.cut(&contact_id, now),
+            Phase::Queued { .. } => None,
             _ => return false,
         };
         attempt.opted_out = true;
         let LeadCall { attempt_id, campaign_id, lead_id, service, opt_out_prompt, mode, .. } =
             attempt.call.clone();
         let heard = ContactFact::OptOutHeard { contact_id, attempt_id, campaign_id, lead_id };
-        let cause = if mode.has_pool() { ContactEndCause::Abandoned } else { ContactEndCause::LeftInFlow };
+        if let Phase::Queued { visit, .. } = self.phase {
+            self.record(now, vec![heard]);
+            self.leave(now, visit, FlowOutReason::ExitKey, NextDestination::End { prompt: opt_out_prompt });
+            return true;
+        }
+        let cause = if mode == AttemptMode::Agentless {
+            ContactEndCause::LeftInFlow
+        } else {
+            ContactEndCause::Abandoned
+        };
         self.timers.cancel(&Timer::Step);
         self.tell(
             now,

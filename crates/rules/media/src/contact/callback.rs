@@ -381,6 +381,19 @@ impl Contact {
         reason: CallFailure,
         left: FlowOutReason,
     ) -> Option<(QueuePlace, Vec<ContactFact>, Vec<Output>)> {
+        let (place, facts, mut effects) = self.leave_callback_call(now, reason, left)?;
+        self.timers.cancel(&Timer::RingLimit);
+        effects.insert(0, Output::hang_up(LegRef::Caller));
+        Some((place, facts, effects))
+    }
+
+    /// Like [`Self::cancel_callback_call`], but the caller's leg and its timer stay.
+    pub(super) fn leave_callback_call(
+        &mut self,
+        now: Timestamp,
+        reason: CallFailure,
+        left: FlowOutReason,
+    ) -> Option<(QueuePlace, Vec<ContactFact>, Vec<Output>)> {
         let (place, leg_id, since, waits) = match std::mem::take(&mut self.phase) {
             Phase::CallingBack { place, leg_id, since, waits } => (place, leg_id, since, waits),
             other => {
@@ -388,11 +401,10 @@ impl Contact {
                 return None;
             }
         };
-        self.timers.cancel(&Timer::RingLimit);
         let contact_id = self.call.as_ref()?.contact_id.clone();
         let rang_ms = now.since(since);
         let mut facts = vec![ContactFact::CallbackFailed { contact_id, leg_id, reason, rang_ms }];
-        let mut effects = vec![Output::hang_up(LegRef::Caller)];
+        let mut effects = Vec::new();
         if let Some(WaitingAgent { offer, visit_since }) = waits {
             facts.extend(self.flowed_out(now, &place, visit_since, left));
             effects.push(Output::hang_up(LegRef::Agent(offer.offer_id.clone())));

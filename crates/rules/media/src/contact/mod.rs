@@ -203,6 +203,7 @@ impl Engine for Contact {
                 Timer::KeptRinging(agent_id) => self.outputs.push_back(Output::StopRinging(agent_id)),
                 Timer::Step => self.step_timed_out(now),
                 Timer::AgentWait => self.abandon(now),
+                Timer::RingLimit if self.cancel_lead_call(now, CallFailure::Unanswered) => {}
                 Timer::RingLimit => {
                     self.lead_not_reached(now, CallFailure::Unanswered);
                     self.not_reached(now, CallFailure::Unanswered);
@@ -214,7 +215,7 @@ impl Engine for Contact {
             Input::Invited(invited) => self.invited(now, *invited),
             Input::CallerAcked | Input::Tick => {}
             Input::CallLead(call) => self.call_lead(now, *call),
-            Input::Lead(signal) => self.lead_signal(signal),
+            Input::Lead(signal) => self.lead_signal(now, signal),
             Input::StandBy(offer) => self.stand_by_taken(*offer),
             Input::AcceptGranted { offer_id } if self.connects_stand_by(&offer_id) => {
                 self.stand_by_granted(now)
@@ -273,6 +274,7 @@ impl Engine for Contact {
             }
             Input::AgentBye { offer_id } => self.agent_bye(now, &offer_id),
             Input::Called { leg_id, signal } => {
+                let signal = self.with_cancel_reason(signal);
                 self.lead_called(now, &leg_id, signal);
                 self.callback(now, &leg_id, signal);
                 self.external_signal(now, &leg_id, signal);

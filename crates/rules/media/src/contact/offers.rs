@@ -261,6 +261,9 @@ impl Contact {
             Phase::Talking { offer, .. } if offer.offer_id == *offer_id => {
                 self.end(now, End { cause: ContactEndCause::Completed, by: Party::Agent, flow_out: None });
             }
+            Phase::CallingBack { .. } if self.waits_by(offer_id) && self.rings_lead() => {
+                self.preview_agent_left(now);
+            }
             Phase::CallingBack { .. } if self.waits_by(offer_id) => {
                 self.not_reached(now, CallFailure::TakenBack);
             }

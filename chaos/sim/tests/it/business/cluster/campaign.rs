@@ -536,13 +536,16 @@ impl Cluster {
             _ if dead => (now + Millis(3_000), CallSignal::Failed(CallFailure::Unreachable)),
             0..55 => (now + campaign.random.secs(1, 12), CallSignal::Answered),
             55..75 => (now + Millis(200), CallSignal::Failed(CallFailure::Busy)),
+            // These cross or follow the CANCEL.
+            75..80 => (now + RING + Millis(100), CallSignal::Answered),
+            80..98 => (now + RING + Millis(100), CallSignal::Failed(CallFailure::Unreachable)),
             _ => return,
         };
         let call = self.node.calls.get_mut(contact_id).unwrap();
         (call.caller_on_line, call.decides_at) =
             (signal == CallSignal::Answered, call.decides_at.max(at + Millis(1_000)));
         if signal == CallSignal::Failed(CallFailure::Busy) {
-            let busy = TrunkRefusal { status: 486, cause: 0, network_blocked: false };
+            let busy = TrunkRefusal { status: 486, ..TrunkRefusal::default() };
             call.pending.push((at, Input::Lead(LeadSignal::Refused(busy))));
         }
         call.pending.push((at, Input::Called { leg_id, signal }));
