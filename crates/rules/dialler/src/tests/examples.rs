@@ -172,6 +172,25 @@ fn german_sales_need_a_consent_that_no_list_brings_back_and_rest_on_easter_monda
 }
 
 #[test]
+fn the_presets_keep_the_industry_codes_hours_and_russian_notices_need_a_consent() {
+    // 2027-01-16 is a Saturday.
+    for (preset, purpose, number, consents, now, expected) in [
+        ("uk", Survey, "+442079460000", true, "2027-01-15T02:30Z", "2027-01-15T08:00Z"),
+        ("uk", Survey, "+442079460000", true, "2027-01-15T21:00Z", "2027-01-16T09:00Z"),
+        ("de-sales", Sales, "+493023125100", true, "2027-01-16T07:30Z", "2027-01-16T08:00Z"),
+        ("de-sales", Sales, "+493023125100", true, "2027-01-16T17:00Z", "2027-01-18T07:00Z"),
+        ("ru-mass", Survey, "+74951234567", true, "2027-01-15T10:00Z", "yes"),
+        ("ru-mass", Survey, "+74951234567", false, "2027-01-15T10:00Z", "no_consent"),
+    ] {
+        let mut world = World::new(now, &[preset], vec![eager(purpose)]);
+        let listed = lead(number);
+        let lead_id =
+            world.import(ListedLead { consent_at: listed.consent_at.filter(|_| consents), ..listed });
+        world.check(&lead_id, &[(now, expected)]);
+    }
+}
+
+#[test]
 fn a_campaign_that_breaks_a_rule_set_calls_no_lead_of_that_place() {
     let keyless = Campaign { opt_out_key: String::new(), ..campaign(Sales, Agentless) };
     for (presets, campaign, number, expected) in [

@@ -5,14 +5,24 @@
 use std::ops::RangeInclusive;
 
 use trunkline_model::facts::OpeningSpan;
-use trunkline_model::facts::campaigns::CampaignPurpose::{Debt, Sales};
+use trunkline_model::facts::campaigns::CampaignPurpose::{Debt, Notice, Sales, Survey};
 use trunkline_model::facts::campaigns::DialMode::{Agentless, Preview, Progressive};
 use trunkline_model::facts::campaigns::LimitedEvent::{Attempts, Conversations, Messages, Refusals};
 use trunkline_model::facts::campaigns::{CallLimit, DialMode, LimitScope, LimitedEvent, RuleSet};
 use trunkline_model::vocabulary::{Millis, RuleSetId};
 
-pub const PRESETS: [&str; 9] =
-    ["us-sales", "us-fl-sales", "us-debt", "uk", "uk-sales", "de-sales", "fr-sales", "ru-sales", "ru-debt"];
+pub const PRESETS: [&str; 10] = [
+    "us-sales",
+    "us-fl-sales",
+    "us-debt",
+    "uk",
+    "uk-sales",
+    "de-sales",
+    "fr-sales",
+    "ru-sales",
+    "ru-debt",
+    "ru-mass",
+];
 
 const US_ZONES: &str =
     "America/New_York America/Chicago America/Denver America/Los_Angeles America/Anchorage Pacific/Honolulu";
@@ -84,12 +94,14 @@ pub fn preset(name: &str) -> Option<RuleSet> {
             ..of("US debt collection", "US", US_ZONES, "12 CFR 1006.14(b)")
         },
         "uk" => RuleSet {
+            // Ofcom names no hours. These are the Data & Marketing Association's.
+            hours: [hours(1..=5, 8, 21), hours(6..=7, 9, 21)].concat(),
             modes: vec![Agentless, Preview, Progressive],
             ring_ms_min: Millis::from_secs(15),
             abandon_limit_basis_points: 300,
             agent_after_abandoned_ms: days(3),
             agent_after_machine_ms: days(1),
-            ..of("UK calls", "GB", "Europe/London", "Ofcom's statement on persistent misuse, 2016")
+            ..of("UK calls", "GB", "Europe/London", "Ofcom's statement on persistent misuse, 2016; DMA code")
         },
         "uk-sales" => RuleSet {
             purposes: vec![Sales],
@@ -100,11 +112,12 @@ pub fn preset(name: &str) -> Option<RuleSet> {
         },
         "de-sales" => RuleSet {
             purposes: vec![Sales],
-            hours: hours(1..=6, 8, 20),
+            hours: [hours(1..=5, 8, 20), hours(6..=6, 9, 18)].concat(),
             holidays: words("01-01 easter-2 easter+1 05-01 easter+39 easter+50 10-03 12-25 12-26"),
-            limits: vec![by_day(3, Attempts, 1)],
+            limits: vec![by_day(3, Attempts, 1), by_day(15, Attempts, 7)],
+            ring_ms_min: Millis::from_secs(15),
             consent_modes: DialMode::ALL.to_vec(),
-            ..of("German sales", "DE", "Europe/Berlin", "UWG §7a; Bundesnetzagentur")
+            ..of("German sales", "DE", "Europe/Berlin", "UWG §7a; Bundesnetzagentur; code of CCV and DDV")
         },
         "fr-sales" => RuleSet {
             purposes: vec![Sales],
@@ -144,6 +157,11 @@ pub fn preset(name: &str) -> Option<RuleSet> {
                 })
                 .collect(),
             ..of("Russian debt collection", "RU", RU_ZONES, "230-FZ")
+        },
+        "ru-mass" => RuleSet {
+            purposes: vec![Survey, Notice],
+            consent_modes: DialMode::ALL.to_vec(),
+            ..of("Russian mass calls", "RU", RU_ZONES, "41-FZ, as from 1 September 2025")
         },
         _ => return None,
     })
