@@ -78,7 +78,7 @@ parts! {
         waiting_count_max: Option<DocumentSchema> = "20000", "count";
         /// The trunks for calls to external numbers. The first is used unless another is named.
         trunks: Vec<Spanned<Trunk>> = NOTHING, "list";
-        /// The time zones of external numbers, for callbacks. All others use the operator's zone.
+        /// The time zones of external numbers, for callbacks and campaigns. Other callbacks use the operator's zone.
         number_zones: Vec<Spanned<NumberZone>> = NOTHING, "list";
         /// The rules for outbound campaigns.
         rule_sets: Vec<Spanned<campaign::RuleSet>> = NOTHING, "list, at most 200";

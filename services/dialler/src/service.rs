@@ -22,7 +22,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "dialler",
         file: "leads",
-        version: 3,
+        version: 4,
         writes: &[LogName::Campaigns],
         reads: &[LogName::Contacts, LogName::Agents],
         single: false,

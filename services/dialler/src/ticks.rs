@@ -79,6 +79,7 @@ async fn report(mut node: MediaClient) -> Option<NodeReport> {
         node_id: answer.node_id.parse().ok()?,
         epoch: Epoch(answer.media_epoch),
         free_line_count: answer.free_line_count,
+        paused_trunk_ids: answer.paused_trunk_ids.iter().filter_map(|it| it.parse().ok()).collect(),
         pools: answer.pools.into_iter().filter_map(pool).collect(),
     };
     answer.takes_calls.then_some(report)

@@ -18,7 +18,7 @@ parts! {
         purpose: Text = NEEDED, "`sales`, `survey`, `notice` or `debt`";
         /// How its calls are placed.
         mode: Option<Text> = "progressive", "`agentless`, `preview`, `progressive` or `predictive`";
-        /// The zone of the abandon budget's day, and of leads whose zone is not known. Without it, the operator's.
+        /// The zone of the abandon budget's day, and of leads with neither a number nor a region. Without it, the operator's.
         time_zone: Option<Text> = NOTHING, "IANA name";
         /// When it calls, in the lead's zone. The hours of the rule sets apply too.
         hours: Option<Vec<Text>> = NOTHING, "list of `mon-fri 09:00-20:00`";
@@ -26,7 +26,7 @@ parts! {
         caller_id: Option<Text> = NOTHING, "number";
         /// The only trunk that it uses.
         trunk: Option<Text> = NOTHING, "`trk_…`";
-        /// How long a call rings.
+        /// How long a call rings, from its first ringing.
         ring: Option<Text> = "25s", "span, 1s to 2m";
         /// The most attempts at a lead. An agreed callback is made beyond them.
         attempts: Option<DocumentSchema> = "6", "count, 1 to 100";
@@ -105,7 +105,7 @@ parts! {
         from: Option<Text> = NOTHING, "`2027-01-01`";
         /// Its last day.
         until: Option<Text> = NOTHING, "`2027-12-31`";
-        /// The zones that must all be open for a lead whose zone is not known.
+        /// The zones that must all be open for a lead whose zone is not known. Without them, all of its country's.
         time_zones: Option<Vec<Text>> = NOTHING, "list of IANA names";
         /// When leads may be called, in their zone. Without it, always.
         hours: Option<Vec<Text>> = NOTHING, "list of `daily 08:00-21:00`";

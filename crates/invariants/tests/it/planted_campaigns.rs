@@ -49,6 +49,7 @@ fn added(line_number: u64, fate: RowFate, of: u64) -> CampaignFact {
         numbers: Vec::new(),
         regions: Vec::new(),
         time_zones: Vec::new(),
+        zone_sources: Vec::new(),
         consent_at: None,
     };
     CampaignFact::LeadsAdded {
@@ -107,6 +108,7 @@ impl HistoryBuilder {
             attempt_number: 1,
             directory_revision: 2,
             rule_sets: vec!["rul_day".to_owned()],
+            zone_sources: Vec::new(),
             local_times: vec!["1970-01-01T11:00:00+01:00[Europe/Berlin]".to_owned()],
             registry_dated_at: None,
             consent_at: None,

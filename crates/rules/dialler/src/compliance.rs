@@ -1,7 +1,11 @@
 //! The figures of a compliance report, added up from attempts and the evidence of their permits.
 
+use std::collections::BTreeMap;
+
 use trunkline_model::facts::campaigns::{AttemptOutcome, PermitEvidence, RuleSet};
 use trunkline_model::vocabulary::{Millis, Timestamp};
+
+use crate::{Settlement, ZoneSource};
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -14,8 +18,9 @@ pub struct ComplianceTally {
     pub machine_count: u64,
     pub consent_count: u64,
     pub limit_basis_points: Option<u32>,
-    /// The earliest and the latest local time, as `HH:MM`.
-    pub local_times: Option<(String, String)>,
+    /// By IANA name and source.
+    pub zones: BTreeMap<(String, String), ZoneTally>,
+    /// Of the calls that rang until the dialler gave up. When a carrier ends a call, the ringing is not ours to choose.
     pub unanswered_ring_ms_min: Option<Millis>,
     pub registry_age_day_count_max: u32,
 }
@@ -26,15 +31,16 @@ impl ComplianceTally {
         &mut self,
         at: Timestamp,
         evidence: &PermitEvidence,
-        outcome: AttemptOutcome,
-        ring_ms: Millis,
+        &Settlement { outcome, ring_ms, sip_status, .. }: &Settlement,
     ) {
         match outcome {
             AttemptOutcome::NotPlaced => return,
             AttemptOutcome::Connected => self.connected_count += 1,
             AttemptOutcome::Abandoned => self.abandoned_count += 1,
             AttemptOutcome::Machine => self.machine_count += 1,
-            AttemptOutcome::Unanswered => lower(&mut self.unanswered_ring_ms_min, ring_ms),
+            AttemptOutcome::Unanswered if sip_status == 0 && ring_ms > Millis::ZERO => {
+                lower(&mut self.unanswered_ring_ms_min, ring_ms)
+            }
             _ => {}
         }
         self.attempt_count += 1;
@@ -42,16 +48,8 @@ impl ComplianceTally {
         if evidence.limit_basis_points < RuleSet::NO_ABANDON_LIMIT {
             lower(&mut self.limit_basis_points, evidence.limit_basis_points);
         }
-        // RFC 9557: `2027-03-01T09:30:00+01:00[Europe/Berlin]`.
-        for time in evidence.local_times.iter().filter_map(|it| it.get(11..16)) {
-            let (earliest, latest) =
-                self.local_times.get_or_insert_with(|| (time.to_owned(), time.to_owned()));
-            if time < earliest.as_str() {
-                time.clone_into(earliest);
-            }
-            if time > latest.as_str() {
-                time.clone_into(latest);
-            }
+        for (time, zone, source) in local_times(evidence) {
+            self.zones.entry((zone.to_owned(), source.to_owned())).or_default().add(time);
         }
         let age = evidence.registry_dated_at.map_or(0, |dated_at| at.since(dated_at).0 / DAY_MS);
         self.registry_age_day_count_max =
@@ -72,6 +70,35 @@ impl ComplianceTally {
             [self.abandoned_count, self.connected_count, self.machine_count].map(u128::from);
         basis_points(abandoned, abandoned + people + machines)
     }
+}
+
+/// The attempts in one zone. Its times are `HH:MM`.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct ZoneTally {
+    pub attempt_count: u64,
+    pub earliest_time: String,
+    pub latest_time: String,
+}
+
+impl ZoneTally {
+    fn add(&mut self, time: &str) {
+        if self.attempt_count == 0 || time < self.earliest_time.as_str() {
+            time.clone_into(&mut self.earliest_time);
+        }
+        if time > self.latest_time.as_str() {
+            time.clone_into(&mut self.latest_time);
+        }
+        self.attempt_count += 1;
+    }
+}
+
+/// The time of day, the zone and its source, for each zone of a permit.
+pub fn local_times(evidence: &PermitEvidence) -> impl Iterator<Item = (&str, &str, &str)> {
+    evidence.local_times.iter().enumerate().filter_map(|(nth, text)| {
+        let source = evidence.zone_sources.get(nth).map_or(ZoneSource::Unrecorded.as_str(), String::as_str);
+        // RFC 9557: `2027-03-01T09:30:00+01:00[Europe/Berlin]`.
+        Some((text.get(11..16)?, text.split(['[', ']']).nth(1)?, source))
+    })
 }
 
 fn lower<T: Ord + Copy>(least: &mut Option<T>, value: T) {

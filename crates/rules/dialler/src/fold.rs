@@ -14,12 +14,13 @@ use trunkline_model::vocabulary::{
     AttemptId, CampaignId, CompanyId, ContactEndCause, ContactId, LeadId, ListId, Timestamp,
 };
 
+use crate::Place;
 use crate::index::{Index, key};
 use crate::journal::note_suppression;
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, LeadClass, LeadEvent, LeadGroup,
-    LeadRecord, LeadTally, ListRecord, MergedRow, PastCall, Place, RefusedRow, RemarkTally, RowRecord,
-    Settlement, Suppression,
+    LeadRecord, LeadTally, ListRecord, MergedRow, PastCall, RefusedRow, RemarkTally, RowRecord, Settlement,
+    Suppression,
 };
 
 pub fn hex(digest: &[u8], byte_count: usize) -> String {
@@ -39,9 +40,14 @@ pub(crate) fn group_name(list_id: &ListId, place: &Place) -> String {
     short_name(&format!("{list_id} {}", canonical_v1(place)))
 }
 
-/// Whether the calls of a mode go to agents that stand by, and count in the abandon budget.
+/// Whether the calls of a mode go to agents that stand by.
 pub(crate) fn is_pooled(mode: DialMode) -> bool {
     matches!(mode, DialMode::Progressive | DialMode::Predictive)
+}
+
+/// Whether the calls of a mode may find no agent, and count in the abandon budget.
+fn has_budget(mode: DialMode) -> bool {
+    mode != DialMode::Preview
 }
 
 pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<CampaignFact>) {
@@ -146,6 +152,7 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
                 outcome: if *connected { AttemptOutcome::Connected } else { AttemptOutcome::Unanswered },
                 wrap_up_code: String::new(),
                 notice: false,
+                retry_at: None,
             };
             write(rows, &key::past_call(number_digest, called_at.0, contact_id.as_str()), &call);
         }
@@ -292,7 +299,7 @@ fn permitted(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFact) {
     if let Some(lead) = change_lead(rows, &lead_id, |lead| lead.events.push((at, event))) {
         lead.digests().for_each(|digest| write(rows, &key::lock(digest), &attempt_id));
     }
-    if is_pooled(mode) && Index(&*rows).budget(&campaign_id).period != evidence.period {
+    if has_budget(mode) && Index(&*rows).budget(&campaign_id).period != evidence.period {
         let (connected_count, abandoned_count) = (evidence.connected_count, evidence.abandoned_count);
         let budget = BudgetRecord { period: evidence.period.clone(), connected_count, abandoned_count };
         write(rows, &key::budget(&campaign_id), &budget);
@@ -356,6 +363,7 @@ fn settled(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFact) {
         outcome,
         wrap_up_code: wrap_up_code.clone(),
         notice: attempt.node_id.is_none(),
+        retry_at,
     };
     for digest in lead.iter().flat_map(LeadRecord::digests) {
         // A number that was merged in during the call may be locked by another attempt.
@@ -363,11 +371,13 @@ fn settled(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFact) {
             rows.remove(&key::lock(digest));
         }
         if counted {
+            let call =
+                PastCall { retry_at: retry_at.filter(|_| *digest == attempt.number_digest), ..call.clone() };
             write(rows, &key::past_call(digest, call.called_at.0, call.contact_id.as_str()), &call);
         }
     }
     let mut budget = Index(&*rows).budget(&campaign_id);
-    if is_pooled(attempt.mode) && budget.period == attempt.evidence.period {
+    if has_budget(attempt.mode) && budget.period == attempt.evidence.period {
         budget.connected_count += u64::from(outcome == AttemptOutcome::Connected);
         budget.abandoned_count += u64::from(outcome == AttemptOutcome::Abandoned);
         write(rows, &key::budget(&campaign_id), &budget);
@@ -404,7 +414,7 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<
         ContactFact::AttemptAnswered { rang_ms, .. } => {
             (it.answered_at, it.ring_ms) = (Some(meta.occurred_at), *rang_ms)
         }
-        ContactFact::AttemptFailed { outcome, sip_status, rang, rang_ms, .. } => {
+        ContactFact::AttemptFailed { outcome, sip_status, rang, rang_ms, retry_after_ms, .. } => {
             use facts::AttemptOutcome as Line;
             let settled = match outcome {
                 Line::Busy => AttemptOutcome::Busy,
@@ -416,11 +426,14 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<
                 Line::Failed | Line::Cancelled => AttemptOutcome::Failed,
             };
             it.failure = Some((settled, outcome.counts(*rang)));
-            (it.sip_status, it.ring_ms) = (sip_status.unwrap_or(0), *rang_ms);
+            (it.sip_status, it.ring_ms, it.retry_after_ms) =
+                (sip_status.unwrap_or(0), *rang_ms, *retry_after_ms);
         }
         ContactFact::AttemptAbandoned { .. } => it.abandoned = true,
         ContactFact::OptOutHeard { .. } => it.opted_out = true,
-        ContactFact::ContactQueueRequested { .. } => it.queued = true,
+        ContactFact::ContactQueueRequested { .. } => (it.queued, it.awaits_person) = (true, true),
+        ContactFact::OutsideCalled { .. } => it.awaits_person = true,
+        ContactFact::OutsideConnected { .. } => (it.queued, it.awaits_person) = (false, false),
         ContactFact::ContactConnected { agent_id, offer_id, .. } => {
             it.queued = false;
             it.connected.push((agent_id.clone(), offer_id.clone()));

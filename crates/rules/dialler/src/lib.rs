@@ -6,6 +6,7 @@
 //! | topic | file |
 //! |---|---|
 //! | why a lead may be called or not | `verdict/` |
+//! | a lead's regions and zones | `place/` |
 //! | the rows, their keys and queries, and their folds | `records.rs`, `index.rs`, `fold.rs` |
 //! | rows of lists, do-not-call lists, consent, erasure | `list/`, `matching.rs`, `preview.rs`; `decision/leads.rs`, `decision/numbers.rs` |
 //! | whose turn it is; how many calls ring; permits | `decision/queue.rs`; `decision/pace.rs`; `decision/attempts.rs` |
@@ -22,9 +23,11 @@ mod journal;
 pub mod list;
 mod matching;
 mod other_calls;
+mod place;
 mod preview;
 mod records;
 mod rejection;
+mod spelling;
 #[cfg(test)]
 mod tests;
 mod values;
@@ -41,9 +44,10 @@ pub use journal::{SuppressionCause, SuppressionChange};
 pub use list::NewRow;
 pub use matching::RowMatcher;
 pub use other_calls::{OtherCall, fold_other_calls};
+pub use place::{Place, ZoneSource};
 pub use preview::ListPreview;
 pub use records::{
-    AttemptRecord, CampaignSwitch, Consent, LeadClass, LeadRecord, LeadState, LeadTally, ListRecord, Place,
+    AttemptRecord, CampaignSwitch, Consent, LeadClass, LeadRecord, LeadState, LeadTally, ListRecord,
     RefusedRow, RemarkTally, RowRecord, Settlement, Suppression,
 };
 pub use rejection::Rejection;

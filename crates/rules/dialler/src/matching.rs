@@ -97,6 +97,7 @@ impl RowMatcher {
             numbers: Vec::new(),
             regions: Vec::new(),
             time_zones: Vec::new(),
+            zone_sources: Vec::new(),
             consent_at: None,
             email_digest: String::new(),
             replaces_values: false,
@@ -129,6 +130,9 @@ impl RowMatcher {
         let CampaignAt { directory, company, campaign, at } = subject;
         let mut listed = without_barred_numbers(subject, new.lead.clone()?)?;
         let mut notices = std::mem::take(&mut listed.notices);
+        let number_zones = directory.operator(at).map_or(&[][..], |it| it.number_zones.as_slice());
+        let (place, zone_notice) = listed.locate(number_zones, at)?;
+        notices.extend(zone_notice);
         let inbox = campaign.inbox_id.as_ref().and_then(|it| directory.inbox(it, at));
         let (mut addresses, lacking) = match inbox.map(|it| it.kind()) {
             Some(InboxKind::Email) => (vec![listed.email.as_str()], RowRefusal::NoEmail),
@@ -160,7 +164,7 @@ impl RowMatcher {
         if !listed.email.is_empty() && !addresses.contains(&listed.email.as_str()) {
             row.email_digest = keys.digest(&listed.email);
         }
-        (row.regions, row.time_zones) = place_of(subject, &listed);
+        place.write(row);
 
         let known = self.values.entry(row.lead_id.clone()).or_default();
         let lead = if let Some(before) = same {
@@ -282,27 +286,4 @@ fn without_barred_numbers(subject: CampaignAt<'_>, mut lead: ListedLead) -> Resu
     lead.numbers.retain(|it| subject.directory.call_rule(it, subject.at) != Some(false));
     lead.notices.extend((lead.numbers.len() < count).then_some(RowNotice::BarredSkipped));
     if lead.numbers.is_empty() { Err(RowRefusal::BarredNumber) } else { Ok(lead) }
-}
-
-/// The regions of a row and its numbers, and the zones from its column or else from `number_zones`.
-fn place_of(subject: CampaignAt<'_>, lead: &ListedLead) -> (Vec<String>, Vec<String>) {
-    let countries = lead.numbers.iter().map(|it| it.country().and_then(|code| code.get(..2)).unwrap_or("ZZ"));
-    let mut regions: Vec<String> =
-        countries.filter(|it| !lead.region.starts_with(it)).map(str::to_owned).collect();
-    regions.extend(Some(lead.region.clone()).filter(|it| !it.is_empty()));
-    let by_prefix = subject.directory.operator(subject.at).map_or(&[][..], |it| it.number_zones.as_slice());
-    let zones = lead.numbers.iter().map(|number| {
-        let fitting = by_prefix.iter().filter(|it| number.reveal().starts_with(&it.prefix));
-        fitting.max_by_key(|it| it.prefix.len()).map(|it| it.time_zone.clone())
-    });
-    let mut zones = if lead.zone.is_empty() {
-        zones.collect::<Option<Vec<_>>>().unwrap_or_default()
-    } else {
-        vec![lead.zone.clone()]
-    };
-    for list in [&mut regions, &mut zones] {
-        list.sort();
-        list.dedup();
-    }
-    (regions, zones)
 }

@@ -10,6 +10,7 @@ use trunkline_model::vocabulary::{
 };
 use trunkline_model::{saved_choices, saved_records};
 
+use crate::Place;
 use crate::list::RowNotice;
 
 /// One upload, or the leads that a client adds by API.
@@ -96,15 +97,6 @@ pub(crate) struct MergedRow {
     pub list_id: ListId,
     pub line_number: u64,
     pub replaces_values: bool,
-}
-
-/// Where a person may be. Every region's rules apply, and every zone must be open.
-#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Place {
-    /// As `DE` or `US-FL`, sorted.
-    pub regions: Vec<String>,
-    /// IANA names, sorted; empty when they are not known.
-    pub time_zones: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -210,7 +202,7 @@ impl LeadRecord {
             merged_at: at,
             person_digest: row.person_digest.clone(),
             numbers: row.numbers.clone(),
-            place: Place { regions: row.regions.clone(), time_zones: row.time_zones.clone() },
+            place: Place::of_row(row, at),
             consent_at: row.consent_at,
             denied_at: denies_consent(row).then_some(at),
             merged_count: 0,
@@ -226,21 +218,9 @@ impl LeadRecord {
         self.merged_count += 1;
         let is_new = |it: &&LeadNumber| self.numbers.iter().all(|own| own.digest != it.digest);
         let new: Vec<_> = row.numbers.iter().filter(is_new).cloned().collect();
-        // The zones are known if each number has one. The row's zones stand for the numbers that it has.
-        let has_all = row.numbers.len() == self.numbers.len() + new.len();
-        let zone_unknown = !new.is_empty() && row.time_zones.is_empty()
-            || self.place.time_zones.is_empty() && !(has_all && row.replaces_values);
+        let repeats = row.replaces_values && row.numbers.len() == self.numbers.len() + new.len();
+        self.place.merge(Place::of_row(row, at), (repeats, !new.is_empty()), at);
         self.numbers.extend(new);
-        for (own, added) in
-            [(&mut self.place.regions, &row.regions), (&mut self.place.time_zones, &row.time_zones)]
-        {
-            own.extend_from_slice(added);
-            own.sort();
-            own.dedup();
-        }
-        if zone_unknown {
-            self.place.time_zones.clear();
-        }
     }
 
     pub fn state(&self) -> LeadState {
@@ -367,9 +347,12 @@ pub(crate) struct CallProgress {
     /// With whether it counts.
     pub failure: Option<(AttemptOutcome, bool)>,
     pub sip_status: u16,
+    pub retry_after_ms: Millis,
     pub abandoned: bool,
     pub opted_out: bool,
     pub queued: bool,
+    /// Whether the call was sent to a queue or an external number, and no external number has answered.
+    pub awaits_person: bool,
     /// The agents that talked, with their reservations.
     pub connected: Vec<(AgentId, OfferId)>,
     pub released: Vec<OfferId>,
@@ -403,6 +386,8 @@ pub(crate) struct PastCall {
     pub outcome: AttemptOutcome,
     pub wrap_up_code: String,
     pub notice: bool,
+    /// When the wait after its outcome ends. It is set only in the history of the number that was called.
+    pub retry_at: Option<Timestamp>,
 }
 
 /// A company's suppressions and consents of one number, oldest first.
@@ -463,7 +448,6 @@ saved_records! {
     RemarkTally { fate, remark, row_count, first_line_number }
     RefusedRow { lead_id, campaign_id, list_id, line_number, added_at }
     MergedRow { list_id, line_number, replaces_values }
-    Place { regions, time_zones }
     LeadRecord {
         lead_id, list_id, line_number, campaign_id, company_id, added_at, merged_at, person_digest, numbers, place,
         consent_at, denied_at, merged_count, erased, events, queue_key
@@ -477,9 +461,9 @@ saved_records! {
     Settlement { settled_at, outcome, counted, agent_id, wrap_up_code, sip_status, ring_ms, talk_ms }
     CallProgress {
         begun, answered_at, ring_ms, failure, sip_status, abandoned, opted_out, queued, connected, released,
-        wrapping_up, wrap_up_code, ended_at, node_lost
+        wrapping_up, wrap_up_code, ended_at, node_lost, retry_after_ms, awaits_person
     }
-    PastCall { contact_id, lead, called_at, ended_at, outcome, wrap_up_code, notice }
+    PastCall { contact_id, lead, called_at, ended_at, outcome, wrap_up_code, notice, retry_at }
     NumberRecord { suppressions, consents }
     Consent { recorded_at, given_at, granted, proof }
     Suppression { number_digest, sealed_number, source, suppressed_at }
@@ -496,9 +480,4 @@ saved_choices! {
         Closed(reason),
         Reopened
     }
-}
-
-trunkline_model::canonical! {
-    checksum 293075
-    records { Place { regions, time_zones } }
 }

@@ -38,7 +38,7 @@ facts! {
 
 message!(ListRow {
     line_number, fate, lead_id, remark, sealed_cells, person_digest, numbers, regions, time_zones, email_digest,
-    other_remarks, replaces_values
+    other_remarks, replaces_values, zone_sources
     | consent_at as consent_at_ms
 });
 repeated!(ListRow);
@@ -46,7 +46,7 @@ message!(LeadNumber { digest, sealed });
 repeated!(LeadNumber);
 message!(PermitEvidence {
     cause, attempt_number, directory_revision, rule_sets, local_times, agent_required, period, limit_basis_points,
-    connected_count, abandoned_count, uncovered_count
+    connected_count, abandoned_count, uncovered_count, zone_sources
     | registry_dated_at as registry_dated_at_ms, consent_at as consent_at_ms
 });
 

@@ -25,6 +25,7 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
         numbers: vec![LeadNumber { digest: text("5d1c"), sealed: text("sealed") }],
         regions: vec![text("DE")],
         time_zones: vec![text("Europe/Berlin")],
+        zone_sources: Vec::new(),
         consent_at: Some(DAY),
     };
     let evidence = PermitEvidence {
@@ -33,6 +34,7 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
         directory_revision: 4,
         rule_sets: vec![text("rul_de-sales")],
         local_times: vec![text("2027-01-15T09:00:00+01:00[Europe/Berlin]")],
+        zone_sources: Vec::new(),
         registry_dated_at: Some(DAY),
         consent_at: Some(DAY),
         agent_required: true,
@@ -41,6 +43,21 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
         connected_count: 970,
         abandoned_count: 20,
         uncovered_count: 10,
+    };
+    let permitted = |evidence| CampaignFact::AttemptPermitted {
+        attempt_id: id("att_one"),
+        lead_id: id("led_one"),
+        campaign_id: id("cpg_renewals"),
+        company_id: id("cmp_aurora"),
+        contact_id: id("ctc_att-one"),
+        person_digest: text("77b0"),
+        number_digest: text("5d1c"),
+        mode: DialMode::Preview,
+        node_id: Some(id("nod_one")),
+        node_epoch: Epoch(7),
+        agent_id: Some(id("agt_anna")),
+        expires_at: DAY,
+        evidence,
     };
     vec![
         (
@@ -59,7 +76,7 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
                 list_id: id("lst_one"),
                 campaign_id: id("cpg_renewals"),
                 company_id: id("cmp_aurora"),
-                rows: vec![row.clone(), ListRow { line_number: 3, fate: RowFate::Merged, ..row }],
+                rows: vec![row.clone(), ListRow { line_number: 3, fate: RowFate::Merged, ..row.clone() }],
             },
             "2 rows added to lst_one",
         ),
@@ -170,24 +187,21 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
             },
             "the registry tps of 2027-01-15T08:00:00.000Z loaded",
         ),
+        ("", permitted(evidence.clone()), "attempt 2 at led_one permitted, preview"),
         (
-            "",
-            CampaignFact::AttemptPermitted {
-                attempt_id: id("att_one"),
-                lead_id: id("led_one"),
+            "zone-sources",
+            permitted(PermitEvidence { zone_sources: vec![text("prefix")], ..evidence }),
+            "attempt 2 at led_one permitted, preview",
+        ),
+        (
+            "zone-sources",
+            CampaignFact::LeadsAdded {
+                list_id: id("lst_one"),
                 campaign_id: id("cpg_renewals"),
                 company_id: id("cmp_aurora"),
-                contact_id: id("ctc_att-one"),
-                person_digest: text("77b0"),
-                number_digest: text("5d1c"),
-                mode: DialMode::Preview,
-                node_id: Some(id("nod_one")),
-                node_epoch: Epoch(7),
-                agent_id: Some(id("agt_anna")),
-                expires_at: DAY,
-                evidence,
+                rows: vec![ListRow { zone_sources: vec![text("column")], ..row }; 2],
             },
-            "attempt 2 at led_one permitted, preview",
+            "2 rows added to lst_one",
         ),
         (
             "",

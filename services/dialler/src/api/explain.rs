@@ -35,7 +35,7 @@ pub(super) async fn lead_view(
         numbers,
         cells: values.0.into_iter().map(|(column, text)| api::LeadCell { column, text }).collect(),
         regions: lead.place.regions.clone(),
-        time_zones: lead.place.time_zones.clone(),
+        time_zones: lead.place.zones.keys().cloned().collect(),
         attempt_count: state.attempt_count,
         callback_at_ms: state.callback.map_or(0, |it| it.0),
     })

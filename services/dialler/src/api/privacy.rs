@@ -96,7 +96,7 @@ async fn describe(
         "cells": cells.next(),
         "mergedRows": cells.collect::<Vec<_>>(),
         "regions": lead.place.regions,
-        "timeZones": lead.place.time_zones,
+        "timeZones": lead.place.zones.keys().collect::<Vec<_>>(),
         "attempts": attempts.collect::<Vec<_>>(),
     }))
 }

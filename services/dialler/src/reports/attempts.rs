@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use tokio::runtime::Handle;
 use tonic::Status;
 use trunkline_dialler_api::v1 as pb;
-use trunkline_dialler_rules::compliance::ComplianceTally;
+use trunkline_dialler_rules::compliance::{ComplianceTally, local_times};
 use trunkline_dialler_rules::{AttemptRecord, Settlement};
 use trunkline_exports::{Column, Kind, Table, Value};
 use trunkline_model::facts::campaigns::{AttemptOutcome, Campaign};
@@ -25,7 +25,7 @@ const QUARTER: Millis = Millis::from_secs(900);
 /// 366 days, and room for changes of the clocks.
 const PERIOD_MAX: Millis = Millis::from_secs(366 * 86_400 + 7_200);
 
-const COLUMNS: [Column; 23] = [
+const COLUMNS: [Column; 25] = [
     Column::new("permitted_at", Kind::Time),
     Column::new("attempt_id", Kind::Text),
     Column::new("lead_id", Kind::Text),
@@ -49,6 +49,8 @@ const COLUMNS: [Column; 23] = [
     Column::new("budget_connected", Kind::Whole),
     Column::new("budget_abandoned", Kind::Whole),
     Column::new("budget_uncovered", Kind::Whole),
+    Column::new("time_zones", Kind::Text),
+    Column::new("zone_sources", Kind::Text),
 ];
 
 /// The attempts of one campaign in one period. Its methods block.
@@ -127,7 +129,7 @@ impl Attempts {
         self.each(|attempt, settlement| {
             let AttemptRecord { permitted_at, evidence, .. } = attempt;
             for tally in [&mut total, days.entry(date_of(*permitted_at, &self.zone)).or_default()] {
-                tally.add(*permitted_at, evidence, settlement.outcome, settlement.ring_ms);
+                tally.add(*permitted_at, evidence, settlement);
             }
             outcomes.add(settlement.outcome.as_str(), 1);
             evidence.rule_sets.iter().for_each(|it| rule_sets.add(it, 1));
@@ -143,11 +145,22 @@ impl Attempts {
         Ok(pb::GetComplianceReportResponse {
             period: self.period.clone(),
             time_zone: self.zone.iana_name().unwrap_or("UTC").to_owned(),
-            total: Some(figures(self.period.clone(), total)),
-            days: days.into_iter().map(|(date, tally)| figures(date.to_string(), tally)).collect(),
+            total: Some(figures(self.period.clone(), &total)),
+            days: days.into_iter().map(|(date, tally)| figures(date.to_string(), &tally)).collect(),
             rule_sets: rule_sets.listed(),
             outcomes: outcomes.listed(),
             results: results.listed(),
+            zones: total
+                .zones
+                .into_iter()
+                .map(|((time_zone, source), it)| pb::ZoneFigures {
+                    time_zone,
+                    source,
+                    attempt_count: it.attempt_count,
+                    earliest_local_time: it.earliest_time,
+                    latest_local_time: it.latest_time,
+                })
+                .collect(),
         })
     }
 
@@ -166,6 +179,7 @@ impl Attempts {
                     lead.iter().flat_map(|it| &it.numbers).find(|it| it.digest == attempt.number_digest);
                 let number = runtime.block_on(self.port.open(called.map_or("", |it| it.sealed.as_str())))?;
                 let time = |at: Option<Timestamp>| Value::time(at.map_or(0, |it| it.0));
+                let (zones, sources): (Vec<_>, Vec<_>) = local_times(evidence).map(|it| (it.1, it.2)).unzip();
                 file.row(&[
                     Value::time(attempt.permitted_at.0),
                     Value::text(attempt_id.as_str()),
@@ -197,16 +211,20 @@ impl Attempts {
                     Value::count(evidence.connected_count),
                     Value::count(evidence.abandoned_count),
                     Value::count(evidence.uncovered_count),
+                    Value::text(zones.join(" ")),
+                    Value::text(sources.join(" ")),
                 ])
             })
         })
     }
 }
 
-fn figures(period: String, tally: ComplianceTally) -> pb::ComplianceFigures {
+fn figures(period: String, tally: &ComplianceTally) -> pb::ComplianceFigures {
     let (abandoned_basis_points, ofcom_basis_points) =
         (tally.abandoned_basis_points(), tally.ofcom_basis_points());
-    let (earliest_local_time, latest_local_time) = tally.local_times.unwrap_or_default();
+    let earliest_local_time =
+        tally.zones.values().map(|it| &it.earliest_time).min().cloned().unwrap_or_default();
+    let latest_local_time = tally.zones.values().map(|it| &it.latest_time).max().cloned().unwrap_or_default();
     pb::ComplianceFigures {
         period,
         attempt_count: tally.attempt_count,

@@ -87,6 +87,7 @@ pub struct PermitEvidence {
     pub directory_revision: u64,
     pub rule_sets: Vec<String>,
     pub local_times: Vec<String>,
+    pub zone_sources: Vec<String>,
     pub registry_dated_at: Option<Timestamp>,
     pub consent_at: Option<Timestamp>,
     pub agent_required: bool,
@@ -99,7 +100,7 @@ pub struct PermitEvidence {
 
 saved_records! {
     PermitEvidence {
-        cause, attempt_number, directory_revision, rule_sets, local_times, registry_dated_at, consent_at,
+        cause, attempt_number, directory_revision, rule_sets, local_times, zone_sources, registry_dated_at, consent_at,
         agent_required, period, limit_basis_points, connected_count, abandoned_count, uncovered_count
     }
 }

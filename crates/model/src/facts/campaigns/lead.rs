@@ -14,6 +14,7 @@ pub struct ListRow {
     pub numbers: Vec<LeadNumber>,
     pub regions: Vec<String>,
     pub time_zones: Vec<String>,
+    pub zone_sources: Vec<String>,
     pub consent_at: Option<Timestamp>,
     pub email_digest: String,
     pub other_remarks: Vec<String>,

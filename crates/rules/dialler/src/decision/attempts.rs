@@ -3,21 +3,21 @@
 //! A permit names one node and is never sent to another. While its fate is not known, it keeps its locks.
 
 use trunkline_model::facts::campaigns::{
-    AttemptOutcome, Campaign, CampaignFact, CloseReason, DialMode, SuppressionSource,
+    AttemptOutcome, Campaign, CampaignFact, CloseReason, DialMode, RING_OVERRUN_MAX, SuppressionSource,
 };
 use trunkline_model::vocabulary::{AgentId, AttemptId, Epoch, Millis, NodeId};
 
 use super::{Decision, Effect};
 use crate::records::{CallProgress, reaches};
-use crate::verdict::PERMIT_MS;
+use crate::verdict::{LOST_CALL_RETRY_MIN, PERMIT_MS};
 use crate::{AttemptRecord, CampaignAt, LeadRecord, SealedRow, Verdict};
 
 /// How often a node is asked about an expired permit without a call.
 const INQUIRY_EVERY: Millis = Millis::from_secs(2);
 /// A call whose result is in no log this long after its ring time is lost with its node.
 const LOST_AFTER: Millis = Millis::from_secs(60);
-/// A dead node cancels no call, so the phone may ring until the carrier gives up (Timer C, RFC 3261 §16.6).
-const LOST_CALL_RETRY_MIN: Millis = Millis::from_secs(180);
+/// The longest Retry-After that a number is granted.
+const RETRY_AFTER_MAX: Millis = Millis::from_secs(7 * 86_400);
 
 /// Everything that a media node or an inbox needs for one attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -131,7 +131,8 @@ impl Decision<'_> {
                 self.directory.campaign(company_id, campaign_id, attempt.permitted_at).map(|it| it.ring_ms);
             // The number of a preview call rings only after the agent's phone has.
             let ring_ms = ring_ms.unwrap_or_default()
-                + if attempt.mode == DialMode::Preview { LOST_AFTER } else { Millis::ZERO };
+                + if attempt.mode == DialMode::Preview { LOST_AFTER } else { Millis::ZERO }
+                + if progress.begun { RING_OVERRUN_MAX } else { Millis::ZERO };
             // A new owner waits too: the nodes may have facts in their spools.
             let lost_at = (attempt.expires_at + ring_ms).max(self.state.started_at) + LOST_AFTER;
             let in_call = !progress.connected.is_empty()
@@ -199,7 +200,7 @@ impl Decision<'_> {
         };
         let retries = closing.is_none() && outcome != AttemptOutcome::NotPlaced;
         let lost = progress.node_lost || outcome == AttemptOutcome::Unknown;
-        let wait_min = if lost { LOST_CALL_RETRY_MIN } else { Millis::ZERO };
+        let wait_min = if lost { LOST_CALL_RETRY_MIN } else { progress.retry_after_ms.min(RETRY_AFTER_MAX) };
         let talk_ms =
             progress.answered_at.zip(progress.ended_at).map(|(from, to)| to.since(from).max(Millis::ZERO));
         self.record(CampaignFact::AttemptSettled {
@@ -229,12 +230,15 @@ impl Decision<'_> {
             Some(reason) => self.close(&lead, reason),
             None => self.review(lead_id),
         }
-        let alarm = self
-            .state
-            .campaigns
-            .entry(campaign_id.clone())
-            .or_default()
-            .settled(attempt, progress, outcome, self.now);
+        let within_limit =
+            self.campaign(company_id, campaign_id).ok().is_none_or(|it| self.budget(it).within_limit());
+        let alarm = self.state.campaigns.entry(campaign_id.clone()).or_default().settled(
+            attempt,
+            progress,
+            outcome,
+            within_limit,
+            self.now,
+        );
         if let Some(alarm) = alarm.filter(|_| self.index().switch(campaign_id, self.now).running) {
             let (campaign_id, company_id) = (campaign_id.clone(), company_id.clone());
             self.record(CampaignFact::CampaignSwitched {
@@ -252,6 +256,7 @@ impl Decision<'_> {
 fn outcome_of(attempt: &AttemptRecord, progress: &CallProgress) -> (AttemptOutcome, bool) {
     let outcome = match progress.failure {
         Some(failure) => return failure,
+        None if progress.abandoned => AttemptOutcome::Abandoned,
         None if progress.answered_at.is_none() => match progress.ended_at {
             // A preview call that ended before the number was dialled.
             Some(_) if !progress.node_lost && attempt.mode == DialMode::Preview => {
@@ -259,10 +264,9 @@ fn outcome_of(attempt: &AttemptRecord, progress: &CallProgress) -> (AttemptOutco
             }
             _ => AttemptOutcome::Unknown,
         },
-        None if progress.abandoned => AttemptOutcome::Abandoned,
         None if attempt.machine => AttemptOutcome::Machine,
         None if !progress.connected.is_empty() => AttemptOutcome::Connected,
-        None if attempt.mode == DialMode::Agentless => AttemptOutcome::Answered,
+        None if attempt.mode == DialMode::Agentless && !progress.awaits_person => AttemptOutcome::Answered,
         None => AttemptOutcome::Abandoned,
     };
     (outcome, true)

@@ -4,8 +4,10 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use trunkline_model::facts::campaigns::{AttemptOutcome, DialMode};
-use trunkline_model::vocabulary::{AttemptId, CampaignId, Epoch, Millis, NodeId, QueueId, Timestamp};
+use trunkline_model::facts::campaigns::{AttemptOutcome, DialMode, RING_OVERRUN_MAX};
+use trunkline_model::vocabulary::{
+    AttemptId, CampaignId, Epoch, Millis, NodeId, QueueId, Timestamp, TrunkId,
+};
 use trunkline_pacing::{ABANDON_AFTER_MS, Budget, Pacer, Pool, TICK_MS};
 
 use super::{Decision, Effect};
@@ -25,6 +27,9 @@ const BACKOFF_COUNT_MAX: i64 = 30;
 const OUTCOME_COUNT: usize = 50;
 const ALARMS: [(AttemptOutcome, usize, &str); 2] =
     [(AttemptOutcome::WrongNumber, 45, "wrong_numbers"), (AttemptOutcome::Blocked, 5, "blocked")];
+/// No agent stands by for an agentless call, so pacing cannot keep its limit. Over the limit, so many abandoned calls among the
+/// latest answers raise an alarm.
+const ABANDONED_ALARM_COUNT: usize = 5;
 
 /// What a media node that takes calls says about itself.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,6 +38,8 @@ pub struct NodeReport {
     pub epoch: Epoch,
     /// How many more calls of campaigns its trunks allow.
     pub free_line_count: u32,
+    /// The trunks whose carriers have answered 503 with a Retry-After that is not over.
+    pub paused_trunk_ids: Vec<TrunkId>,
     pub pools: Vec<(CampaignId, PoolReport)>,
 }
 
@@ -143,6 +150,8 @@ pub(super) struct CampaignPace {
     /// When the attempts of the last second began.
     begun: VecDeque<Timestamp>,
     outcomes: VecDeque<AttemptOutcome>,
+    /// Whether each of the latest answered agentless calls was abandoned.
+    answers: VecDeque<bool>,
     failure_count: i64,
     failed_at: Timestamp,
 }
@@ -150,6 +159,7 @@ pub(super) struct CampaignPace {
 impl CampaignPace {
     pub fn forget_outcomes(&mut self) {
         self.outcomes.clear();
+        self.answers.clear();
         self.failure_count = 0;
     }
 
@@ -171,6 +181,7 @@ impl CampaignPace {
         attempt: &AttemptRecord,
         progress: &CallProgress,
         outcome: AttemptOutcome,
+        within_limit: bool,
         now: Timestamp,
     ) -> Option<&'static str> {
         self.learnt.remove(&attempt.attempt_id);
@@ -189,6 +200,13 @@ impl CampaignPace {
                 }
             }
             _ => self.failure_count = 0,
+        }
+        if attempt.mode == DialMode::Agentless && (progress.answered_at.is_some() || progress.abandoned) {
+            self.answers.push_front(outcome == AttemptOutcome::Abandoned);
+            self.answers.truncate(OUTCOME_COUNT);
+            if !within_limit && self.answers.iter().filter(|it| **it).count() >= ABANDONED_ALARM_COUNT {
+                return Some("abandoned");
+            }
         }
         self.outcomes.push_front(outcome);
         self.outcomes.truncate(OUTCOME_COUNT);
@@ -240,7 +258,7 @@ impl Decision<'_> {
     }
 
     /// The budget of today. A day that ended over the limit passes its debt on.
-    fn budget(&self, subject: CampaignAt<'_>) -> Budget {
+    pub(super) fn budget(&self, subject: CampaignAt<'_>) -> Budget {
         let (stored, limit_basis_points) =
             (self.index().budget(&subject.campaign.campaign_id), subject.abandon_limit());
         let budget = Budget {
@@ -250,6 +268,16 @@ impl Decision<'_> {
         };
         let fresh = budget.within_limit() && stored.period != date_in(&subject.zone(), self.now).to_string();
         if fresh { Budget { limit_basis_points, connected_count: 0, abandoned_count: 0 } } else { budget }
+    }
+
+    /// Whether the carrier of each trunk that a campaign may use has asked some node to wait.
+    fn trunks_paused(&self, subject: CampaignAt<'_>) -> bool {
+        let all =
+            subject.directory.operator(self.now).into_iter().flat_map(|it| &it.trunks).map(|it| &it.trunk_id);
+        let mut own =
+            all.filter(|it| subject.campaign.trunk_id.as_ref().is_none_or(|only| only == *it)).peekable();
+        own.peek().is_some()
+            && own.all(|it| self.state.nodes.iter().any(|node| node.paused_trunk_ids.contains(it)))
     }
 
     fn pace(
@@ -278,7 +306,7 @@ impl Decision<'_> {
                 as u64;
         let mut agent_required = count(&|it, call| it.evidence.agent_required && call.needs_agent()) > 0;
         let uncovered = |under_way: usize| under_way.saturating_sub(pool.free_count) as u64;
-        let rings_until = now + PERMIT_MS + campaign.ring_ms + Millis(ABANDON_AFTER_MS);
+        let rings_until = now + PERMIT_MS + campaign.ring_ms + RING_OVERRUN_MAX + Millis(ABANDON_AFTER_MS);
         let same_day = date_in(&subject.zone(), rings_until) == date_in(&subject.zone(), now);
         let predicts = campaign.mode == DialMode::Predictive;
         let uncovered_count_max = if predicts && same_day { budget.uncovered_count_max() } else { 0 };
@@ -326,6 +354,12 @@ impl Decision<'_> {
             let queued = campaign.waiting_count_max > 0
                 && count(&|_, call| call.queued) >= campaign.waiting_count_max as usize;
             let stop = loop {
+                if calls && self.trunks_paused(subject) {
+                    break (
+                        Constraint::Failures,
+                        "the carrier has asked for a pause (503 with Retry-After)".to_owned(),
+                    );
+                }
                 let free_line_count = place.map_or(u32::MAX, |it| self.state.nodes[it].free_line_count);
                 let extra = if is_pooled(campaign.mode) { uncovered(under_way + 1) } else { 0 };
                 let over_budget = extra > 0 && (agent_required || extra + beyond > uncovered_count_max);

@@ -2,6 +2,8 @@
 
 use trunkline_model::vocabulary::spreadsheet_digits;
 
+use crate::spelling::{is_among, letters};
+
 const YES: &str = "1 1.0 y yes true j ja wahr oui vrai да истина";
 const NO: &str = "0 0.0 n no false nein keine falsch non faux нет ложь";
 /// A consent that begins with one of these is a no, whatever follows.
@@ -9,15 +11,6 @@ const REFUSALS: &str = "revoked withdrawn denied declined refused unsubscribed o
                         abgelehnt refus retiré отказ отозвано несоглас notgranted noconsent keineeinwilligung";
 /// VICIdial has the first three.
 const DO_NOT_CALL_STATUSES: &str = "dnc dncl dncc donotcall donotcontact donotallow werbesperre optout optedout nichtanrufen nepasappeler незвонить";
-
-pub(super) fn is_among(words: &str, word: &str) -> bool {
-    words.split_whitespace().any(|it| it == word)
-}
-
-/// In lower case, without digits, blanks and punctuation.
-pub(super) fn letters(text: &str) -> String {
-    text.chars().filter(|it| it.is_alphabetic()).flat_map(char::to_lowercase).collect()
-}
 
 pub(super) fn is_yes(cell: &str) -> bool {
     is_among(YES, &cell.to_lowercase())

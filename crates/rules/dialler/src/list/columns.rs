@@ -1,6 +1,7 @@
 //! What the columns of a list mean: by the client's choice, else by their names.
 
-use super::answers::{is_among, letters};
+use super::answers::is_blank;
+use crate::spelling::{is_among, letters};
 
 /// The words that may accompany a word for a telephone in a heading, as in `Tel. privat`.
 const PHONE_QUALIFIERS: &str = "no nr home work office business private primary secondary main alt alternate other day daytime \
@@ -8,8 +9,15 @@ const PHONE_QUALIFIERS: &str = "no nr home work office business private primary 
 /// What may stand before and after another known heading, as in `Contact: Do Not Call`, `Do_Not_Call__c` and `Vorwahl Mobil`.
 const HEADING_STARTS: &str = "contact lead has phone call telefon tel mobile";
 const HEADING_ENDS: &str = "c phone call calls tocall telefon tel mobile mobil handy privat region назвонки";
+/// The same for a zone or a region, as in `Billing State` and `Time_Zone__c`. Several may follow each other.
+const PLACE_STARTS: &str =
+    "billing shipping mailing home customer contact person property primary address local hs";
+const PLACE_ENDS: &str = "c name abbr abbreviation code iana sidkey клиента проживания";
+/// These may also name a sales territory or a tariff, so a column with a clearer heading comes first.
+const VAGUE_PLACES: &str = "zone region région st";
 /// A heading with one of these may bar or redirect a call, but does not say enough for a role: `DNC checked`, `Marketing consent`.
-const DOUBTFUL_STEMS: &str = "consent optin optout optedout donot dnc einwilligung sperr widerspruch соглас country phone telefon телефон";
+const DOUBTFUL_STEMS: &str = "consent optin optout optedout donot dnc einwilligung sperr widerspruch соглас country phone telefon телефон \
+                              timezone zeitzone пояс province";
 
 /// What a column holds. Every column also reaches the agent and the flow under its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -20,9 +28,9 @@ pub enum ColumnRole {
     Key,
     /// The person's name, or a part of it.
     Name,
-    /// An IANA time zone.
+    /// A time zone: a name, an abbreviation or an offset.
     Zone,
-    /// An ISO 3166-2 region, such as `US-FL`.
+    /// A state or another region: its code or its name.
     Region,
     /// How and when the person agreed to be called.
     Consent,
@@ -94,6 +102,11 @@ impl ColumnRole {
         {
             return role;
         }
+        let core = unqualified_place(&joined);
+        let fits = |role: &Self| is_among(role.names(), core) && !is_among(VAGUE_PLACES, core);
+        if let Some(role) = [Self::Zone, Self::Region].into_iter().find(fits) {
+            return role;
+        }
         let name = name.to_lowercase();
         let words = || name.split(|it: char| !it.is_alphabetic()).filter(|it| !it.is_empty());
         let phone = |word: &str| is_among(Self::Number.names(), word);
@@ -120,8 +133,11 @@ impl ColumnRole {
                 "name fullname firstname lastname surname customer customername vorname nachname nom prénom имя фамилия \
                  отчество фио клиент контактноелицо contactname contactperson ansprechpartner kunde kundenname namevorname"
             }
-            Self::Zone => "zone timezone tz zeitzone fuseauhoraire часовойпояс",
-            Self::Region => "region state bundesland région регион",
+            Self::Zone => "zone timezone tz utcoffset gmtoffset zeitzone fuseauhoraire часовойпояс",
+            Self::Region => {
+                "region state st province prov stateprovince stateorprovince provincestate stateregion stateterritory \
+                 bundesland région регион область субъектрф"
+            }
             Self::Consent => "consent optin oktocall einwilligung consentement согласие",
             Self::Email => "email mail emailaddress emailadresse courriel почта элпочта электроннаяпочта",
             Self::DoNotCall => {
@@ -140,6 +156,16 @@ impl ColumnRole {
     }
 }
 
+fn unqualified_place(mut joined: &str) -> &str {
+    while let Some(rest) = PLACE_STARTS.split(' ').find_map(|it| joined.strip_prefix(it)) {
+        joined = rest;
+    }
+    while let Some(rest) = PLACE_ENDS.split(' ').find_map(|it| joined.strip_suffix(it)) {
+        joined = rest;
+    }
+    joined
+}
+
 pub const COLUMN_COUNT_MAX: usize = 100;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -150,6 +176,8 @@ pub struct Columns {
     pub roles: Vec<ColumnRole>,
     /// The places of the columns that may need a role, and for which the client has chosen none.
     pub(super) doubtful: Vec<usize>,
+    /// The places of the columns with a heading of [`VAGUE_PLACES`], for which the client has chosen no role.
+    vague: Vec<usize>,
 }
 
 impl Columns {
@@ -170,11 +198,17 @@ impl Columns {
         let roles: Vec<_> = names.iter().map(|it| choice(it).unwrap_or_else(|| ColumnRole::of(it))).collect();
         let is_doubtful = |nth: &usize| {
             let joined = letters(&names[*nth]);
+            // As a part of a word, `state` is also in `Statement` and `Real estate`.
+            let state =
+                names[*nth].split(|it: char| !it.is_alphabetic()).any(|it| it.eq_ignore_ascii_case("state"));
             roles[*nth] == ColumnRole::Other
                 && choice(&names[*nth]).is_none()
-                && DOUBTFUL_STEMS.split_whitespace().any(|it| joined.contains(it))
+                && (state || DOUBTFUL_STEMS.split_whitespace().any(|it| joined.contains(it)))
         };
-        Self { doubtful: (0..names.len()).filter(is_doubtful).collect(), roles, names }
+        let is_vague =
+            |nth: &usize| choice(&names[*nth]).is_none() && is_among(VAGUE_PLACES, &letters(&names[*nth]));
+        let vague = (0..names.len()).filter(is_vague).collect();
+        Self { doubtful: (0..names.len()).filter(is_doubtful).collect(), vague, roles, names }
     }
 
     /// The columns of a file without a header, from its first row: `column 1` and so on.
@@ -213,6 +247,19 @@ impl Columns {
             }
         }
         cells
+    }
+
+    /// The filled cells of a zone or a region: those under clear headings, or without any, those under vague ones.
+    pub(super) fn place_cells<'a>(&self, row: &'a [String], role: ColumnRole) -> Vec<&'a str> {
+        let filled = |cell: &str| !is_blank(cell) && !cell.eq_ignore_ascii_case("unknown");
+        let under = |vague: bool| -> Vec<&str> {
+            let cells = row.iter().zip(&self.roles).enumerate();
+            cells
+                .filter(|(nth, (cell, of))| **of == role && filled(cell) && self.vague.contains(nth) == vague)
+                .map(|(_, (cell, _))| cell.as_str())
+                .collect()
+        };
+        Some(under(false)).filter(|it| !it.is_empty()).unwrap_or_else(|| under(true))
     }
 
     /// Whether a column has numbers or addresses.

@@ -2,8 +2,8 @@
 
 use trunkline_model::vocabulary::{DialPlan, PhoneNumber, PhoneNumberError, spreadsheet_digits};
 
-use super::answers::{is_among, letters};
 use super::{RowNotice, RowRefusal};
+use crate::spelling::{is_among, letters};
 
 /// A part with fewer digits is an area code or an extension, never a number of its own.
 const DIGIT_COUNT_MIN: usize = 7;

@@ -38,7 +38,7 @@ remarks! {
         AmbiguousNumber "ambiguous_number" "The digits can be two different numbers: write the number with + and one country code.",
         BarredNumber "barred_number" "The operator bars calls to this number (agents_may_not_call).",
         NoCountry "no_country" "The number has no country code, and the list no country.",
-        UnknownZone "unknown_zone" "The time zone is no IANA name such as Europe/Berlin.",
+        UnknownZone "unknown_zone" "The time zone is unknown or ambiguous: write it as Europe/Berlin, EST or UTC+3.",
         UnknownPhoneCode "unknown_phone_code" "The row's country code is no country's.",
         DoNotCallUnread "do_not_call_unread" "The do-not-call cell is neither yes, no nor a date. An earlier lead with this number is still called.",
         KeyConflict "key_conflict" "A lead has this key, but neither this full name nor this number. If the column only numbers the rows, give it the role other.",
@@ -67,6 +67,9 @@ remarks! {
         ValuesUpdated "values_updated" "The row's values replace the lead's earlier ones.",
         LeadClosed "lead_closed" "The lead is closed, and the row does not open it again.",
         ConsentUnread "consent_unread" "The consent is neither yes, no nor a past date. The lead is called unless a rule set needs a consent.",
-        RegionUnread "region_unread" "The region is no code such as US-FL, so the number decides it.",
+        RegionUnread "region_unread" "The region is no known name or code such as US-FL, so the number decides it.",
+        ZoneDiffers "zone_differs" "The row's time zone is not that of its region or number. The row's zone is used.",
+        ZoneIgnored "zone_ignored" "UTC is no time zone of the lead's country, so the region and the number decide.",
+        ZoneUnknown "zone_unknown" "The number gives no time zone, so the hours must be open in its whole country: add a region or a zone.",
     }
 }

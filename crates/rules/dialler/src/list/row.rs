@@ -2,14 +2,15 @@
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
+use trunkline_model::facts::NumberZone;
 use trunkline_model::vocabulary::{DialPlan, PhoneNumber, Timestamp};
 
-use super::answers::{
-    denies_consent, is_among, is_blank, is_do_not_call_status, is_key, is_no, is_yes, letters,
-};
+use super::answers::{denies_consent, is_blank, is_do_not_call_status, is_key, is_no, is_yes};
 use super::columns::{ColumnRole, Columns};
 use super::numbers::{RowNumbers, digit_count};
 use super::remarks::{RowNotice, RowRefusal};
+use crate::place::{Place, StatedPlace, ZoneRemark, lacks_zones, read_region};
+use crate::spelling::{is_among, letters};
 
 const NUMBER_COUNT_MAX: usize = 10;
 const ROW_BYTES_MAX: usize = 8_000;
@@ -40,14 +41,35 @@ pub struct ListedLead {
     pub numbers: Vec<PhoneNumber>,
     /// In lower case; empty without one.
     pub email: String,
-    /// An IANA time zone; empty when the row names none.
+    /// The time zone as it is written; empty when the row names none.
     pub zone: String,
     /// An ISO 3166-2 region; empty when the row names none.
     pub region: String,
+    /// Those of further columns, such as `Shipping State`. The person may be in any of them.
+    pub other_regions: Vec<String>,
     /// When the person agreed to be called.
     pub consent_at: Option<Timestamp>,
     /// What the client should know of how the row was read.
     pub notices: Vec<RowNotice>,
+}
+
+impl ListedLead {
+    /// The lead's place, and what the client should know about it.
+    pub(crate) fn locate(
+        &self,
+        number_zones: &[NumberZone],
+        at: Timestamp,
+    ) -> Result<(Place, Option<RowNotice>), RowRefusal> {
+        let Self { numbers, region, other_regions, zone, .. } = self;
+        let stated = StatedPlace { numbers, region, other_regions, zone };
+        let (place, remark) = Place::locate(&stated, number_zones, at).ok_or(RowRefusal::UnknownZone)?;
+        let notice = remark.map(|it| match it {
+            ZoneRemark::Differs => RowNotice::ZoneDiffers,
+            ZoneRemark::Ignored => RowNotice::ZoneIgnored,
+            ZoneRemark::Unknown => RowNotice::ZoneUnknown,
+        });
+        Ok((place, notice))
+    }
 }
 
 /// A row of a file or of a request.
@@ -207,22 +229,24 @@ impl RowRules {
         {
             return Err(RowRefusal::DoNotCallUnread);
         }
-        let zone = match first(ColumnRole::Zone) {
-            "" => String::new(),
-            name => TimeZone::get(name)
-                .ok()
-                .and_then(|it| it.iana_name().map(str::to_owned))
-                .ok_or(RowRefusal::UnknownZone)?,
-        };
+        let zone =
+            self.columns.place_cells(row, ColumnRole::Zone).first().copied().unwrap_or_default().to_owned();
         let country = read.numbers.first().and_then(PhoneNumber::country).unwrap_or(&self.country);
-        let (region, consent) =
-            (region(first(ColumnRole::Region), country), self.consent(first(ColumnRole::Consent)));
+        let regions: Vec<_> = self
+            .columns
+            .place_cells(row, ColumnRole::Region)
+            .into_iter()
+            .map(|it| read_region(it, country))
+            .collect();
+        let region_unread = regions.iter().any(|it| it.as_deref().is_none_or(lacks_zones));
+        let mut regions = regions.into_iter().flatten();
+        let consent = self.consent(first(ColumnRole::Consent));
         let unused = self.columns.doubtful.iter().filter_map(|nth| row.get(*nth)).any(|it| !is_blank(it));
         let notices = [
             consent.err(),
             read.refusal.map(|_| RowNotice::NumberSkipped),
             read.notice,
-            region.is_none().then_some(RowNotice::RegionUnread),
+            region_unread.then_some(RowNotice::RegionUnread),
             country_notice,
             (key.is_none() && !is_blank(first(ColumnRole::Key))).then_some(RowNotice::KeyUnread),
             unused.then_some(RowNotice::ColumnUnused),
@@ -234,7 +258,8 @@ impl RowRules {
             email,
             zone,
             notices: notices.into_iter().flatten().collect(),
-            region: region.unwrap_or_default(),
+            region: regions.next().unwrap_or_default(),
+            other_regions: regions.collect(),
             consent_at: consent.unwrap_or_default(),
         })
     }
@@ -288,14 +313,6 @@ pub(super) fn date_in(cell: &str, country: &str) -> Option<Date> {
         _ => return None,
     };
     Date::new(year, i8::try_from(month).ok()?, i8::try_from(day).ok()?).ok()
-}
-
-/// `US-FL` for `FL` and `us-fl`; empty for an empty cell, `None` for a name.
-fn region(cell: &str, country: &str) -> Option<String> {
-    let cell = cell.to_uppercase();
-    let (of, code) = cell.split_once('-').unwrap_or((country, &cell));
-    let is_code = of.len() == 2 && code.len() <= 3 && code.bytes().all(|it| it.is_ascii_alphanumeric());
-    if cell.is_empty() { Some(String::new()) } else { is_code.then(|| format!("{of}-{code}")) }
 }
 
 fn is_email(text: &str) -> bool {

@@ -94,12 +94,11 @@ fn only_yes_or_a_past_date_is_a_consent() {
 }
 
 #[test]
-fn a_row_names_its_zone_and_region_or_is_refused() {
+fn a_row_names_its_zone_and_region_unless_its_cells_are_shifted() {
     let read =
         |row: &str| read("ID\tPhone 1\tTime zone\tState", "US", row).map(|it| (it.key, it.zone, it.region));
-    let florida = ("k1".to_owned(), "America/Chicago".to_owned(), "US-FL".to_owned());
+    let florida = ("k1".to_owned(), "america/chicago".to_owned(), "US-FL".to_owned());
     assert_eq!(read("k1\t850 555 0100\tamerica/chicago\tfl"), Ok(florida));
-    assert_eq!(read("k1\t850 555 0100\tCentral"), Err(RowRefusal::UnknownZone));
     assert_eq!(read("k1\t850 555 0100\t\t\tshifted"), Err(RowRefusal::TooManyCells));
 }
 
@@ -172,7 +171,7 @@ fn a_row_s_no_is_read_and_an_unclear_one_refuses_the_row() {
         ("status", "N", "+493023125100"),
         ("Consent", "widerrufen am 1.5.2026", "+493023125100 consent_denied"),
         ("Consent\tOpt-in", "yes\tno", "+493023125100 consent_denied"),
-        ("DNC\tZone", "yes\tMars", "unknown_zone do_not_call"),
+        ("DNC\tOpt-out", "yes\tmaybe", "do_not_call_unread do_not_call"),
         ("DNC", "1\tshifted", "too_many_cells"),
     ] {
         assert_eq!(

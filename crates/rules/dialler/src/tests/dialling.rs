@@ -96,7 +96,8 @@ fn a_call_whose_node_dies_is_unknown_and_uses_an_attempt() {
         if ended {
             world.end(&permit, ContactEndCause::MediaLost);
         } else {
-            world.wait(86);
+            // 2 s of the permit, 25 s of ringing, 30 s of post-dial delay, 32 s after the CANCEL, and a minute.
+            world.wait(148);
             assert!(world.tick(1).is_empty() && world.settled().is_empty());
             world.wait(1);
         }

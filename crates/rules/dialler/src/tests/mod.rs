@@ -5,6 +5,8 @@ mod examples;
 mod legacy;
 mod lists;
 mod recovery;
+mod waits;
+mod zones;
 
 use std::collections::VecDeque;
 
@@ -18,12 +20,12 @@ use trunkline_model::facts::{
 use trunkline_model::kernel::{Engine, Projection};
 use trunkline_model::samples::{self, FactRecorder, id};
 use trunkline_model::vocabulary::{
-    CampaignId, Cell, CompanyId, ContactEndCause, Epoch, LeadId, ListId, Millis, Party, Timestamp,
+    CampaignId, Cell, CompanyId, ContactEndCause, Epoch, LeadId, ListId, Millis, Party, Timestamp, TrunkId,
 };
 
 use crate::fold::{group_name, short_name};
 use crate::list::{Columns, ListedLead};
-use crate::records::Place;
+use crate::place::Place;
 use crate::{
     Answer, CampaignAt, CampaignStatus, Decision, Dialler, Effect, Input, LeadKeys, NewRow, NodeReport,
     Output, Permit, PoolReport, RowMatcher, Verdict, verdict,
@@ -97,6 +99,7 @@ struct World {
     log: Vec<Recorded<CampaignFact>>,
     effects: VecDeque<Effect>,
     list_count: u32,
+    paused_trunk_ids: Vec<TrunkId>,
 }
 
 impl World {
@@ -109,6 +112,9 @@ impl World {
             samples::revision(1, 0),
             DirectoryFact::OperatorDefined(Operator {
                 rule_sets,
+                trunks: ["trk_one", "trk_two"]
+                    .map(|it| facts::Trunk::new(id(it), "192.0.2.1".to_owned()))
+                    .to_vec(),
                 call_rules: vec![facts::CallRule { prefix: "+49900".to_owned(), allowed: false }],
                 ..samples::operator()
             }),
@@ -130,6 +136,7 @@ impl World {
             log: Vec::new(),
             effects: VecDeque::new(),
             list_count: 0,
+            paused_trunk_ids: Vec::new(),
         };
         world.take_over();
         campaigns
@@ -193,7 +200,13 @@ impl World {
             .campaigns(self.now)
             .map(|(_, it)| (it.campaign_id.clone(), pool.clone()))
             .collect();
-        let node = NodeReport { node_id: id("nod_one"), epoch: Epoch(7), free_line_count: u32::MAX, pools };
+        let node = NodeReport {
+            node_id: id("nod_one"),
+            epoch: Epoch(7),
+            free_line_count: u32::MAX,
+            pools,
+            paused_trunk_ids: self.paused_trunk_ids.clone(),
+        };
         self.effects.clear();
         self.dialler.handle(self.now, Input::Nodes(vec![node]));
         self.drain();
@@ -359,6 +372,6 @@ impl World {
 #[test]
 fn the_name_of_a_group_of_leads_is_pinned() {
     let regions = vec!["US-FL".to_owned(), samples::AWKWARD_TEXT.to_owned()];
-    let place = Place { regions, time_zones: Vec::new() };
+    let place = Place { regions, ..Place::default() };
     assert_eq!(group_name(&ListId::from_name("spring").unwrap(), &place), "3f1ddd134ce1a117");
 }

@@ -7,7 +7,7 @@ mod place;
 use trunkline_directory_rules::limit_text;
 use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallLimit, CloseReason, DialMode, LeadNumber, LimitScope, LimitedEvent,
-    PermitEvidence, RuleSet,
+    PermitEvidence, RetryDelays, RuleSet,
 };
 use trunkline_model::vocabulary::{Millis, RuleSetId, Timestamp};
 
@@ -18,6 +18,8 @@ use crate::index::Index;
 use crate::records::{LeadRecord, LeadState, PastCall};
 
 pub(crate) const PERMIT_MS: Millis = Millis::from_secs(2);
+/// A dead node cancels no call, so the phone may ring until the carrier gives up (Timer C, RFC 3261 §16.6).
+pub(crate) const LOST_CALL_RETRY_MIN: Millis = Millis::from_secs(180);
 /// A lead closes after so many failures of our side, which use up no attempt.
 const FAILURE_COUNT_MAX: u32 = 50;
 const DAY_MS: i64 = 86_400_000;
@@ -60,6 +62,7 @@ rules! {
     Consent "consent" "The person has consented, or need not.",
     Attempts "attempts" "The campaign's attempts are not used up.",
     Turn "turn" "The wait after the last outcome is over, or the agreed time has come.",
+    NumberWait "number_wait" "The wait after another lead's call to the same number is over.",
     Lock "lock" "The person is in no other call.",
     Limit "limit" "A limit of a rule set is kept.",
     AgentWaiting "agent_waiting" "After an abandoned call or a machine, an agent waits.",
@@ -145,6 +148,7 @@ pub fn verdict(index: Index<'_>, subject: CampaignAt<'_>, lead: &LeadRecord) -> 
         directory_revision: subject.directory.revision(),
         rule_sets: rules.rule_sets.iter().map(|it| it.rule_set_id.to_string()).collect(),
         local_times: rules.zones.iter().map(|zone| hours::local_text(zone, at)).collect(),
+        zone_sources: rules.zone_sources.iter().map(|it| it.as_str().to_owned()).collect(),
         registry_dated_at: checks
             .iter()
             .filter(|it| it.rule == Rule::RegistryAge)
@@ -337,6 +341,7 @@ impl<'a> LeadReview<'a> {
 
         let mut history: Vec<PastCall> =
             lead.digests().flat_map(|it| self.index.history(it)).filter(|it| it.called_at <= at).collect();
+        self.checks.extend(self.check_number_wait(&history));
         history.sort_by(|a, b| (b.called_at, &b.contact_id).cmp(&(a.called_at, &a.contact_id)));
         history.dedup_by(|a, b| (a.called_at, &a.contact_id) == (b.called_at, &b.contact_id));
         let locked = lead.digests().filter_map(|it| self.index.lock(it)).any(|it| it.permitted_at <= at);
@@ -375,6 +380,26 @@ impl<'a> LeadReview<'a> {
         agent_required
     }
 
+    /// The wait after a call holds for every lead of the company with that number. An agreed callback waits only for a lost call.
+    fn check_number_wait(&self, history: &[PastCall]) -> Option<RuleCheck> {
+        let calls = self.rules.subject.campaign.inbox_id.is_none();
+        let of_others =
+            history.iter().filter(|it| calls && !it.notice && it.ended_at <= self.at).filter_map(|call| {
+                let (campaign_id, _) = call.lead.as_ref().filter(|it| it.1 != self.lead.lead_id)?;
+                let lost =
+                    (call.outcome == AttemptOutcome::Unknown).then(|| call.ended_at + LOST_CALL_RETRY_MIN);
+                let until = call.retry_at.or_else(|| wait_without_retry(call));
+                Some((until.filter(|_| self.state.callback.is_none()).max(lost)?, campaign_id, call.outcome))
+            });
+        let (until, campaign_id, outcome) = of_others.max().filter(|it| it.0 > self.at)?;
+        let text = format!(
+            "the number waits until {}, after {} in {campaign_id}",
+            self.rules.clock(until),
+            outcome.as_str()
+        );
+        Some(RuleCheck::new(Rule::NumberWait, Answer::NotBefore(until), text))
+    }
+
     /// `history` is newest first.
     fn check_limit(&self, limit: &CallLimit, history: &[PastCall]) -> RuleCheck {
         let CampaignAt { company, at, .. } = self.rules.subject;
@@ -411,4 +436,11 @@ impl<'a> LeadReview<'a> {
             ..RuleCheck::new(Rule::Limit, answer, format!("{used} of {}", limit_text(limit)))
         }
     }
+}
+
+/// A campaign that never repeats a missed call must not leave the number with less rest than one that does.
+fn wait_without_retry(call: &PastCall) -> Option<Timestamp> {
+    let wait =
+        RetryDelays::DEFAULT.after(call.outcome).filter(|_| call.outcome != AttemptOutcome::Connected)?;
+    Some(call.ended_at + wait)
 }

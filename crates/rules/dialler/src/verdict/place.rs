@@ -9,7 +9,7 @@ use trunkline_model::vocabulary::{CampaignId, CompanyId, Timestamp};
 use super::hours::{Schedule, clock_text, date_in, next_open};
 use super::{Answer, PERMIT_MS, Rule, RuleCheck};
 use crate::index::Index;
-use crate::records::Place;
+use crate::{Place, ZoneSource};
 
 #[derive(Clone, Copy)]
 pub struct CampaignAt<'a> {
@@ -37,7 +37,7 @@ impl<'a> CampaignAt<'a> {
         Some(Self { directory, company, campaign, at })
     }
 
-    /// The zone of the budget's day, and of leads whose zone nothing else gives.
+    /// The zone of the budget's day, and of leads that have neither a number nor a region.
     pub fn zone(&self) -> TimeZone {
         let operator = self.directory.operator(self.at).map_or("", |it| it.time_zone.as_str());
         let name =
@@ -75,20 +75,28 @@ impl<'a> CampaignAt<'a> {
             let longest = rules.regions.iter().filter(|own| contains(own, region)).map(String::len).max();
             longest.or(rules.regions.is_empty().then_some(0))
         };
-        let (mut names, mut uncovered) = (place.time_zones.clone(), rule_sets.is_empty());
-        let mut zones = Vec::new();
+        let (mut located, mut uncovered, mut zone_known) = (place.clone(), rule_sets.is_empty(), true);
         for region in place.regions.iter().map(String::as_str).chain(place.regions.is_empty().then_some("")) {
             uncovered |= rule_sets.iter().all(|it| fit(it, region).is_none());
-            if place.time_zones.is_empty() {
+            if place.zones.is_empty() {
                 let with_zones = rule_sets.iter().filter(|it| !it.time_zones.is_empty());
-                match with_zones.filter_map(|it| Some((fit(it, region)?, it))).max_by_key(|(fit, _)| *fit) {
-                    Some((_, rules)) => names.extend(rules.time_zones.iter().cloned()),
-                    None => zones = vec![self.zone()],
-                }
+                let nearest =
+                    with_zones.filter_map(|it| Some((fit(it, region)?, it))).max_by_key(|(fit, _)| *fit);
+                let stated = nearest.map_or(&[][..], |it| &it.1.time_zones);
+                zone_known &= located.add_region(region, stated, self.at) || region.is_empty();
             }
         }
-        zones.extend(names.iter().map(|name| TimeZone::get(name).unwrap_or_else(|_| self.zone())));
-        PlaceRules { subject: self, rule_sets, zones, uncovered: uncovered.then(|| place.regions.join(", ")) }
+        let (mut zones, mut zone_sources): (Vec<_>, Vec<_>) = located
+            .zones
+            .iter()
+            .filter_map(|(name, source)| Some((TimeZone::get(name).ok()?, *source)))
+            .unzip();
+        zone_known &= zones.len() == located.zones.len();
+        if zones.is_empty() {
+            (zones, zone_sources) = (vec![self.zone()], vec![ZoneSource::Campaign]);
+        }
+        let uncovered = uncovered.then(|| place.regions.join(", "));
+        PlaceRules { subject: self, rule_sets, zones, zone_sources, zone_known, uncovered }
     }
 }
 
@@ -97,6 +105,10 @@ pub(crate) struct PlaceRules<'a> {
     pub rule_sets: Vec<&'a RuleSet>,
     /// Never empty.
     pub zones: Vec<TimeZone>,
+    /// One for each zone.
+    pub zone_sources: Vec<ZoneSource>,
+    /// Otherwise `zones` serve only to show times, and no calling hours are open.
+    zone_known: bool,
     /// The place's regions, if one of them has no rule set.
     uncovered: Option<String>,
 }
@@ -128,8 +140,14 @@ impl PlaceRules<'_> {
 
     pub fn check_hours(&self) -> RuleCheck {
         let at = self.subject.at;
-        let zones = self.zones.iter().filter_map(TimeZone::iana_name).collect::<Vec<_>>().join(", ");
+        let named = |(zone, source): (&TimeZone, &ZoneSource)| {
+            format!("{} ({})", zone.iana_name().unwrap_or("UTC"), source.as_str())
+        };
+        let zones = self.zones.iter().zip(&self.zone_sources).map(named).collect::<Vec<_>>().join(", ");
         match self.next_open(at) {
+            open if !self.zone_known && open.is_none_or(|it| it.1.0 < i64::MAX) => {
+                RuleCheck::new(Rule::Hours, Answer::NotNow, "the lead's time zone is not known".to_owned())
+            }
             None => RuleCheck::new(
                 Rule::Hours,
                 Answer::NotNow,

@@ -77,7 +77,11 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
         assert!(code == 64 && said.contains(complaint), "{said}");
     }
     let (_, preview) = import(&cluster, dir, RUSSIAN.as_bytes(), &["--country", "ru", "--preview"]);
-    assert!(preview.contains("line 6, taken: +79123456780 +79123456781\n"), "{preview}");
+    // A Russian mobile can be in any of eleven zones.
+    assert!(
+        preview.contains("line 6, taken: +79123456780 +79123456781 The number gives no time zone"),
+        "{preview}"
+    );
     assert_eq!(list(&cluster.get(&format!("{CAMPAIGN}/lists")).unwrap(), "lists").len(), 0);
 
     let (_, said) = import(&cluster, dir, &windows_1251, &["--country", "RU", "--encoding", "windows-1251"]);
@@ -121,7 +125,7 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     assert!(again.starts_with(&format!("{list_id} was imported before")), "{again}");
     assert_eq!(results(&cluster, dir, list_id), rows);
     assert_eq!(std::fs::read_dir(data.join("dialler/scratch")).unwrap().count(), 0);
-    let cluster = cluster.restart_from_copy("dialler", "leads-0.v3.redb");
+    let cluster = cluster.restart_from_copy("dialler", "leads-0.v4.redb");
     assert_eq!(results(&cluster, dir, list_id), rows);
     cluster.stop();
     verify(&data);

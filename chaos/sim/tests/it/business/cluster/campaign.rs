@@ -273,6 +273,7 @@ impl Cluster {
             (campaign_id, PoolReport { free_count, waiting_count, ringing_ms, talking_ms, wrap_up_ms })
         });
         let report = epoch.map(|epoch| NodeReport {
+            paused_trunk_ids: Vec::new(),
             node_id: node_id(),
             epoch,
             free_line_count: u32::MAX,
