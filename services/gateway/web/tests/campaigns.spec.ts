@@ -88,6 +88,8 @@ test('a list is previewed and imported, its lead is called, and the portal says 
   await expect(page.getByText(/^On the do-not-call list since/)).toBeVisible();
   await expect(page.getByRole('heading', { name: /^Not called any more/ })).toBeVisible();
   await expectAccessible(page);
+  await page.getByRole('link', { name: 'Compliance' }).click();
+  await expect(page.getByRole('row', { name: /^Europe\/Berlin/ })).toContainText('The number’s prefix');
 
   const number = '+493023125199';
   await cluster.post('/v1/companies/{company_id}/do-not-call', { company_id: HELIO, numbers: [number] });

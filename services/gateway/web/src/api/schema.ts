@@ -7098,6 +7098,7 @@ export interface components {
             ruleSets: string[];
             /** Format: uint64 */
             uncoveredCount: string;
+            zoneSources: string[];
         };
         /** @description An internal note. */
         "trunkline.channels.v1.AddNoteRequest": {
@@ -7839,7 +7840,7 @@ export interface components {
              * @description Unix time of these figures.
              */
             countedAtMs: string;
-            /** @description The alarm (`wrong_numbers`, `blocked`, `recovery`), or the rule, the hours or the failure in English; may be empty. */
+            /** @description The alarm (`wrong_numbers`, `blocked`, `abandoned`, `recovery`), or the rule, the hours or the failure in English; may be empty. */
             detail: string;
             /**
              * Format: uint64
@@ -7960,7 +7961,7 @@ export interface components {
             registryAgeDayCountMax: number;
             /**
              * Format: int64
-             * @description The shortest ringing of an unanswered call; zero without one.
+             * @description The shortest ringing of a call that the dialler gave up; zero without one.
              */
             unansweredRingMsMin: string;
         };
@@ -8046,6 +8047,8 @@ export interface components {
             timeZone: string;
             /** @description The whole period. */
             total?: components["schemas"]["trunkline.dialler.v1.ComplianceFigures"];
+            /** @description The zones of the called leads. An attempt at a lead with several zones counts in each. */
+            zones: components["schemas"]["trunkline.dialler.v1.ZoneFigures"][];
         };
         /** @description The lead of a call. */
         "trunkline.dialler.v1.GetDeskLeadResponse": {
@@ -8584,6 +8587,22 @@ export interface components {
         };
         /** @description No lead of the list gets a further permit. */
         "trunkline.dialler.v1.WithdrawListResponse": Record<string, never>;
+        /** @description The attempts in one zone that has one source. */
+        "trunkline.dialler.v1.ZoneFigures": {
+            /**
+             * Format: uint64
+             * @description Calls and notices that were placed.
+             */
+            attemptCount: string;
+            /** @description The earliest time of day there, `HH:MM`. */
+            earliestLocalTime: string;
+            /** @description The latest. */
+            latestLocalTime: string;
+            /** @description As in `PermitEvidence.zone_sources`. */
+            source: string;
+            /** @description The IANA name. */
+            timeZone: string;
+        };
         /** @description Acknowledges alerts. */
         "trunkline.directory.v1.AcknowledgeAlertsRequest": {
             /** @description The agents, `agt_…`, for a kind that is about agents; at most 10,000. An agent's next break is not covered. */

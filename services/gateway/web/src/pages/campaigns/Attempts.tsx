@@ -14,7 +14,12 @@ export function Attempts({ of, evidence = false }: { of: Attempt[]; evidence?: b
     t('campaign.find.permit', {
       rules: it.ruleSets.join(', '),
       revision: it.directoryRevision,
-      times: it.localTimes.map((time) => `${time.slice(11, 16)} ${/\[(.+)]/.exec(time)?.[1] ?? ''}`).join(', '),
+      times: it.localTimes
+        .map((time, nth) => {
+          const source = word('zoneSource', it.zoneSources[nth] ?? 'unrecorded').toLowerCase();
+          return `${time.slice(11, 16)} ${/\[(.+)]/.exec(time)?.[1] ?? ''} (${source})`;
+        })
+        .join(', '),
       consent: it.consentAtMs ? date(it.consentAtMs) : '–',
     });
   return (

@@ -19,6 +19,7 @@ import { periodOf } from '../client/reports/period';
 import { CampaignFrame, useCampaignPath } from './CampaignFrame';
 import { Download, FormatChoice } from './Download';
 import { Outcomes } from './Today';
+import { useCampaignWords } from './words';
 
 /** Compares the counts, because a rounded rate can hide a breach. */
 const overLimit = ({ abandonedCount, connectedCount, limitBasisPoints }: Day) =>
@@ -29,6 +30,7 @@ const overLimit = ({ abandonedCount, connectedCount, limitBasisPoints }: Day) =>
 export function Compliance(): ReactNode {
   const t = useText();
   const { zone, number, shortPercent, calendarDay } = useFormats();
+  const word = useCampaignWords();
   const path = useCampaignPath();
   const navigate = useNavigate({ from: '/$company/campaigns/$campaign/compliance' });
   const now = useNow(60_000);
@@ -38,10 +40,9 @@ export function Compliance(): ReactNode {
   const read = useQuery(complianceQuery(path, period));
   const rules = useQuery({ ...ruleSetsQuery, enabled: useMay('configure') });
   const rate = (basisPoints: number) => shortPercent(basisPoints / 10_000);
+  const heading = (id: string) => ({ id, title: t('campaign.compliance.column', { column: id }), figure: true });
   const figure = (id: string, cell: (it: Day) => ReactNode, wide = false): Column<Day> => ({
-    id,
-    title: t('campaign.compliance.column', { column: id }),
-    figure: true,
+    ...heading(id),
     wide,
     cell,
   });
@@ -57,7 +58,7 @@ export function Compliance(): ReactNode {
     figure('consent', (it) => number(it.consentCount), true),
     figure('registry', (it) => number(it.registryAgeDayCountMax), true),
   ];
-  const { days = [], total, outcomes = [], ruleSets = [], timeZone = '' } = read.data ?? {};
+  const { days = [], total, outcomes = [], ruleSets = [], zones = [], timeZone = '' } = read.data ?? {};
   const overCount = days.filter(overLimit).length;
   return (
     <CampaignFrame title={t('campaign.compliance.title')}>
@@ -101,6 +102,25 @@ export function Compliance(): ReactNode {
               }}
             />
             <p className="small quiet foot">{t('campaign.compliance.note')}</p>
+          </section>
+          <section>
+            <h2>{t('campaign.compliance.zones')}</h2>
+            <DataTable
+              label={t('campaign.compliance.zones')}
+              columns={[
+                { id: 'zone', title: t('campaign.compliance.zone'), cell: (it) => it.timeZone },
+                {
+                  id: 'source',
+                  title: t('campaign.compliance.zoneSource'),
+                  cell: (it) => word('zoneSource', it.source),
+                },
+                { ...heading('attempts'), wide: true, cell: (it) => number(it.attemptCount) },
+                { ...heading('hours'), cell: (it) => `${it.earliestLocalTime}–${it.latestLocalTime}` },
+              ]}
+              rows={zones}
+              id={(it) => `${it.timeZone} ${it.source}`}
+            />
+            <p className="small quiet foot">{t('campaign.compliance.zonesNote')}</p>
           </section>
           <Outcomes of={outcomes} title={(count) => t('campaign.attempts', { count })} />
           <section>

@@ -4,7 +4,8 @@ import type { CampaignStatus } from '../../api/campaigns/campaigns';
 import type { MessageId } from '../../i18n/languages';
 import { useText } from '../../i18n/text';
 
-type Group = 'outcome' | 'loss' | 'remark' | 'role' | 'fate' | 'mode' | 'constraint' | 'cause' | 'source' | 'check';
+type Group =
+  'outcome' | 'loss' | 'remark' | 'role' | 'fate' | 'mode' | 'constraint' | 'cause' | 'source' | 'check' | 'zoneSource';
 
 /** Translates a word of the dialler. One that this portal does not know yet stays as it is, or becomes `otherwise`. */
 export function useCampaignWords(): (group: Group, word: string, otherwise?: string) => string {
@@ -24,7 +25,9 @@ export const needsAttention = ({ constraint }: { constraint: string }): boolean 
   ['alarm', 'rules', 'nodes', 'failures', 'budget'].includes(constraint);
 
 /** The word for what holds a campaign back. The pause after a recovery has its own, although the dialler calls it an alarm. */
-export function constraintOf({ constraint, detail, keysLost }: CampaignStatus): string {
+export function constraintOf(status: CampaignStatus): string {
+  const { constraint, detail, keysLost, lineCount, freeAgentCount, wrapUpCount } = status;
+  if (constraint === 'agents' && [lineCount, freeAgentCount, wrapUpCount].every((it) => it === '0')) return 'noAgent';
   if (constraint !== 'alarm' || detail !== 'recovery') return constraint;
   return keysLost ? 'keysLost' : 'recovery';
 }

@@ -111,9 +111,9 @@ function Campaign({ of }: { of: Fields }): ReactNode {
       {(agentless || of.inbox) && <ReferenceField k="inbox" to="inbox" none="–" />}
       {(of.inbox || of.subject) && <TextField k="subject" wide />}
       {(of.inbox || of.text) && <LongText k="text" rows={4} hint={t('campaign.setup.variables')} />}
+      {!of.inbox && <PercentField k="abandoned_max" fallback={2} />}
       {!agentless && (
         <>
-          <PercentField k="abandoned_max" fallback={2} />
           <PromptField k="abandon_prompt" />
           <ChipsField k="successes" options={codes} />
           <ChipsField k="closes_on" options={codes} empty={t('campaign.setup.anyResult')} />

@@ -18,7 +18,18 @@ import { ChipsField, More, Rows } from '../fields/Groups';
 import { SingleDateField, WeekField } from '../fields/Hours';
 import { usePlace } from '../fields/scope';
 
-const PRESETS = ['us-sales', 'us-fl-sales', 'us-debt', 'uk', 'uk-sales', 'de-sales', 'fr-sales', 'ru-sales', 'ru-debt'];
+const PRESETS = [
+  'us-sales',
+  'us-fl-sales',
+  'us-debt',
+  'uk',
+  'uk-sales',
+  'de-sales',
+  'fr-sales',
+  'ru-sales',
+  'ru-debt',
+  'ru-mass',
+];
 
 /** The operator's rules for outbound calls. */
 export function RuleSets(): ReactNode {

@@ -1,1 +1,0 @@
-import"./store-86mxP8sY.js";export{n as PhoneDock}from"./phone-DPeopjtV.js";

@@ -1,0 +1,1 @@
+import"./store-XAMykCBQ.js";export{n as PhoneDock}from"./phone-Cis1GyUR.js";
