@@ -6,7 +6,8 @@ use std::time::Duration;
 pub enum FailureKind {
     /// The request had no effect and may be repeated.
     Transient,
-    /// The credentials or settings of the inbox are wrong. The request may be repeated after the operator has corrected them.
+    /// A fault of the account: wrong credentials or settings, a lock, or a quota that is used up. The request may be repeated
+    /// when that is over.
     Misconfigured,
     /// The provider refuses this message for good.
     Rejected,
@@ -23,12 +24,20 @@ pub struct ProviderError {
     pub code: String,
     /// How long the provider asked the caller to wait.
     pub retry_after: Option<Duration>,
+    /// Whether a transient failure concerns one recipient, and says nothing about the inbox.
+    pub of_recipient: bool,
     description: String,
 }
 
 impl ProviderError {
     pub fn new(kind: FailureKind, code: impl Into<String>, description: impl Into<String>) -> Self {
-        Self { kind, code: code.into(), retry_after: None, description: description.into() }
+        Self {
+            kind,
+            code: code.into(),
+            retry_after: None,
+            of_recipient: false,
+            description: description.into(),
+        }
     }
 
     /// A server that cannot be reached, or that broke off before the request had an effect.

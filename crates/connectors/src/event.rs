@@ -85,4 +85,6 @@ pub enum DeliveryState {
     Read,
     /// It cannot be delivered, for the reason with this code.
     Failed(String),
+    /// The provider has dropped it for a fault of the account, with this code. It may be sent again.
+    AccountFault(String),
 }

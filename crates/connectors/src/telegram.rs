@@ -134,6 +134,8 @@ impl TelegramBot {
             _ => ProviderError::of_status(response.status()),
         };
         error.retry_after = body["parameters"]["retry_after"].as_u64().map(Duration::from_secs);
+        // Telegram limits the messages of each chat.
+        error.of_recipient = error.retry_after.is_some();
         Err(error)
     }
 

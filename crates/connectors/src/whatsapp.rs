@@ -120,11 +120,22 @@ fn status(status: &Value) -> Option<ProviderStatus> {
         "sent" => DeliveryState::Sent,
         "delivered" => DeliveryState::Delivered,
         "read" | "played" => DeliveryState::Read,
-        "failed" => DeliveryState::Failed(failure_code(status["errors"][0]["code"].as_u64().unwrap_or(0))),
+        "failed" => match status["errors"][0]["code"].as_u64() {
+            Some(code) if is_account_fault(code) => DeliveryState::AccountFault(failure_code(code)),
+            code => DeliveryState::Failed(failure_code(code.unwrap_or(0))),
+        },
         _ => return None,
     };
     let message_id = status["biz_opaque_callback_data"].as_str().or(status["id"].as_str())?;
     Some(ProviderStatus { message_id: message_id.to_owned(), state })
+}
+
+/// Meta reports some of these in its answer, and some in a later status.
+fn is_account_fault(code: u64) -> bool {
+    let token = matches!(code, 0 | 3 | 10 | 190 | 200..=299 | 131_005);
+    let number_unusable = matches!(code, 33 | 131_037 | 131_045 | 133_010);
+    // A block for a policy, a lock, an unpaid bill, the limit for spam, maintenance.
+    token || number_unusable || matches!(code, 368 | 131_031 | 131_042 | 131_048 | 131_057)
 }
 
 fn failure_code(code: u64) -> String {
@@ -249,8 +260,9 @@ impl WhatsAppNumber {
             return Err(ProviderError::of_status(response.status()));
         };
         let kind = match code {
-            // The token or its permissions.
-            0 | 3 | 10 | 190 | 200..=299 | 131_005 => FailureKind::Misconfigured,
+            _ if is_account_fault(code) => FailureKind::Misconfigured,
+            // The business number does not exist.
+            100 if body["error"]["error_subcode"] == 33 => FailureKind::Misconfigured,
             // Rate limits and outages.
             1 | 2 | 4 | 80_007 | 130_429 | 131_000 | 131_016 | 131_056 | 133_004 => FailureKind::Transient,
             _ => FailureKind::Rejected,
@@ -258,7 +270,23 @@ impl WhatsAppNumber {
         let mut error =
             ProviderError::new(kind, failure_code(code), format!("WhatsApp answered with error {code}"));
         // Meta allows one message in 6 s to the same person.
-        error.retry_after = (code == 131_056).then_some(Duration::from_secs(6));
+        error.of_recipient = code == 131_056;
+        error.retry_after = error.of_recipient.then_some(Duration::from_secs(6));
         Err(error)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_status_tells_an_unpaid_bill_from_a_number_without_whatsapp() {
+        let state = |code: u64| {
+            let failed = json!({"id": "wamid.1", "status": "failed", "errors": [{"code": code}]});
+            status(&failed).map(|it| it.state)
+        };
+        assert_eq!(state(131_042), Some(DeliveryState::AccountFault("whatsapp_131042".to_owned())));
+        assert_eq!(state(131_026), Some(DeliveryState::Failed("whatsapp_131026".to_owned())));
     }
 }

@@ -39,7 +39,10 @@ pub struct Draft<'a> {
 
 #[derive(Debug, Clone)]
 pub struct ComposedMail {
+    /// Its first recipient is the customer.
     pub(super) envelope: Envelope,
+    /// The copies that are left out, because they are no addresses.
+    pub(super) invalid_copy_count: usize,
     pub raw: Vec<u8>,
 }
 
@@ -55,8 +58,10 @@ impl Draft<'_> {
         if let Some(address) = &self.reply_to {
             builder = builder.reply_to(mailbox(name, address)?);
         }
-        for address in self.cc {
-            builder = builder.cc(mailbox(None, address)?);
+        let copies: Vec<Mailbox> = self.cc.iter().filter_map(|it| mailbox(None, it).ok()).collect();
+        let invalid_copy_count = self.cc.len() - copies.len();
+        for copy in copies {
+            builder = builder.cc(copy);
         }
         let valid = self.references.iter().filter(|id| id.bytes().all(|it| it.is_ascii_graphic()));
         let mut ids: Vec<String> = valid.map(|it| format!("<{it}>")).collect();
@@ -83,7 +88,11 @@ impl Draft<'_> {
                 body.singlepart(Attachment::new(files::safe_name(name)).body(content.to_vec(), media_type));
         }
         let message = builder.multipart(body).map_err(|_| ProviderError::rejected("invalid_address"))?;
-        Ok(ComposedMail { envelope: message.envelope().clone(), raw: message.formatted() })
+        Ok(ComposedMail {
+            envelope: message.envelope().clone(),
+            invalid_copy_count,
+            raw: message.formatted(),
+        })
     }
 }
 

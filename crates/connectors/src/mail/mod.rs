@@ -8,6 +8,7 @@ mod mime;
 mod oauth;
 mod parse;
 mod quotation;
+mod refusal;
 mod sanitise;
 mod smtp;
 

@@ -1,11 +1,16 @@
 //! Submits mail by SMTP (RFC 6409).
 
+use std::error::Error as _;
+
+use lettre::Address;
 use lettre::transport::smtp::Error;
 use lettre::transport::smtp::authentication::{Credentials, Mechanism};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, TlsParameters};
-use lettre::transport::smtp::extension::ClientId;
+use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
+use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
 use tokio::time::timeout;
 
+use super::refusal::{enhanced_code, is_account_fault};
 use super::{ComposedMail, MailLogin};
 use crate::dialer::{CONNECT_TIMEOUT, REQUEST_TIMEOUT, ServerUrl, UPLOAD_TIMEOUT, root_cause};
 use crate::{Dialer, FailureKind, ProviderError};
@@ -28,25 +33,74 @@ impl SmtpClient {
         Ok(Self { dialer: dialer.clone(), server, tls: tls.build().map_err(no_tls)? })
     }
 
+    /// Sends a message to those of its recipients that the server takes. Returns how many copies it did not take.
+    ///
     /// # Errors
-    /// A 5xx reply to the message is final. After any other failure, even a lost reply to DATA, the caller sends the same message
-    /// again: receivers drop a second copy by its Message-ID.
-    pub async fn send(&self, login: &MailLogin, mail: &ComposedMail) -> Result<(), ProviderError> {
+    /// A 5xx reply to the message or to the customer's address is final, unless it is about the account. After any other failure,
+    /// even a lost reply to DATA, the caller sends the same message again: receivers drop a second copy by its Message-ID.
+    pub async fn send(&self, login: &MailLogin, mail: &ComposedMail) -> Result<usize, ProviderError> {
         let late = |_| ProviderError::unavailable(format!("{} did not answer in time", self.server.host));
         let mut connection =
             timeout(REQUEST_TIMEOUT, Box::pin(self.sign_in(login))).await.map_err(late)??;
-        let sent = timeout(UPLOAD_TIMEOUT, Box::pin(connection.send(&mail.envelope, &mail.raw)))
-            .await
-            .map_err(late)?;
-        sent.map_err(|error| match error.status().map(u16::from) {
-            // Authentication is required.
-            Some(530) => self.failure(&error, FailureKind::Misconfigured),
-            None if error.is_client() => ProviderError::rejected("invalid_address"),
-            _ => self.failure(&error, FailureKind::Rejected),
-        })?;
-        // The server has taken the message, whatever becomes of the farewell.
+        let sent =
+            timeout(UPLOAD_TIMEOUT, Box::pin(self.submit(&mut connection, mail))).await.map_err(late)?;
+        // The result stands, whatever becomes of the farewell.
         timeout(CONNECT_TIMEOUT, connection.quit()).await.ok();
-        Ok(())
+        sent
+    }
+
+    async fn submit(
+        &self,
+        connection: &mut AsyncSmtpConnection,
+        mail: &ComposedMail,
+    ) -> Result<usize, ProviderError> {
+        let (server, recipients) = (connection.server_info(), mail.envelope.to());
+        let utf8 = server.supports_feature(Extension::SmtpUtfEight);
+        let is_ascii = |address: &Address| AsRef::<str>::as_ref(address).is_ascii();
+        let mut parameters = Vec::new();
+        if utf8 && !recipients.iter().chain(mail.envelope.from()).all(is_ascii) {
+            parameters.push(MailParameter::SmtpUtfEight);
+        }
+        if server.supports_feature(Extension::EightBitMime) && !mail.raw.is_ascii() {
+            parameters.push(MailParameter::Body(MailBodyParameter::EightBitMime));
+        }
+        let sender = connection.command(Mail::new(mail.envelope.from().cloned(), parameters)).await;
+        sender.map_err(|error| self.failure(&error, FailureKind::Misconfigured))?;
+        let (mut customer_refusal, mut refused_count) = (None, 0);
+        for (place, address) in recipients.iter().enumerate() {
+            let refusal = if utf8 || is_ascii(address) {
+                match connection.command(Rcpt::new(address.clone(), Vec::new())).await {
+                    Ok(_) => continue,
+                    Err(error) => self.recipient_failure(&error),
+                }
+            } else {
+                ProviderError::rejected("invalid_address")
+            };
+            let final_refusal = refusal.kind == FailureKind::Rejected;
+            match place {
+                0 if final_refusal => customer_refusal = Some(refusal),
+                1.. if final_refusal
+                    || refusal.of_recipient
+                    || refusal.kind == FailureKind::Misconfigured =>
+                {
+                    refused_count += 1;
+                }
+                _ => return Err(refusal),
+            }
+        }
+        if refused_count + usize::from(customer_refusal.is_some()) < recipients.len() {
+            let failed = |error: Error| self.failure(&error, FailureKind::Rejected);
+            connection.command(Data).await.map_err(failed)?;
+            connection.message(&mail.raw).await.map_err(failed)?;
+        }
+        customer_refusal.map_or(Ok(refused_count + mail.invalid_copy_count), Err)
+    }
+
+    fn recipient_failure(&self, error: &Error) -> ProviderError {
+        let mut failure = self.failure(error, FailureKind::Rejected);
+        // With 421 the server closes the connection (RFC 5321 §3.8).
+        failure.of_recipient = error.is_transient() && error.status().map(u16::from) != Some(421);
+        failure
     }
 
     async fn sign_in(&self, login: &MailLogin) -> Result<AsyncSmtpConnection, ProviderError> {
@@ -79,12 +133,15 @@ impl SmtpClient {
         let host = &self.server.host;
         match error.status() {
             Some(code) => {
-                let kind = if error.is_permanent() { permanent } else { FailureKind::Transient };
-                ProviderError::new(
-                    kind,
-                    format!("smtp_{code}"),
-                    format!("{host} answered with SMTP status {code}"),
-                )
+                let text = error.source().map(ToString::to_string).unwrap_or_default();
+                let kind = match error.is_permanent() {
+                    true if is_account_fault(code.into(), &text) => FailureKind::Misconfigured,
+                    true => permanent,
+                    false => FailureKind::Transient,
+                };
+                let enhanced = enhanced_code(&text).map(|it| format!(" {it}")).unwrap_or_default();
+                let description = format!("{host} answered with SMTP status {code}{enhanced}");
+                ProviderError::new(kind, format!("smtp_{code}"), description)
             }
             None if error.is_client() => {
                 ProviderError::misconfigured(format!("could not sign in at {host}: {}", root_cause(error)))

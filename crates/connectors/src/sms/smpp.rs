@@ -217,6 +217,8 @@ impl SmppLink {
                 self.paused_until = Instant::now() + THROTTLE_PAUSE;
                 FailureKind::Transient
             }
+            // The sender's address, type of number or numbering plan; the password, the system id; the service type.
+            0x0a | 0x48 | 0x49 | 0x0e | 0x0f | 0x15 => FailureKind::Misconfigured,
             _ => FailureKind::Rejected,
         };
         Err(ProviderError::new(

@@ -63,12 +63,23 @@ impl TwilioAccount<'_> {
         if response.status().is_success() {
             return Ok(());
         }
-        let error = ProviderError::of_status(response.status());
+        let mut error = ProviderError::of_status(response.status());
         let body: Value = serde_json::from_slice(response.body()).unwrap_or_default();
-        Err(match body["code"].as_u64() {
-            Some(code) if error.kind == FailureKind::Rejected => ProviderError::rejected(failure_code(code)),
-            _ => error,
-        })
+        match body["code"].as_u64() {
+            Some(code) if is_account_fault(code) => {
+                let description = format!("the provider answered with error {code}");
+                error = ProviderError::new(FailureKind::Misconfigured, failure_code(code), description);
+            }
+            Some(code) if error.kind == FailureKind::Rejected => {
+                error = ProviderError::rejected(failure_code(code))
+            }
+            // The URL names the account and no recipient.
+            None if matches!(response.status().as_u16(), 402..=404) => {
+                error.kind = FailureKind::Misconfigured
+            }
+            _ => {}
+        }
+        Err(error)
     }
 
     /// Fetches a file of an MMS. The provider redirects once to its storage, which gets no credentials.
@@ -125,15 +136,25 @@ pub fn read_webhook(query: &str, body: &[u8]) -> Option<ProviderEvent> {
         Some("sent") => DeliveryState::Sent,
         Some("delivered") => DeliveryState::Delivered,
         Some("read") => DeliveryState::Read,
-        Some("failed" | "undelivered") => DeliveryState::Failed(failure_code(
-            field("ErrorCode").and_then(|it| it.parse().ok()).unwrap_or(0),
-        )),
+        Some("failed" | "undelivered") => {
+            match field("ErrorCode").and_then(|it| it.parse().ok()).unwrap_or(0) {
+                code if is_account_fault(code) => DeliveryState::AccountFault(failure_code(code)),
+                code => DeliveryState::Failed(failure_code(code)),
+            }
+        }
         Some(_) => return None,
     };
     Some(ProviderEvent::Status(ProviderStatus {
         message_id: find(query.as_bytes(), "message").unwrap_or(id),
         state,
     }))
+}
+
+fn is_account_fault(code: u64) -> bool {
+    let inactive = matches!(code, 10_001 | 20_003 | 20_005 | 20_404 | 30_002);
+    let sender_refused = matches!(code, 21_212 | 21_606 | 21_659..=21_661 | 30_032 | 30_034);
+    let daily_limit = matches!(code, 30_023 | 30_027 | 63_038);
+    inactive || sender_refused || daily_limit
 }
 
 fn failure_code(code: u64) -> String {

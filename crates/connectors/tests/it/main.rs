@@ -7,3 +7,4 @@ mod peers;
 mod mail;
 mod samples;
 mod servers;
+mod submission;

@@ -46,7 +46,7 @@ impl Transport for Submission<'_> {
         if let Err(error) = &sent {
             self.credentials.note(error).await;
         }
-        sent.map(|()| None)
+        sent.map(|_| None)
     }
 }
 

@@ -94,7 +94,9 @@ pub(super) fn callback_id(reply: &OutgoingMessage, last_step: bool) -> String {
 pub(super) async fn report(task: &InboxTask, status: &ProviderStatus) -> Result<bool, ProviderError> {
     let earlier = status.message_id.strip_suffix(EARLIER_STEP);
     let (state, reason) = match &status.state {
-        DeliveryState::Failed(code) => (DeliveryStatus::Failed, code.as_str()),
+        DeliveryState::Failed(code) | DeliveryState::AccountFault(code) => {
+            (DeliveryStatus::Failed, code.as_str())
+        }
         _ if earlier.is_some() => return Ok(true),
         DeliveryState::Sent => (DeliveryStatus::Sent, ""),
         DeliveryState::Delivered => (DeliveryStatus::Delivered, ""),
