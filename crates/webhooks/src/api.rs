@@ -255,6 +255,7 @@ fn event_answer(event: &Event) -> api::PublicEvent {
             kind: text("kind"),
             case_number: number("caseNumber"),
             status: text("status"),
+            reason: text("reason"),
         }),
     }
 }

@@ -11,7 +11,7 @@ use super::{DecodeError, Field};
 use crate::billing::v1 as wire;
 
 facts! {
-    BillingFact as billing_fact, body Billing, schema version 9 by version_of;
+    BillingFact as billing_fact, body Billing, schema version 10 by version_of;
     UsageRated {
         item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms,
         billed_ms, outage_ms, sliced, price, price_per_ms, causes | occurred_at as occurred_at_ms
@@ -28,6 +28,9 @@ facts! {
         | occurred_at as occurred_at_ms
     }
     ContactExempted { item_id, company_id, contact_id, result, causes | began_at as began_at_ms, ended_at as ended_at_ms }
+    DeliveryUpdated {
+        item_id, company_id, contact_id, revision, sent, answered, causes | began_at as began_at_ms, ended_at as ended_at_ms
+    }
     UsageUnrated { item_id, company_id, reason, causes }
     WorkReleased { item_id, company_id, charged, measured_ms, reason, causes | occurred_at as occurred_at_ms }
     CostRecorded { item_id, company_id, cost | occurred_at as occurred_at_ms }
@@ -60,8 +63,10 @@ facts! {
 /// Version 9: a span may have no share of its agent. A reader before it would charge too much.
 /// Version 9: the files of documents are stored. A reader before it does not know the fact.
 /// Version 9: contacts are exempted. A reader before it would charge them.
+/// Version 10: messages that did not arrive are free. A reader before it would charge them.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
+        BillingFact::DeliveryUpdated { .. } => 10,
         BillingFact::ContactExempted { .. } => 9,
         BillingFact::DocumentFileStored { .. } => 9,
         BillingFact::WorkMeasured { spans, .. } if spans.iter().any(|it| it.place >= it.at_once.max(1)) => 9,

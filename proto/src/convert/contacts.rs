@@ -11,12 +11,17 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 12 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 13 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
     ContactMessageAdded {
         contact_id, company_id, queue_id, channel, thread_id, message_number, author, agent_id, first_reply
+    }
+    ContactReplyUpdated {
+        contact_id, company_id, queue_id, thread_id, message_number, author, status, needs_agent
+        | written_at as written_at_ms
+        ; answered_at as answered_at_ms
     }
     ContactClosedUnanswered { contact_id, company_id, queue_id, agent_id, result, replied | arrived_at as arrived_at_ms }
     BusinessHoursChecked { contact_id, calendar_id, open }
@@ -93,8 +98,10 @@ facts! {
 /// Version 11: calls overflow to a client's centre. A reader before it does not know that reason.
 /// Version 12: conversations are interrupted and resumed. A reader before it does not know those facts.
 /// Version 12: digital contacts are closed unanswered. A reader before it does not know that fact.
+/// Version 13: replies are updated. A reader before it does not know that fact.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::ContactReplyUpdated { .. } => 13,
         ContactFact::ContactClosedUnanswered { .. } => 12,
         ContactFact::ConversationInterrupted { .. } | ContactFact::ConversationResumed { .. } => 12,
         ContactFact::AttemptBegun { .. }

@@ -1,6 +1,6 @@
 //! Converts the facts of the threads log.
 
-use trunkline_model::facts::{CaseStatus, DeliveryStatus, MessageKind, ThreadFact};
+use trunkline_model::facts::{CaseStatus, DeliveryStatus, MessageKind, OutgoingMessageRef, ThreadFact};
 
 use super::WireEnum;
 use crate::threads::v1 as wire;
@@ -10,10 +10,10 @@ facts! {
     ThreadOpened { thread_id, company_id, inbox_id, customer_id }
     MessageAdded {
         thread_id, company_id, inbox_id, number, message_id, kind, agent_id, byte_count, file_count, dedup_digest,
-        reference_digests, canned_reply, other_customer_ids
+        reference_digests, canned_reply, other_customer_ids, attempt_id
         | sent_at as sent_at_ms
     }
-    MessageStatusChanged { thread_id, company_id, number, status, reason, provider_digests }
+    MessageStatusChanged { thread_id, company_id, number, status, reason, provider_digests, message }
     CaseChanged {
         thread_id, company_id, case_number, status, content_id, token_digest, agent_id, previous_case_number
         ; due_at as due_at_ms
@@ -23,6 +23,9 @@ facts! {
     InboxAdvanced { inbox_id, company_id, position }
     ThreadErased { thread_id, company_id }
 }
+
+message!(OutgoingMessageRef { inbox_id, message_id, kind, contact_id });
+optional!(OutgoingMessageRef);
 
 values!(MessageKind as wire::MessageKind [Customer, Automatic, Bulk, Agent, Bot, Receipt, Note]);
 values!(DeliveryStatus as wire::DeliveryStatus [Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read]);

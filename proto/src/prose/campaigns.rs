@@ -42,6 +42,7 @@ pub(super) fn campaign(fact: &Fact) -> String {
             "" => format!("attempt at {} settled: {}", short(lead_id), outcome.as_str()),
             code => format!("attempt at {} settled: {}, {code}", short(lead_id), outcome.as_str()),
         },
+        Fact::NoticeFailed { lead_id, .. } => format!("the notice to {} has failed", short(lead_id)),
         Fact::OtherCallCounted { contact_id, .. } => {
             format!("{} counts towards the limits of its number", short(contact_id))
         }

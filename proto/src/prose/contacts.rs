@@ -214,6 +214,11 @@ pub(super) fn contact(fact: &Fact) -> String {
             let writer = agent_id.as_ref().map_or_else(|| format!("the {}", author.as_str()), short);
             format!("message {message_number} written by {writer}")
         }
+        Fact::ContactReplyUpdated { message_number, status, answered_at, .. } => {
+            let replaced = answered_at.is_some() && !status.counts_as_sent();
+            let later = if replaced { ", and a later one is sent" } else { "" };
+            format!("reply {message_number} is {}{later}", status.as_str())
+        }
         Fact::ContactClosedUnanswered { agent_id, result, replied, .. } => {
             let reply = if *replied { "a last reply" } else { "a reply" };
             format!("closed by {} without {reply}: {}", short(agent_id), words(result.as_str()))

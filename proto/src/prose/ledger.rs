@@ -211,6 +211,12 @@ pub(super) fn billing(fact: &BillingFact) -> String {
         BillingFact::ContactExempted { company_id, result, .. } => {
             format!("free for {}: {}", short(company_id), result.as_str().replace('_', " "))
         }
+        BillingFact::DeliveryUpdated { company_id, sent: true, .. } => {
+            format!("message counts for {}: sent", short(company_id))
+        }
+        BillingFact::DeliveryUpdated { company_id, .. } => {
+            format!("message free for {}: not delivered", short(company_id))
+        }
         BillingFact::AttemptCounted { company_id, .. } => {
             format!("attempt counted for {}", short(company_id))
         }

@@ -278,6 +278,7 @@ impl Issuer<'_> {
             | BillingFact::MessageCounted { item_id, .. }
             | BillingFact::AttemptCounted { item_id, .. }
             | BillingFact::ContactExempted { item_id, .. }
+            | BillingFact::DeliveryUpdated { item_id, .. }
             | BillingFact::WorkReleased { item_id, .. } => (1, item_id.as_str()),
         };
         // The number of a payment mark or of a file's part may equal that of its document.

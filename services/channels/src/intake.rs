@@ -7,7 +7,7 @@ use trunkline_connectors::files;
 use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
 use trunkline_model::stores::{RAW_PART, message_part};
-use trunkline_model::vocabulary::{MessageId, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{AttemptId, MessageId, ThreadId, Timestamp};
 
 use crate::content::Digests;
 use crate::port::{Port, PortError};
@@ -180,11 +180,11 @@ impl Port {
     pub async fn send_notice(
         &self,
         inbox: &Inbox,
-        dedup_id: &str,
+        attempt_id: &AttemptId,
         content: MessageContent,
     ) -> Result<(), PortError> {
         let digests = self.content().digests(&inbox.company_id, &inbox.inbox_id).await?;
-        let dedup_digest = digests.of("notice", dedup_id);
+        let dedup_digest = digests.of("notice", attempt_id.as_str());
         if self.read(|index| index.added_before(&dedup_digest))?.is_some() {
             return Ok(());
         }
@@ -204,7 +204,8 @@ impl Port {
             ThreadSigns { customer_id, reference_digests: Vec::new(), case_number: None, automatic: false };
         let thread = self.thread_for(inbox, signs).await?;
         let stored = Box::pin(self.store_outgoing(&thread, &digests, content, Vec::new())).await?;
-        let (record, message) = (thread.clone(), NewMessage { dedup_digest, ..stored });
+        let (record, message) =
+            (thread.clone(), NewMessage { dedup_digest, attempt_id: Some(attempt_id.clone()), ..stored });
         let queued = self.decide(move |it| {
             it.update_opt_out(&record, None, &address_ids);
             it.notice(&record.thread_id, message)
@@ -288,6 +289,7 @@ impl Port {
             reference_digests: Vec::new(),
             canned_reply: String::new(),
             customer_ids: Vec::new(),
+            attempt_id: None,
         })
     }
 

@@ -2,10 +2,12 @@
 
 use bytes::Bytes;
 use trunkline_channels_api::v1::{FileInfo, MessageContent};
-use trunkline_channels_rules::{Rejection, ThreadRecord, address};
+use trunkline_channels_rules::{
+    Decision, Index, Rejection, SendWindow, ThreadRecord, address, split_sending_id,
+};
 use trunkline_model::facts::{DeliveryStatus, Inbox, InboxKind, MessageKind};
 use trunkline_model::stores::message_part;
-use trunkline_model::vocabulary::{MessageId, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{ThreadId, Timestamp};
 
 use crate::intake::reply_token;
 use crate::port::{Port, PortError};
@@ -14,12 +16,13 @@ use crate::port::{Port, PortError};
 pub(crate) struct OutgoingMessage {
     pub thread_id: ThreadId,
     pub number: u64,
-    /// A known reference and provider id of the thread.
-    pub message_id: MessageId,
+    /// The id under which it leaves. Statuses and answers that name it find it.
+    pub sending_id: String,
     pub kind: MessageKind,
     /// `Sending` means that an earlier attempt may have left.
     pub status: DeliveryStatus,
     pub queued_at: Timestamp,
+    pub window: SendWindow,
     pub content: MessageContent,
     pub files: Vec<(FileInfo, Bytes)>,
     /// The customer's address at the provider.
@@ -67,19 +70,23 @@ impl Port {
         }
         let first_incoming = self.content_of(&thread, 1).await?.unwrap_or_default();
         let last_incoming = self.content_of(&thread, thread.last_incoming_number).await?.unwrap_or_default();
+        let kind = self.inbox(&thread.inbox_id)?.kind();
         // The offline form of a web chat is answered at the address that the visitor typed.
-        let typed = self.inbox(&thread.inbox_id)?.kind() == InboxKind::Email
-            && !first_incoming.claimed_email.is_empty();
+        let typed = kind == InboxKind::Email && !first_incoming.claimed_email.is_empty();
         let address =
             if typed { first_incoming.claimed_email.clone() } else { first_incoming.sender_address.clone() };
         let digests = self.content().digests(&thread.company_id, &thread.inbox_id).await?;
+        let (window, sending_id) = self.read(|index| {
+            (index.send_window(thread_id, &message), index.sending_id(kind, thread_id, &message))
+        })?;
         Ok(OutgoingMessage {
             thread_id: thread_id.clone(),
             number,
-            message_id: message.message_id,
+            sending_id,
             kind: message.kind,
             status: message.status.unwrap_or(DeliveryStatus::Queued),
             queued_at: message.added_at,
+            window,
             content,
             files,
             address,
@@ -100,7 +107,7 @@ impl Port {
         })
     }
 
-    /// Records a delivery status. A status never moves back.
+    /// Records a delivery status. `Queued` defers the message, and no other status moves it back.
     pub async fn report(
         &self,
         thread_id: &ThreadId,
@@ -112,8 +119,7 @@ impl Port {
         let StatusReport { status, reason, provider_id } = report;
         let provider_digests =
             provider_id.iter().filter(|it| !it.is_empty()).map(|it| digests.reference(it)).collect();
-        self.decide(move |it| it.report_status(&thread.thread_id, number, status, &reason, provider_digests))
-            .await
+        self.decide(move |it| apply(it, (&thread.thread_id, number), status, &reason, provider_digests)).await
     }
 
     /// As [`Port::report`], for the message with this id of ours or of the provider. Returns whether there is one.
@@ -124,13 +130,65 @@ impl Port {
         status: DeliveryStatus,
         reason: String,
     ) -> Result<bool, PortError> {
-        let digest = self.content().digests(&inbox.company_id, &inbox.inbox_id).await?.reference(provider_id);
+        let subject = self.subject_of(inbox, provider_id).await?;
         self.act(move |it| {
-            let found = it.index().referenced(&digest);
+            let found = it.index().referenced(&subject.digest);
             found.is_some_and(|(thread_id, number)| {
-                it.report_status(&thread_id, number, status, &reason, Vec::new()).is_ok()
+                subject.is_outdated(it.index(), status)
+                    || apply(it, (&thread_id, number), status, &reason, Vec::new()).is_ok()
             })
         })
         .await
     }
+
+    /// Whether [`Port::report_by_provider_id`] would ignore a status, because its message was queued again since.
+    pub async fn is_outdated(
+        &self,
+        inbox: &Inbox,
+        provider_id: &str,
+        status: DeliveryStatus,
+    ) -> Result<bool, PortError> {
+        let subject = self.subject_of(inbox, provider_id).await?;
+        self.read(|index| subject.is_outdated(index, status))
+    }
+
+    async fn subject_of(&self, inbox: &Inbox, provider_id: &str) -> Result<StatusSubject, PortError> {
+        let (id, round) =
+            split_sending_id(provider_id).map_or((provider_id, None), |(id, round)| (id, Some(round)));
+        let digest = self.content().digests(&inbox.company_id, &inbox.inbox_id).await?.reference(id);
+        Ok(StatusSubject { kind: inbox.kind(), digest, round })
+    }
+}
+
+/// The message that a provider's status names.
+struct StatusSubject {
+    kind: InboxKind,
+    digest: String,
+    /// `None` for an id of the provider.
+    round: Option<u32>,
+}
+
+impl StatusSubject {
+    /// A delivery counts whichever round it is about.
+    fn is_outdated(&self, index: Index<'_>, status: DeliveryStatus) -> bool {
+        let present = index
+            .referenced(&self.digest)
+            .map(|(thread_id, number)| index.round(self.kind, &thread_id, number));
+        status < DeliveryStatus::Delivered
+            && self.round.zip(present).is_some_and(|(round, present)| round < present)
+    }
+}
+
+fn apply(
+    decision: &mut Decision<'_>,
+    (thread_id, number): (&ThreadId, u64),
+    status: DeliveryStatus,
+    reason: &str,
+    provider_digests: Vec<String>,
+) -> Result<(), Rejection> {
+    if status == DeliveryStatus::Queued {
+        decision.defer(thread_id, number, reason);
+        return Ok(());
+    }
+    decision.report_status(thread_id, number, status, reason, provider_digests)
 }

@@ -24,7 +24,7 @@ const NOTICE_TIME_MAX: Duration = Duration::from_secs(5);
 pub(crate) enum Dialled {
     /// The node makes the call.
     Taken,
-    /// The attempt is over, with the node's words.
+    /// The answer of the node or the inbox, with its words.
     Answered(DialAnswer, String),
     /// The request may or may not have arrived. The locks stay until the rules find out.
     Unconfirmed,
@@ -167,7 +167,8 @@ async fn send_notice(
     let ask = |channel, _| async { NoticeServiceClient::new(channel).send_notice(request.clone()).await };
     match port.context().channels.ask(Some(port.cell()), NOTICE_TIME_MAX, ask).await {
         Ok(answer) if answer.opted_out => Dialled::Answered(DialAnswer::OptedOut, String::new()),
-        Ok(_) => Dialled::Answered(DialAnswer::Sent, String::new()),
+        Ok(answer) if answer.tracked => Dialled::Answered(DialAnswer::Queued, String::new()),
+        Ok(_) => Dialled::Answered(DialAnswer::Untracked, String::new()),
         Err(status) if matches!(status.code(), tonic::Code::InvalidArgument | tonic::Code::NotFound) => {
             failed(status.message().to_owned())
         }

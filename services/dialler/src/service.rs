@@ -3,6 +3,7 @@
 use tokio::task::JoinSet;
 use trunkline_dialler_rules::{
     Decision, DiallerState, Effect, Outputs, fold_agents, fold_campaigns, fold_contacts, fold_other_calls,
+    fold_threads,
 };
 use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::kernel::rows::RowsMut;
@@ -24,7 +25,7 @@ impl CellService for Context {
         file: "leads",
         version: 4,
         writes: &[LogName::Campaigns],
-        reads: &[LogName::Contacts, LogName::Agents],
+        reads: &[LogName::Contacts, LogName::Agents, LogName::Threads],
         single: false,
         // A permit's two seconds run while the rest of its batch is decided.
         batch_len_max: 16,
@@ -49,6 +50,7 @@ impl CellService for Context {
             Input::Agents(_, record) => {
                 record.outcome.facts.iter().for_each(|it| fold_agents(rows, &it.fact))
             }
+            Input::Threads(_, record) => record.outcome.facts.iter().for_each(|it| fold_threads(rows, it)),
             // No other log is read.
             _ => {}
         }

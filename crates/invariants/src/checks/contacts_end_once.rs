@@ -1,4 +1,4 @@
-//! Every contact arrives once and ends once, with a cause, and has no facts after its end.
+//! Every contact arrives once and ends once, with a cause, and has no facts after its end but the updates of its replies.
 //!
 //! Otherwise a caller is counted or billed twice, or never, or seems to stay for ever.
 
@@ -12,7 +12,7 @@ use crate::history::History;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "contacts_end_once",
-    promise: "every contact arrives first and ends once, with a cause, as its last fact",
+    promise: "every contact arrives first and ends once, with a cause; only updates of its replies follow",
     start: |_| Box::new(ByContact(check)),
 };
 
@@ -27,8 +27,8 @@ fn check(history: &History) -> Vec<Violation> {
         let wrong = match ended.get(contact_id) {
             None if !arrival => Some(format!("{name} before ContactArrived")),
             Some(_) if arrival => Some("arrived twice".to_owned()),
-            Some(true) => Some(format!("{name} after ContactEnded")),
-            None | Some(false) => None,
+            Some(true) if !seen.fact.may_follow_end() => Some(format!("{name} after ContactEnded")),
+            None | Some(_) => None,
         };
         if let Some(message) = wrong {
             found.push(Violation::at(INVARIANT.name, seen.place, contact_id, message));

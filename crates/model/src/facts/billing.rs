@@ -115,6 +115,23 @@ facts! {
             ended_at: Timestamp,
             causes: Vec<EventId>,
         },
+        /// A reply or a notice that was counted has not arrived, or has after all. Its entry with the highest revision holds.
+        DeliveryUpdated {
+            /// The item of the reply or attempt, followed by `-d` and the revision.
+            item_id: ItemId,
+            company_id: CompanyId,
+            /// `None` for a notice.
+            contact_id: Option<ContactId>,
+            revision: u64,
+            /// Unless it counts as sent, the message is free.
+            sent: bool,
+            /// Whether it or a later reply of an agent counts as sent. Otherwise its conversation is free too.
+            answered: bool,
+            /// The time of the counted item, so that its month finds the entry.
+            began_at: Timestamp,
+            ended_at: Timestamp,
+            causes: Vec<EventId>,
+        },
         /// A pass-through cost was recorded for the company. The item id is derived from the cost's reference, so recording it
         /// again gives the same item.
         CostRecorded {
@@ -226,6 +243,7 @@ impl BillingFact {
             | Self::MessageCounted { .. }
             | Self::AttemptCounted { .. }
             | Self::ContactExempted { .. }
+            | Self::DeliveryUpdated { .. }
             | Self::CostRecorded { .. }
             | Self::WorkReleased { .. } => true,
             Self::InvoiceIssued { .. }

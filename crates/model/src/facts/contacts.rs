@@ -7,7 +7,7 @@ mod completion;
 pub use self::attempt::*;
 pub use self::causes::*;
 pub use self::completion::*;
-use super::{LogFact, SipDialog};
+use super::{DeliveryStatus, LogFact, SipDialog};
 use crate::vocabulary::{
     AgentId, AttemptId, CalendarId, CallbackTerms, CallerDigest, CampaignId, Channel, Clause, CompanyId,
     ContactEndCause, ContactId, FlowId, InboxId, Key, LeadId, LegId, LogName, Millis, MonitorMode, NodeId,
@@ -18,7 +18,8 @@ facts! {
     /// A fact about one contact.
     ///
     /// Order within one contact: `Arrived` first, `Ended` last and exactly once; every `QueueRequested` is closed by exactly one
-    /// of `Connected`, `Abandoned`, `FlowedOut` of the same visit, or by `Ended` with cause `media_lost`.
+    /// of `Connected`, `Abandoned`, `FlowedOut` of the same visit, or by `Ended` with cause `media_lost`. Only `ReplyUpdated` may
+    /// follow the end.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ContactFact {
         /// An INVITE was received. CSTA: ServiceInitiated.
@@ -50,6 +51,23 @@ facts! {
             author: MessageAuthor,
             agent_id: Option<AgentId>,
             first_reply: bool,
+        },
+        /// A reply of the contact has not left at once, or has not arrived. The last such fact of a reply holds.
+        ContactReplyUpdated {
+            contact_id: ContactId,
+            company_id: CompanyId,
+            queue_id: QueueId,
+            thread_id: ThreadId,
+            message_number: u64,
+            author: MessageAuthor,
+            /// The time of its `ContactMessageAdded`.
+            written_at: Timestamp,
+            /// `Queued`, `Unconfirmed`, `Sent` or `Failed`.
+            status: DeliveryStatus,
+            /// When the first reply of an agent left the thread, from this one on; `None` while none counts as sent.
+            answered_at: Option<Timestamp>,
+            /// Whether this change calls for an agent, so that the thread returns to its queue.
+            needs_agent: bool,
         },
         /// An agent completes a digital contact without replying to the customer's last message, or to the contact at all.
         /// The end of the contact follows in the same record.
@@ -462,6 +480,11 @@ impl ContactFact {
             Self::ContactClosedUnanswered { result, replied: false, .. } if result.excuses() => Some(*result),
             _ => None,
         }
+    }
+
+    /// Whether the fact may come after its contact's end. A fold of live contacts must not take it for a new one.
+    pub fn may_follow_end(&self) -> bool {
+        matches!(self, Self::ContactReplyUpdated { .. })
     }
 
     /// Whether the write may be delayed and batched, because no service acts on the fact at once. Facts not listed here are

@@ -175,6 +175,7 @@ impl Ledger {
             | BillingFact::MessageCounted { item_id, .. }
             | BillingFact::AttemptCounted { item_id, .. }
             | BillingFact::ContactExempted { item_id, .. }
+            | BillingFact::DeliveryUpdated { item_id, .. }
             | BillingFact::CostRecorded { item_id, .. }
                 if !self.priced(item_id) =>
             {
@@ -210,6 +211,7 @@ impl Ledger {
             | BillingFact::MessageCounted { .. }
             | BillingFact::AttemptCounted { .. }
             | BillingFact::ContactExempted { .. }
+            | BillingFact::DeliveryUpdated { .. }
             | BillingFact::CostRecorded { .. }
             | BillingFact::UsageUnrated { .. }
             | BillingFact::InvoiceIssued { .. }

@@ -77,6 +77,7 @@ pub use unpriced::{Count, Unpriced, UnpricedPart, unpriced_parts};
 pub use unwritten::{item_ids, unwritten};
 pub use versions::contacts_invoiced;
 pub use work::campaign::{CountedAttempt, attempt_work};
+pub use work::delivery::DeliveryUpdate;
 pub use work::message::CountedMessage;
 pub use work::meter::Meter;
 pub use work::{Contradiction, Piece, Work};

@@ -13,6 +13,7 @@ use crate::term_results::Service;
 use crate::terms::Terms;
 use crate::work::Piece;
 use crate::work::campaign::CountedAttempt;
+use crate::work::delivery::DeliveryUpdate;
 use crate::work::message::CountedMessage;
 use trunkline_model::facts::{
     Activity, BillingFact, Contract, InvoiceLine, InvoiceLineKind, LineDetails, Measure, PassedCost, Price,
@@ -43,7 +44,7 @@ pub struct MeasuredWork {
     pub sliced: bool,
     /// Set only for a cost.
     pub cost: Option<Box<PassedCost>>,
-    /// Set only for a message, an attempt or an exemption.
+    /// Set only for a message, an attempt, the update of their delivery, or an exemption.
     pub piece: Option<Piece>,
 }
 
@@ -110,21 +111,16 @@ impl MeasuredWork {
                 occurred_at,
                 causes,
             } => Some(Self {
-                item_id,
-                company_id,
                 contact_id: Some(contact_id),
-                agent_id: None,
-                session_id: None,
                 queue_id: Some(queue_id),
-                wrap_up_code: String::new(),
-                spans: Vec::new(),
-                began_at: occurred_at,
-                ended_at: occurred_at,
-                causes,
                 channel,
-                sliced: false,
-                cost: None,
-                piece: Some(Piece::Message(CountedMessage { author, first_reply })),
+                ..Self::of_piece(
+                    item_id,
+                    company_id,
+                    Piece::Message(CountedMessage { author, first_reply }),
+                    (occurred_at, occurred_at),
+                    causes,
+                )
             }),
             BillingFact::ContactExempted {
                 item_id,
@@ -135,21 +131,28 @@ impl MeasuredWork {
                 ended_at,
                 causes,
             } => Some(Self {
+                contact_id: Some(contact_id),
+                ..Self::of_piece(item_id, company_id, Piece::Exemption(result), (began_at, ended_at), causes)
+            }),
+            BillingFact::DeliveryUpdated {
                 item_id,
                 company_id,
-                contact_id: Some(contact_id),
-                agent_id: None,
-                session_id: None,
-                queue_id: None,
-                wrap_up_code: String::new(),
-                spans: Vec::new(),
+                contact_id,
+                revision,
+                sent,
+                answered,
                 began_at,
                 ended_at,
                 causes,
-                channel: Channel::Voice,
-                sliced: false,
-                cost: None,
-                piece: Some(Piece::Exemption(result)),
+            } => Some(Self {
+                contact_id,
+                ..Self::of_piece(
+                    item_id,
+                    company_id,
+                    Piece::Delivery(DeliveryUpdate { revision, sent, answered }),
+                    (began_at, ended_at),
+                    causes,
+                )
             }),
             BillingFact::AttemptCounted {
                 item_id,
@@ -163,23 +166,44 @@ impl MeasuredWork {
                 occurred_at,
                 causes,
             } => Some(Self {
-                item_id,
-                company_id,
                 contact_id,
-                agent_id: None,
-                session_id: None,
                 queue_id: Some(queue_id),
                 wrap_up_code,
-                spans: Vec::new(),
-                began_at: occurred_at,
-                ended_at: occurred_at,
-                causes,
-                channel: Channel::Voice,
-                sliced: false,
-                cost: None,
-                piece: Some(Piece::Attempt(CountedAttempt { first_attempt, first_reached, first_result })),
+                ..Self::of_piece(
+                    item_id,
+                    company_id,
+                    Piece::Attempt(CountedAttempt { first_attempt, first_reached, first_result }),
+                    (occurred_at, occurred_at),
+                    causes,
+                )
             }),
             _ => None,
+        }
+    }
+
+    fn of_piece(
+        item_id: ItemId,
+        company_id: CompanyId,
+        piece: Piece,
+        (began_at, ended_at): (Timestamp, Timestamp),
+        causes: Vec<EventId>,
+    ) -> Self {
+        Self {
+            item_id,
+            company_id,
+            contact_id: None,
+            agent_id: None,
+            session_id: None,
+            queue_id: None,
+            wrap_up_code: String::new(),
+            spans: Vec::new(),
+            began_at,
+            ended_at,
+            causes,
+            channel: Channel::Voice,
+            sliced: false,
+            cost: None,
+            piece: Some(piece),
         }
     }
 
@@ -468,9 +492,17 @@ trunkline_model::canonical! {
             "cost": cost.as_ref(),
             "message": if let Some(Piece::Message(it)) = piece { Some(it) } else { None },
             "exemption": if let Some(Piece::Exemption(it)) = piece { Some(it) } else { None },
-            "attempt": if let Some(Piece::Attempt(it)) = piece { Some(it) } else { None }
+            "attempt": if let Some(Piece::Attempt(it)) = piece { Some(it) } else { None },
+            "delivery": if let Some(Piece::Delivery(it)) = piece { Some(it) } else { None }
         }
         CountedMessage { author, first_reply }
         CountedAttempt { first_attempt, first_reached, first_result }
+    }
+}
+
+trunkline_model::canonical! {
+    checksum 569539
+    records {
+        DeliveryUpdate { revision, sent, answered }
     }
 }

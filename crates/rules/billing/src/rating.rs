@@ -3,7 +3,7 @@
 use crate::parts::{Part, parts};
 use crate::tariff::increments::billed;
 use crate::terms::Terms;
-use crate::work::{Piece, Work, exemption};
+use crate::work::{Piece, Work, delivery, exemption};
 use trunkline_model::facts::{Activity, BillingFact, Contract, UsageUnit, WorkSpan};
 use trunkline_model::vocabulary::{Exact, Millis, Money, Timestamp};
 
@@ -15,8 +15,8 @@ use trunkline_model::vocabulary::{Exact, Millis, Money, Timestamp};
 ///
 /// Time is rounded once for all parts that one contract prices; what rounding adds belongs to the last of them.
 pub fn rate(terms: &Terms, work: &Work) -> Vec<BillingFact> {
-    if let Some(exempted) = exemption::entry(work) {
-        return vec![exempted];
+    if let Some(entry) = exemption::entry(work).or_else(|| delivery::entry(work)) {
+        return vec![entry];
     }
     if let Err(contradiction) = work.measured {
         let team = || terms.team_at(work, work.ended_at);
@@ -109,7 +109,7 @@ fn measured(terms: &Terms, work: &Work, part: &Part<'_>) -> Option<BillingFact> 
                 occurred_at,
                 causes,
             },
-            Piece::Exemption(_) => return None,
+            Piece::Exemption(_) | Piece::Delivery(_) => return None,
             Piece::Attempt(attempt) => BillingFact::AttemptCounted {
                 item_id,
                 company_id,

@@ -13,6 +13,7 @@ use crate::tariff::exempt::exempt_contacts;
 use crate::tariff::increments::billed;
 use crate::tariff::usage::{Usage, UsageKind};
 use crate::terms::Terms;
+use crate::work::delivery::counted_item;
 use trunkline_model::contact::{AgentRole, AgentSegment, ContactHistory};
 use trunkline_model::facts::{Activity, PricedPer, WorkSpan};
 use trunkline_model::vocabulary::{CompanyId, ContactId, ContractId, ItemId, Millis, OfferId, Timestamp};
@@ -34,7 +35,7 @@ pub(super) fn with_margin((from, to): (Timestamp, Timestamp)) -> (Timestamp, Tim
 
 /// The work of a company that a tariff prices in a period. Each inner list is priced as one: the segments of a contact in
 /// the order in which they began, or a single segment, message, session or cost. The lists of an exempt
-/// contact end with its exemption.
+/// contact end with its exemption, and a message is followed by the last update of its delivery.
 pub(super) fn usage_by_contact(
     books: &[&Ledger],
     company_id: &CompanyId,
@@ -55,9 +56,17 @@ pub(super) fn usage_by_contact(
         usage.extend(exemptions.get(&work.contact_id).cloned());
         usage
     };
+    let (mut updates, work): (Vec<&MeasuredWork>, Vec<_>) =
+        work.into_iter().partition(|it| it.delivery().is_some());
+    updates.sort_by_key(|it| it.delivery().map(|update| update.revision));
+    let mut last_updates = BTreeMap::new();
+    last_updates.extend(updates.into_iter().map(|it| (counted_item(&it.item_id), it)));
+    let with_update = |message: &MeasuredWork| {
+        let update = last_updates.get(&Some(message.item_id.as_str())).map(|it| it.usage());
+        with_exemption(message, [message.usage()].into_iter().chain(update).collect())
+    };
     let (messages, work): (Vec<&MeasuredWork>, Vec<_>) = work.into_iter().partition(|it| it.piece.is_some());
-    let mut all: Vec<Vec<Usage>> =
-        messages.into_iter().filter(in_period).map(|it| with_exemption(it, vec![it.usage()])).collect();
+    let mut all: Vec<Vec<Usage>> = messages.into_iter().filter(in_period).map(with_update).collect();
     let mut priced: BTreeMap<&ContactId, Vec<&Item>> = BTreeMap::new();
     for item in books
         .iter()

@@ -7,7 +7,8 @@
 //! |---|---|
 //! | the rows, their keys and their queries | `records.rs`, `rows.rs`, `index.rs` |
 //! | folds of the threads log; of the contacts and agents logs | `fold/threads.rs`; `fold/contacts.rs` |
-//! | messages, statuses, links and erasure; cases | `decision/messages.rs`; `decision/cases.rs` |
+//! | messages, links and erasure; cases | `decision/messages.rs`; `decision/cases.rs` |
+//! | delivery statuses, and replies that do not arrive | `delivery.rs`, `fold/deliveries.rs`, `decision/deliveries.rs` |
 //! | contacts; their offers; their timers and takeover | `decision/contacts.rs`; `decision/offers.rs`; `decision/timers.rs` |
 //! | when a customer's wait begins | `clock.rs` |
 //! | STOP and START | `decision/opt_outs.rs` |
@@ -17,6 +18,7 @@
 pub mod address;
 mod clock;
 mod decision;
+mod delivery;
 mod fold;
 mod index;
 mod parties;
@@ -30,9 +32,10 @@ mod tests;
 
 pub use clock::FolderClock;
 pub use decision::{
-    Added, CaseChange, Decision, Effect, Incoming, NewMessage, OPTED_OUT_REASON, Offer, Outputs, OwnerState,
-    ThreadSigns, TransferTarget, due_at, hex_digest,
+    Added, CaseChange, Decision, Effect, Incoming, NewMessage, Offer, Outputs, OwnerState, ThreadSigns,
+    TransferTarget, due_at, hex_digest,
 };
+pub use delivery::{DEFERRAL_MAX, SendWindow, split_sending_id};
 pub use fold::{fold_agents, fold_contacts, fold_threads};
 pub use index::Index;
 pub use parties::{MessageParties, PartyRole};

@@ -56,7 +56,7 @@ pub struct MessageRecord {
     pub sent_at: Timestamp,
     /// `None` unless it is outgoing.
     pub status: Option<DeliveryStatus>,
-    /// Why delivery failed, as a code.
+    /// Why it has failed or waits again, as a code.
     pub reason: String,
 }
 

@@ -2,9 +2,6 @@
 
 use trunkline_model::vocabulary::{CompanyId, CustomerId, InboxId, Timestamp};
 
-/// Why a notice is unconfirmed that may have been sent in the lost time.
-pub(crate) const HELD_REASON: &str = "recovery";
-
 /// A customer's STOP.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OptOut {

@@ -23,7 +23,7 @@ pub(crate) mod key {
         sequence(stream: &str) "sequence/{}";
         thread(thread_id: &ThreadId) "thread/{}";
         work(thread_id: &ThreadId) "work/{}";
-        /// A thread with messages that the contacts log does not have yet.
+        /// A thread with messages or statuses that the contacts log does not have yet.
         uncounted(thread_id: &ThreadId) "uncounted/{}";
         /// An erased thread whose objects may still exist.
         unpurged(thread_id: &ThreadId) "unpurged/{}";
@@ -36,7 +36,13 @@ pub(crate) mod key {
         swept(company_id: &CompanyId) "swept/{}";
         reference(digest: &str) "reference/{}";
         outbox(inbox_id: &InboxId) "outbox/{}/";
+        thread_outbox(inbox_id: &InboxId, thread_id: &ThreadId) "outbox/{}/{}/";
         outgoing(inbox_id: &InboxId, thread_id: &ThreadId, number: u64) "outbox/{}/{}/{:020}";
+        requeued(thread_id: &ThreadId, number: u64) "requeued/{}/{:020}";
+        delayed_replies(thread_id: &ThreadId) "delayed/{}/";
+        delayed_reply(thread_id: &ThreadId, number: u64) "delayed/{}/{:020}";
+        counted_reply(thread_id: &ThreadId, number: u64) "reply/{}/{:020}";
+        undelivered(contact_id: &ContactId) "undelivered/{}";
         latest_thread(inbox_id: &InboxId, customer_id: &CustomerId) "latest/{}/{}";
         customer_threads(customer_id: &CustomerId) "customer/{}/";
         customer_thread(customer_id: &CustomerId, thread_id: &ThreadId) "customer/{}/{}";

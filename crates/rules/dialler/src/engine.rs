@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, VecDeque};
 
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::campaigns::CampaignFact;
-use trunkline_model::facts::{AgentFact, ContactFact, Recorded};
+use trunkline_model::facts::{AgentFact, ContactFact, Recorded, ThreadFact};
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{AttemptId, Cell, Epoch, Timestamp};
 
 use crate::{
     Decision, DialAnswer, DiallerState, Effect, Index, NodeReport, POLL_MS, fold_agents, fold_campaigns,
-    fold_contacts,
+    fold_contacts, fold_threads,
 };
 
 #[derive(Debug, Clone)]
@@ -20,6 +20,7 @@ pub enum Input {
     Campaign(Recorded<CampaignFact>),
     Contact(Recorded<ContactFact>),
     Agent(AgentFact),
+    Thread(Recorded<ThreadFact>),
     /// The tick, with the reports of the media nodes that take calls.
     Nodes(Vec<NodeReport>),
     /// The answer to [`Effect::Dial`] or [`Effect::Inquire`].
@@ -74,6 +75,7 @@ impl Engine for Dialler {
             Input::Campaign(fact) => fold_campaigns(&mut self.rows, &fact),
             Input::Contact(fact) => fold_contacts(&mut self.rows, &fact),
             Input::Agent(fact) => fold_agents(&mut self.rows, &fact),
+            Input::Thread(fact) => fold_threads(&mut self.rows, &fact),
             Input::Nodes(nodes) => {
                 self.tick_at = now + POLL_MS;
                 self.decide(now, |it| it.tick(nodes));

@@ -1,7 +1,7 @@
 //! Folds the logs into the rows.
 //!
 //! A file of an earlier release may be ahead of its readers' positions, so a fact counts only if it is later than
-//! its stream's last one. The three logs may be folded in any order.
+//! its stream's last one. The logs may be folded in any order.
 
 use std::fmt::Write as _;
 
@@ -102,6 +102,14 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
             }
         }
         CampaignFact::AttemptSettled { .. } => settled(rows, at, fact),
+        CampaignFact::NoticeFailed { attempt_id, lead_id, .. } => {
+            let Some(mut attempt) = Index(&*rows).attempt(attempt_id) else { return };
+            if let Some(settlement) = &mut attempt.settlement {
+                (settlement.outcome, settlement.counted) = (AttemptOutcome::Undelivered, false);
+            }
+            write(rows, &key::attempt(attempt_id), &attempt);
+            add_event(rows, lead_id, at, LeadEvent::NoticeFailed);
+        }
         CampaignFact::ConsentRecorded { number_digest, granted, given_at, proof, .. } => {
             let mut number = Index(&*rows).number(number_digest);
             number.consents.push(Consent {

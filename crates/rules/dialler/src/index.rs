@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::campaigns::AttemptCause;
 use trunkline_model::kernel::rows::{Order, Rows, below, between, end_of, read};
-use trunkline_model::vocabulary::{AttemptId, CampaignId, CompanyId, LeadId, ListId, Timestamp};
+use trunkline_model::vocabulary::{AttemptId, CampaignId, CompanyId, LeadId, ListId, ThreadId, Timestamp};
 
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, LeadGroup, LeadRecord, LeadTally, ListRecord,
@@ -19,7 +19,7 @@ const HISTORY_LEN_MAX: usize = 2_000;
 
 /// The keys. Numbers and times have leading zeros, so that keys sort as they do.
 pub(crate) mod key {
-    use super::{AttemptId, CampaignId, CompanyId, LeadId, ListId};
+    use super::{AttemptId, CampaignId, CompanyId, LeadId, ListId, ThreadId};
 
     macro_rules! keys {
         ($($(#[$doc:meta])* $name:ident($($part:ident: $type:ty),*) $format:literal;)*) => {$(
@@ -31,6 +31,8 @@ pub(crate) mod key {
     }
 
     pub(crate) const LIVE: &str = "live/";
+    /// The notices whose failures no decision has looked at.
+    pub(crate) const FAILED_NOTICES: &str = "failed/";
     pub(crate) const LATEST: &str = "latest";
     pub(crate) const WITHDRAWING: &str = "withdrawing/";
     /// The time of the last start of any campaign.
@@ -73,6 +75,10 @@ pub(crate) mod key {
         attempt_time(campaign_id: &CampaignId, at_ms: i64, attempt_id: &str) "attempts/{}/{:015}/{}";
         live(attempt_id: &AttemptId) "live/{}";
         progress(attempt_id: &AttemptId) "progress/{}";
+        notice(attempt_id: &AttemptId) "notice/{}";
+        failed_notice(attempt_id: &AttemptId) "failed/{}";
+        thread_notices(thread_id: &ThreadId) "thread/{}/";
+        thread_notice(thread_id: &ThreadId, number: u64) "thread/{}/{:020}";
         answers(attempt_id: &AttemptId, script_id: &str) "answers/{}/{}";
         // A digest is keyed by its company, so it needs no company beside it.
         lock(digest: &str) "lock/{}";

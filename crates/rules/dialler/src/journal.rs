@@ -56,6 +56,7 @@ impl SuppressionChange {
             | F::AttemptPermitted { .. }
             | F::MachineMarked { .. }
             | F::AttemptSettled { .. }
+            | F::NoticeFailed { .. }
             | F::OtherCallCounted { .. } => return None,
         };
         Some(Self { company_id: fact.company_id().clone(), recorded_at, cause, number_digests })

@@ -1,6 +1,6 @@
 //! The rules of outbound campaigns (docs/configure/campaigns.md#calling-rules, ADR 0051).
 //!
-//! All lasting state is a fold of three logs into ordered rows, which the service keeps on disk. [`Index`] reads them. A
+//! All lasting state is a fold of four logs into ordered rows, which the service keeps on disk. [`Index`] reads them. A
 //! [`Decision`] checks one command against them, and folds its facts into them at once.
 //!
 //! | topic | file |
@@ -10,6 +10,7 @@
 //! | the rows, their keys and queries, and their folds | `records.rs`, `index.rs`, `fold.rs` |
 //! | rows of lists, do-not-call lists, consent, erasure | `list/`, `matching.rs`, `preview.rs`; `decision/leads.rs`, `decision/numbers.rs` |
 //! | whose turn it is; how many calls ring; permits | `decision/queue.rs`; `decision/pace.rs`; `decision/attempts.rs` |
+//! | the delivery of notices | `notices.rs`, `decision/notices.rs` |
 //! | preview and the agent's keys | `decision/desk.rs` |
 //! | suppressions for the journal; the pause and the journal after a recovery | `journal.rs`; `decision/recovery.rs` |
 //! | everything in memory, for simulations | `engine.rs` |
@@ -22,6 +23,7 @@ mod index;
 mod journal;
 pub mod list;
 mod matching;
+mod notices;
 mod other_calls;
 mod place;
 mod preview;
@@ -43,6 +45,7 @@ pub use index::Index;
 pub use journal::{SuppressionCause, SuppressionChange};
 pub use list::NewRow;
 pub use matching::RowMatcher;
+pub use notices::{NoticeDelivery, fold_threads};
 pub use other_calls::{OtherCall, fold_other_calls};
 pub use place::{Place, ZoneSource};
 pub use preview::ListPreview;

@@ -125,11 +125,23 @@ pub struct LeadRecord {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum LeadEvent {
-    Permitted { attempt_id: AttemptId, number_digest: String },
-    Settled { outcome: AttemptOutcome, counted: bool, code: String, retry_at: Option<Timestamp> },
-    CallbackAgreed { due_at: Timestamp },
+    Permitted {
+        attempt_id: AttemptId,
+        number_digest: String,
+    },
+    Settled {
+        outcome: AttemptOutcome,
+        counted: bool,
+        code: String,
+        retry_at: Option<Timestamp>,
+    },
+    CallbackAgreed {
+        due_at: Timestamp,
+    },
     Closed(CloseReason),
     Reopened,
+    /// The notice of its last attempt has failed after it was sent.
+    NoticeFailed,
 }
 
 /// A lead at one moment. It is being called, closed, or waiting.
@@ -137,7 +149,7 @@ pub(crate) enum LeadEvent {
 pub struct LeadState {
     /// The attempts that count.
     pub attempt_count: u32,
-    /// The attempts that do not, because our side failed.
+    /// The attempts that do not, because our side failed or a notice was not delivered.
     pub failure_count: u32,
     /// Whether a person talked to an agent, an agentless call was answered, or a notice was sent.
     pub reached: bool,
@@ -153,6 +165,8 @@ pub struct LeadState {
     pub calling: bool,
     /// The digests of its numbers that do not exist.
     pub wrong_numbers: Vec<String>,
+    /// The digests of its numbers to which a notice could not be delivered.
+    pub undelivered_numbers: Vec<String>,
     /// When the wait after the last outcome ends; `None` also when that outcome has no retry.
     pub retry_at: Option<Timestamp>,
     /// The time of an agreed call that is still to be made.
@@ -229,7 +243,8 @@ impl LeadRecord {
 
     pub fn state_at(&self, at: Timestamp) -> LeadState {
         let (mut state, mut keeps_callback) = (LeadState::default(), false);
-        for (_, event) in self.events.iter().take_while(|(event_at, _)| *event_at <= at) {
+        for (event_at, event) in self.events.iter().take_while(|(event_at, _)| *event_at <= at) {
+            let last_number = || state.attempts.last().map(|(_, digest)| digest.clone());
             match event {
                 LeadEvent::Permitted { attempt_id, number_digest } => {
                     state.attempts.push((attempt_id.clone(), number_digest.clone()));
@@ -242,8 +257,10 @@ impl LeadRecord {
                     state.failure_count += u32::from(!*counted);
                     state.reached |= reaches(*outcome);
                     state.callback = state.callback.filter(|_| keeps_callback || !*counted);
-                    if *outcome == AttemptOutcome::WrongNumber {
-                        state.wrong_numbers.extend(state.attempts.last().map(|(_, digest)| digest.clone()));
+                    match outcome {
+                        AttemptOutcome::WrongNumber => state.wrong_numbers.extend(last_number()),
+                        AttemptOutcome::Undelivered => state.undelivered_numbers.extend(last_number()),
+                        _ => {}
                     }
                     if !code.is_empty() {
                         state.last_code.clone_from(code);
@@ -255,6 +272,13 @@ impl LeadRecord {
                 }
                 LeadEvent::Closed(reason) => state.closed = Some(*reason),
                 LeadEvent::Reopened => state.closed = None,
+                LeadEvent::NoticeFailed => {
+                    state.undelivered_numbers.extend(last_number());
+                    (state.last_outcome, state.retry_at) =
+                        (Some(AttemptOutcome::Undelivered), Some(*event_at));
+                    state.attempt_count = state.attempt_count.saturating_sub(1);
+                    (state.failure_count, state.reached) = (state.failure_count + 1, false);
+                }
             }
         }
         state
@@ -286,7 +310,8 @@ pub struct LeadClass {
 impl From<LeadState> for LeadClass {
     fn from(it: LeadState) -> Self {
         let LeadState { closed, calling, reached, last_outcome, last_code, .. } = it;
-        let (attempted, callback) = (it.attempt_count > 0, it.callback.is_some());
+        let attempted = it.attempt_count > 0 || !it.undelivered_numbers.is_empty();
+        let callback = it.callback.is_some();
         Self {
             closed,
             calling: calling && closed.is_none(),
@@ -478,6 +503,7 @@ saved_choices! {
         Settled { outcome, counted, code, retry_at },
         CallbackAgreed { due_at },
         Closed(reason),
-        Reopened
+        Reopened,
+        NoticeFailed
     }
 }

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::responses::MessageHistory;
+use crate::responses::{DelayedReply, MessageHistory};
 use crate::work::ContactWork;
 use trunkline_model::contact::{ContactHistory, QueueEntry};
-use trunkline_model::facts::{About, CompletionResult, ContactFact, Recorded};
+use trunkline_model::facts::{About, CompletionResult, ContactFact, MessageAuthor, Recorded};
 use trunkline_model::kernel::{Projection, SetHash, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
     AgentId, Channel, CompanyId, ContactEndCause, ContactId, Millis, NodeId, OfferId, Party, PhoneNumber,
@@ -33,6 +33,7 @@ pub struct ContactRecord {
     pub history: ContactHistory,
     /// Its messages. They name no customer, so they stay when personal data is erased.
     pub messages: MessageHistory,
+    pub delayed_replies: Vec<DelayedReply>,
     /// Why its last agent completed it without a reply.
     pub completion_result: Option<CompletionResult>,
     pub offers: BTreeSet<OfferId>,
@@ -87,6 +88,7 @@ impl ContactRecord {
             promised: None,
             history: ContactHistory::default(),
             messages: MessageHistory::default(),
+            delayed_replies: Vec::new(),
             completion_result: None,
             offers: BTreeSet::new(),
             voicemail: None,
@@ -155,7 +157,8 @@ impl Projection for Contacts {
         let at = event.meta.occurred_at;
         self.newest_at = self.newest_at.max(Some(at));
         let contact_id = event.fact.contact_id();
-        if self.has_folded(event) {
+        // Without its contact's record, a late fact would begin one that never ends.
+        if self.has_folded(event) || event.fact.may_follow_end() && !self.records.contains_key(contact_id) {
             return;
         }
         if !self.records.contains_key(contact_id) {
@@ -204,6 +207,16 @@ impl Projection for Contacts {
             }
             ContactFact::ContactMessageAdded { author, agent_id, .. } => {
                 record.messages.add(at, *author, agent_id.as_ref());
+            }
+            &ContactFact::ContactReplyUpdated {
+                author: MessageAuthor::Agent,
+                message_number,
+                written_at,
+                answered_at,
+                ..
+            } => {
+                record.delayed_replies.retain(|it| it.message_number != message_number);
+                record.delayed_replies.push(DelayedReply { message_number, written_at, answered_at });
             }
             ContactFact::ContactClosedUnanswered { result, .. } => record.completion_result = Some(*result),
             ContactFact::OutsideConnected { .. } => record.promised = None,
@@ -312,8 +325,11 @@ trunkline_model::canonical! {
     records {
         ContactRecord {
             contact_id, sequence, company_id, caller, callback_number, dialled, sip_call_id, arrived_at, channel, about, promised,
-            history, messages, offers, voicemail, end; completion_result
-        } + { "completion_result": completion_result.as_ref() }
+            history, messages, offers, voicemail, end; completion_result, delayed_replies
+        } + {
+            "completion_result": completion_result.as_ref(),
+            "delayed_replies": Some(delayed_replies).filter(|it| !it.is_empty())
+        }
         PromisedCallback { due_at, agent_id, queue_id, attempt_count }
         LeftVoicemail { left_at, queue_id, node_id, recorded_ms, byte_count, sha256 }
         ContactEnd { at, cause, by, sip_status }

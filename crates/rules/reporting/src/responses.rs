@@ -3,6 +3,7 @@
 //! A customer's message starts a clock unless one runs, and an agent's reply stops it. Notes, receipts and automatic mail have no
 //! contact fact, and a bot's reply stops no clock. No clock starts before the contact first enters a queue, so a bot's time is
 //! not the agents'. Clocks run on through transfers. A completion is no reply: it ends an open wait with the agent's result.
+//! A reply that leaves late stops the clock when it leaves, and one that fails stops none.
 
 use crate::contacts::ContactRecord;
 use trunkline_model::facts::{CompletionResult, MessageAuthor};
@@ -24,6 +25,15 @@ struct ReplyWait {
     first: bool,
     asked_at: Timestamp,
     reply: Option<(Timestamp, Option<AgentId>)>,
+}
+
+/// An agent's reply that has not left at once, or has not arrived.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct DelayedReply {
+    pub message_number: u64,
+    pub written_at: Timestamp,
+    /// When it or a later reply left, also one of the thread's next contact.
+    pub answered_at: Option<Timestamp>,
 }
 
 /// One wait of a customer for a reply, or for the completion of the contact.
@@ -94,24 +104,41 @@ pub fn response_times(record: &ContactRecord, now: Timestamp) -> Vec<ResponseTim
     };
     let until = record.end.map_or(now, |end| end.at);
     let last_agent = record.history.handlers().next_back().map(|it| it.agent_id.clone());
-    let time = |kind, since: Timestamp, answer: Option<(Timestamp, Option<AgentId>)>| {
+    let time = |kind, since: Timestamp, answer: Option<(Timestamp, Option<AgentId>)>, undelivered: bool| {
         let (from, answered) = (since.max(first_visit.entered_at), answer.is_some());
-        let closed = record.completion_result.filter(|_| !answered);
+        let missed = (undelivered && record.end.is_some()).then_some(CompletionResult::Unanswered);
+        let closed = record.completion_result.or(missed).filter(|_| !answered);
         let (to, agent_id) = answer.unwrap_or_else(|| (until, closed.and(last_agent.clone())));
         ResponseTime { kind, from, to: to.max(from), answered, closed, agent_id }
     };
-    let MessageHistory { waits, agent_count, .. } = &record.messages;
-    let replies = waits.iter().map(|it| {
-        time(if it.first { ResponseKind::First } else { ResponseKind::Next }, it.asked_at, it.reply.clone())
-    });
+    let (MessageHistory { waits, agent_count, .. }, delayed) = (&record.messages, &record.delayed_replies);
+    // The end of the last delayed wait. The customer's messages until then start no clock.
+    let (mut times, mut waited_until) = (Vec::new(), Some(Timestamp(i64::MIN)));
+    for wait in waits {
+        if waited_until.is_none_or(|until| wait.asked_at < until) {
+            continue;
+        }
+        let mut reply = wait.reply.clone();
+        let delay = reply.as_ref().and_then(|(at, _)| delayed.iter().find(|it| it.written_at == *at));
+        if let Some(DelayedReply { answered_at, .. }) = delay {
+            waited_until = *answered_at;
+            reply = answered_at.zip(reply.map(|(_, agent_id)| agent_id));
+        }
+        let kind = if wait.first { ResponseKind::First } else { ResponseKind::Next };
+        times.push(time(kind, wait.asked_at, reply, delay.is_some()));
+    }
+    let undelivered = delayed.iter().any(|it| it.answered_at.is_none());
     let resolved = match record.completion_result {
         Some(result) => result.excuses() && *agent_count > 0,
         // A chat also ends as completed when its visitor gives up on an agent that has accepted it.
-        None => waits.is_empty() || *agent_count > 0,
+        None => (waits.is_empty() || *agent_count > 0) && !undelivered,
     };
     let completed = record.end.filter(|end| resolved && end.cause == ContactEndCause::Completed);
-    let completion = completed.zip(last_agent.clone()).map(|(end, agent_id)| (end.at, Some(agent_id)));
-    replies.chain([time(ResponseKind::Resolution, first_visit.entered_at, completion)]).collect()
+    let completed_at =
+        completed.map(|end| delayed.iter().filter_map(|it| it.answered_at).fold(end.at, Ord::max));
+    let completion = completed_at.zip(last_agent.clone().map(Some));
+    times.push(time(ResponseKind::Resolution, first_visit.entered_at, completion, undelivered));
+    times
 }
 
 impl ResponseTotals {
@@ -156,6 +183,7 @@ impl ResponseTotals {
 trunkline_model::saved_records! {
     MessageHistory { customer_count, agent_count, bot_count, waits }
     ReplyWait { first, asked_at, reply }
+    DelayedReply { message_number, written_at, answered_at }
 }
 
 trunkline_model::canonical! {
@@ -163,5 +191,12 @@ trunkline_model::canonical! {
     records {
         MessageHistory { customer_count, agent_count, bot_count, waits }
         ReplyWait { first, asked_at, reply }
+    }
+}
+
+trunkline_model::canonical! {
+    checksum 785855
+    records {
+        DelayedReply { message_number, written_at, answered_at }
     }
 }

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_model::facts::{AgentFact, ContactFact, EventType, MessageKind, Meta, Recorded, ThreadFact};
+use trunkline_model::facts::{
+    AgentFact, ContactFact, DeliveryStatus, EventType, MessageKind, Meta, Recorded, ThreadFact,
+};
 use trunkline_model::vocabulary::{CompanyId, EventId, Timestamp};
 
 /// The type of the event that an administrator sends to try an endpoint.
@@ -145,6 +147,21 @@ impl EventSource for ThreadFact {
                     .with("kind", kind.as_str())
                     .with_any("agentId", agent_id.as_ref())
             }
+            Self::MessageStatusChanged {
+                thread_id,
+                number,
+                status: DeliveryStatus::Failed,
+                reason,
+                message: Some(message),
+                ..
+            } => begin(EventType::MessageFailed)
+                .with("threadId", thread_id)
+                .with("inboxId", &message.inbox_id)
+                .with("messageId", &message.message_id)
+                .with("messageNumber", number)
+                .with("kind", message.kind.as_str())
+                .with("reason", reason)
+                .with_any("contactId", message.contact_id.as_ref()),
             Self::CaseChanged { thread_id, case_number, status, agent_id, .. } => {
                 begin(EventType::CaseChanged)
                     .with("threadId", thread_id)

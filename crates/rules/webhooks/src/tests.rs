@@ -166,6 +166,7 @@ fn notes_receipts_and_automatic_mail_are_no_events() {
             reference_digests: Vec::new(),
             canned_reply: String::new(),
             other_customer_ids: Vec::new(),
+            attempt_id: None,
         };
         let event = ThreadFact::event(&FactRecorder::default().write(0, fact), &id("cmp_aurora"));
         assert_eq!(event.map(|it| it.type_name).as_deref(), type_name);

@@ -94,6 +94,10 @@ impl WorkFold {
 
     /// Applies a fact of the contacts log. A duplicate changes nothing while the fold holds its contact.
     pub fn fold_contact(&mut self, event: &Recorded<ContactFact>) -> Vec<Finished> {
+        // It is no work, and would bring an ended contact back.
+        if event.fact.may_follow_end() {
+            return Vec::new();
+        }
         let (mut finished, mut unbegun) = (Vec::new(), None);
         self.change_contact(event.fact.contact_id(), &mut finished, |contact| unbegun = contact.apply(event));
         finished.extend(unbegun.map(|subject| Finished::EndWithoutBegin(subject, Mark::of(&event.meta))));

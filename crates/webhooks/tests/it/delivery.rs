@@ -40,6 +40,7 @@ pub fn message(number: u64, kind: MessageKind) -> ThreadFact {
         reference_digests: Vec::new(),
         canned_reply: String::new(),
         other_customer_ids: Vec::new(),
+        attempt_id: None,
     }
 }
 

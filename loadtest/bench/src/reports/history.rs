@@ -69,6 +69,7 @@ fn contact(n: u64, count: u64, rng: &mut Rng) -> ContactRecord {
         about: None,
         promised: None,
         messages: Default::default(),
+        delayed_replies: Vec::new(),
         completion_result: None,
         offers: conversations.iter().map(|it| it.offer_id.clone()).collect(),
         history: ContactHistory {

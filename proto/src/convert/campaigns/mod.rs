@@ -8,7 +8,7 @@ use trunkline_model::facts::campaigns::{
 use crate::campaigns::v1 as wire;
 
 facts! {
-    CampaignFact as campaign_fact, body Campaigns, schema version 1;
+    CampaignFact as campaign_fact, body Campaigns, schema version 2 by version_of;
     CampaignSwitched { campaign_id, company_id, running, alarm }
     LeadsAdded { list_id, campaign_id, company_id, rows }
     ListImported { list_id, campaign_id, company_id, title, columns, taken_count, merged_count, refused_count }
@@ -33,7 +33,18 @@ facts! {
         wrap_up_code, sip_status, ring_ms, talk_ms, first_attempt, first_reached, first_result
         ; retry_at as retry_at_ms
     }
+    NoticeFailed { attempt_id, lead_id, campaign_id, company_id, queue_id | settled_at as settled_at_ms }
     OtherCallCounted { company_id, contact_id, number_digest, connected | called_at as called_at_ms }
+}
+
+/// Version 2: notices are undelivered. A reader before it knows neither the fact nor the values.
+fn version_of(fact: &CampaignFact) -> u32 {
+    match fact {
+        CampaignFact::NoticeFailed { .. }
+        | CampaignFact::AttemptSettled { outcome: AttemptOutcome::Undelivered, .. }
+        | CampaignFact::LeadClosed { reason: CloseReason::Undelivered, .. } => 2,
+        _ => 1,
+    }
 }
 
 message!(ListRow {
@@ -54,11 +65,12 @@ values!(DialMode as wire::DialMode [Agentless, Preview, Progressive, Predictive]
 values!(AttemptCause as wire::AttemptCause [Callback, Retry, NewLead]);
 values!(AttemptOutcome as wire::AttemptOutcome [
     Connected, Answered, Sent, Machine, Abandoned, Busy, Unanswered, WrongNumber, Declined, Unwanted,
-    Blocked, Failed, NotPlaced, Unknown
+    Blocked, Failed, NotPlaced, Unknown, Undelivered
 ]);
 values!(RowFate as wire::RowFate [Taken, Merged, Refused]);
 values!(CloseReason as wire::CloseReason [
-    Result, Delivered, OutOfAttempts, WrongNumber, Suppressed, Registered, NoConsent, Withdrawn, Erased
+    Result, Delivered, OutOfAttempts, WrongNumber, Suppressed, Registered, NoConsent, Withdrawn, Erased,
+    Undelivered
 ]);
 values!(SuppressionSource as wire::SuppressionSource [Client, Agent, OptOut, Network]);
 

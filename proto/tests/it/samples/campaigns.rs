@@ -238,6 +238,28 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
         ),
         (
             "",
+            CampaignFact::NoticeFailed {
+                attempt_id: id("att_one"),
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                queue_id: id("que_sales"),
+                settled_at: DAY,
+            },
+            "the notice to led_one has failed",
+        ),
+        (
+            "undelivered",
+            CampaignFact::LeadClosed {
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                reason: CloseReason::Undelivered,
+            },
+            "led_one closed: undelivered",
+        ),
+        (
+            "",
             CampaignFact::OtherCallCounted {
                 company_id: id("cmp_aurora"),
                 contact_id: id("ctc_one"),

@@ -1,8 +1,8 @@
 //! Messages of digital contacts, their prices, and the integrations of a company.
 
 use trunkline_model::facts::{
-    BillingFact, Bitrix24, Bitrix24User, Company, CompletionResult, ContactFact, DirectoryFact,
-    MessageAuthor, Queue, Webhook,
+    BillingFact, Bitrix24, Bitrix24User, Company, CompletionResult, ContactFact, DeliveryStatus,
+    DirectoryFact, MessageAuthor, Queue, Webhook,
 };
 use trunkline_model::samples;
 use trunkline_model::vocabulary::{Channel, Millis};
@@ -30,8 +30,21 @@ pub fn added() -> Vec<Sample<ContactFact>> {
         replied: true,
         arrived_at: NOON,
     };
+    let updated = ContactFact::ContactReplyUpdated {
+        contact_id: id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8"),
+        company_id: id("cmp_aurora"),
+        queue_id: id("que_chat"),
+        thread_id: id("thr_1"),
+        message_number: 2,
+        author: MessageAuthor::Agent,
+        written_at: NOON - Millis::from_secs(600),
+        status: DeliveryStatus::Failed,
+        answered_at: Some(NOON),
+        needs_agent: true,
+    };
     vec![
         ("", fact, "message 2 written by agt_anna"),
+        ("", updated, "reply 2 is failed, and a later one is sent"),
         ("", closed, "closed by agt_anna without a last reply: no answer needed"),
     ]
 }
@@ -69,8 +82,20 @@ pub fn counted() -> Vec<Sample<BillingFact>> {
         ended_at: NOON,
         causes: vec![id("evt_c-01jnf9h3zqv7e0w1m2x4k5t6r8-9")],
     };
+    let updated = BillingFact::DeliveryUpdated {
+        item_id: id("itm_m-01jnf9h3zqv7e0w1m2x4k5t6r8-2-d9"),
+        company_id: id("cmp_aurora"),
+        contact_id: Some(id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8")),
+        revision: 9,
+        sent: false,
+        answered: true,
+        began_at: NOON - Millis::from_secs(600),
+        ended_at: NOON,
+        causes: vec![id("evt_c-01jnf9h3zqv7e0w1m2x4k5t6r8-9")],
+    };
     vec![
         ("", fact, "agent message counted for cmp_aurora"),
+        ("", updated, "message free for cmp_aurora: not delivered"),
         ("", attempt, "attempt counted for cmp_aurora"),
         ("", exempted, "free for cmp_aurora: spam"),
     ]

@@ -1,4 +1,6 @@
-use trunkline_model::facts::{CaseStatus, ContactFact, DeliveryStatus, MessageKind, ThreadFact};
+use trunkline_model::facts::{
+    CaseStatus, ContactFact, DeliveryStatus, MessageKind, OutgoingMessageRef, ThreadFact,
+};
 
 use super::{NOON, Sample, id};
 
@@ -31,8 +33,48 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
                 reference_digests: vec!["90af".to_owned()],
                 canned_reply: "rpl_hello@7".to_owned(),
                 other_customer_ids: vec![id("cus_two")],
+                attempt_id: None,
             },
             "message 2 added: agent, 1200 bytes",
+        ),
+        (
+            "notice",
+            ThreadFact::MessageAdded {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                inbox_id: id("inb_sms"),
+                number: 1,
+                message_id: id("msg_one"),
+                kind: MessageKind::Receipt,
+                agent_id: None,
+                sent_at: NOON,
+                byte_count: 40,
+                file_count: 0,
+                dedup_digest: "5d1c".to_owned(),
+                reference_digests: Vec::new(),
+                canned_reply: String::new(),
+                other_customer_ids: Vec::new(),
+                attempt_id: Some(id("att_one")),
+            },
+            "message 1 added: receipt, 40 bytes",
+        ),
+        (
+            "message",
+            ThreadFact::MessageStatusChanged {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                number: 2,
+                status: DeliveryStatus::Failed,
+                reason: "smtp_550".to_owned(),
+                provider_digests: Vec::new(),
+                message: Some(OutgoingMessageRef {
+                    inbox_id: id("inb_mail"),
+                    message_id: id("msg_two"),
+                    kind: MessageKind::Agent,
+                    contact_id: Some(id("ctc_one")),
+                }),
+            },
+            "message 2 is failed: smtp_550",
         ),
         (
             "",
@@ -43,6 +85,7 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
                 status: DeliveryStatus::Failed,
                 reason: "window_closed".to_owned(),
                 provider_digests: vec!["77b0".to_owned()],
+                message: None,
             },
             "message 2 is failed: window_closed",
         ),

@@ -29,10 +29,10 @@ impl NoticeService for ChannelsApi {
         // A lead's cell must not begin another header.
         let subject = it.subject.replace(char::is_control, " ");
         let content = api::MessageContent { sender_address, subject, text: it.text, ..Default::default() };
-        match Box::pin(port.send_notice(&inbox, attempt_id.as_str(), content)).await {
-            Ok(()) => Ok(Response::new(api::SendNoticeResponse { opted_out: false })),
+        match Box::pin(port.send_notice(&inbox, &attempt_id, content)).await {
+            Ok(()) => Ok(Response::new(api::SendNoticeResponse { opted_out: false, tracked: true })),
             Err(PortError::Rejected(Rejection::OptedOut)) => {
-                Ok(Response::new(api::SendNoticeResponse { opted_out: true }))
+                Ok(Response::new(api::SendNoticeResponse { opted_out: true, tracked: false }))
             }
             Err(error) => Err(error.into()),
         }

@@ -89,6 +89,6 @@ async fn a_stop_is_acknowledged_by_the_journal_and_outlives_the_loss_of_log_and_
     let port = cluster.start(empty).await.ports().remove(0);
     until(async || port.is_journal_applied().then_some(())).await;
     let notice = MessageContent { sender_address: sender.to_owned(), ..Default::default() };
-    let refused = Box::pin(port.send_notice(&inbox, "1", notice)).await.unwrap_err();
+    let refused = Box::pin(port.send_notice(&inbox, &"att_1".parse().unwrap(), notice)).await.unwrap_err();
     assert!(refused.to_string().contains("opted out"), "{refused}");
 }

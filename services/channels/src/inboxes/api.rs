@@ -11,7 +11,7 @@ use trunkline_model::vocabulary::ThreadId;
 use trunkline_webhooks::{Outcome, Secrets};
 
 use super::health::Job;
-use super::outbox::{self, Transport};
+use super::outbox::{self, Accepted, Transport};
 use super::task::{InboxTask, not_stored};
 use crate::outbox::OutgoingMessage;
 
@@ -34,8 +34,10 @@ impl Transport for ReplyEndpoint<'_> {
     const PARALLEL_COUNT: usize = 16;
     const IDEMPOTENT: bool = true;
 
-    async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Option<String>, ProviderError> {
-        post(self.task, self.url, "webhook_secret", "message.queued", reply).await.map(|()| None)
+    async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Accepted, ProviderError> {
+        post(self.task, self.url, "webhook_secret", "message.queued", reply)
+            .await
+            .map(|()| Accepted::default())
     }
 }
 
@@ -113,9 +115,12 @@ async fn post(
     });
     let body =
         json!({"type": event_type, "timestamp": message.queued_at.to_string(), "data": data}).to_string();
-    match Box::pin(task.webhooks.post(url, &secrets, message.message_id.as_str(), task.now(), body)).await {
+    match Box::pin(task.webhooks.post(url, &secrets, &message.sending_id, task.now(), body)).await {
         Outcome::Delivered { .. } => Ok(()),
         Outcome::Gone => Err(ProviderError::rejected("http_410")),
+        Outcome::Failed(failure) if matches!(failure.status, 401 | 403) => {
+            Err(ProviderError::misconfigured(failure.reason))
+        }
         Outcome::Failed(failure) => Err(ProviderError::unavailable(failure.reason)),
     }
 }

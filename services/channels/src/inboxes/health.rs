@@ -13,7 +13,7 @@ use trunkline_runtime::health::Component;
 use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_runtime_host::platform::Platform;
 
-/// Servers drop connections as a matter of course. An outage counts once it has lasted this long; refused credentials count at once.
+/// Servers drop connections as a matter of course. An outage counts once it has lasted this long; a fault of the account counts at once.
 const OUTAGE_MIN: Millis = Millis::from_secs(60);
 const REMARK_COUNT_MAX: usize = 10;
 
@@ -22,11 +22,14 @@ const REMARK_COUNT_MAX: usize = 10;
 pub(super) enum Job {
     Receive,
     Send,
+    /// The provider accepts messages, and then drops them for a fault of the account.
+    Deliver,
     Bot,
 }
 
 struct Outage {
     since: Timestamp,
+    last_at: Timestamp,
     error: ProviderError,
 }
 
@@ -64,7 +67,7 @@ impl InboxHealth {
         let mut outages = self.outages.lock();
         let Some(jobs) = outages.get_mut(inbox_id) else { return };
         let since = jobs.get(&job).map_or_else(|| self.clock.now(), |it| it.since);
-        let before = jobs.insert(job, Outage { since, error: error.clone() });
+        let before = jobs.insert(job, Outage { since, last_at: self.clock.now(), error: error.clone() });
         match before.map(|it| it.error.kind) {
             Some(kind) if kind == error.kind => {}
             _ if error.kind == FailureKind::Misconfigured => warn!(%inbox_id, ?job, %error, "an inbox fails"),
@@ -79,6 +82,13 @@ impl InboxHealth {
         }
     }
 
+    /// When a job last met a fault of the account; `None` unless that lasts.
+    pub(super) fn account_fault_at(&self, inbox_id: &InboxId, job: Job) -> Option<Timestamp> {
+        let outages = self.outages.lock();
+        let outage = outages.get(inbox_id)?.get(&job)?;
+        (outage.error.kind == FailureKind::Misconfigured).then_some(outage.last_at)
+    }
+
     pub(super) fn failing(&self) -> Vec<FailingInbox> {
         let (outages, now) = (self.outages.lock(), self.clock.now());
         let failing = outages.iter().filter_map(|(inbox_id, jobs)| {
@@ -89,6 +99,7 @@ impl InboxHealth {
             let action = match job {
                 Job::Receive => "receive",
                 Job::Send => "send",
+                Job::Deliver => "deliver",
                 Job::Bot => "reach its bot",
             };
             let reason = format!("cannot {action}: {}", outage.error);

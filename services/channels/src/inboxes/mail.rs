@@ -9,7 +9,7 @@ use trunkline_model::facts::{EmailInbox, MessageKind};
 
 use super::mail_login::MailCredentials;
 use super::mailbox::MailboxReader;
-use super::outbox::{self, Transport};
+use super::outbox::{self, Accepted, Transport};
 use super::task::{InboxTask, attribute};
 use crate::outbox::OutgoingMessage;
 
@@ -36,7 +36,7 @@ impl Transport for Submission<'_> {
     const PARALLEL_COUNT: usize = 2;
     const IDEMPOTENT: bool = true;
 
-    async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Option<String>, ProviderError> {
+    async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Accepted, ProviderError> {
         let mail = self.draft(reply).compose()?;
         let client = self
             .client
@@ -46,7 +46,8 @@ impl Transport for Submission<'_> {
         if let Err(error) = &sent {
             self.credentials.note(error).await;
         }
-        sent.map(|_| None)
+        let reason = if sent? > 0 { "copy_refused" } else { "" };
+        Ok(Accepted { provider_id: None, reason })
     }
 }
 
@@ -71,7 +72,7 @@ impl Submission<'_> {
             } else {
                 reply_subject(subject, reply.case_number)
             },
-            message_id: format!("{}@{}", reply.message_id, address.rsplit('@').next().unwrap_or_default()),
+            message_id: format!("{}@{}", reply.sending_id, address.rsplit('@').next().unwrap_or_default()),
             references: references.map(str::to_owned).collect(),
             date: SystemTime::UNIX_EPOCH
                 + Duration::from_millis(u64::try_from(reply.queued_at.0).unwrap_or(0)),

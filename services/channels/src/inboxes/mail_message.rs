@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 use trunkline_channels_api::v1::{FileUpload, MessageContent};
+use trunkline_channels_rules::split_sending_id;
 use trunkline_connectors::mail::{Mail, MailAddress, MailKind, forwarded, split_quotation};
 use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::EmailInbox;
-use trunkline_model::vocabulary::MessageId;
 
 use super::task::attributes;
 use crate::intake::{IncomingMessage, Origin};
@@ -18,9 +18,9 @@ const FLOOD_WINDOW_S: i64 = 600;
 /// How the subjects of forwarded mail begin. Outlook writes a forward like a quotation, but it is the point of the message.
 const FORWARD_PREFIXES: [&str; 5] = ["fw:", "fwd:", "wg:", "tr:", "rv:"];
 
-/// The id of our reply within its Message-ID, `msg_…@example.com`.
+/// The sending id of our reply within its Message-ID, `msg_…@example.com`.
 pub(super) fn own_message_id(message_id: &str) -> Option<&str> {
-    message_id.split_once('@').map(|(local, _)| local).filter(|it| MessageId::parse(it).is_ok())
+    message_id.split_once('@').map(|(local, _)| local).filter(|it| split_sending_id(it).is_some())
 }
 
 pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> IncomingMessage {
@@ -55,7 +55,10 @@ pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> Incoming
     let tokens =
         tokens.into_iter().filter(|it| it.len() >= 16 && it.bytes().all(|it| it.is_ascii_hexdigit()));
     let ids = mail.references.iter().chain(mail.message_id.iter().filter(|_| is_own_reply));
-    let ids = ids.map(|it| own_message_id(it).map_or_else(|| format!("<{it}>"), str::to_owned));
+    let ids = ids.map(|it| match own_message_id(it).and_then(split_sending_id) {
+        Some((message_id, _)) => message_id.to_owned(),
+        None => format!("<{it}>"),
+    });
     // The HTML part may say more than the text, and only the raw e-mail has it.
     let card_in_html = [&mail.html_text, &mail.html_source].into_iter().any(|it| mask_typed_cards(it) != *it);
     IncomingMessage {

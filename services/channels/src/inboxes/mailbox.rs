@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use trunkline_channels_rules::FolderClock;
+use trunkline_channels_rules::{FolderClock, split_sending_id};
 use trunkline_connectors::ProviderError;
 use trunkline_connectors::mail::{FetchedMail, ImapSession, Mail, MailKind};
 use trunkline_model::facts::{DeliveryStatus, EmailInbox};
@@ -198,7 +198,8 @@ impl<'a> MailboxReader<'a> {
     async fn apply_report(&self, mail: &Mail) -> Result<bool, PortError> {
         let InboxTask { port, inbox, .. } = self.task;
         let Some(id) = mail.references.iter().find_map(|it| own_message_id(it)) else { return Ok(false) };
-        let digest = port.content().digests(&inbox.company_id, &inbox.inbox_id).await?.reference(id);
+        let message_id = split_sending_id(id).map_or(id, |it| it.0);
+        let digest = port.content().digests(&inbox.company_id, &inbox.inbox_id).await?.reference(message_id);
         let Some((thread_id, number)) = port.read(|index| index.referenced(&digest))? else {
             return Ok(false);
         };

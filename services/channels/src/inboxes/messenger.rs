@@ -10,6 +10,7 @@ use trunkline_model::facts::{DeliveryStatus, InboxKind};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime_host::cell_host::RequestError;
 
+use super::health::Job;
 use super::task::{InboxTask, attributes, not_stored};
 use crate::intake::IncomingMessage;
 use crate::outbox::OutgoingMessage;
@@ -87,22 +88,30 @@ where
 
 /// The id that a provider repeats in the statuses of one request of a reply.
 pub(super) fn callback_id(reply: &OutgoingMessage, last_step: bool) -> String {
-    format!("{}{}", reply.message_id, if last_step { "" } else { EARLIER_STEP })
+    format!("{}{}", reply.sending_id, if last_step { "" } else { EARLIER_STEP })
 }
 
 /// Records a status, and returns whether its reply is known. Of a reply's earlier requests only a failure counts.
 pub(super) async fn report(task: &InboxTask, status: &ProviderStatus) -> Result<bool, ProviderError> {
     let earlier = status.message_id.strip_suffix(EARLIER_STEP);
     let (state, reason) = match &status.state {
-        DeliveryState::Failed(code) | DeliveryState::AccountFault(code) => {
-            (DeliveryStatus::Failed, code.as_str())
-        }
+        DeliveryState::Failed(code) => (DeliveryStatus::Failed, code.as_str()),
+        DeliveryState::AccountFault(code) => (DeliveryStatus::Queued, code.as_str()),
         _ if earlier.is_some() => return Ok(true),
         DeliveryState::Sent => (DeliveryStatus::Sent, ""),
         DeliveryState::Delivered => (DeliveryStatus::Delivered, ""),
         DeliveryState::Read => (DeliveryStatus::Read, ""),
     };
     let id = earlier.unwrap_or(&status.message_id);
+    if task.port.is_outdated(&task.inbox, id, state).await.map_err(not_stored)? {
+        return Ok(true);
+    }
+    // First, so that the outbox does not send a deferred message again at once.
+    if state == DeliveryStatus::Queued {
+        task.failed(Job::Deliver, &ProviderError::misconfigured(format!("the provider reports {reason}")));
+    } else if state.counts_as_sent() {
+        task.worked(Job::Deliver);
+    }
     task.port.report_by_provider_id(&task.inbox, id, state, reason.to_owned()).await.map_err(not_stored)
 }
 

@@ -6,9 +6,9 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tokio::time::Instant;
-use trunkline_channels_rules::OPTED_OUT_REASON;
+use trunkline_channels_rules::DEFERRAL_MAX;
 use trunkline_connectors::{FailureKind, ProviderError};
-use trunkline_model::facts::{DeliveryStatus, InboxKind};
+use trunkline_model::facts::{DeliveryStatus, EXPIRED_REASON, InboxKind, OPTED_OUT_REASON};
 use trunkline_model::vocabulary::{Millis, ThreadId};
 use trunkline_runtime::retry::Backoff;
 
@@ -17,11 +17,15 @@ use super::task::{InboxTask, asked_pause, not_stored};
 use crate::outbox::{OutgoingMessage, StatusReport};
 use crate::port::PortError;
 
-/// A reply that still cannot be sent this long after it was queued has failed.
-const GIVE_UP_AFTER: Millis = Millis::from_secs(24 * 3_600);
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_secs(1), Duration::from_secs(120));
+/// So many passing failures of a message are in no log. After them it is deferred.
+const QUIET_RETRY_COUNT: u32 = 3;
 /// How often due retries are looked for. It is also the pause of the whole outbox after a failure that is not about one reply.
 const TICK: Duration = Duration::from_secs(1);
+/// The pause of the whole outbox after faults of the account in a row. Providers lengthen the lock of an account that keeps trying.
+const ACCOUNT_BACKOFF: Backoff = Backoff::doubling(TICK, Duration::from_secs(60));
+/// How often an outbox that cannot send looks at how long its messages have waited.
+const REVIEW_EVERY: Duration = Duration::from_secs(10);
 
 /// The way in which the replies of an inbox reach its provider.
 #[tonic::async_trait]
@@ -40,8 +44,17 @@ pub(super) trait Transport: Sync {
         1
     }
 
-    /// Makes one request, and returns the id that the provider's statuses will name, if it is not ours.
-    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Option<String>, ProviderError>;
+    /// Makes one request.
+    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Accepted, ProviderError>;
+}
+
+/// A request that the provider has accepted.
+#[derive(Debug, Default)]
+pub(super) struct Accepted {
+    /// The id that the provider's statuses will name, if it is not ours.
+    pub provider_id: Option<String>,
+    /// What the provider left out, as a code; empty if nothing.
+    pub reason: &'static str,
 }
 
 /// How far this process has come with a reply.
@@ -62,21 +75,39 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
     let mut waiting: BTreeMap<ReplyKey, (Instant, Progress)> = BTreeMap::new();
     let mut busy_threads: BTreeSet<ThreadId> = BTreeSet::new();
     let (mut attempts, mut paused_until) = (FuturesUnordered::new(), Instant::now());
+    let (mut account_fault_count, mut review_at) = (0, Instant::now() + REVIEW_EVERY);
     loop {
         changes.mark_unchanged();
         // Without its index the owner is about to end its tenure.
-        let Ok(queued) = task.port.read(|index| index.outgoing(&task.inbox.inbox_id)) else { return };
+        let Ok(mut queued) = task.port.read(|index| index.outgoing(&task.inbox.inbox_id)) else { return };
         let now = Instant::now();
         if queued.is_empty() {
             task.worked(Job::Send);
         }
+        // Every deferred message has been tried again since.
+        if task.account_fault_at(Job::Deliver).is_some_and(|at| task.now() > at + DEFERRAL_MAX + DEFERRAL_MAX)
+        {
+            task.worked(Job::Deliver);
+        }
         let listed: BTreeSet<&ReplyKey> = queued.iter().collect();
         waiting.retain(|key, _| listed.contains(key));
+        if task.account_fault_at(Job::Send).is_none() {
+            account_fault_count = 0;
+        } else {
+            // The fault may concern only some messages, such as templates. They must not take every turn.
+            queued.sort_by_cached_key(|key| waiting.get(key).map(|(_, it)| it.failure_count));
+        }
         // After a recovery, only the journal has every customer's STOP.
-        let stopped =
-            now < paused_until || task.inbox.kind() == InboxKind::Sms && !task.port.is_journal_applied();
+        let stopped = now < paused_until
+            || task.inbox.kind() == InboxKind::Sms && !task.port.is_journal_applied()
+            || !transport.is_connected();
+        if stopped && !queued.is_empty() && now >= review_at {
+            review(task, busy_threads.clone()).await;
+            review_at = Instant::now() + REVIEW_EVERY;
+            continue;
+        }
         for key in &queued {
-            if attempts.len() >= T::PARALLEL_COUNT || stopped || !transport.is_connected() {
+            if attempts.len() >= T::PARALLEL_COUNT || stopped {
                 break;
             }
             if waiting.get(key).is_none_or(|(due_at, _)| *due_at <= now) && busy_threads.insert(key.0.clone())
@@ -90,12 +121,18 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
             Some((key, mut progress, result)) = attempts.next() => {
                 busy_threads.remove(&key.0);
                 let Err(error) = result else { continue };
-                // A full mailbox or a rate limit concerns one customer; these concern the inbox.
-                if error.kind == FailureKind::Misconfigured || error.code == "unavailable" {
+                let now = Instant::now();
+                if !error.of_recipient {
                     task.failed(Job::Send, &error);
-                    paused_until = Instant::now() + TICK;
                 }
-                let due_at = Instant::now() + BACKOFF.pause(progress.failure_count).max(asked_pause(&error));
+                // Requests that were under way together count as one fault.
+                if error.kind == FailureKind::Misconfigured && now >= paused_until {
+                    paused_until = now + ACCOUNT_BACKOFF.pause(account_fault_count);
+                    account_fault_count += 1;
+                } else if error.code == "unavailable" {
+                    paused_until = paused_until.max(now + TICK);
+                }
+                let due_at = now + BACKOFF.pause(progress.failure_count).max(asked_pause(&error));
                 progress.failure_count += 1;
                 waiting.insert(key, (due_at, progress));
             }
@@ -103,6 +140,15 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
             () = tokio::time::sleep(TICK) => {}
         }
     }
+}
+
+/// Records what has become of the messages that get no attempt.
+async fn review(task: &InboxTask, busy_threads: BTreeSet<ThreadId>) {
+    let inbox_id = task.inbox.inbox_id.clone();
+    // An SMPP link whose bind is refused is reported as a fault of receiving.
+    let account_fault = [Job::Send, Job::Receive].into_iter().any(|job| task.account_fault_at(job).is_some());
+    // After a failure, the next round or the next owner does it.
+    task.port.act(move |it| it.review_outbox(&inbox_id, account_fault, &busy_threads)).await.ok();
 }
 
 /// Sends what is left of a reply and records the result. An error means that the reply is to be tried again.
@@ -150,29 +196,59 @@ async fn send<T: Transport>(
     {
         return outcome(DeliveryStatus::Failed, "window_closed");
     }
-    if !progress.begun && !T::IDEMPOTENT {
+    if task.now() >= reply.window.expires_at(true) {
+        return outcome(DeliveryStatus::Failed, EXPIRED_REASON);
+    }
+    check_turn(task, &reply)?;
+    if reply.status == DeliveryStatus::Queued && (!T::IDEMPOTENT || reply.window.not_before.is_some()) {
         record(task, key, report(DeliveryStatus::Sending, "")).await?;
+        // A message that was deferred starts again.
+        progress.next_step = 0;
     }
     progress.begun = true;
-    let mut provider_id = None;
+    let mut last = Accepted::default();
     while progress.next_step < transport.step_count(&reply) {
         match transport.send(&reply, progress.next_step).await {
-            Ok(id) => provider_id = id,
+            Ok(accepted) => last = accepted,
             Err(error) if error.kind == FailureKind::Rejected => {
                 return outcome(DeliveryStatus::Failed, &error.code);
             }
             Err(error) if error.kind == FailureKind::Unconfirmed && !T::IDEMPOTENT => {
                 return outcome(DeliveryStatus::Unconfirmed, &error.code);
             }
-            Err(_) if task.now().since(reply.queued_at) >= GIVE_UP_AFTER => {
-                return outcome(DeliveryStatus::Failed, "expired");
+            Err(error) if task.now() >= reply.window.expires_at(error.kind == FailureKind::Misconfigured) => {
+                return outcome(DeliveryStatus::Failed, EXPIRED_REASON);
             }
-            Err(error) => return Err(error),
+            Err(error) => {
+                // Left as being sent, it would be unconfirmed after a restart, and would count as an answer meanwhile.
+                let lasting =
+                    error.kind == FailureKind::Misconfigured || progress.failure_count >= QUIET_RETRY_COUNT;
+                if lasting && progress.next_step == 0 {
+                    record(task, key, report(DeliveryStatus::Queued, &error.code)).await?;
+                }
+                return Err(error);
+            }
         }
         progress.next_step += 1;
         task.worked(Job::Send);
     }
-    Ok(Some(StatusReport { provider_id, ..report(DeliveryStatus::Sent, "") }))
+    Ok(Some(StatusReport { provider_id: last.provider_id, ..report(DeliveryStatus::Sent, last.reason) }))
+}
+
+/// While the provider drops messages that it has accepted, a deferred one waits for the end of its pause. New notices wait too, or a
+/// campaign would run through its list.
+fn check_turn(task: &InboxTask, message: &OutgoingMessage) -> Result<(), ProviderError> {
+    let waits = match message.window.not_before {
+        Some(at) => at > task.now(),
+        // Only a notice names its recipient. A receipt must not hold up the replies behind it.
+        None => !message.kind.is_reply() && !message.content.sender_address.is_empty(),
+    };
+    if !waits || task.account_fault_at(Job::Deliver).is_none() {
+        return Ok(());
+    }
+    let mut held = ProviderError::new(FailureKind::Transient, "deferred", "the provider drops messages");
+    held.of_recipient = true;
+    Err(held)
 }
 
 /// Waits until the status is durable: a reply whose result was forgotten would be sent twice.

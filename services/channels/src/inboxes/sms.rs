@@ -17,7 +17,7 @@ use trunkline_model::facts::SmsInbox;
 
 use super::health::Job;
 use super::messenger::{self, bad_signature, callback_id, post_again};
-use super::outbox::{self, Transport};
+use super::outbox::{self, Accepted, Transport};
 use super::task::{InboxTask, not_stored};
 use crate::outbox::OutgoingMessage;
 
@@ -167,7 +167,7 @@ impl Transport for SmsCentre<'_> {
         part_count(&reply.content.text)
     }
 
-    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Option<String>, ProviderError> {
+    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Accepted, ProviderError> {
         let sender = self.sender.lock().clone();
         let sender =
             sender.ok_or_else(|| ProviderError::unavailable("the link to the SMS centre is down"))?;
@@ -175,7 +175,7 @@ impl Transport for SmsCentre<'_> {
         let reference = reply.number.to_le_bytes()[0];
         let segment =
             segments(&self.settings.sender, &reply.address, &reply.content.text, reference).swap_remove(step);
-        sender.submit(segment).await.map(Some)
+        sender.submit(segment).await.map(|id| Accepted { provider_id: Some(id), reason: "" })
     }
 }
 
@@ -207,13 +207,13 @@ impl Transport for HttpProvider<'_> {
     const PARALLEL_COUNT: usize = 10;
     const IDEMPOTENT: bool = false;
 
-    async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Option<String>, ProviderError> {
+    async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Accepted, ProviderError> {
         let (token, callback_id) = (self.task.secret("password").await?, callback_id(reply, true));
         let (account, from) = (self.account(&token), &self.settings.sender);
         account
             .send(&self.task.dialer, from, &reply.address, &reply.content.text, &callback_id)
             .await
-            .map(|()| None)
+            .map(|()| Accepted::default())
     }
 }
 

@@ -48,6 +48,10 @@ impl InboxTask {
         self.health.failed(&self.inbox.inbox_id, job, error);
     }
 
+    pub fn account_fault_at(&self, job: Job) -> Option<Timestamp> {
+        self.health.account_fault_at(&self.inbox.inbox_id, job)
+    }
+
     /// Notes a failure to receive, and waits longer after each one in a row. A task never gives up.
     pub async fn back_off(&self, failure_count: &mut u32, error: &ProviderError) {
         self.failed(Job::Receive, error);

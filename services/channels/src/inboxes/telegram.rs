@@ -11,7 +11,7 @@ use trunkline_model::facts::TelegramInbox;
 
 use super::health::Job;
 use super::messenger::{self, Step, bad_signature, post_again, steps};
-use super::outbox::{self, Transport};
+use super::outbox::{self, Accepted, Transport};
 use super::task::InboxTask;
 use crate::outbox::OutgoingMessage;
 
@@ -99,12 +99,12 @@ impl Transport for Telegram<'_> {
         steps(reply).len()
     }
 
-    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Option<String>, ProviderError> {
+    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Accepted, ProviderError> {
         let bot = self.bot().await?;
         match steps(reply).swap_remove(step) {
             Step::Text(text) => bot.send_text(&reply.address, text).await?,
             Step::File(name, content) => bot.send_file(&reply.address, name, content).await?,
         }
-        Ok(None)
+        Ok(Accepted::default())
     }
 }

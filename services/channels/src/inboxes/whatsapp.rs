@@ -11,7 +11,7 @@ use trunkline_model::facts::{InboxTransport, WhatsAppInbox};
 
 use super::health::Job;
 use super::messenger::{self, Step, bad_signature, callback_id, post_again, steps};
-use super::outbox::{self, Transport};
+use super::outbox::{self, Accepted, Transport};
 use super::task::InboxTask;
 use crate::outbox::OutgoingMessage;
 
@@ -115,7 +115,7 @@ impl Transport for WhatsApp<'_> {
         if reply.content.template.is_some() { 1 } else { steps(reply).len() }
     }
 
-    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Option<String>, ProviderError> {
+    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Accepted, ProviderError> {
         let content = match &reply.content.template {
             Some(it) => WhatsAppContent::Template {
                 name: &it.template,
@@ -128,6 +128,6 @@ impl Transport for WhatsApp<'_> {
             },
         };
         let callback_id = callback_id(reply, step + 1 == self.step_count(reply));
-        self.number().await?.send(&reply.address, content, &callback_id).await.map(|()| None)
+        self.number().await?.send(&reply.address, content, &callback_id).await.map(|()| Accepted::default())
     }
 }

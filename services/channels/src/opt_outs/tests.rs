@@ -61,7 +61,13 @@ impl Centre {
     /// Whether a notice is queued.
     async fn notify(&self, to: &str) -> bool {
         let content = MessageContent { sender_address: to.to_owned(), ..MessageContent::default() };
-        match Box::pin(self.port.send_notice(&inbox(), &self.unique(), content)).await {
+        match Box::pin(self.port.send_notice(
+            &inbox(),
+            &format!("att_{}", self.unique()).parse().unwrap(),
+            content,
+        ))
+        .await
+        {
             Err(PortError::Rejected(Rejection::OptedOut)) => false,
             queued => queued.map(|()| true).unwrap(),
         }

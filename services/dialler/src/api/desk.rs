@@ -96,7 +96,7 @@ impl CampaignDeskService for DiallerApi {
         Ok(Response::new(api::GetDeskLeadResponse {
             lead,
             title,
-            attempts: attempts.into_iter().map(attempt_view).collect(),
+            attempts: attempts.into_iter().map(|it| attempt_view(it, None)).collect(),
         }))
     }
 

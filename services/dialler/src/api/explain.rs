@@ -3,11 +3,11 @@
 use tonic::Status;
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_rules::{
-    Answer, AttemptRecord, CampaignAt, CampaignStatus, Index, LeadRecord, RECOVERY_ALARM, RuleCheck,
-    Suppression, verdict,
+    Answer, AttemptRecord, CampaignAt, CampaignStatus, Index, LeadRecord, NoticeDelivery, RECOVERY_ALARM,
+    RuleCheck, Suppression, verdict,
 };
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_proto::convert::campaigns as convert;
+use trunkline_proto::convert::{campaigns as convert, delivery_status_number};
 
 use super::campaigns::DUE_COUNT_MAX;
 use crate::port::Port;
@@ -50,7 +50,7 @@ pub(super) fn attempts(index: Index<'_>, lead: &LeadRecord, at: Timestamp) -> Ve
         .collect()
 }
 
-pub(super) fn attempt_view(it: AttemptRecord) -> api::AttemptView {
+pub(super) fn attempt_view(it: AttemptRecord, notice: Option<NoticeDelivery>) -> api::AttemptView {
     api::AttemptView {
         attempt_id: it.attempt_id.to_string(),
         contact_id: it.attempt_id.contact_id().to_string(),
@@ -58,6 +58,8 @@ pub(super) fn attempt_view(it: AttemptRecord) -> api::AttemptView {
         outcome: it.settlement.as_ref().map_or(0, |it| convert::outcome_number(it.outcome)),
         wrap_up_code: it.settlement.map(|it| it.wrap_up_code).unwrap_or_default(),
         evidence: convert::permit_evidence(&it.evidence),
+        delivery_status: notice.as_ref().map_or(0, |it| delivery_status_number(it.status)),
+        delivery_reason: notice.map(|it| it.reason).unwrap_or_default(),
     }
 }
 
@@ -90,7 +92,11 @@ pub(super) async fn explain(
     port.context().with_directory(|directory, _| {
         port.read(|index| {
             let subject = CampaignAt::of(directory, &lead.company_id, &lead.campaign_id, at);
-            let attempts = attempts(index, lead, at).into_iter().map(attempt_view).collect();
+            let with_notice = |it: AttemptRecord| {
+                let notice = index.notice(&it.attempt_id);
+                attempt_view(it, notice)
+            };
+            let attempts = attempts(index, lead, at).into_iter().map(with_notice).collect();
             let mut judged = judge(index, subject, lead, status);
             let paused =
                 judged.answer == "not_now" && index.switch(&lead.campaign_id, at).alarm == RECOVERY_ALARM;

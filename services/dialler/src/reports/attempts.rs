@@ -25,7 +25,7 @@ const QUARTER: Millis = Millis::from_secs(900);
 /// 366 days, and room for changes of the clocks.
 const PERIOD_MAX: Millis = Millis::from_secs(366 * 86_400 + 7_200);
 
-const COLUMNS: [Column; 25] = [
+const COLUMNS: [Column; 27] = [
     Column::new("permitted_at", Kind::Time),
     Column::new("attempt_id", Kind::Text),
     Column::new("lead_id", Kind::Text),
@@ -51,6 +51,8 @@ const COLUMNS: [Column; 25] = [
     Column::new("budget_uncovered", Kind::Whole),
     Column::new("time_zones", Kind::Text),
     Column::new("zone_sources", Kind::Text),
+    Column::new("delivery", Kind::Text),
+    Column::new("delivery_reason", Kind::Text),
 ];
 
 /// The attempts of one campaign in one period. Its methods block.
@@ -174,7 +176,8 @@ impl Attempts {
         Download::start(path, (&name, format), table, move |file| {
             self.each(|attempt, settlement| {
                 let AttemptRecord { attempt_id, lead_id, evidence, .. } = attempt;
-                let lead = self.port.read(|index| index.lead(lead_id))?;
+                let (lead, notice) =
+                    self.port.read(|index| (index.lead(lead_id), index.notice(attempt_id)))?;
                 let called =
                     lead.iter().flat_map(|it| &it.numbers).find(|it| it.digest == attempt.number_digest);
                 let number = runtime.block_on(self.port.open(called.map_or("", |it| it.sealed.as_str())))?;
@@ -213,6 +216,8 @@ impl Attempts {
                     Value::count(evidence.uncovered_count),
                     Value::text(zones.join(" ")),
                     Value::text(sources.join(" ")),
+                    Value::text(notice.as_ref().map_or("", |it| it.status.as_str())),
+                    Value::text(notice.map(|it| it.reason).unwrap_or_default()),
                 ])
             })
         })

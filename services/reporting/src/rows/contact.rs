@@ -54,6 +54,9 @@ pub struct ContactRow {
     messages: Vec<u8>,
     #[prost(string, optional, tag = "31")]
     completion_result: Option<String>,
+    /// In their `Saved` form; empty without any.
+    #[prost(bytes = "vec", tag = "32")]
+    delayed_replies: Vec<u8>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -120,6 +123,11 @@ impl From<&ContactRecord> for ContactRow {
             called_back: false,
             history: saved(&(it.channel, it.history.clone())),
             messages: if it.messages == MessageHistory::default() { Vec::new() } else { saved(&it.messages) },
+            delayed_replies: if it.delayed_replies.is_empty() {
+                Vec::new()
+            } else {
+                saved(&it.delayed_replies)
+            },
             completion_result: it.completion_result.map(|it| it.as_str().to_owned()),
             about: it.about.as_ref().and_then(convert::about),
             promised: it.promised.as_ref().map(|it| PromisedRow {
@@ -184,6 +192,10 @@ impl TryFrom<ContactRow> for ContactRecord {
             messages: match row.messages.as_slice() {
                 [] => MessageHistory::default(),
                 bytes => restored(bytes).ok_or(RowError::Field("messages"))?,
+            },
+            delayed_replies: match row.delayed_replies.as_slice() {
+                [] => Vec::new(),
+                bytes => restored(bytes).ok_or(RowError::Field("delayed_replies"))?,
             },
             completion_result: row.completion_result.map(result).transpose()?,
             offers: row.offers.iter().map(|it| it.parse()).collect::<Result<_, _>>()?,

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use trunkline_model::facts::{
-    About, Company, CompletionResult, ContactFact, DirectoryFact, MessageAuthor, ReleaseOutcome,
+    About, Company, CompletionResult, ContactFact, DeliveryStatus, DirectoryFact, MessageAuthor,
+    ReleaseOutcome,
 };
 use trunkline_model::samples::{self, Call, id, revision};
 use trunkline_model::vocabulary::{
@@ -195,5 +196,49 @@ async fn a_backlog_counts_on_the_day_of_its_receipt_with_its_results_also_from_t
     assert_eq!(stored_count(&dir.path().join(STORE_FILE), "closed"), 2);
     let mut running = Running::start(&log, dir.path(), 10).await;
     check_results(&mut running).await;
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reply_that_leaves_days_later_corrects_its_stored_contact() {
+    let (dir, day, chat) = (tempfile::tempdir().unwrap(), 86_400_000, call(1));
+    let log = open_log(dir.path());
+    let mut writers = LogWriters::open(&log).await;
+    writers.directory.write(-500, [revision(2, START - 500), aurora(0)]).await;
+    let asked = message(&chat, 1, MessageAuthor::Customer);
+    writers.contacts.write(2_000, [chat.arrived(), described(&chat), chat.requested(), asked]).await;
+    let (replied, ended) = (message(&chat, 2, MessageAuthor::Agent), chat.ended(ContactEndCause::Completed));
+    writers.contacts.write(5_000, [chat.connected(), replied, chat.disconnected(), ended]).await;
+    let first_response_ms = async |running: &mut Running| {
+        let (company_id, period) = (company().to_string(), "2026-01-01".to_owned());
+        let request = GetReportRequest { company_id, period, ..Default::default() };
+        let total = running.client.get_report(request).await.unwrap().into_inner().total.unwrap();
+        let first = total.responses.iter().find(|it| it.kind == "first_response").unwrap();
+        (first.answered_count, first.total_ms)
+    };
+    let updated = ContactFact::ContactReplyUpdated {
+        contact_id: chat.contact_id.clone(),
+        company_id: company(),
+        queue_id: chat.queue_id.clone(),
+        thread_id: id("thr_1"),
+        message_number: 2,
+        author: MessageAuthor::Agent,
+        written_at: Timestamp(START + 5_000),
+        status: DeliveryStatus::Sent,
+        answered_at: Some(Timestamp(START + 2 * day)),
+        needs_agent: false,
+    };
+    for (nth, fact, expected_ms) in [(1, call(2).arrived(), 3_000), (2, updated, 2 * day - 2_000)] {
+        let mut running = Running::start(&log, dir.path(), 60_000).await;
+        let fact_count = running.state().await.fact_count;
+        writers.contacts.write(nth * day, [fact]).await;
+        writers.agents.write(nth * day, [samples::signed_in(&id(&format!("agt_{nth}")))]).await;
+        running.hash_at(fact_count + 2).await;
+        assert_eq!(first_response_ms(&mut running).await, (1, expected_ms));
+        running.stop().await;
+        assert_eq!(stored_count(&dir.path().join(STORE_FILE), "closed"), 1);
+    }
+    let mut running = Running::start(&log, dir.path(), 10).await;
+    assert_eq!(first_response_ms(&mut running).await, (1, 2 * day - 2_000));
     running.stop().await;
 }

@@ -138,7 +138,13 @@ fn explanation(it: &LeadExplanation, at_ms: i64) -> String {
             } else {
                 word(it.outcome().as_str_name(), "ATTEMPT_OUTCOME_")
             },
-            it.wrap_up_code.clone(),
+            match it.delivery_status {
+                0 => it.wrap_up_code.clone(),
+                _ => {
+                    let status = word(it.delivery_status().as_str_name(), "DELIVERY_STATUS_");
+                    format!("{status} {}", it.delivery_reason).trim_end().to_owned()
+                }
+            },
             format!("{} of revision {}", evidence.rule_sets.join(", "), evidence.directory_revision),
         ]
     };

@@ -54,6 +54,7 @@ fn may_affect_price(fact: &BillingFact, first_at: Timestamp, last_at: Timestamp)
         | BillingFact::AttemptCounted { occurred_at, .. }
         | BillingFact::CostRecorded { occurred_at, .. } => (occurred_at, occurred_at),
         BillingFact::WorkMeasured { began_at, ended_at, .. }
+        | BillingFact::DeliveryUpdated { began_at, ended_at, .. }
         | BillingFact::ContactExempted { began_at, ended_at, .. } => (began_at, ended_at),
         _ => return true,
     };

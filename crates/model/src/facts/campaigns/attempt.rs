@@ -40,7 +40,7 @@ pub enum AttemptOutcome {
     Connected,
     /// An agentless call was answered.
     Answered,
-    /// A notice was handed to its inbox.
+    /// The provider has accepted a notice.
     Sent,
     /// The agent met an answering machine.
     Machine,
@@ -61,8 +61,10 @@ pub enum AttemptOutcome {
     Failed,
     /// The permit was not used.
     NotPlaced,
-    /// The call began, and its end was lost with its node.
+    /// The call began, and its end was lost with its node. Or the provider did not say whether it has taken a notice.
     Unknown,
+    /// The provider refused a notice, or could not deliver it.
+    Undelivered,
 }
 
 words! {
@@ -75,7 +77,8 @@ words! {
     AttemptOutcome {
         Connected "connected", Answered "answered", Sent "sent", Machine "machine", Abandoned "abandoned",
         Busy "busy", Unanswered "unanswered", WrongNumber "wrong_number", Declined "declined",
-        Unwanted "unwanted", Blocked "blocked", Failed "failed", NotPlaced "not_placed", Unknown "unknown"
+        Unwanted "unwanted", Blocked "blocked", Failed "failed", NotPlaced "not_placed", Unknown "unknown",
+        Undelivered "undelivered"
     }
 }
 

@@ -115,10 +115,13 @@ impl RetryDelays {
         ]
     }
 
-    /// The wait after an outcome; `None` when no attempt follows it. A wrong number and an unused permit have no wait.
+    /// The wait after an outcome; `None` when no attempt follows it. A wrong number, an undelivered notice and an
+    /// unused permit have no wait.
     pub fn after(&self, outcome: AttemptOutcome) -> Option<Millis> {
         let delay = match outcome {
-            AttemptOutcome::WrongNumber | AttemptOutcome::NotPlaced => return Some(Millis::ZERO),
+            AttemptOutcome::WrongNumber | AttemptOutcome::Undelivered | AttemptOutcome::NotPlaced => {
+                return Some(Millis::ZERO);
+            }
             AttemptOutcome::Answered | AttemptOutcome::Sent | AttemptOutcome::Unwanted => return None,
             AttemptOutcome::Connected => self.connected_ms,
             AttemptOutcome::Machine => self.machine_ms,

@@ -71,6 +71,8 @@ pub enum CloseReason {
     Withdrawn,
     /// Its data was erased, or its retention has passed.
     Erased,
+    /// Its notice could be delivered to none of its numbers.
+    Undelivered,
 }
 
 /// What put a number on the do-not-call list.
@@ -93,7 +95,8 @@ words! {
     CloseReason {
         Result "result", Delivered "delivered", OutOfAttempts "out_of_attempts", WrongNumber "wrong_number",
         Suppressed "suppressed", Registered "registered", NoConsent "no_consent", Withdrawn "withdrawn",
-        Erased "erased"
+        Erased "erased",
+        Undelivered "undelivered"
     }
     SuppressionSource {
         Client "client", Agent "agent", OptOut "opt_out", Network "network"

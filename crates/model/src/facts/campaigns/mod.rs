@@ -134,6 +134,15 @@ facts! {
             first_result: bool,
             retry_at: Option<Timestamp>,
         },
+        /// A notice that was settled as sent has failed. Its attempt is undelivered from now on, and no longer counts.
+        NoticeFailed {
+            attempt_id: AttemptId,
+            lead_id: LeadId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            queue_id: QueueId,
+            settled_at: Timestamp,
+        },
         /// A call outside of campaigns, such as a callback, counts towards the limits of a number.
         OtherCallCounted {
             company_id: CompanyId,

@@ -75,6 +75,8 @@ pub enum EventType {
     ScriptCompleted,
     /// An agent completed a digital contact without a reply.
     ContactClosedUnanswered,
+    /// A reply, a receipt or a notice cannot be delivered.
+    MessageFailed,
 }
 
 impl EventType {
@@ -91,6 +93,7 @@ impl EventType {
         Self::CaseChanged,
         Self::ScriptCompleted,
         Self::ContactClosedUnanswered,
+        Self::MessageFailed,
     ];
 
     /// The name in payloads and documents.
@@ -108,6 +111,7 @@ impl EventType {
             Self::CaseChanged => "case.changed",
             Self::ScriptCompleted => "script.completed",
             Self::ContactClosedUnanswered => "contact.closed_unanswered",
+            Self::MessageFailed => "message.failed",
         }
     }
 

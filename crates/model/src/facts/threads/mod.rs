@@ -1,7 +1,9 @@
 //! The facts of the threads log, which channels writes. They hold ids, sizes, times and codes, and no personal data.
 
 use super::LogFact;
-use crate::vocabulary::{AgentId, CompanyId, CustomerId, InboxId, LogName, MessageId, ThreadId, Timestamp};
+use crate::vocabulary::{
+    AgentId, AttemptId, CompanyId, ContactId, CustomerId, InboxId, LogName, MessageId, ThreadId, Timestamp,
+};
 
 facts! {
     /// A fact about a thread, a customer or an inbox.
@@ -24,6 +26,8 @@ facts! {
             reference_digests: Vec<String>,
             canned_reply: String,
             other_customer_ids: Vec<CustomerId>,
+            /// Set only for a campaign's notice.
+            attempt_id: Option<AttemptId>,
         },
         MessageStatusChanged {
             thread_id: ThreadId,
@@ -32,6 +36,8 @@ facts! {
             status: DeliveryStatus,
             reason: String,
             provider_digests: Vec<String>,
+            /// `None` when the fact only adds ids of the provider, and in the facts of earlier releases.
+            message: Option<OutgoingMessageRef>,
         },
         /// A case was opened or changed. The fact holds the whole case.
         CaseChanged {
@@ -62,6 +68,23 @@ facts! {
 
     each company_id: CompanyId;
 }
+
+/// The message whose status has changed, for readers that keep no threads.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OutgoingMessageRef {
+    pub inbox_id: InboxId,
+    pub message_id: MessageId,
+    pub kind: MessageKind,
+    /// The contact in which a reply was written; `None` for a receipt or a notice.
+    pub contact_id: Option<ContactId>,
+}
+
+/// The reason of a message whose recipient has opted out.
+pub const OPTED_OUT_REASON: &str = "opted_out";
+/// The reason of a message that could not be delivered in time.
+pub const EXPIRED_REASON: &str = "expired";
+/// The reason of an unconfirmed notice that a recovery holds back.
+pub const HELD_REASON: &str = "recovery";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MessageKind {
@@ -94,6 +117,10 @@ impl MessageKind {
 
     pub const fn is_outgoing(self) -> bool {
         matches!(self, Self::Agent | Self::Bot | Self::Receipt)
+    }
+
+    pub const fn is_reply(self) -> bool {
+        matches!(self, Self::Agent | Self::Bot)
     }
 
     /// Whether the message comes from the customer's side and waits for an answer.
@@ -131,6 +158,11 @@ impl DeliveryStatus {
             Self::Delivered => "delivered",
             Self::Read => "read",
         }
+    }
+
+    /// Whether the message has left and is not known to have failed. Only then does it stop a clock, and is it charged.
+    pub const fn counts_as_sent(self) -> bool {
+        matches!(self, Self::Unconfirmed | Self::Sent | Self::Delivered | Self::Read)
     }
 }
 

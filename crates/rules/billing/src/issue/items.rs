@@ -30,10 +30,12 @@ pub fn issued_ledger<'a>(ledger: &'a Ledger, invoice: &Document) -> Cow<'a, Ledg
     ledger.without_later(&invoice.company_id, invoice.says.items_sequence, |_| true)
 }
 
-/// The [`issued_ledger`] with the work that was recorded later. A contact that has become free since keeps its items.
+/// The [`issued_ledger`] with the work that was recorded later. What has become free since keeps its items.
 pub fn ledger_with_late_work<'a>(ledger: &'a Ledger, invoice: &Document) -> Cow<'a, Ledger> {
-    let exemption = |item_id: &ItemId| ledger.measured(item_id).is_some_and(|it| it.exemption().is_some());
-    ledger.without_later(&invoice.company_id, invoice.says.items_sequence, exemption)
+    let frees = |item_id: &ItemId| {
+        ledger.measured(item_id).is_some_and(|it| it.exemption().is_some() || it.delivery().is_some())
+    };
+    ledger.without_later(&invoice.company_id, invoice.says.items_sequence, frees)
 }
 
 /// Why the items of an invoice cannot be compared with its lines.

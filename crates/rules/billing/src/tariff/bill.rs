@@ -10,7 +10,8 @@ use crate::tariff::proration::{Days, VersionSpan};
 use crate::tariff::quantity::{Charge, Free, charge, counted};
 use crate::tariff::sheet::Sheet;
 use crate::tariff::surcharge::Surcharges;
-use crate::tariff::usage::{Usage, priced_segments};
+use crate::tariff::usage::{Usage, UsageKind, priced_segments};
+use crate::work::Piece;
 use trunkline_model::facts::{Calendar, Measure, MinimumPeriod, Price, Tariff};
 use trunkline_model::vocabulary::{CalendarId, Currency, Exact, Money, MoneyError, Month, Timestamp};
 
@@ -256,7 +257,7 @@ impl<'a> Meter<'a> {
         for (contact, (at, segments)) in contacts {
             let short =
                 price.short_ms.0 > 0 && counted(price, contact) < price.short_ms && self.short_count < most;
-            let free = contact.iter().find_map(Usage::exemption).or(short.then_some(Free::Short));
+            let free = contact.iter().find_map(|it| it.frees(price)).or(short.then_some(Free::Short));
             let charged = charge(price, at, &segments, period, surcharges, free);
             self.short_count += u32::from(free == Some(Free::Short) && !charged.is_empty());
             charges.extend(charged);
@@ -285,7 +286,8 @@ fn unpriced_of(version: &Version<'_>, period: (Timestamp, Timestamp)) -> Vec<Str
         usage.exemption().is_some() || version.tariff.prices.iter().any(|price| usage.fits(price))
     };
     let contacts = version.contacts.iter().copied().filter(|contact| !contact.iter().any(priced));
-    contacts.flatten().filter(|it| (period.0..period.1).contains(&it.at)).map(|it| it.name.clone()).collect()
+    let work = contacts.flatten().filter(|it| !matches!(it.kind, UsageKind::Piece(Piece::Delivery(_))));
+    work.filter(|it| (period.0..period.1).contains(&it.at)).map(|it| it.name.clone()).collect()
 }
 
 impl Bill {

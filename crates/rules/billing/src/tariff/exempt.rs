@@ -7,6 +7,7 @@ use crate::measured::MeasuredWork;
 use crate::segments::with_margin;
 use crate::tariff::quantity::Free;
 use crate::work::Piece;
+use crate::work::delivery::DeliveryUpdate;
 use trunkline_model::facts::CompletionResult;
 use trunkline_model::vocabulary::{CompanyId, ContactId, Timestamp};
 
@@ -40,7 +41,10 @@ impl Piece {
         match self {
             Self::Exemption(CompletionResult::NoAnswerNeeded) => Some(Free::NoAnswerNeeded),
             Self::Exemption(CompletionResult::Spam) => Some(Free::Spam),
-            Self::Exemption(CompletionResult::Unanswered) | Self::Message(_) | Self::Attempt(_) => None,
+            Self::Exemption(CompletionResult::Unanswered)
+            | Self::Message(_)
+            | Self::Attempt(_)
+            | Self::Delivery(_) => None,
         }
     }
 }
@@ -49,5 +53,10 @@ impl MeasuredWork {
     /// Why its contact is free, if the entry is an exemption.
     pub fn exemption(&self) -> Option<Free> {
         self.piece?.exemption()
+    }
+
+    /// The update of a message's delivery, if the entry is one.
+    pub(crate) fn delivery(&self) -> Option<DeliveryUpdate> {
+        if let Piece::Delivery(update) = self.piece? { Some(update) } else { None }
     }
 }

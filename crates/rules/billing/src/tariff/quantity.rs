@@ -30,6 +30,8 @@ pub struct Charge {
 pub enum Free {
     NoAnswerNeeded,
     Spam,
+    /// A reply or a notice did not arrive.
+    Undelivered,
     /// No price counts an outage.
     Outage,
     /// The price does not count this activity.
@@ -50,6 +52,7 @@ impl Free {
         match self {
             Self::NoAnswerNeeded => "no_answer_needed",
             Self::Spam => "spam",
+            Self::Undelivered => "undelivered",
             Self::Outage => "outage",
             Self::NotCounted => "not_counted",
             Self::Shared => "shared",
@@ -64,6 +67,7 @@ impl Free {
         match self {
             Self::NoAnswerNeeded => "the contact needed no answer",
             Self::Spam => "the contact was spam",
+            Self::Undelivered => "the message was not delivered",
             Self::Outage => "an outage is not charged",
             Self::NotCounted => "the price does not count this activity",
             Self::Shared => "other contacts of the agent pay for it",

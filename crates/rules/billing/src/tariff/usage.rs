@@ -28,7 +28,7 @@ pub enum UsageKind {
     Contact { served: bool },
     /// A chat, e-mail or task that an agent served.
     Written,
-    /// One message of a thread, one attempt of a campaign, or the exemption of a contact.
+    /// One message of a thread, one attempt of a campaign, the update of their delivery, or the exemption of a contact.
     Piece(Piece),
     /// An agent's wait on an open line for a campaign's next call.
     StandBy,
@@ -78,6 +78,16 @@ impl Usage {
     /// Why the usage that is priced with this one is free, if this is an exemption.
     pub(crate) fn exemption(&self) -> Option<Free> {
         if let UsageKind::Piece(piece) = self.kind { piece.exemption() } else { None }
+    }
+
+    /// Why a price charges nothing for the usage that is priced with this one.
+    pub(crate) fn frees(&self, price: &Price) -> Option<Free> {
+        match self.kind {
+            UsageKind::Piece(Piece::Delivery(update)) => {
+                update.frees(price.measure).then_some(Free::Undelivered)
+            }
+            _ => self.exemption(),
+        }
     }
 
     /// Whether a price applies to work of this kind, queue and result.

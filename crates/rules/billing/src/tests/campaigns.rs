@@ -131,3 +131,27 @@ fn the_banks_campaign_costs_83_520_by_the_sale_or_85_105_94_by_the_minute() {
     let minutes = Price::new("minutes", Measure::ContactTime, euros("0.48"));
     assert_eq!(bill(vec![minutes], talks.collect())[0], "minutes 8510594");
 }
+
+#[test]
+fn a_notice_that_is_refused_or_fails_later_is_free() {
+    let failed = CampaignFact::NoticeFailed {
+        attempt_id: id("att_2"),
+        lead_id: id("led_1"),
+        campaign_id: id("cpg_renewals"),
+        company_id: company(),
+        queue_id: call(1).queue_id,
+        settled_at: Timestamp(30 * DAY),
+    };
+    let work = [
+        attempt(1, 30, AttemptOutcome::Undelivered, "", [false; 3]),
+        attempt(2, 30, AttemptOutcome::Sent, "", [true, true, false]),
+        attempt(3, 30, AttemptOutcome::Sent, "", [true, true, false]),
+        attempt_work(&FactRecorder::default().write(45 * DAY, failed)),
+    ];
+    let prices = vec![
+        Price::new("attempts", Measure::Attempts, euros("0.05")),
+        Price::new("leads", Measure::Leads, euros("0.20")),
+        Price::new("reached", Measure::Reached, euros("1.50")),
+    ];
+    assert_eq!(bill(prices, work.into_iter().flatten().collect()), ["attempts 5, leads 20, reached 150", ""]);
+}

@@ -3,10 +3,11 @@
 use crate::tests::costs::paying;
 use crate::tests::{DAY, call, charge, company, defined};
 use crate::*;
+use trunkline_model::facts::DeliveryStatus::{Failed, Queued, Sent, Unconfirmed};
 use trunkline_model::facts::MessageAuthor::{self, Agent, Bot, Customer};
 use trunkline_model::facts::{ContactFact, Measure, Price};
 use trunkline_model::samples::{self, Call, FactRecorder, euros, id};
-use trunkline_model::vocabulary::Channel;
+use trunkline_model::vocabulary::{Channel, ContactEndCause, Timestamp};
 
 fn message(chat: &Call, number: u64, author: MessageAuthor) -> ContactFact {
     ContactFact::ContactMessageAdded {
@@ -82,4 +83,53 @@ fn messages_without_a_price_leave_no_item() {
     let single_price = defined([(0, samples::contract("aurora"))]).0;
     let item_count = |terms: &Terms| thread().iter().map(|it| rate(terms, it).len()).sum::<usize>();
     assert_eq!((item_count(&terms), item_count(&single_price)), (1, 0));
+}
+
+#[test]
+fn a_reply_is_charged_in_its_month_while_its_last_update_says_that_it_was_sent() {
+    let terms = paying(vec![
+        Price::new("replies", Measure::AgentMessages, euros("0.30")),
+        Price::new("threads", Measure::Conversations, euros("2")),
+    ]);
+    let charged = "replies 1 30, threads 1 200";
+    for (updates, expected) in [
+        (vec![], charged),
+        (vec![(Unconfirmed, true)], charged),
+        (vec![(Failed, false)], ""),
+        // A later reply has reached the customer.
+        (vec![(Failed, false), (Failed, true)], "threads 1 200"),
+        (vec![(Failed, false), (Queued, false)], ""),
+        // The ids of ten revisions do not sort as their numbers do.
+        ([vec![(Queued, false); 10], vec![(Sent, true)]].concat(), charged),
+    ] {
+        let (chat, mut recorder, mut meter) = (call(1), FactRecorder::default(), Meter::default());
+        let mut work = Vec::new();
+        for fact in [chat.arrived(), message(&chat, 3, Agent), chat.ended(ContactEndCause::Completed)] {
+            work.extend(meter.fold_contact(&recorder.write(30 * DAY, fact)));
+        }
+        let after_end = meter.clone();
+        for &(status, answered) in &updates {
+            let updated = ContactFact::ContactReplyUpdated {
+                contact_id: chat.contact_id.clone(),
+                company_id: company(),
+                queue_id: chat.queue_id.clone(),
+                thread_id: id("thr_1"),
+                message_number: 3,
+                author: Agent,
+                written_at: Timestamp(30 * DAY),
+                status,
+                answered_at: answered.then_some(Timestamp(50 * DAY)),
+                needs_agent: false,
+            };
+            work.extend(meter.fold_contact(&recorder.write(50 * DAY, updated)));
+        }
+        assert_eq!(meter, after_end, "an update brought the contact back");
+        work.reverse();
+        let ledger = charge(&terms, [work.clone(), work].concat());
+        assert_eq!(
+            [lines(&terms, &ledger, "1970-01"), lines(&terms, &ledger, "1970-02")],
+            [expected, ""],
+            "{updates:?}"
+        );
+    }
 }

@@ -1,8 +1,9 @@
 //! The attempts of campaigns, as prices per attempt, lead and result count them.
 
-use crate::work::{Piece, Work, item_id};
+use crate::work::{Piece, Work, delivery, item_id};
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact};
 use trunkline_model::facts::{Measure, Recorded};
+use trunkline_model::vocabulary::{AttemptId, ItemId};
 
 /// What a price needs to know of an attempt. The dialler decides the flags, because it has the lead's history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,10 +27,14 @@ impl CountedAttempt {
     }
 }
 
-/// The attempt that a fact settles, as work without duration. `None` for the operator's own failures and abandoned calls, which
-/// are free.
+pub(super) fn item_of(attempt_id: &AttemptId) -> Option<ItemId> {
+    item_id('a', attempt_id.as_str())
+}
+
+/// The attempt that a fact settles, or the late failure of its notice, as work without duration. `None` for the operator's own
+/// failures, abandoned calls and undelivered notices, which are free.
 pub fn attempt_work(event: &Recorded<CampaignFact>) -> Option<Work> {
-    use AttemptOutcome::{Abandoned, Blocked, Failed, NotPlaced, Sent, Unknown};
+    use AttemptOutcome::{Abandoned, Blocked, Failed, NotPlaced, Sent, Undelivered, Unknown};
     let CampaignFact::AttemptSettled {
         attempt_id,
         company_id,
@@ -43,9 +48,9 @@ pub fn attempt_work(event: &Recorded<CampaignFact>) -> Option<Work> {
         ..
     } = &event.fact
     else {
-        return None;
+        return delivery::of_notice(event);
     };
-    if matches!(outcome, Abandoned | Blocked | Failed | NotPlaced | Unknown) {
+    if matches!(outcome, Abandoned | Blocked | Failed | NotPlaced | Undelivered | Unknown) {
         return None;
     }
     let attempt = CountedAttempt {
@@ -53,7 +58,7 @@ pub fn attempt_work(event: &Recorded<CampaignFact>) -> Option<Work> {
         first_reached: *first_reached,
         first_result: *first_result,
     };
-    let item_id = item_id('a', attempt_id.as_str())?;
+    let item_id = item_of(attempt_id)?;
     Some(Work {
         contact_id: (*outcome != Sent).then(|| contact_id.clone()),
         wrap_up_code: wrap_up_code.clone(),

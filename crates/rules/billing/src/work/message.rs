@@ -2,6 +2,7 @@
 
 use crate::work::{Piece, Work, item_id};
 use trunkline_model::facts::{ContactFact, Measure, MessageAuthor, Recorded};
+use trunkline_model::vocabulary::{ContactId, ItemId};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CountedMessage {
@@ -22,6 +23,10 @@ impl CountedMessage {
     }
 }
 
+pub(super) fn item_of(contact_id: &ContactId, message_number: u64) -> Option<ItemId> {
+    item_id('m', &format!("{contact_id}-{message_number}"))
+}
+
 /// The message of a fact, as work without duration. Each message is an item, so it falls into its own month and contract version.
 pub(super) fn work_of(event: &Recorded<ContactFact>) -> Option<Work> {
     let ContactFact::ContactMessageAdded {
@@ -37,7 +42,7 @@ pub(super) fn work_of(event: &Recorded<ContactFact>) -> Option<Work> {
     else {
         return None;
     };
-    let item_id = item_id('m', &format!("{contact_id}-{message_number}"))?;
+    let item_id = item_of(contact_id, *message_number)?;
     let piece = Piece::Message(CountedMessage { author: *author, first_reply: *first_reply });
     Some(Work {
         contact_id: Some(contact_id.clone()),

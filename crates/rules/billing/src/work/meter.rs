@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::work::agent_time::{session_work, work_of};
 use crate::work::caller_time::CallerTime;
-use crate::work::{Work, exemption, message};
+use crate::work::{Work, delivery, exemption, message};
 use trunkline_model::facts::{AgentFact, ContactFact, Outcome, Recorded};
 use trunkline_model::vocabulary::{Cell, ContactId, LogName, Timestamp};
 use trunkline_work::{Clocks, WorkFold};
@@ -52,8 +52,11 @@ impl Meter {
         self.agent_time.log_behind(cell)
     }
 
-    /// The message or the exemption of a fact, or the caller's time without an agent once the contact ends.
+    /// The message, its update or the exemption of a fact, or the caller's time without an agent once the contact ends.
     fn work_without_agent(&mut self, event: &Recorded<ContactFact>) -> Option<Work> {
+        if event.fact.may_follow_end() {
+            return delivery::of_reply(event);
+        }
         let contact_id = event.fact.contact_id();
         let (sequence, caller) = self.callers.entry(contact_id.clone()).or_default();
         if event.meta.sequence <= *sequence {

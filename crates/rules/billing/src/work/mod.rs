@@ -1,17 +1,19 @@
 //! The pieces of work that billing prices, as [`Meter`](crate::Meter) finds them in the facts.
 //!
 //! Agents' time is a sum of work slices (`agent_time.rs`). The other modules find what is no agent's work: a caller's time without
-//! an agent, messages, exemptions, and the attempts of campaigns.
+//! an agent, messages, their delivery, exemptions, and the attempts of campaigns.
 
 mod agent_time;
 mod caller_time;
 pub(crate) mod campaign;
+pub(crate) mod delivery;
 pub(crate) mod exemption;
 pub(crate) mod message;
 pub(crate) mod meter;
 mod saved;
 
 use crate::work::campaign::CountedAttempt;
+use crate::work::delivery::DeliveryUpdate;
 use crate::work::message::CountedMessage;
 use trunkline_model::facts::{Activity, CompletionResult, Measure, Meta, UsageUnit, WorkSpan};
 use trunkline_model::vocabulary::{
@@ -44,7 +46,7 @@ pub struct Work {
     pub wrap_up_code: String,
     /// The contact's channel; a call if there is no contact.
     pub channel: Channel,
-    /// Set only for a message, an attempt or an exemption, which take no time.
+    /// Set only for what takes no time.
     pub piece: Option<Piece>,
     /// The time of its first fact: the agent's answer, for an agent's work. The ids of its parts count from here.
     pub began_at: Timestamp,
@@ -70,6 +72,8 @@ pub enum Piece {
     Attempt(CountedAttempt),
     /// No price counts it, and it makes its contact free.
     Exemption(CompletionResult),
+    /// No price counts it, and it can make a message or an attempt free.
+    Delivery(DeliveryUpdate),
 }
 
 impl Piece {
@@ -77,7 +81,7 @@ impl Piece {
         match self {
             Self::Message(message) => message.counts_for(measure),
             Self::Attempt(attempt) => attempt.counts_for(measure),
-            Self::Exemption(_) => false,
+            Self::Exemption(_) | Self::Delivery(_) => false,
         }
     }
 }

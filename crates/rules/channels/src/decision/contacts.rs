@@ -76,6 +76,7 @@ impl<'a> Decision<'a> {
                 (None, false) => {}
             }
         }
+        self.update_replies(&thread);
     }
 
     /// The contact's id follows from the message's, so a decision that is completed after a crash opens the same contact.
@@ -84,16 +85,7 @@ impl<'a> Decision<'a> {
         let Some(inbox) = directory.last_inbox(&thread.inbox_id, now) else { return };
         let Some(queue) = directory.last_queue(&inbox.queue_id, now) else { return };
         let Ok(contact_id) = ContactId::from_name(name_of(message.message_id.as_str())) else { return };
-        let about =
-            About { channel: queue.plan.channel, author: inbox.inbox_id.to_string(), ..About::default() };
-        let mut facts = self.arrival(&contact_id, &thread.company_id, about);
-        facts.push(ContactFact::ContactThreadAssigned {
-            contact_id: contact_id.clone(),
-            thread_id: thread.thread_id.clone(),
-            inbox_id: thread.inbox_id.clone(),
-            message_number: message.number,
-        });
-        self.record_contact_at(&thread.company_id, message.clock_start(), facts);
+        self.arrive_in_thread(&contact_id, (thread, message.number), queue, message.clock_start());
         let by_person = message.kind == MessageKind::Customer;
         if inbox.bot.is_none() || !by_person {
             self.enqueue_first(&contact_id, &inbox.queue_id, message.clock_start());
@@ -101,6 +93,49 @@ impl<'a> Decision<'a> {
         if let Some(contact) = self.index().live(&contact_id).filter(|_| by_person) {
             self.count_message(&contact, message);
         }
+    }
+
+    /// Puts a thread before an agent although its customer has not written: by a new contact that begins at message `number`, or by
+    /// taking the live one from its bot. Does nothing if the thread waits or has an agent. A full queue admits it.
+    pub(super) fn return_thread(&mut self, thread_id: &ThreadId, number: u64, queue_id: &QueueId) {
+        let Ok(thread) = self.writable(thread_id) else { return };
+        let (directory, now) = (self.directory, self.now);
+        let of_inbox = || directory.last_queue(&directory.last_inbox(&thread.inbox_id, now)?.queue_id, now);
+        let Some(queue) = directory.queue(queue_id, now).or_else(of_inbox) else { return };
+        if self.index().live_of(thread_id).is_none() {
+            let Some(message) = self.index().message(thread_id, number) else { return };
+            // A thread may return several times for one message.
+            let nth = self.index().thread_contacts(thread_id).len();
+            let name = format!("{}-r{nth}", name_of(message.message_id.as_str()));
+            let Ok(contact_id) = ContactId::from_name(&name) else { return };
+            self.arrive_in_thread(&contact_id, (&thread, number), queue, now);
+        }
+        if let Ok(contact) = self.index().bot_contact(thread_id) {
+            let queue_id = queue.queue_id.clone();
+            self.enqueue(
+                &contact,
+                Visit { queue_id, number: 1, enqueued_at: now, owner: None, keeps_place: true },
+            );
+        }
+    }
+
+    fn arrive_in_thread(
+        &mut self,
+        contact_id: &ContactId,
+        (thread, message_number): (&ThreadRecord, u64),
+        queue: &Queue,
+        at: Timestamp,
+    ) {
+        let about =
+            About { channel: queue.plan.channel, author: thread.inbox_id.to_string(), ..About::default() };
+        let mut facts = self.arrival(contact_id, &thread.company_id, about);
+        facts.push(ContactFact::ContactThreadAssigned {
+            contact_id: contact_id.clone(),
+            thread_id: thread.thread_id.clone(),
+            inbox_id: thread.inbox_id.clone(),
+            message_number,
+        });
+        self.record_contact_at(&thread.company_id, at, facts);
     }
 
     fn count_message(&mut self, contact: &LiveContact, message: &MessageRecord) {
@@ -163,15 +198,12 @@ impl<'a> Decision<'a> {
     /// Unless the bot has the thread.
     pub fn resolve(&mut self, thread_id: &ThreadId) -> Result<(), Rejection> {
         let contact = self.index().bot_contact(thread_id)?;
-        self.record_contact(
-            &contact.company_id,
-            vec![ended(&contact, ContactEndCause::Completed, Party::System)],
-        );
+        self.end(&contact, ContactEndCause::Completed, Party::System);
         Ok(())
     }
 
     /// An agent completes a contact. A `last_seen_number` of zero completes it whatever the customer has written. `chosen` is
-    /// the agent's reason for not replying.
+    /// the agent's reason for not replying, or for leaving a reply undelivered.
     ///
     /// # Errors
     /// Unless the agent serves the contact and has seen the customer's last message.
@@ -198,7 +230,15 @@ impl<'a> Decision<'a> {
             };
             self.record_contact(&contact.company_id, vec![closed]);
         }
-        self.leave(&contact, Party::Agent);
+        if chosen.is_some_and(CompletionResult::excuses) {
+            self.disconnect(&contact, self.now, Party::Agent, Some(ReleaseOutcome::Completed));
+            self.record_contact(
+                &contact.company_id,
+                vec![ended(&contact, ContactEndCause::Completed, Party::Agent)],
+            );
+        } else {
+            self.leave(&contact, Party::Agent);
+        }
         Ok(())
     }
 
@@ -314,10 +354,7 @@ impl<'a> Decision<'a> {
                     Visit { queue_id: queue_id.clone(), number: visit.number + 1, ..visit },
                 );
             }
-            _ => self.record_contact(
-                &contact.company_id,
-                vec![ended(&contact, ContactEndCause::FlowedOut, Party::System)],
-            ),
+            _ => self.end(&contact, ContactEndCause::FlowedOut, Party::System),
         }
     }
 
@@ -342,7 +379,16 @@ impl<'a> Decision<'a> {
             }
             _ => ContactEndCause::LeftInFlow,
         };
+        self.end(contact, cause, by);
+    }
+
+    /// A reply may fail a moment before the end, when no agent has seen that. So its thread returns.
+    fn end(&mut self, contact: &LiveContact, cause: ContactEndCause, by: Party) {
+        let undelivered = self.index().undelivered_number(&contact.contact_id);
         self.record_contact(&contact.company_id, vec![ended(contact, cause, by)]);
+        if let Some((thread_id, number)) = contact.thread_id().zip(undelivered) {
+            self.return_reply(thread_id, number);
+        }
     }
 
     /// Takes an active contact from its agent as of `at`, and gives it its place in the queue again.

@@ -1,8 +1,8 @@
-//! Threads and their messages: threading, receipts, replies, notes, delivery statuses, links and erasure.
+//! Threads and their messages: threading, receipts, replies, notes, links and erasure.
 
 use trunkline_model::facts::{CaseStatus, DeliveryStatus, Inbox, InboxKind, MessageKind, ThreadFact};
 use trunkline_model::vocabulary::{
-    AgentId, CompanyId, ContactId, CustomerId, MessageId, Millis, Party, ThreadId, Timestamp,
+    AgentId, AttemptId, CompanyId, ContactId, CustomerId, MessageId, Millis, Party, ThreadId, Timestamp,
 };
 
 use super::Decision;
@@ -29,6 +29,8 @@ pub struct NewMessage {
     pub canned_reply: String,
     /// The customers whose addresses it carries.
     pub customer_ids: Vec<CustomerId>,
+    /// Set only for a campaign's notice.
+    pub attempt_id: Option<AttemptId>,
 }
 
 #[derive(Debug, Clone)]
@@ -276,64 +278,6 @@ impl Decision<'_> {
         Ok(self.add(&thread, MessageKind::Note, Some(agent_id), self.now, message))
     }
 
-    /// Records a delivery status, unless the message has a later one. New provider ids are kept either way.
-    ///
-    /// # Errors
-    /// When the thread has no such outgoing message.
-    pub fn report_status(
-        &mut self,
-        thread_id: &ThreadId,
-        number: u64,
-        status: DeliveryStatus,
-        reason: &str,
-        mut provider_digests: Vec<String>,
-    ) -> Result<(), Rejection> {
-        let thread = self.index().thread(thread_id).ok_or(Rejection::UnknownThread)?;
-        let message = self.index().message(thread_id, number).ok_or(Rejection::UnknownMessage)?;
-        let known = message.status.ok_or(Rejection::UnknownMessage)?;
-        provider_digests.retain(|digest| self.index().referenced(digest).is_none());
-        if thread.erased || (status <= known && provider_digests.is_empty()) {
-            return Ok(());
-        }
-        let (status, reason) =
-            if status > known { (status, reason.to_owned()) } else { (known, message.reason) };
-        self.set_status(&thread, number, status, reason, provider_digests);
-        Ok(())
-    }
-
-    /// Marks the replies up to a number as read, after a web chat's visitor has seen them.
-    pub fn mark_read(&mut self, thread_id: &ThreadId, read_number: u64) {
-        let Ok(thread) = self.writable(thread_id) else { return };
-        for number in (1..=read_number.min(thread.last_number)).rev() {
-            match self.index().message(thread_id, number).and_then(|message| message.status) {
-                Some(DeliveryStatus::Read) => break,
-                Some(_) => self.set_status(&thread, number, DeliveryStatus::Read, String::new(), Vec::new()),
-                None => {}
-            }
-        }
-    }
-
-    /// Queues a reply again. This is the one way in which a status moves back, and the reply is not billed again.
-    ///
-    /// # Errors
-    /// Unless the agent serves the contact and the reply has failed or is unconfirmed.
-    pub fn resend(
-        &mut self,
-        agent_id: &AgentId,
-        contact_id: &ContactId,
-        number: u64,
-    ) -> Result<(), Rejection> {
-        let thread = self.index().served_thread(agent_id, contact_id)?;
-        let message = self.index().message(&thread.thread_id, number).ok_or(Rejection::UnknownMessage)?;
-        if !matches!(message.status, Some(DeliveryStatus::Failed | DeliveryStatus::Unconfirmed)) {
-            return Err(Rejection::NotResendable);
-        }
-        // The inbox's task knows whether the reply is a template, and fails it again if it may not leave.
-        self.check_sendable(&thread, true)?;
-        self.set_status(&thread, number, DeliveryStatus::Queued, String::new(), Vec::new());
-        Ok(())
-    }
-
     /// Links the customer of a contact with another one of the same company, or undoes that.
     ///
     /// # Errors
@@ -365,9 +309,10 @@ impl Decision<'_> {
 
     /// Erases a thread of a company, and ends its live contact. Returns whether this call erased it.
     pub fn erase(&mut self, company_id: &CompanyId, thread_id: &ThreadId) -> bool {
-        if !self.index().thread_of(company_id, thread_id).is_ok_and(|thread| !thread.erased) {
+        let Some(thread) = self.index().thread_of(company_id, thread_id).ok().filter(|it| !it.erased) else {
             return false;
-        }
+        };
+        self.cancel_queued(&thread);
         self.record_thread(ThreadFact::ThreadErased {
             thread_id: thread_id.clone(),
             company_id: company_id.clone(),
@@ -402,7 +347,7 @@ impl Decision<'_> {
         if thread.erased { Err(Rejection::Erased) } else { Ok(thread) }
     }
 
-    fn check_sendable(&self, thread: &ThreadRecord, template: bool) -> Result<(), Rejection> {
+    pub(super) fn check_sendable(&self, thread: &ThreadRecord, template: bool) -> Result<(), Rejection> {
         let inbox = self.directory.inbox(&thread.inbox_id, self.now).ok_or(Rejection::UnknownInbox)?;
         self.index().check_sendable(inbox, thread, template, self.now)
     }
@@ -436,31 +381,15 @@ impl Decision<'_> {
                 .into_iter()
                 .filter(|it| *it != thread.customer_id)
                 .collect(),
+            attempt_id: message.attempt_id,
         });
         // A visitor's stream reads the thread itself, so there is nothing left to send.
         let inbox = self.directory.last_inbox(&thread.inbox_id, self.now);
         if kind.is_outgoing() && inbox.is_some_and(|inbox| inbox.kind() == InboxKind::WebChat) {
             self.set_status(thread, number, DeliveryStatus::Sent, String::new(), Vec::new());
+        } else if kind.is_outgoing() {
+            self.defer_followers(thread);
         }
         Added { thread_id, number, duplicate: false }
-    }
-
-    pub(super) fn set_status(
-        &mut self,
-        thread: &ThreadRecord,
-        number: u64,
-        status: DeliveryStatus,
-        reason: String,
-        provider_digests: Vec<String>,
-    ) {
-        let (thread_id, company_id) = (thread.thread_id.clone(), thread.company_id.clone());
-        self.record_thread(ThreadFact::MessageStatusChanged {
-            thread_id,
-            company_id,
-            number,
-            status,
-            reason,
-            provider_digests,
-        });
     }
 }

@@ -5,6 +5,7 @@
 
 mod cases;
 mod contacts;
+mod deliveries;
 mod messages;
 mod offers;
 mod opt_outs;
@@ -26,7 +27,6 @@ pub use self::cases::{CaseChange, due_at};
 pub use self::contacts::TransferTarget;
 pub use self::messages::{Added, Incoming, NewMessage, ThreadSigns};
 pub use self::offers::Offer;
-pub use self::opt_outs::OPTED_OUT_REASON;
 use crate::fold::{fold_contacts, fold_threads};
 use crate::index::Index;
 use crate::records::Reservation;

@@ -10,9 +10,6 @@ use crate::records::ThreadRecord;
 use crate::recovery::OptOut;
 use crate::rows::{Order, below, between, end_of, key, read, write};
 
-/// The reason of a message that failed because its customer opted out while it was queued.
-pub const OPTED_OUT_REASON: &str = "opted_out";
-
 impl Index<'_> {
     /// Whether the latest STOP or START under any of a person's ids is a STOP.
     pub fn last_sent_stop<'a>(

@@ -1,11 +1,11 @@
 //! After a recovery that lost records: holds queued notices back, and records again the opt-outs that only the journal has.
 
-use trunkline_model::facts::{DeliveryStatus, ThreadFact};
+use trunkline_model::facts::{DeliveryStatus, HELD_REASON, OPTED_OUT_REASON, ThreadFact};
 use trunkline_model::vocabulary::{InboxId, ThreadId, Timestamp};
 
-use super::{Decision, OPTED_OUT_REASON};
+use super::Decision;
 use crate::index::Index;
-use crate::recovery::{HELD_REASON, OptOut};
+use crate::recovery::OptOut;
 use crate::rows::{Order, below, key, read};
 
 impl Index<'_> {

@@ -3,7 +3,7 @@
 use trunkline_model::facts::{AgentFact, ContactFact, MessageAuthor, Recorded};
 use trunkline_model::vocabulary::{Channel, ThreadId, Timestamp};
 
-use super::{advance, compare_logs};
+use super::{advance, compare_logs, deliveries};
 use crate::index::Index;
 use crate::records::{ContactRecord, LiveContact, OpenOffer, Phase, Reservation, ThreadWork, Visit};
 use crate::rows::{RowsMut, key, write};
@@ -29,7 +29,13 @@ pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
 
 /// Folds the facts of one record of the contacts log, of any lane. A contact's arrival and its description are in one record.
 pub fn fold_contacts(rows: &mut dyn RowsMut, facts: &[Recorded<ContactFact>]) {
-    for (place, Recorded { meta, fact }) in facts.iter().enumerate() {
+    for (place, event @ Recorded { meta, fact }) in facts.iter().enumerate() {
+        if let ContactFact::ContactReplyUpdated { thread_id, .. } = fact {
+            if advance(rows, meta) {
+                deliveries::contact_fact(rows, thread_id, event);
+            }
+            continue;
+        }
         let known = Index(&*rows).live(fact.contact_id());
         let Some(mut contact) = known.or_else(|| arrived(&facts[place..])) else { continue };
         if !advance(rows, meta) {
@@ -40,6 +46,7 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, facts: &[Recorded<ContactFact>]) {
         contact.received_at = contact.received_at.min(meta.occurred_at);
         evolve(&mut contact, meta.occurred_at, fact);
         if let Some(thread_id) = contact.thread_id() {
+            deliveries::contact_fact(rows, thread_id, event);
             fold_work(rows, thread_id, fact);
         }
         if matches!(fact, ContactFact::ContactEnded { .. }) {
@@ -141,8 +148,10 @@ fn fold_work(rows: &mut dyn RowsMut, thread_id: &ThreadId, fact: &ContactFact) {
     let (index, contact_id) = (Index(&*rows), fact.contact_id());
     let work = match fact {
         ContactFact::ContactThreadAssigned { message_number, .. } => {
-            let (contact, counted_number) = (Some(contact_id.clone()), *message_number);
-            let work = ThreadWork { contact_id: contact, counted_number, ..index.work(thread_id) };
+            // The contact of a thread that returns begins at an earlier message.
+            let before = index.work(thread_id);
+            let counted_number = before.counted_number.max(*message_number);
+            let work = ThreadWork { contact_id: Some(contact_id.clone()), counted_number, ..before };
             let first = || ContactRecord { thread_id: thread_id.clone(), agent_ids: Vec::new() };
             let record = index.contact(contact_id).unwrap_or_else(first);
             write(rows, &key::contact(contact_id), &record);

@@ -4,6 +4,7 @@
 //! fact counts only if it is later than its stream's last one.
 
 mod contacts;
+mod deliveries;
 mod recovery;
 mod threads;
 
@@ -31,7 +32,10 @@ fn compare_logs(rows: &mut dyn RowsMut, thread_id: &ThreadId) {
         .thread(thread_id)
         .filter(|it| !it.erased)
         .map(|it| it.last_incoming_number.max(it.last_reply_number));
-    if countable.is_some_and(|number| number > index.work(thread_id).counted_number) {
+    let ahead = |number| {
+        number > index.work(thread_id).counted_number || !index.outdated_replies(thread_id).is_empty()
+    };
+    if countable.is_some_and(ahead) {
         write(rows, &key::uncounted(thread_id), thread_id);
     } else {
         rows.remove(&key::uncounted(thread_id));

@@ -1,9 +1,9 @@
 //! The rows that only the journal and recoveries need.
 
-use trunkline_model::facts::{DeliveryStatus, MessageKind, Meta, ThreadFact};
+use trunkline_model::facts::{DeliveryStatus, HELD_REASON, MessageKind, Meta, ThreadFact};
 
 use crate::index::Index;
-use crate::recovery::{HELD_REASON, OptOut};
+use crate::recovery::OptOut;
 use crate::rows::{RowsMut, key, write};
 
 /// Every fact passes here, so no command can record an opt-out that the journal does not get.

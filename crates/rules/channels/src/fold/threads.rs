@@ -3,7 +3,7 @@
 use trunkline_model::facts::{DeliveryStatus, MessageKind, Recorded, ThreadFact};
 use trunkline_model::vocabulary::{ThreadId, Timestamp};
 
-use super::{advance, compare_logs};
+use super::{advance, compare_logs, deliveries};
 use crate::index::Index;
 use crate::records::{CaseRecord, MessageRecord, ThreadRecord};
 use crate::rows::{RowsMut, key, write};
@@ -38,14 +38,26 @@ pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<T
             write(rows, &key::thread_age(company_id, at.0, thread_id), thread_id);
         }
         ThreadFact::MessageAdded { .. } => message_added(rows, at, fact),
-        ThreadFact::MessageStatusChanged { thread_id, number, status, reason, provider_digests, .. } => {
+        ThreadFact::MessageStatusChanged {
+            thread_id,
+            number,
+            status,
+            reason,
+            provider_digests,
+            message: named,
+            ..
+        } => {
             let index = Index(&*rows);
-            let (Some(thread), Some(message)) = (index.thread(thread_id), index.message(thread_id, *number))
+            let (Some(thread), Some(before)) = (index.thread(thread_id), index.message(thread_id, *number))
             else {
                 return;
             };
-            let message = MessageRecord { status: Some(*status), reason: reason.clone(), ..message };
+            let message = MessageRecord { status: Some(*status), reason: reason.clone(), ..before.clone() };
             write_message(rows, &thread, &message);
+            // The failures that an earlier release recorded must not bring their threads back when the rows are rebuilt.
+            if named.is_some() {
+                deliveries::status_changed(rows, at, thread_id, (&before, &message));
+            }
             remember(rows, provider_digests, thread_id, *number);
         }
         ThreadFact::CaseChanged {

@@ -35,7 +35,7 @@ impl RowsMut for Uncommitted<'_> {
 
 /// The steps of a decision after which its owner can be killed.
 #[derive(Clone, Copy, PartialEq)]
-enum Step {
+pub(super) enum Step {
     Decided,
     ThreadsAppended,
     ContactsAppended,
@@ -43,7 +43,7 @@ enum Step {
 
 impl World {
     /// The owner is killed during a decision. The next one folds what reached the logs, and resumes.
-    fn killed<T>(&mut self, after: Step, command: impl FnOnce(&mut Decision<'_>) -> T) {
+    pub(super) fn killed<T>(&mut self, after: Step, command: impl FnOnce(&mut Decision<'_>) -> T) {
         let mut rows = Uncommitted { rows: &mut self.rows, undo: Vec::new() };
         let mut decision = Decision {
             state: &mut self.state,

@@ -6,6 +6,7 @@ mod clock;
 mod completion;
 mod contacts;
 mod crashes;
+mod deliveries;
 mod recovery;
 mod texts;
 mod threads;
@@ -217,6 +218,7 @@ impl World {
             reference_digests: Vec::new(),
             canned_reply: String::new(),
             customer_ids: Vec::new(),
+            attempt_id: None,
         }
     }
 

@@ -168,7 +168,7 @@ fn only_a_failed_reply_is_sent_again_and_it_is_not_billed_again() {
     world.decide(|it| it.resend(&anna(), &contact_id, 2)).unwrap();
     assert_eq!(
         (world.new_facts(), world.index().outgoing(&id("inb_api"))),
-        (String::new(), vec![(thread_id, 2)])
+        ("ReplyUpdated ReplyUpdated".to_owned(), vec![(thread_id, 2)])
     );
 }
 

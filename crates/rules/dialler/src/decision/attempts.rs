@@ -41,8 +41,10 @@ pub enum DialAnswer {
     Failed(String),
     /// The number cannot be opened any more.
     Erased,
-    /// The inbox has the notice.
-    Sent,
+    /// The inbox has the notice. Its statuses follow in the threads log.
+    Queued,
+    /// An earlier release of channels has the notice, and tells no more about it.
+    Untracked,
     /// The person has opted out at the inbox.
     OptedOut,
 }
@@ -112,7 +114,11 @@ impl Decision<'_> {
                 self.erase_lead(&attempt.lead_id);
                 (AttemptOutcome::NotPlaced, false)
             }
-            DialAnswer::Sent => (AttemptOutcome::Sent, true),
+            DialAnswer::Queued => {
+                self.state.queued_notices.insert(attempt_id.clone());
+                return;
+            }
+            DialAnswer::Untracked => (AttemptOutcome::Sent, true),
             DialAnswer::OptedOut => {
                 progress.opted_out = true;
                 (AttemptOutcome::NotPlaced, false)
@@ -125,6 +131,12 @@ impl Decision<'_> {
     pub(super) fn settle_finished(&mut self) -> Vec<(AttemptRecord, CallProgress)> {
         let mut live = self.index().live();
         live.retain(|(attempt, progress)| {
+            if let Some(delivery) = self.index().notice(&attempt.attempt_id) {
+                return !self.settle_notice(attempt, &delivery);
+            }
+            if self.state.queued_notices.contains(&attempt.attempt_id) {
+                return true;
+            }
             let (company_id, campaign_id, now) = (&attempt.company_id, &attempt.campaign_id, self.now);
             self.state.campaigns.entry(campaign_id.clone()).or_default().learn(attempt, progress, now);
             let ring_ms =
@@ -167,7 +179,7 @@ impl Decision<'_> {
         self.suppress_digest(&attempt.company_id, &attempt.number_digest, sealed.unwrap_or_default(), source);
     }
 
-    fn settle(
+    pub(super) fn settle(
         &mut self,
         attempt: &AttemptRecord,
         progress: &CallProgress,
@@ -176,6 +188,7 @@ impl Decision<'_> {
     ) {
         let AttemptRecord { attempt_id, lead_id, campaign_id, company_id, permitted_at, .. } = attempt;
         self.state.inquiries.remove(attempt_id);
+        self.state.queued_notices.remove(attempt_id);
         // A campaign that was removed during the call still settles it.
         let defined = |at| self.directory.campaign(company_id, campaign_id, at);
         let (Some(campaign), Some(lead)) =
@@ -198,7 +211,9 @@ impl Decision<'_> {
             AttemptOutcome::Answered | AttemptOutcome::Sent => Some(CloseReason::Delivered),
             _ => None,
         };
-        let retries = closing.is_none() && outcome != AttemptOutcome::NotPlaced;
+        // A notice that may have left is not sent again.
+        let in_doubt = outcome == AttemptOutcome::Unknown && self.index().notice(attempt_id).is_some();
+        let retries = closing.is_none() && outcome != AttemptOutcome::NotPlaced && !in_doubt;
         let lost = progress.node_lost || outcome == AttemptOutcome::Unknown;
         let wait_min = if lost { LOST_CALL_RETRY_MIN } else { progress.retry_after_ms.min(RETRY_AFTER_MAX) };
         let talk_ms =
@@ -239,16 +254,20 @@ impl Decision<'_> {
             within_limit,
             self.now,
         );
-        if let Some(alarm) = alarm.filter(|_| self.index().switch(campaign_id, self.now).running) {
-            let (campaign_id, company_id) = (campaign_id.clone(), company_id.clone());
+        self.raise(attempt, alarm);
+        self.end_record();
+    }
+
+    /// Pauses the campaign of an attempt that has raised an alarm.
+    pub(super) fn raise(&mut self, attempt: &AttemptRecord, alarm: Option<&str>) {
+        if let Some(alarm) = alarm.filter(|_| self.index().switch(&attempt.campaign_id, self.now).running) {
             self.record(CampaignFact::CampaignSwitched {
-                campaign_id,
-                company_id,
+                campaign_id: attempt.campaign_id.clone(),
+                company_id: attempt.company_id.clone(),
                 running: false,
                 alarm: alarm.to_owned(),
             });
         }
-        self.end_record();
     }
 }
 

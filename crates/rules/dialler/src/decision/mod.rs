@@ -4,12 +4,13 @@ mod attempts;
 mod desk;
 mod leads;
 mod legacy;
+mod notices;
 mod numbers;
 mod pace;
 mod queue;
 mod recovery;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::campaigns::CampaignFact;
@@ -48,6 +49,8 @@ pub struct DiallerState {
     campaigns: BTreeMap<CampaignId, CampaignPace>,
     /// When a node was last asked about a permit without a call.
     inquiries: BTreeMap<AttemptId, Timestamp>,
+    /// The unsettled notices that an inbox has confirmed. None of them is lost, however far behind the threads log is read.
+    queued_notices: BTreeSet<AttemptId>,
     /// The lead that each agent looks at, and until when.
     previews: BTreeMap<AgentId, (LeadId, Timestamp)>,
     demands: Vec<StandByDemand>,
@@ -65,6 +68,7 @@ impl DiallerState {
             nodes: Vec::new(),
             campaigns: BTreeMap::new(),
             inquiries: BTreeMap::new(),
+            queued_notices: BTreeSet::new(),
             previews: BTreeMap::new(),
             demands: Vec::new(),
             demanded_at: Timestamp(0),

@@ -25,8 +25,13 @@ const NODE_SILENCE_MAX: Millis = Millis::from_secs(5);
 const BACKOFF_COUNT_MAX: i64 = 30;
 /// The latest outcomes that alarms look at, and how many of them raise one.
 const OUTCOME_COUNT: usize = 50;
-const ALARMS: [(AttemptOutcome, usize, &str); 2] =
-    [(AttemptOutcome::WrongNumber, 45, "wrong_numbers"), (AttemptOutcome::Blocked, 5, "blocked")];
+const ALARMS: [(AttemptOutcome, usize, &str); 3] = [
+    (AttemptOutcome::WrongNumber, 45, "wrong_numbers"),
+    (AttemptOutcome::Blocked, 5, "blocked"),
+    (AttemptOutcome::Undelivered, 45, "undelivered"),
+];
+/// A notice that has not left after this time is held up at its inbox.
+const NOTICE_DELAY_MAX: Millis = Millis::from_secs(10);
 /// No agent stands by for an agentless call, so pacing cannot keep its limit. Over the limit, so many abandoned calls among the
 /// latest answers raise an alarm.
 const ABANDONED_ALARM_COUNT: usize = 5;
@@ -210,6 +215,17 @@ impl CampaignPace {
         }
         self.outcomes.push_front(outcome);
         self.outcomes.truncate(OUTCOME_COUNT);
+        self.alarm()
+    }
+
+    /// Takes the failure of a notice that was settled as sent. Returns the alarm that it raises.
+    pub fn notice_failed(&mut self) -> Option<&'static str> {
+        // Receipts may lag by more than the window, so the failure takes the place of any notice in it.
+        *self.outcomes.iter_mut().find(|it| **it == AttemptOutcome::Sent)? = AttemptOutcome::Undelivered;
+        self.alarm()
+    }
+
+    fn alarm(&self) -> Option<&'static str> {
         let raised = ALARMS
             .iter()
             .find(|(of, count, _)| self.outcomes.iter().filter(|it| *it == of).count() >= *count);
@@ -242,6 +258,7 @@ impl Decision<'_> {
         let (directory, now, cell) = (self.directory, self.now, self.state.cell);
         (self.state.nodes, self.state.needs_nodes) = (nodes, false);
         let live = self.settle_finished();
+        self.correct_failed_notices();
         self.close_withdrawn();
         let (mut demands, mut known) = (Vec::new(), std::mem::take(&mut self.state.campaigns));
         for (company, campaign) in directory.campaigns(now).filter(|(company, _)| company.cell == cell) {
@@ -403,7 +420,11 @@ impl Decision<'_> {
             };
             due_count =
                 open.due(self.index(), now, if is_pooled(campaign.mode) { line_count_max } else { 1 }).len();
-            if due_count == 0 { no_leads() } else { stop }
+            match count(&|it, _| !calls && now.since(it.permitted_at) >= NOTICE_DELAY_MAX) {
+                0 if due_count == 0 => no_leads(),
+                0 => stop,
+                held_count => (Constraint::Failures, format!("notices that wait at the inbox: {held_count}")),
+            }
         } else if switch.alarm.is_empty() {
             (Constraint::Paused, String::new())
         } else {

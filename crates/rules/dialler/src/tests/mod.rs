@@ -4,6 +4,7 @@ mod dialling;
 mod examples;
 mod legacy;
 mod lists;
+mod notices;
 mod recovery;
 mod waits;
 mod zones;

@@ -281,6 +281,10 @@ impl<'a> LeadReview<'a> {
                 "the number does not exist".to_owned(),
             );
         }
+        if self.state.undelivered_numbers.contains(&number.digest) {
+            let text = "its notice could not be delivered".to_owned();
+            return RuleCheck::new(Rule::Number, Answer::Never(CloseReason::Undelivered), text);
+        }
         let mut with_registry = self.rules.rule_sets.iter().filter(|it| !it.registry.is_empty());
         if let Some(rules) = with_registry
             .find(|it| self.index.is_registered(&company.company_id, &it.registry, &number.digest, at))
@@ -346,7 +350,10 @@ impl<'a> LeadReview<'a> {
         history.dedup_by(|a, b| (a.called_at, &a.contact_id) == (b.called_at, &b.contact_id));
         let locked = lead.digests().filter_map(|it| self.index.lock(it)).any(|it| it.permitted_at <= at);
         if self.state.calling || locked || history.iter().any(|it| it.ended_at > at) {
-            self.add(Rule::Lock, Answer::NotNow, "the person is being called");
+            let last = self.state.last_attempt_id.as_ref().filter(|_| self.state.calling);
+            let waits = last.is_some_and(|it| self.index.notice(it).is_some());
+            let text = if waits { "its notice is under way" } else { "the person is being called" };
+            self.add(Rule::Lock, Answer::NotNow, text);
         }
         let mut agent_required = false;
         for set in &rules.rule_sets {

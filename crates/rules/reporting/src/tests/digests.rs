@@ -54,6 +54,7 @@ fn record(nth: usize) -> ContactRecord {
         caller: set.then(|| samples::phone("+4930555012")),
         callback_number: set.then(PhoneNumber::erased),
         dialled: PhoneNumber::as_sent("0815").filter(|_| set),
+        delayed_replies: Vec::new(),
         completion_result: None,
         sip_call_id: text(),
         arrived_at: AT,

@@ -3,8 +3,8 @@
 use super::scope::{Story, anna, ben};
 use crate::*;
 use trunkline_model::facts::MessageAuthor::{self, Agent, Bot, Customer};
-use trunkline_model::facts::{About, CompletionResult, ContactFact};
-use trunkline_model::samples::Call;
+use trunkline_model::facts::{About, CompletionResult, ContactFact, DeliveryStatus};
+use trunkline_model::samples::{Call, id};
 use trunkline_model::vocabulary::{Channel, ContactEndCause, Millis, Timestamp};
 
 fn described(chat: &Call) -> ContactFact {
@@ -174,5 +174,37 @@ fn a_contact_is_resolved_unless_a_reply_is_missing() {
         assert_eq!(times(&story, Scope::COMPANY), expected, "{authors:?} {result:?}");
         let figures = format!("entered answered answered_in_time handled{figure}");
         assert_eq!(figures_of(&story, Scope::agent(&anna().agent_id)), figures);
+    }
+}
+
+#[test]
+fn a_failed_reply_stops_no_clock_and_the_one_that_leaves_does() {
+    // Message n is written at 10 + n seconds.
+    let updated = |number: u32, answered_s: Option<i64>| ContactFact::ContactReplyUpdated {
+        contact_id: anna().contact_id,
+        company_id: anna().company_id,
+        queue_id: anna().queue_id,
+        thread_id: id("thr_1"),
+        message_number: number.into(),
+        author: Agent,
+        written_at: Timestamp((10 + i64::from(number)) * 1_000),
+        status: DeliveryStatus::Failed,
+        answered_at: answered_s.map(|it| Timestamp(it * 1_000)),
+        needs_agent: false,
+    };
+    let twice = [Customer, Agent, Customer, Agent];
+    for (authors, updates, expected) in [
+        (&twice[..2], vec![], [(1, 1, 0), (0, 0, 0), (60, 1, 0)]),
+        (&twice[..2], vec![updated(2, None)], [(0, 0, 1), (0, 0, 0), (0, 0, 1)]),
+        (&twice[..2], vec![updated(2, None), updated(2, Some(911))], [(900, 1, 0), (0, 0, 0), (911, 1, 0)]),
+        // The customer's second message falls into the first wait.
+        (&twice[..], vec![updated(2, Some(14))], [(3, 1, 0), (0, 0, 0), (60, 1, 0)]),
+        (&twice[..], vec![updated(4, None)], [(1, 1, 0), (0, 0, 1), (0, 0, 1)]),
+    ] {
+        let mut story = completed(authors, None);
+        story.contacts(1_000, updates);
+        assert_eq!(times(&story, Scope::COMPANY), expected);
+        let missed = story.figures(Scope::COMPANY).responses.map(|it| it.closed_unanswered_count);
+        assert_eq!(missed, expected.map(|it| it.2));
     }
 }

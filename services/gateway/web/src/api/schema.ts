@@ -7396,7 +7396,7 @@ export interface components {
             contactId: string;
             /** @description The inbox, `inb_…`. */
             inboxId: string;
-            /** @description The kind of the message: `customer`, `bulk`, `agent` or `bot`. */
+            /** @description The kind of the message: `customer`, `bulk`, `agent` or `bot`; `receipt` for a receipt or a notice that has failed. */
             kind: string;
             /** @description The message, `msg_…`. */
             messageId: string;
@@ -7407,6 +7407,8 @@ export interface components {
             messageNumber: string;
             /** @description The queue, `que_…`. */
             queueId: string;
+            /** @description Why the message has failed, as a code such as `smtp_550`. */
+            reason: string;
             /** @description The status of the case. */
             status: string;
             /** @description The thread, `thr_…`. */
@@ -7770,13 +7772,20 @@ export interface components {
             attemptId: string;
             /** @description The contact of the attempt, `ctc_…`. */
             contactId: string;
+            /** @description Why a notice has failed or waits again, as a code. */
+            deliveryReason: string;
+            /**
+             * @description How far a notice has come by now; not set for a call.
+             * @enum {string}
+             */
+            deliveryStatus: "DELIVERY_STATUS_UNSPECIFIED" | "DELIVERY_STATUS_QUEUED" | "DELIVERY_STATUS_SENDING" | "DELIVERY_STATUS_UNCONFIRMED" | "DELIVERY_STATUS_SENT" | "DELIVERY_STATUS_FAILED" | "DELIVERY_STATUS_DELIVERED" | "DELIVERY_STATUS_READ";
             /** @description What was true at the permit. */
             evidence?: components["schemas"]["trunkline.campaigns.v1.PermitEvidence"];
             /**
              * @description How it ended; not set while it is under way.
              * @enum {string}
              */
-            outcome: "ATTEMPT_OUTCOME_UNSPECIFIED" | "ATTEMPT_OUTCOME_CONNECTED" | "ATTEMPT_OUTCOME_ANSWERED" | "ATTEMPT_OUTCOME_SENT" | "ATTEMPT_OUTCOME_MACHINE" | "ATTEMPT_OUTCOME_ABANDONED" | "ATTEMPT_OUTCOME_BUSY" | "ATTEMPT_OUTCOME_UNANSWERED" | "ATTEMPT_OUTCOME_WRONG_NUMBER" | "ATTEMPT_OUTCOME_DECLINED" | "ATTEMPT_OUTCOME_UNWANTED" | "ATTEMPT_OUTCOME_BLOCKED" | "ATTEMPT_OUTCOME_FAILED" | "ATTEMPT_OUTCOME_NOT_PLACED" | "ATTEMPT_OUTCOME_UNKNOWN";
+            outcome: "ATTEMPT_OUTCOME_UNSPECIFIED" | "ATTEMPT_OUTCOME_CONNECTED" | "ATTEMPT_OUTCOME_ANSWERED" | "ATTEMPT_OUTCOME_SENT" | "ATTEMPT_OUTCOME_MACHINE" | "ATTEMPT_OUTCOME_ABANDONED" | "ATTEMPT_OUTCOME_BUSY" | "ATTEMPT_OUTCOME_UNANSWERED" | "ATTEMPT_OUTCOME_WRONG_NUMBER" | "ATTEMPT_OUTCOME_DECLINED" | "ATTEMPT_OUTCOME_UNWANTED" | "ATTEMPT_OUTCOME_BLOCKED" | "ATTEMPT_OUTCOME_FAILED" | "ATTEMPT_OUTCOME_NOT_PLACED" | "ATTEMPT_OUTCOME_UNKNOWN" | "ATTEMPT_OUTCOME_UNDELIVERED";
             /**
              * Format: int64
              * @description Unix time of the permit.
@@ -7840,7 +7849,7 @@ export interface components {
              * @description Unix time of these figures.
              */
             countedAtMs: string;
-            /** @description The alarm (`wrong_numbers`, `blocked`, `abandoned`, `recovery`), or the rule, the hours or the failure in English; may be empty. */
+            /** @description The alarm (`wrong_numbers`, `blocked`, `abandoned`, `undelivered`, `recovery`), or the rule, the hours or the failure in English; may be empty. */
             detail: string;
             /**
              * Format: uint64
@@ -8113,7 +8122,7 @@ export interface components {
              * @description With `never`: why.
              * @enum {string}
              */
-            closeReason: "CLOSE_REASON_UNSPECIFIED" | "CLOSE_REASON_RESULT" | "CLOSE_REASON_DELIVERED" | "CLOSE_REASON_OUT_OF_ATTEMPTS" | "CLOSE_REASON_WRONG_NUMBER" | "CLOSE_REASON_SUPPRESSED" | "CLOSE_REASON_REGISTERED" | "CLOSE_REASON_NO_CONSENT" | "CLOSE_REASON_WITHDRAWN" | "CLOSE_REASON_ERASED";
+            closeReason: "CLOSE_REASON_UNSPECIFIED" | "CLOSE_REASON_RESULT" | "CLOSE_REASON_DELIVERED" | "CLOSE_REASON_OUT_OF_ATTEMPTS" | "CLOSE_REASON_WRONG_NUMBER" | "CLOSE_REASON_SUPPRESSED" | "CLOSE_REASON_REGISTERED" | "CLOSE_REASON_NO_CONSENT" | "CLOSE_REASON_WITHDRAWN" | "CLOSE_REASON_ERASED" | "CLOSE_REASON_UNDELIVERED";
             /** @description Every check, also those that passed. */
             findings: components["schemas"]["trunkline.dialler.v1.RuleFinding"][];
             /** @description The lead. */

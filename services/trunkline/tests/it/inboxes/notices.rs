@@ -7,13 +7,13 @@ use super::provider::Provider;
 use crate::support::cluster::{list, text, told, trunkline, verify};
 use crate::support::{hold, until};
 
-const COMPANY: &str = "/v1/companies/cmp_alpha";
+pub(super) const COMPANY: &str = "/v1/companies/cmp_alpha";
 const ANNA: &str = "+4915123456701";
 const BEN: &str = "+4915123456702";
 const CARL: &str = "+4915123456703";
-const SENT: &str = "/2010-04-01/Accounts/AC1/Messages.json";
+pub(super) const SENT: &str = "/2010-04-01/Accounts/AC1/Messages.json";
 
-fn start(provider: &Provider) -> Centre {
+pub(super) fn start(provider: &Provider) -> Centre {
     let inbox = format!(
         "{{ id: inb_sms, name: SMS, queue: que_chat, sms: {{ url: \"{}\", account: AC1, sender: \"+4930123456\", \
          webhook_url: \"https://cc.example/inboxes/inb_sms/webhook\" }} }}",
@@ -33,12 +33,12 @@ fn start(provider: &Provider) -> Centre {
     centre
 }
 
-fn post(centre: &Centre, path: &str, body: Value) -> Value {
+pub(super) fn post(centre: &Centre, path: &str, body: Value) -> Value {
     until(path, || centre.cluster.post(&format!("{COMPANY}/{path}"), &body))
 }
 
 #[track_caller]
-fn explains(centre: &Centre, person: &str, words: &str) {
+pub(super) fn explains(centre: &Centre, person: &str, words: &str) {
     until(words, || {
         let said =
             told(&trunkline(&["lead", "explain", "cmp_alpha", person, "--data", &centre.cluster.data()]));
@@ -46,16 +46,9 @@ fn explains(centre: &Centre, person: &str, words: &str) {
     });
 }
 
-#[test]
-fn a_notice_goes_once_to_each_allowed_lead_also_across_a_restart_and_an_erased_lead_is_gone() {
-    let provider = Provider::start(|_, _| (201, "{}".to_owned()));
-    let centre = start(&provider);
-    let lead = |name: &str, phone: &str| json!({"values": {"name": name, "phone": phone, "car": "Zastava"}});
-    let leads = [lead("Anna", ANNA), lead("Ben", BEN), lead("Carl", CARL), lead("Dora", "+33199001234")];
-    post(&centre, "do-not-call", json!({"numbers": [BEN]}));
-    post(&centre, "campaigns/cpg_ready/leads", json!({"leads": leads}));
+pub(super) fn load_registry(centre: &Centre, number: &str) {
     let copy = centre.dir.path().join("robinson.txt");
-    std::fs::write(&copy, "Nummer\r\n0151 23456703\r\n").unwrap();
+    std::fs::write(&copy, format!("Nummer\r\n{number}\r\n")).unwrap();
     let (copy, data) = (copy.to_str().unwrap(), centre.cluster.data());
     let dated = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1)).to_string();
     let loaded = trunkline(&[
@@ -72,6 +65,17 @@ fn a_notice_goes_once_to_each_allowed_lead_also_across_a_restart_and_an_erased_l
         &data,
     ]);
     assert_eq!(told(&loaded).1, "loaded 1 numbers into robinson\n", "{:?}", told(&loaded));
+}
+
+#[test]
+fn a_notice_goes_once_to_each_allowed_lead_also_across_a_restart_and_an_erased_lead_is_gone() {
+    let provider = Provider::start(|_, _| (201, "{}".to_owned()));
+    let centre = start(&provider);
+    let lead = |name: &str, phone: &str| json!({"values": {"name": name, "phone": phone, "car": "Zastava"}});
+    let leads = [lead("Anna", ANNA), lead("Ben", BEN), lead("Carl", CARL), lead("Dora", "+33199001234")];
+    post(&centre, "do-not-call", json!({"numbers": [BEN]}));
+    post(&centre, "campaigns/cpg_ready/leads", json!({"leads": leads}));
+    load_registry(&centre, "0151 23456703");
     explains(&centre, ANNA, "not now: the campaign is paused");
     let refused = centre
         .cluster

@@ -12,7 +12,7 @@ const HELP: &str = "help@aurora.example";
 const HOUR_MS: i64 = 3_600_000;
 
 /// The thread with these words, once it has its contact.
-fn waiting(centre: &Centre, words: &str) -> Value {
+pub(super) fn waiting(centre: &Centre, words: &str) -> Value {
     until("the contact", || {
         let thread = centre.thread_with(words);
         hold(thread["thread"]["state"] == "THREAD_STATE_WAITING", &thread["thread"]).map(|()| thread.clone())
@@ -20,7 +20,7 @@ fn waiting(centre: &Centre, words: &str) -> Value {
 }
 
 /// The agent takes a thread's contact and completes it.
-fn complete(centre: &Centre, thread: &Value, result: &str) -> Result<Value, String> {
+pub(super) fn complete(centre: &Centre, thread: &Value, result: &str) -> Result<Value, String> {
     let path = format!("/v1/contacts/{}:complete", text(&centre.take(thread)["thread"], "contact_id"));
     centre
         .cluster

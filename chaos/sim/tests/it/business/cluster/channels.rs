@@ -50,6 +50,7 @@ impl ChannelsOwner {
             reference_digests: Vec::new(),
             canned_reply: String::new(),
             customer_ids: Vec::new(),
+            attempt_id: None,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Corrections after credit notes, cancellations and changes of the billing rules.
 
 use super::*;
-use trunkline_model::facts::{BandRule, PricedPer};
+use trunkline_model::facts::{BandRule, MessageAuthor, PricedPer};
 
 /// As [`banded`] without a minimum, but above ten minutes all minutes cost 0.50 EUR.
 pub(super) fn by_volume() -> Contract {
@@ -143,4 +143,41 @@ fn an_invoice_of_the_first_rules_stands_and_the_next_one_corrects_it_with_the_ca
     );
     assert_eq!(desk.issue("2026-03", JUNE).unwrap(), march);
     refused(desk.issue("2026-05", JUNE), "there is nothing to charge");
+}
+
+#[test]
+fn a_reply_that_fails_after_its_invoice_is_given_back_and_charged_again_when_it_leaves() {
+    let prices = vec![Price::new("replies", Measure::AgentMessages, euros("0.30"))];
+    let mut desk =
+        Desk::new(Contract { tariff: Some(Box::new(Tariff { prices, ..Tariff::default() })), ..banded() });
+    let counted = |name: &str, at: i64| BillingFact::MessageCounted {
+        item_id: id(&format!("itm_m-{name}-2")),
+        company_id: company(),
+        contact_id: id(&format!("ctc_{name}")),
+        queue_id: id("que_mail"),
+        channel: Channel::Email,
+        author: MessageAuthor::Agent,
+        first_reply: true,
+        occurred_at: Timestamp(at),
+        causes: Vec::new(),
+    };
+    let updated = |revision: u64, sent: bool, at: i64| BillingFact::DeliveryUpdated {
+        item_id: id(&format!("itm_m-a-2-d{revision}")),
+        company_id: company(),
+        contact_id: Some(id("ctc_a")),
+        revision,
+        sent,
+        answered: sent,
+        began_at: Timestamp(APRIL - HOUR),
+        ended_at: Timestamp(at),
+        causes: Vec::new(),
+    };
+    for (name, at) in [("a", APRIL - HOUR), ("b", APRIL + DAY), ("c", MAY + DAY)] {
+        desk.record(at, counted(name, at));
+    }
+    assert_eq!(desk.issue("2026-03", APRIL).unwrap().says.lines[0].amount_micros, 300_000);
+    desk.record(APRIL + 20 * DAY, updated(9, false, APRIL + 20 * DAY));
+    assert_eq!(corrected(&desk.issue("2026-04", MAY).unwrap()), -30);
+    desk.record(MAY + DAY, updated(10, true, MAY + DAY));
+    assert_eq!(corrected(&desk.issue("2026-05", JUNE).unwrap()), 30);
 }

@@ -1,0 +1,82 @@
+//! Folds what the threads log and the contacts log say about the delivery of messages.
+
+use trunkline_model::facts::{ContactFact, DeliveryStatus, HELD_REASON, MessageAuthor, Recorded};
+use trunkline_model::vocabulary::{ThreadId, Timestamp};
+
+use super::compare_logs;
+use crate::delivery::{CountedReply, DelayedReply, PROMPT_MAX, ReplyState, Requeued};
+use crate::index::Index;
+use crate::records::MessageRecord;
+use crate::rows::{RowsMut, key, read, write};
+
+/// Folds a message's step from one status to another.
+pub(super) fn status_changed(
+    rows: &mut dyn RowsMut,
+    at: Timestamp,
+    thread_id: &ThreadId,
+    (before, message): (&MessageRecord, &MessageRecord),
+) {
+    let (number, Some(status)) = (message.number, message.status) else { return };
+    if status == DeliveryStatus::Queued {
+        let first = Requeued { queued_at: message.added_at, last_at: at, count: 0, resend_count: 0 };
+        let earlier = read(&*rows, &key::requeued(thread_id, number)).unwrap_or(first);
+        let resent = !message.is_deferred() && before.reason != HELD_REASON;
+        let requeued = Requeued {
+            queued_at: if message.is_deferred() { earlier.queued_at } else { at },
+            last_at: at,
+            count: earlier.count + 1,
+            resend_count: earlier.resend_count + u32::from(resent),
+        };
+        write(rows, &key::requeued(thread_id, number), &requeued);
+    }
+    let known = Index(&*rows).delayed_reply(thread_id, number);
+    let has_left = before.status.is_some_and(DeliveryStatus::counts_as_sent);
+    let prompt = known.is_none() && (has_left || at.since(message.added_at) <= PROMPT_MAX);
+    let status = match status {
+        _ if !message.kind.is_reply() => return,
+        DeliveryStatus::Sending => return,
+        DeliveryStatus::Sent | DeliveryStatus::Delivered | DeliveryStatus::Read if prompt => return,
+        DeliveryStatus::Delivered | DeliveryStatus::Read => DeliveryStatus::Sent,
+        other => other,
+    };
+    let left_at = status.counts_as_sent().then(|| known.and_then(|it| it.left_at).unwrap_or(at));
+    write(rows, &key::delayed_reply(thread_id, number), &DelayedReply { number, status, left_at });
+    compare_logs(rows, thread_id);
+}
+
+/// Folds a fact of a thread's contact.
+pub(super) fn contact_fact(rows: &mut dyn RowsMut, thread_id: &ThreadId, event: &Recorded<ContactFact>) {
+    let index = Index(&*rows);
+    match &event.fact {
+        ContactFact::ContactMessageAdded { contact_id, queue_id, message_number, author, .. }
+            if *author != MessageAuthor::Customer =>
+        {
+            let (contact_id, queue_id) = (contact_id.clone(), queue_id.clone());
+            if index.undelivered_number(&contact_id).is_some() {
+                rows.remove(&key::undelivered(&contact_id));
+            }
+            let reply =
+                CountedReply { contact_id, queue_id, written_at: event.meta.occurred_at, state: None };
+            write(rows, &key::counted_reply(thread_id, *message_number), &reply);
+        }
+        &ContactFact::ContactReplyUpdated { message_number, status, answered_at, needs_agent, .. } => {
+            let Some(reply) = index.counted_reply(thread_id, message_number) else { return };
+            if let Some(contact_id) = index.live_of(thread_id).map(|it| it.contact_id) {
+                let settled = matches!(status, DeliveryStatus::Queued | DeliveryStatus::Sent);
+                if needs_agent {
+                    write(rows, &key::undelivered(&contact_id), &message_number);
+                } else if settled && index.undelivered_number(&contact_id) == Some(message_number) {
+                    rows.remove(&key::undelivered(&contact_id));
+                }
+            }
+            let reply = CountedReply { state: Some(ReplyState { status, answered_at }), ..reply };
+            write(rows, &key::counted_reply(thread_id, message_number), &reply);
+            compare_logs(rows, thread_id);
+        }
+        ContactFact::ContactEnded { contact_id, .. } if index.undelivered_number(contact_id).is_some() => {
+            rows.remove(&key::undelivered(contact_id));
+        }
+        // No other fact is about a reply.
+        _ => {}
+    }
+}
