@@ -98,6 +98,7 @@ const FILLS: Record<string, string> = {
   busy: 'fill-busy',
   declined: 'fill-free',
   wrong_number: 'fill-missed-soft',
+  undelivered: 'fill-missed-soft',
 };
 
 const fill = (outcome: string) => FILLS[outcome] ?? 'fill-gone';

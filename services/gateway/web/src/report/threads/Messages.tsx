@@ -100,6 +100,10 @@ function Message(props: Omit<Props, 'messages'> & { of: ThreadMessage; latest: b
           </div>
         )}
       </div>
+      {status === 'queued' && of.failureReason && (
+        <div className="small missed">{t('thread.deferred', { code: of.failureReason })}</div>
+      )}
+      {of.failureReason === 'copy_refused' && <div className="small missed">{t('thread.copyRefused')}</div>}
       {undelivered && (
         <div className="small missed undelivered">
           {t('thread.undelivered', {

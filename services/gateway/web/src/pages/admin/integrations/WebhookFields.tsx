@@ -18,6 +18,7 @@ const EVENTS = [
   'voicemail.received',
   'message.received',
   'message.sent',
+  'message.failed',
   'case.changed',
   'script.completed',
 ].map((it): Option => [it, it]);

@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-DnI0j04m.js";

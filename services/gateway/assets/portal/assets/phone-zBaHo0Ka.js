@@ -1,1 +1,0 @@
-import"./store-XAMykCBQ.js";export{n as PhoneDock}from"./phone-Cis1GyUR.js";
