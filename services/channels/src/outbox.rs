@@ -169,13 +169,11 @@ struct StatusSubject {
 }
 
 impl StatusSubject {
-    /// A delivery counts whichever round it is about.
     fn is_outdated(&self, index: Index<'_>, status: DeliveryStatus) -> bool {
-        let present = index
-            .referenced(&self.digest)
-            .map(|(thread_id, number)| index.round(self.kind, &thread_id, number));
-        status < DeliveryStatus::Delivered
-            && self.round.zip(present).is_some_and(|(round, present)| round < present)
+        let found = index.referenced(&self.digest).zip(self.round);
+        found.is_some_and(|((thread_id, number), round)| {
+            index.is_outdated(self.kind, (&thread_id, number), round, status)
+        })
     }
 }
 

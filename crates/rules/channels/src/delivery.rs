@@ -28,11 +28,18 @@ pub struct SendWindow {
     /// When it was written, or last queued by an agent or after a recovery.
     queued_at: Timestamp,
     reply: bool,
+    notice: bool,
     /// The end of that pause, while it is deferred.
     pub not_before: Option<Timestamp>,
 }
 
 impl SendWindow {
+    /// Whether the message waits while the provider drops messages that it has accepted. A deferred one waits for the end of its
+    /// pause. A new notice waits too, or its campaign would run through the list.
+    pub fn waits_during_fault(self, now: Timestamp) -> bool {
+        self.not_before.map_or(self.notice, |at| at > now)
+    }
+
     pub fn expires_at(self, account_fault: bool) -> Timestamp {
         self.queued_at + if account_fault && self.reply { ACCOUNT_FAULT_WAIT_MAX } else { WAIT_MAX }
     }
@@ -101,11 +108,22 @@ impl Index<'_> {
     }
 
     /// How often a message was sent anew. A mail or a post that got no answer may have arrived, so its deferral begins no round.
-    pub fn round(self, kind: InboxKind, thread_id: &ThreadId, number: u64) -> u32 {
+    fn round(self, kind: InboxKind, thread_id: &ThreadId, number: u64) -> u32 {
         let requeued: Option<Requeued> = read(self.0, &key::requeued(thread_id, number));
         requeued.map_or(0, |it| {
             if matches!(kind, InboxKind::Email | InboxKind::Api) { it.resend_count } else { it.count }
         })
+    }
+
+    /// Whether a status is about an earlier round of a message. A delivery counts whichever round it is about.
+    pub fn is_outdated(
+        self,
+        kind: InboxKind,
+        (thread_id, number): (&ThreadId, u64),
+        round: u32,
+        status: DeliveryStatus,
+    ) -> bool {
+        status < DeliveryStatus::Delivered && round < self.round(kind, thread_id, number)
     }
 
     /// The messages of a thread that are in the outbox, in order.
@@ -122,6 +140,7 @@ impl Index<'_> {
         SendWindow {
             queued_at: requeued.map_or(message.added_at, |it| it.queued_at),
             reply: message.kind.is_reply(),
+            notice: self.0.get(&key::notice(thread_id, message.number)).is_some(),
             not_before: requeued.filter(|_| message.is_deferred()).map(pause_end),
         }
     }

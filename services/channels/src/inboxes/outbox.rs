@@ -146,7 +146,8 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
 async fn review(task: &InboxTask, busy_threads: BTreeSet<ThreadId>) {
     let inbox_id = task.inbox.inbox_id.clone();
     // An SMPP link whose bind is refused is reported as a fault of receiving.
-    let account_fault = [Job::Send, Job::Receive].into_iter().any(|job| task.account_fault_at(job).is_some());
+    let account_fault =
+        [Job::Send, Job::Deliver, Job::Receive].into_iter().any(|job| task.account_fault_at(job).is_some());
     // After a failure, the next round or the next owner does it.
     task.port.act(move |it| it.review_outbox(&inbox_id, account_fault, &busy_threads)).await.ok();
 }
@@ -235,15 +236,9 @@ async fn send<T: Transport>(
     Ok(Some(StatusReport { provider_id: last.provider_id, ..report(DeliveryStatus::Sent, last.reason) }))
 }
 
-/// While the provider drops messages that it has accepted, a deferred one waits for the end of its pause. New notices wait too, or a
-/// campaign would run through its list.
+/// Holds a message back while the provider drops messages that it has accepted.
 fn check_turn(task: &InboxTask, message: &OutgoingMessage) -> Result<(), ProviderError> {
-    let waits = match message.window.not_before {
-        Some(at) => at > task.now(),
-        // Only a notice names its recipient. A receipt must not hold up the replies behind it.
-        None => !message.kind.is_reply() && !message.content.sender_address.is_empty(),
-    };
-    if !waits || task.account_fault_at(Job::Deliver).is_none() {
+    if task.account_fault_at(Job::Deliver).is_none() || !message.window.waits_during_fault(task.now()) {
         return Ok(());
     }
     let mut held = ProviderError::new(FailureKind::Transient, "deferred", "the provider drops messages");

@@ -8,7 +8,7 @@ use trunkline_model::kernel::Rng;
 
 use super::crashes::Step;
 use super::*;
-use crate::{Phase, TransferTarget, split_sending_id};
+use crate::{NewMessage, Phase, TransferTarget, split_sending_id};
 
 const RETURN: &str = "Arrived Described ThreadAssigned QueueRequested";
 
@@ -276,4 +276,24 @@ fn a_message_has_a_new_id_when_it_is_sent_again_and_a_mail_keeps_its_id_through_
     world.report(&thread_id, 2, Failed);
     world.decide(|it| it.resend(&anna(), &contact_id, 2)).unwrap();
     assert_eq!((rounds(&world), split_sending_id("a7-r1")), ([1, 2], None));
+}
+
+#[test]
+fn while_the_provider_drops_messages_a_new_notice_waits_and_neither_a_receipt_nor_a_new_reply_does() {
+    let mut world = World::new();
+    let thread_id = world.write("inb_mail", "ann").thread_id;
+    let contact_id = world.serve(&thread_id).contact_id;
+    world.reply(&contact_id, 1).unwrap();
+    let notice = NewMessage { attempt_id: Some(id("att_1")), ..world.message("notice") };
+    world.decide(|it| it.notice(&thread_id, notice)).unwrap();
+    let waiting = |world: &World| {
+        let window =
+            |it| world.index().send_window(&thread_id, &world.index().message(&thread_id, it).unwrap());
+        [2, 3, 4].map(|number| window(number).waits_during_fault(world.now))
+    };
+    assert_eq!(waiting(&world), [false, false, true]);
+    world.decide(|it| it.defer(&thread_id, 3, "sms_30002"));
+    assert_eq!(waiting(&world), [false, true, true]);
+    world.wait(5_000);
+    assert_eq!(waiting(&world), [false; 3]);
 }
