@@ -176,7 +176,7 @@ impl Decision<'_> {
         let thread_id = &thread.thread_id;
         for (message, reply, state) in self.index().outdated_replies(thread_id) {
             let ReplyState { status, answered_at } = state;
-            // No agent may write to a customer who has opted out or is erased.
+            // After an opt-out or an erasure, an agent cannot write to the customer.
             let needs_agent = matches!(status, DeliveryStatus::Failed | DeliveryStatus::Unconfirmed)
                 && reply.state.is_none_or(|it| it.status != status)
                 && ![OPTED_OUT_REASON, ERASED_REASON].contains(&message.reason.as_str());

@@ -13,7 +13,7 @@ const FILLERS: &str = "standard daylight summer time zone us canada and врем
 
 const AREAS: [&str; 6] = ["America", "Europe", "Asia", "Australia", "Africa", "Pacific"];
 
-/// Names; the zones that they mean; and the zones that they mean for a lead who may be there.
+/// Names; the zones that they mean; and their other zones, which count if the lead may be there.
 const NAMES: [(&str, &str, &str); 33] = [
     (
         "e et est edt eastern",

@@ -256,7 +256,7 @@ impl Contact {
     }
 
     /// The agent of a preview call hangs up while the lead's phone rings. The agent is free at once, and the contact waits for the
-    /// final response: a lead who has just picked up is abandoned.
+    /// final response: if the lead has just picked up, the call is abandoned.
     pub(super) fn preview_agent_left(&mut self, now: Timestamp) {
         let Phase::CallingBack { leg_id, .. } = &self.phase else { return };
         let leg_id = leg_id.clone();
