@@ -101,6 +101,10 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.dialler.v1.CampaignService", &[
         (&[Gateway], &["ListAllCampaigns", "ListCampaigns", "GetCampaignStatus", "SwitchCampaign", "ListRuleSets"]),
     ]),
+    ("trunkline.dialler.v1.GateService", &[
+        (&[Channels, Media], &["CheckPermit"]),
+        (&[Media], &["CheckCall"]),
+    ]),
     ("trunkline.dialler.v1.LeadDataService", &[
         (&[Reporting], &["ExportLeads", "EraseLeads"]),
     ]),

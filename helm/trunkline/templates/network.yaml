@@ -4,7 +4,7 @@
   "agent-state" (list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting" "routing" "workforce")
   "billing" (list "gateway" "reporting")
   "channels" (list "dialler" "gateway" "reporting" "routing")
-  "dialler" (list "gateway" "reporting")
+  "dialler" (list "channels" "gateway" "media" "reporting")
   "directory" (list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting")
   "media" (list "dialler" "directory" "gateway" "media" "quality" "routing")
   "quality" (list "billing" "gateway" "reporting")

@@ -43,6 +43,18 @@ pub(super) fn campaign(fact: &Fact) -> String {
             code => format!("attempt at {} settled: {}, {code}", short(lead_id), outcome.as_str()),
         },
         Fact::NoticeFailed { lead_id, .. } => format!("the notice to {} has failed", short(lead_id)),
+        Fact::PermitRenewed { lead_id, .. } => format!("the permit for {} renewed", short(lead_id)),
+        Fact::PermitRevoked { lead_id, rule, .. } => {
+            format!("the permit for {} revoked: {rule}", short(lead_id))
+        }
+        Fact::CallChecked { contact_id, stage, customer_requested, rule, .. } => {
+            let decision = match rule.as_str() {
+                "" if *customer_requested => "allowed at the customer's request".to_owned(),
+                "" => "allowed".to_owned(),
+                rule => format!("refused by {rule}"),
+            };
+            format!("{} checked ({}): {decision}", short(contact_id), stage.as_str())
+        }
         Fact::OtherCallCounted { contact_id, .. } => {
             format!("{} counts towards the limits of its number", short(contact_id))
         }

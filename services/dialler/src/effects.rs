@@ -72,8 +72,12 @@ async fn open_and_send(port: &Port, permit: Permit) -> Result<Dialled, Status> {
     })
 }
 
-/// Returns whether the permit has overlooked any.
-async fn adopt_legacy_objections(port: &Port, company_id: &CompanyId, number: &str) -> Result<bool, Status> {
+/// Returns whether a verdict has overlooked any.
+pub(crate) async fn adopt_legacy_objections(
+    port: &Port,
+    company_id: &CompanyId,
+    number: &str,
+) -> Result<bool, Status> {
     let digests = stored_digests(number, &port.cached_keys(company_id).await?);
     let registries: Vec<String> = port.context().with_directory(|it, now| {
         it.rule_sets(now).iter().map(|it| it.registry.clone()).filter(|it| !it.is_empty()).collect()

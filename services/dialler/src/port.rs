@@ -26,7 +26,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
     use Rejection as R;
     let kind = match &rejection {
         R::UnknownCampaign | R::UnknownList | R::UnknownLead | R::UnknownAttempt => RejectionKind::NotFound,
-        R::BadCallbackTime | R::FutureDate => RejectionKind::InvalidArgument,
+        R::BadCallbackTime | R::CallbackOutsideHours { .. } | R::FutureDate => RejectionKind::InvalidArgument,
         R::NoNode => RejectionKind::Unavailable,
         R::ListWithdrawn
         | R::NoPreview

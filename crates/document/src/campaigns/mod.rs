@@ -48,6 +48,7 @@ impl Lower {
             closing_codes: self.list_or(at, "closes_on", node.closes_on.as_deref(), Vec::new()),
             success_codes: self.list_or(at, "successes", node.successes.as_deref(), Vec::new()),
             refusal_codes: self.list_or(at, "refusals", node.refusals.as_deref(), Vec::new()),
+            do_not_call_codes: self.list_or(at, "do_not_call_on", node.do_not_call_on.as_deref(), Vec::new()),
             abandon_limit_basis_points: self.scalar_or(
                 at,
                 "abandoned_max",

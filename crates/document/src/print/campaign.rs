@@ -34,6 +34,7 @@ pub(super) fn campaign(it: &Campaign) -> Map {
         .texts("closes_on", &it.closing_codes)
         .texts("successes", &it.success_codes)
         .texts("refusals", &it.refusal_codes)
+        .texts("do_not_call_on", &it.do_not_call_codes)
         .percent("abandoned_max", it.abandon_limit_basis_points, base.abandon_limit_basis_points)
         .nonempty("abandon_prompt", &it.abandon_prompt)
         .nonempty("opt_out_key", &it.opt_out_key)

@@ -38,6 +38,8 @@ parts! {
         successes: Option<Vec<Text>> = NOTHING, "list of codes";
         /// The wrap-up codes that limits count as `refusals`.
         refusals: Option<Vec<Text>> = NOTHING, "list of codes";
+        /// The wrap-up codes that put all numbers of the lead on the company's do-not-call list.
+        do_not_call_on: Option<Vec<Text>> = NOTHING, "list of codes";
         /// The abandon limit. A stricter limit of a rule set wins.
         abandoned_max: Option<Text> = "2 %", "`2 %`, at most 10 %";
         /// What an abandoned call hears. A predictive campaign needs it.

@@ -35,8 +35,8 @@ crate::canonical! {
         Campaign {
             campaign_id, title, queue_id, purpose, mode, time_zone, hours, caller_id, trunk_id, ring_ms, attempt_count_max, retry,
             closing_codes, success_codes, refusal_codes, abandon_limit_basis_points, abandon_prompt, opt_out_key, opt_out_prompt,
-            keep_free_count, line_count_max, per_second_count_max, waiting_count_max, flow_id, inbox_id, subject, text
-        }
+            keep_free_count, line_count_max, per_second_count_max, waiting_count_max, flow_id, inbox_id, subject, text; do_not_call_codes
+        } + { "do_not_call_codes": (!do_not_call_codes.is_empty()).then_some(do_not_call_codes) }
         CannedReply { reply_id, company_id, title, shortcut, language, queues, text }
         Certification { company_id, agent_id, exam_version, attempt_number, author, granted_at, expires_at }
         ChannelRule { channel, capacity, interrupted_by }

@@ -15,6 +15,7 @@ use trunkline_model::vocabulary::{
 };
 
 use crate::Place;
+use crate::gate::{fold_call_check, fold_renewal};
 use crate::index::{Index, key};
 use crate::journal::note_suppression;
 use crate::records::{
@@ -96,6 +97,10 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
             }
         }
         CampaignFact::AttemptPermitted { .. } => permitted(rows, at, fact),
+        CampaignFact::PermitRenewed { .. } => fold_renewal(rows, at, fact),
+        // The attempt's settlement follows.
+        CampaignFact::PermitRevoked { .. } => {}
+        CampaignFact::CallChecked { .. } => fold_call_check(rows, meta, fact),
         CampaignFact::MachineMarked { attempt_id, .. } => {
             if let Some(attempt) = Index(&*rows).attempt(attempt_id) {
                 write(rows, &key::attempt(attempt_id), &AttemptRecord { machine: true, ..attempt });
@@ -403,6 +408,7 @@ fn settled(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFact) {
     write(rows, &key::attempt(&attempt_id), &attempt);
     rows.remove(&key::live(&attempt_id));
     rows.remove(&key::progress(&attempt_id));
+    rows.remove(&key::codes(&attempt_id));
 }
 
 /// Changes what is known of a campaign's call. Its permit may not be folded yet.
@@ -461,6 +467,14 @@ pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
         (fact, AttemptId::of_contact(contact_id))
     {
         write(rows, &key::answers(&attempt_id, script_id.as_str()), answers);
+    }
+    if let (AgentFact::WrapUpEnded { wrap_up_code, .. }, Some(attempt_id)) =
+        (fact, AttemptId::of_contact(contact_id))
+        && Index(&*rows).attempt(&attempt_id).is_none_or(|it| it.settlement.is_none())
+    {
+        let mut codes = Index(&*rows).wrap_up_codes(&attempt_id);
+        codes.push(wrap_up_code.clone());
+        write(rows, &key::codes(&attempt_id), &codes);
     }
     change_progress(rows, contact_id, |it| match fact {
         AgentFact::ReservationReleased { offer_id, .. } => it.released.push(offer_id.clone()),

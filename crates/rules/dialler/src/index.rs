@@ -2,7 +2,9 @@
 
 use trunkline_model::facts::campaigns::AttemptCause;
 use trunkline_model::kernel::rows::{Order, Rows, below, between, end_of, read};
-use trunkline_model::vocabulary::{AttemptId, CampaignId, CompanyId, LeadId, ListId, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{
+    AttemptId, CampaignId, CompanyId, ContactId, LeadId, ListId, ThreadId, Timestamp,
+};
 
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, LeadGroup, LeadRecord, LeadTally, ListRecord,
@@ -19,7 +21,7 @@ const HISTORY_LEN_MAX: usize = 2_000;
 
 /// The keys. Numbers and times have leading zeros, so that keys sort as they do.
 pub(crate) mod key {
-    use super::{AttemptId, CampaignId, CompanyId, LeadId, ListId, ThreadId};
+    use super::{AttemptId, CampaignId, CompanyId, ContactId, LeadId, ListId, ThreadId};
 
     macro_rules! keys {
         ($($(#[$doc:meta])* $name:ident($($part:ident: $type:ty),*) $format:literal;)*) => {$(
@@ -75,15 +77,21 @@ pub(crate) mod key {
         attempt_time(campaign_id: &CampaignId, at_ms: i64, attempt_id: &str) "attempts/{}/{:015}/{}";
         live(attempt_id: &AttemptId) "live/{}";
         progress(attempt_id: &AttemptId) "progress/{}";
+        /// The wrap-up codes of all agents of an attempt that is not settled.
+        codes(attempt_id: &AttemptId) "codes/{}";
         notice(attempt_id: &AttemptId) "notice/{}";
         failed_notice(attempt_id: &AttemptId) "failed/{}";
         thread_notices(thread_id: &ThreadId) "thread/{}/";
         thread_notice(thread_id: &ThreadId, number: u64) "thread/{}/{:020}";
         answers(attempt_id: &AttemptId, script_id: &str) "answers/{}/{}";
+        /// When the customer asked for a call.
+        requested(contact_id: &ContactId) "requested/{}";
         // A digest is keyed by its company, so it needs no company beside it.
         lock(digest: &str) "lock/{}";
         history(digest: &str) "history/{}/";
         past_call(digest: &str, at_ms: i64, contact_id: &str) "history/{}/{:015}/{}";
+        call_checks(digest: &str) "checked/{}/";
+        call_check(digest: &str, at_ms: i64, sequence: u64) "checked/{}/{:015}/{:020}";
         number(digest: &str) "number/{}";
         registered(registry: &str, digest: &str) "registered/{}/{}";
         suppressions(company_id: &CompanyId) "suppression/{}/";
@@ -242,6 +250,10 @@ impl Index<'_> {
 
     pub(crate) fn progress(self, attempt_id: &AttemptId) -> CallProgress {
         read(self.0, &key::progress(attempt_id)).unwrap_or_default()
+    }
+
+    pub(crate) fn wrap_up_codes(self, attempt_id: &AttemptId) -> Vec<String> {
+        read(self.0, &key::codes(attempt_id)).unwrap_or_default()
     }
 
     pub(crate) fn lock(self, digest: &str) -> Option<AttemptRecord> {

@@ -57,6 +57,9 @@ impl SuppressionChange {
             | F::MachineMarked { .. }
             | F::AttemptSettled { .. }
             | F::NoticeFailed { .. }
+            | F::PermitRenewed { .. }
+            | F::PermitRevoked { .. }
+            | F::CallChecked { .. }
             | F::OtherCallCounted { .. } => return None,
         };
         Some(Self { company_id: fact.company_id().clone(), recorded_at, cause, number_digests })

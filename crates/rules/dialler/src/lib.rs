@@ -10,6 +10,7 @@
 //! | the rows, their keys and queries, and their folds | `records.rs`, `index.rs`, `fold.rs` |
 //! | rows of lists, do-not-call lists, consent, erasure | `list/`, `matching.rs`, `preview.rs`; `decision/leads.rs`, `decision/numbers.rs` |
 //! | whose turn it is; how many calls ring; permits | `decision/queue.rs`; `decision/pace.rs`; `decision/attempts.rs` |
+//! | the check just before a call or a notice leaves | `gate.rs`, `decision/gate.rs` |
 //! | the delivery of notices | `notices.rs`, `decision/notices.rs` |
 //! | preview and the agent's keys | `decision/desk.rs` |
 //! | suppressions for the journal; the pause and the journal after a recovery | `journal.rs`; `decision/recovery.rs` |
@@ -19,6 +20,7 @@ pub mod compliance;
 mod decision;
 mod engine;
 mod fold;
+mod gate;
 mod index;
 mod journal;
 pub mod list;
@@ -41,6 +43,7 @@ pub use decision::{
 };
 pub use engine::{Dialler, Input, Output};
 pub use fold::{fold_agents, fold_campaigns, fold_contacts, hex};
+pub use gate::{CallCheck, CallRequest, GateRefusal};
 pub use index::Index;
 pub use journal::{SuppressionCause, SuppressionChange};
 pub use list::NewRow;

@@ -284,6 +284,11 @@ impl LeadRecord {
         state
     }
 
+    /// When its last attempt was permitted. A renewal does not move this.
+    pub(crate) fn last_permit_at(&self) -> Option<Timestamp> {
+        self.events.iter().rfind(|(_, it)| matches!(it, LeadEvent::Permitted { .. })).map(|it| it.0)
+    }
+
     pub(crate) fn callback_agreed_since(&self, since: Timestamp) -> bool {
         self.events.iter().any(|(at, it)| *at > since && matches!(it, LeadEvent::CallbackAgreed { .. }))
     }

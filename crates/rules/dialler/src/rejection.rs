@@ -27,6 +27,8 @@ pub enum Rejection {
     LeadClosed(&'static str),
     #[error("a callback is due within the next 366 days")]
     BadCallbackTime,
+    #[error("the lead's time is then {local_time}: {finding}")]
+    CallbackOutsideHours { local_time: String, finding: String },
     #[error("the date is in the future")]
     FutureDate,
     #[error("a newer copy of this registry is loaded")]
@@ -48,6 +50,7 @@ impl Rejection {
             Self::Settled => "ATTEMPT_SETTLED",
             Self::LeadClosed(_) => "LEAD_CLOSED",
             Self::BadCallbackTime => "BAD_CALLBACK_TIME",
+            Self::CallbackOutsideHours { .. } => "OUTSIDE_CALLING_HOURS",
             Self::FutureDate => "FUTURE_DATE",
             Self::OlderCopy => "OLDER_COPY",
         }

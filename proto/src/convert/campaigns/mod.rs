@@ -1,14 +1,14 @@
 //! Converts the facts of the campaigns log.
 
 use trunkline_model::facts::campaigns::{
-    AttemptCause, AttemptOutcome, Campaign, CampaignFact, CloseReason, DialMode, LeadNumber, ListRow,
-    PermitEvidence, RowFate, RuleSet, SuppressionSource,
+    AttemptCause, AttemptOutcome, CallStage, Campaign, CampaignFact, CloseReason, DialMode, LeadNumber,
+    ListRow, PermitEvidence, RowFate, RuleSet, SuppressionSource,
 };
 
 use crate::campaigns::v1 as wire;
 
 facts! {
-    CampaignFact as campaign_fact, body Campaigns, schema version 2 by version_of;
+    CampaignFact as campaign_fact, body Campaigns, schema version 3 by version_of;
     CampaignSwitched { campaign_id, company_id, running, alarm }
     LeadsAdded { list_id, campaign_id, company_id, rows }
     ListImported { list_id, campaign_id, company_id, title, columns, taken_count, merged_count, refused_count }
@@ -35,11 +35,18 @@ facts! {
     }
     NoticeFailed { attempt_id, lead_id, campaign_id, company_id, queue_id | settled_at as settled_at_ms }
     OtherCallCounted { company_id, contact_id, number_digest, connected | called_at as called_at_ms }
+    PermitRenewed { attempt_id, lead_id, campaign_id, company_id, number_digest, evidence }
+    PermitRevoked { attempt_id, lead_id, campaign_id, company_id, rule }
+    CallChecked { company_id, contact_id, number_digest, agent_id, stage, customer_requested, rule }
 }
 
 /// Version 2: notices are undelivered. A reader before it knows neither the fact nor the values.
+/// Version 3 has the decisions of the gate.
 fn version_of(fact: &CampaignFact) -> u32 {
     match fact {
+        CampaignFact::PermitRenewed { .. }
+        | CampaignFact::PermitRevoked { .. }
+        | CampaignFact::CallChecked { .. } => 3,
         CampaignFact::NoticeFailed { .. }
         | CampaignFact::AttemptSettled { outcome: AttemptOutcome::Undelivered, .. }
         | CampaignFact::LeadClosed { reason: CloseReason::Undelivered, .. } => 2,
@@ -67,6 +74,7 @@ values!(AttemptOutcome as wire::AttemptOutcome [
     Connected, Answered, Sent, Machine, Abandoned, Busy, Unanswered, WrongNumber, Declined, Unwanted,
     Blocked, Failed, NotPlaced, Unknown, Undelivered
 ]);
+values!(CallStage as wire::CallStage [Request, Due, Dial]);
 values!(RowFate as wire::RowFate [Taken, Merged, Refused]);
 values!(CloseReason as wire::CloseReason [
     Result, Delivered, OutOfAttempts, WrongNumber, Suppressed, Registered, NoConsent, Withdrawn, Erased,
@@ -95,5 +103,9 @@ pub fn close_reason_number(it: CloseReason) -> i32 {
 }
 
 pub fn suppression_source_number(it: SuppressionSource) -> i32 {
+    super::Field::to_wire(&it)
+}
+
+pub fn call_stage_number(it: CallStage) -> i32 {
     super::Field::to_wire(&it)
 }

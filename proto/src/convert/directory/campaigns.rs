@@ -22,6 +22,7 @@ message!(Campaign {
     closing_codes,
     success_codes,
     refusal_codes,
+    do_not_call_codes,
     abandon_limit_basis_points,
     abandon_prompt,
     opt_out_key,

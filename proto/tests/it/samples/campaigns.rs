@@ -1,6 +1,7 @@
 use trunkline_model::facts::campaigns::{
-    AttemptCause, AttemptOutcome, CallLimit, Campaign, CampaignFact, CampaignPurpose, CloseReason, DialMode,
-    LeadNumber, LimitScope, LimitedEvent, ListRow, PermitEvidence, RowFate, RuleSet, SuppressionSource,
+    AttemptCause, AttemptOutcome, CallLimit, CallStage, Campaign, CampaignFact, CampaignPurpose, CloseReason,
+    DialMode, LeadNumber, LimitScope, LimitedEvent, ListRow, PermitEvidence, RowFate, RuleSet,
+    SuppressionSource,
 };
 use trunkline_model::facts::{Company, DirectoryFact, OpeningSpan, Operator};
 use trunkline_model::samples;
@@ -43,6 +44,23 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
         connected_count: 970,
         abandoned_count: 20,
         uncovered_count: 10,
+    };
+    let renewed = CampaignFact::PermitRenewed {
+        attempt_id: id("att_one"),
+        lead_id: id("led_one"),
+        campaign_id: id("cpg_renewals"),
+        company_id: id("cmp_aurora"),
+        number_digest: text("5d1c"),
+        evidence: evidence.clone(),
+    };
+    let checked = |stage, rule: &str| CampaignFact::CallChecked {
+        company_id: id("cmp_aurora"),
+        contact_id: id("ctc_one"),
+        number_digest: text("5d1c"),
+        agent_id: Some(id("agt_anna")),
+        stage,
+        customer_requested: true,
+        rule: text(rule),
     };
     let permitted = |evidence| CampaignFact::AttemptPermitted {
         attempt_id: id("att_one"),
@@ -269,6 +287,24 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
             },
             "ctc_one counts towards the limits of its number",
         ),
+        ("", renewed, "the permit for led_one renewed"),
+        (
+            "",
+            CampaignFact::PermitRevoked {
+                attempt_id: id("att_one"),
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                rule: text("hours"),
+            },
+            "the permit for led_one revoked: hours",
+        ),
+        ("", checked(CallStage::Dial, "do_not_call"), "ctc_one checked (dial): refused by do_not_call"),
+        (
+            "requested",
+            checked(CallStage::Request, ""),
+            "ctc_one checked (request): allowed at the customer's request",
+        ),
     ]
 }
 
@@ -304,7 +340,7 @@ pub fn definitions() -> Vec<Sample<DirectoryFact>> {
         (
             "campaigns",
             DirectoryFact::CompanyDefined(Company {
-                campaigns: vec![campaign],
+                campaigns: vec![campaign.clone()],
                 ..samples::company("aurora")
             }),
             "company cmp_aurora defined, answered within 20 s counts",
@@ -317,6 +353,14 @@ pub fn definitions() -> Vec<Sample<DirectoryFact>> {
                 ..samples::operator()
             }),
             "operator opr_meridian defined, months in Europe/Berlin",
+        ),
+        (
+            "do_not_call_codes",
+            DirectoryFact::CompanyDefined(Company {
+                campaigns: vec![Campaign { do_not_call_codes: texts("objects"), ..campaign }],
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
         ),
     ]
 }

@@ -3,8 +3,8 @@
 use tonic::Status;
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_rules::{
-    Answer, AttemptRecord, CampaignAt, CampaignStatus, Index, LeadRecord, NoticeDelivery, RECOVERY_ALARM,
-    RuleCheck, Suppression, verdict,
+    Answer, AttemptRecord, CallCheck, CampaignAt, CampaignStatus, Index, LeadRecord, NoticeDelivery,
+    RECOVERY_ALARM, RuleCheck, Suppression, verdict,
 };
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::convert::{campaigns as convert, delivery_status_number};
@@ -66,6 +66,16 @@ pub(super) fn attempt_view(it: AttemptRecord, notice: Option<NoticeDelivery>) ->
 pub(super) async fn suppression_view(port: &Port, it: Suppression) -> Result<api::SuppressedNumber, Status> {
     let (source, suppressed_at_ms) = (convert::suppression_source_number(it.source), it.suppressed_at.0);
     Ok(api::SuppressedNumber { number: port.open(&it.sealed_number).await?, source, suppressed_at_ms })
+}
+
+pub(super) fn call_check_view(it: CallCheck) -> api::CallCheck {
+    api::CallCheck {
+        checked_at_ms: it.checked_at.0,
+        contact_id: it.contact_id.map(|it| it.to_string()).unwrap_or_default(),
+        stage: convert::call_stage_number(it.stage),
+        customer_requested: it.customer_requested,
+        rule: it.rule,
+    }
 }
 
 fn finding(it: RuleCheck) -> api::RuleFinding {

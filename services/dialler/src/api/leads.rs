@@ -7,11 +7,12 @@ use trunkline_dialler_rules::{LeadKeys as _, LeadRecord, Rejection, stored_diges
 use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, PhoneNumber, PhoneNumberError, Timestamp};
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 
-use super::explain::{explain, suppression_view};
+use super::explain::{call_check_view, explain, suppression_view};
 use super::{DiallerApi, id, invalid};
 use crate::port::{Port, refused};
 
 const EXPLAINED_COUNT_MAX: usize = 20;
+const CALL_CHECK_COUNT_MAX: usize = 50;
 const SUPPRESSED_COUNT_MAX: usize = 1_000;
 const REGISTRY_PART_LEN_MAX: usize = 10_000;
 /// The numbers of one command. Ticks run between commands.
@@ -91,6 +92,10 @@ impl LeadService for DiallerApi {
             port.read(|index| digests.iter().find_map(|it| index.suppression(&company_id, it)))?
         {
             answer.suppression = Some(suppression_view(&port, entry).await?);
+        }
+        if let Some(digest) = digests.first() {
+            let checks = port.read(|index| index.call_checks(digest, at, CALL_CHECK_COUNT_MAX))?;
+            answer.call_checks = checks.into_iter().map(call_check_view).collect();
         }
         Ok(Response::new(answer))
     }

@@ -1,8 +1,9 @@
-//! The gRPC interface: campaigns, leads and numbers, the agent's desk, and erasure.
+//! The gRPC interface: campaigns, leads and numbers, the agent's desk, the gate, and erasure.
 
 mod campaigns;
 mod desk;
 mod explain;
+mod gate;
 mod lead_rows;
 mod leads;
 mod privacy;
@@ -15,6 +16,7 @@ use tonic::Status;
 use tonic::service::Routes;
 use trunkline_dialler_api::v1::campaign_desk_service_server::CampaignDeskServiceServer;
 use trunkline_dialler_api::v1::campaign_service_server::CampaignServiceServer;
+use trunkline_dialler_api::v1::gate_service_server::GateServiceServer;
 use trunkline_dialler_api::v1::lead_data_service_server::LeadDataServiceServer;
 use trunkline_dialler_api::v1::lead_service_server::LeadServiceServer;
 use trunkline_dialler_rules::Rejection;
@@ -37,6 +39,7 @@ pub(crate) fn routes(api: DiallerApi) -> Routes {
     Routes::new(CampaignServiceServer::new(api.clone()))
         .add_service(LeadServiceServer::new(api.clone()))
         .add_service(CampaignDeskServiceServer::new(api.clone()))
+        .add_service(GateServiceServer::new(api.clone()))
         .add_service(LeadDataServiceServer::new(api))
 }
 

@@ -2,15 +2,17 @@
 
 use tonic::{Request, Status};
 use trunkline_dialler_api::v1::campaign_service_server::CampaignService as _;
+use trunkline_dialler_api::v1::gate_service_server::GateService as _;
 use trunkline_dialler_api::v1::lead_service_server::LeadService as _;
 use trunkline_dialler_api::v1::{
-    GetCampaignStatusRequest, LiftSuppressionRequest, ListSuppressionsRequest, SuppressNumbersRequest,
-    SwitchCampaignRequest,
+    CheckCallRequest, CheckPermitRequest, GetCampaignStatusRequest, LiftSuppressionRequest,
+    ListSuppressionsRequest, SuppressNumbersRequest, SwitchCampaignRequest,
 };
 use trunkline_dialler_rules::list::{Columns, ListedLead, NewRow};
 use trunkline_model::facts::campaigns::{Campaign, CampaignPurpose, CloseReason, DialMode, RuleSet};
 use trunkline_model::facts::{Company, DirectoryFact, Operator};
 use trunkline_model::samples::{self, id};
+use trunkline_proto::campaigns::v1::CallStage;
 use trunkline_runtime_host::cell_host::testing::{NOW, TestCluster, until};
 use trunkline_runtime_log::archive::JournalKind;
 
@@ -55,6 +57,21 @@ async fn start(api: &DiallerApi) -> Result<(), Status> {
     let [company_id, campaign_id] = ["cmp_aurora", "cpg_main"].map(String::from);
     let request = SwitchCampaignRequest { company_id, campaign_id, running: true };
     api.switch_campaign(Request::new(request)).await.map(drop)
+}
+
+/// The rule that forbids an agent's call to a number.
+async fn check_call(api: &DiallerApi, number: &str) -> Result<Option<String>, Status> {
+    let [company_id, queue_id, contact_id, number] =
+        ["cmp_aurora", "que_sales", "ctc_one", number].map(String::from);
+    let request = CheckCallRequest {
+        company_id,
+        queue_id,
+        contact_id,
+        number,
+        stage: CallStage::Dial.into(),
+        ..Default::default()
+    };
+    Ok(api.check_call(Request::new(request)).await?.into_inner().refusal.map(|it| it.rule))
 }
 
 /// Whether the campaign runs, and since when records are lost.
@@ -103,10 +120,18 @@ async fn after_a_restore_a_campaign_starts_only_by_request_and_with_the_lost_sup
     let api = DiallerApi::new(cluster.start(Context::new).await);
     assert!(start(&api).await.unwrap_err().message().contains("not read from the journal yet"));
     assert_eq!((status(&api).await, suppressed_count(&api)), ((false, NOW.0), 0));
+    assert!(
+        check_call(&api, "+4930555100")
+            .await
+            .unwrap_err()
+            .message()
+            .contains("not read from the journal yet")
+    );
 
     cluster.mount_journal(true);
     until(async || start(&api).await.ok()).await;
     assert_eq!(suppressed_count(&api), 250);
+    assert_eq!(check_call(&api, "+4930555100").await.unwrap().unwrap(), "do_not_call");
     let api = DiallerApi::new(cluster.start(Context::new).await);
     assert_eq!(status(&api).await, (true, 0));
 }
@@ -193,4 +218,25 @@ async fn an_entry_under_a_misread_number_stops_a_permit_before_it_is_sent() {
     let state = || port.read(|index| index.lead(&added[0].lead_id).unwrap().state()).unwrap();
     assert_eq!(until(async || state().closed).await, CloseReason::Suppressed);
     assert_eq!(state().attempts, []);
+}
+
+#[tokio::test]
+async fn an_entry_under_a_misread_number_stops_a_manual_call_and_a_notice_of_an_earlier_release() {
+    let mut cluster = cluster_with_a_campaign();
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    assert_eq!(check_call(&api, "+493023125100").await.unwrap(), None);
+    let (port, company_id) = api.company("cmp_aurora").unwrap();
+    let keys = port.sealing_keys(&company_id).await.unwrap();
+    port.run(move |it| {
+        ["+4903023125100", "+4903023125101"].map(|number| it.suppress(&company_id, number, &keys))
+    })
+    .await
+    .unwrap();
+    assert_eq!(check_call(&api, "+493023125100").await.unwrap().unwrap(), "do_not_call");
+    for (address, refused) in [("+493023125101", true), ("+493023125102", false)] {
+        let [company_id, attempt_id, address] = ["cmp_aurora", "", address].map(String::from);
+        let answer =
+            api.check_permit(Request::new(CheckPermitRequest { company_id, attempt_id, address })).await;
+        assert_eq!(answer.unwrap().into_inner().refusal.is_some(), refused);
+    }
 }

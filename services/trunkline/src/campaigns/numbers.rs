@@ -8,7 +8,7 @@ use clap::Args;
 use tonic::service::interceptor::InterceptedService;
 use trunkline_dialler_api::v1::lead_service_client::LeadServiceClient;
 use trunkline_dialler_api::v1::{
-    AttemptView, ExplainLeadRequest, LeadExplanation, LoadRegistryRequest, RuleFinding,
+    AttemptView, CallCheck, ExplainLeadRequest, LeadExplanation, LoadRegistryRequest, RuleFinding,
 };
 use trunkline_model::facts::calendar::day_start;
 use trunkline_model::vocabulary::{DialPlan, PhoneNumber, PhoneNumberError, Timestamp};
@@ -113,8 +113,25 @@ impl ExplainArgs {
                 answer.leads.iter().map(|it| explanation(it, answer.at_ms)).collect::<Vec<_>>().join("\n")
             ),
         }
+        if !answer.call_checks.is_empty() {
+            let checks: Vec<_> = answer.call_checks.iter().map(call_check).collect();
+            println!(
+                "\n{}",
+                table::render(&["manual call or callback", "stage", "decision", "contact"], &checks)
+            );
+        }
         Ok(())
     }
+}
+
+fn call_check(it: &CallCheck) -> Vec<String> {
+    let decision = match it.rule.as_str() {
+        "" if it.customer_requested => "allowed: the customer asked for it".to_owned(),
+        "" => "allowed".to_owned(),
+        rule => format!("refused: {rule}"),
+    };
+    let stage = it.stage().as_str_name().trim_start_matches("CALL_STAGE_").to_lowercase();
+    vec![Timestamp(it.checked_at_ms).to_string(), stage, decision, it.contact_id.clone()]
 }
 
 fn explanation(it: &LeadExplanation, at_ms: i64) -> String {

@@ -3,6 +3,8 @@
 use crate::saved_records;
 use crate::vocabulary::{AttemptId, ContactId, Millis, Timestamp};
 
+/// How long a permit, or any other yes of the gate, may be acted on.
+pub const PERMIT_MS: Millis = Millis(2_000);
 /// The most by which a network's post-dial delay postpones the end of a call's ring time.
 pub const POST_DIAL_ALLOWANCE: Millis = Millis(30_000);
 /// How long a cancelled INVITE may still be answered: 64·T1 (RFC 3261 §9.1).
@@ -67,7 +69,21 @@ pub enum AttemptOutcome {
     Undelivered,
 }
 
+/// When the gate checks an agent's own call or a scheduled callback.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum CallStage {
+    /// An agent or a program asks for the call.
+    Request,
+    /// The callback's time has come, and no agent has it yet.
+    Due,
+    /// An agent has answered, and the number is dialled next.
+    Dial,
+}
+
 words! {
+    CallStage {
+        Request "request", Due "due", Dial "dial"
+    }
     DialMode {
         Agentless "agentless", Preview "preview", Progressive "progressive", Predictive "predictive"
     }

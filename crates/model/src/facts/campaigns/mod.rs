@@ -151,6 +151,27 @@ facts! {
             called_at: Timestamp,
             connected: bool,
         },
+        /// The rules still allow an attempt that leaves after its permit has expired. It belongs to this time from now on.
+        PermitRenewed {
+            attempt_id: AttemptId,
+            lead_id: LeadId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            number_digest: String,
+            evidence: PermitEvidence,
+        },
+        /// The rules no longer allow an attempt that has not left.
+        PermitRevoked { attempt_id: AttemptId, lead_id: LeadId, campaign_id: CampaignId, company_id: CompanyId, rule: String },
+        /// The gate has decided on an agent's own call or a scheduled callback. `rule` is empty if it is allowed.
+        CallChecked {
+            company_id: CompanyId,
+            contact_id: ContactId,
+            number_digest: String,
+            agent_id: Option<AgentId>,
+            stage: CallStage,
+            customer_requested: bool,
+            rule: String,
+        },
     }
 
     each company_id: CompanyId;

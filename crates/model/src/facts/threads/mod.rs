@@ -83,6 +83,8 @@ pub struct OutgoingMessageRef {
 pub const OPTED_OUT_REASON: &str = "opted_out";
 /// The reason of a message that could not be delivered in time.
 pub const EXPIRED_REASON: &str = "expired";
+/// The reason of a notice whose permit was revoked while it waited.
+pub const REVOKED_REASON: &str = "permit_revoked";
 /// The reason of an unconfirmed notice that a recovery holds back.
 pub const HELD_REASON: &str = "recovery";
 

@@ -3,13 +3,14 @@
 //! A permit names one node and is never sent to another. While its fate is not known, it keeps its locks.
 
 use trunkline_model::facts::campaigns::{
-    AttemptOutcome, Campaign, CampaignFact, CloseReason, DialMode, RING_OVERRUN_MAX, SuppressionSource,
+    AttemptOutcome, Campaign, CampaignFact, CloseReason, DialMode, PERMIT_MS, RING_OVERRUN_MAX,
+    SuppressionSource,
 };
 use trunkline_model::vocabulary::{AgentId, AttemptId, Epoch, Millis, NodeId};
 
 use super::{Decision, Effect};
 use crate::records::{CallProgress, reaches};
-use crate::verdict::{LOST_CALL_RETRY_MIN, PERMIT_MS};
+use crate::verdict::LOST_CALL_RETRY_MIN;
 use crate::{AttemptRecord, CampaignAt, LeadRecord, SealedRow, Verdict};
 
 /// How often a node is asked about an expired permit without a call.
@@ -137,6 +138,7 @@ impl Decision<'_> {
             if self.state.queued_notices.contains(&attempt.attempt_id) {
                 return true;
             }
+            self.obey_wrap_up_codes(attempt);
             let (company_id, campaign_id, now) = (&attempt.company_id, &attempt.campaign_id, self.now);
             self.state.campaigns.entry(campaign_id.clone()).or_default().learn(attempt, progress, now);
             let ring_ms =

@@ -123,7 +123,7 @@ impl<'a> Decision<'a> {
     /// The person wants a call at another time. It comes before all other leads, within the rules.
     ///
     /// # Errors
-    /// Unless it is the agent's call, the time is within a year, and nothing but that call has closed the lead.
+    /// Unless it is the agent's call, the time is within a year and the calling hours, and nothing but that call has closed the lead.
     pub fn agree_callback(
         &mut self,
         agent_id: &AgentId,
@@ -136,6 +136,15 @@ impl<'a> Decision<'a> {
             return Err(Rejection::BadCallbackTime);
         }
         let lead = self.index().lead_of(&company_id, &lead_id)?;
+        let subject = CampaignAt::of(self.directory, &company_id, &campaign_id, due_at);
+        let rules = subject.ok_or(Rejection::UnknownCampaign)?.rules_of(&lead.place);
+        let hours = rules.check_hours();
+        if hours.answer != Answer::Yes {
+            return Err(Rejection::CallbackOutsideHours {
+                local_time: rules.clock(due_at),
+                finding: hours.text,
+            });
+        }
         let state = lead.state();
         let own_call = state.last_attempt_id.as_ref() == Some(attempt_id) && !lead.erased;
         match state.closed {
@@ -158,10 +167,31 @@ impl<'a> Decision<'a> {
     /// # Errors
     /// Unless it is the agent's call.
     pub fn never_again(&mut self, agent_id: &AgentId, attempt_id: &AttemptId) -> Result<(), Rejection> {
-        let AttemptRecord { lead_id, company_id, .. } = self.index().attempt_of(agent_id, attempt_id)?;
-        for number in self.index().lead_of(&company_id, &lead_id)?.numbers {
-            self.suppress_digest(&company_id, &number.digest, number.sealed, SuppressionSource::Agent);
-        }
+        let attempt = self.index().attempt_of(agent_id, attempt_id)?;
+        self.suppress_lead(&attempt);
         Ok(())
+    }
+
+    /// A code of `do_not_call_on` acts as [`Decision::never_again`], whichever agent of the call has chosen it.
+    pub(super) fn obey_wrap_up_codes(&mut self, attempt: &AttemptRecord) {
+        let defined = |at| self.directory.campaign(&attempt.company_id, &attempt.campaign_id, at);
+        let Some(campaign) = defined(self.now).or_else(|| defined(attempt.permitted_at)) else { return };
+        let barring = &campaign.do_not_call_codes;
+        if !barring.is_empty()
+            && self.index().wrap_up_codes(&attempt.attempt_id).iter().any(|it| barring.contains(it))
+        {
+            self.suppress_lead(attempt);
+        }
+    }
+
+    fn suppress_lead(&mut self, attempt: &AttemptRecord) {
+        for number in self.index().lead(&attempt.lead_id).map(|it| it.numbers).unwrap_or_default() {
+            self.suppress_digest(
+                &attempt.company_id,
+                &number.digest,
+                number.sealed,
+                SuppressionSource::Agent,
+            );
+        }
     }
 }

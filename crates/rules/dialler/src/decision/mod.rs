@@ -2,6 +2,7 @@
 
 mod attempts;
 mod desk;
+mod gate;
 mod leads;
 mod legacy;
 mod notices;
@@ -13,7 +14,7 @@ mod recovery;
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::campaigns::CampaignFact;
+use trunkline_model::facts::campaigns::{CampaignFact, PERMIT_MS};
 use trunkline_model::facts::{LogFact, Meta, Recorded};
 use trunkline_model::kernel::rows::{RowsMut, read};
 use trunkline_model::vocabulary::{
@@ -128,7 +129,7 @@ impl<'a> Decision<'a> {
         now: Timestamp,
     ) -> Self {
         let latest: Timestamp = read(&*rows, key::LATEST).unwrap_or_default();
-        let clock_behind = latest.since(now) > crate::verdict::PERMIT_MS;
+        let clock_behind = latest.since(now) > PERMIT_MS;
         Self {
             state,
             directory,

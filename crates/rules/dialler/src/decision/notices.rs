@@ -1,7 +1,7 @@
 //! The outcome of a notice follows the status of its message, also after its attempt is settled.
 
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, CloseReason, SuppressionSource};
-use trunkline_model::facts::{DeliveryStatus, EXPIRED_REASON, OPTED_OUT_REASON};
+use trunkline_model::facts::{DeliveryStatus, EXPIRED_REASON, OPTED_OUT_REASON, REVOKED_REASON};
 use trunkline_model::kernel::rows::{Order, below};
 use trunkline_model::vocabulary::{AttemptId, Millis};
 
@@ -31,7 +31,9 @@ impl Decision<'_> {
             DeliveryStatus::Sent | DeliveryStatus::Delivered | DeliveryStatus::Read => {
                 (AttemptOutcome::Sent, true)
             }
-            DeliveryStatus::Failed if opted_out => (AttemptOutcome::NotPlaced, false),
+            DeliveryStatus::Failed if opted_out || delivery.reason == REVOKED_REASON => {
+                (AttemptOutcome::NotPlaced, false)
+            }
             DeliveryStatus::Failed if delivery.reason == EXPIRED_REASON => {
                 let pace = self.state.campaigns.entry(attempt.campaign_id.clone()).or_default();
                 "a notice could not be sent in time".clone_into(&mut pace.failure);

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use trunkline_model::facts::campaigns::{AttemptOutcome, DialMode, RING_OVERRUN_MAX};
+use trunkline_model::facts::campaigns::{AttemptOutcome, DialMode, PERMIT_MS, RING_OVERRUN_MAX};
 use trunkline_model::vocabulary::{
     AttemptId, CampaignId, Epoch, Millis, NodeId, QueueId, Timestamp, TrunkId,
 };
@@ -13,7 +13,7 @@ use trunkline_pacing::{ABANDON_AFTER_MS, Budget, Pacer, Pool, TICK_MS};
 use super::{Decision, Effect};
 use crate::fold::is_pooled;
 use crate::records::CallProgress;
-use crate::verdict::{PERMIT_MS, date_in};
+use crate::verdict::date_in;
 use crate::{AttemptRecord, CampaignAt};
 
 /// The time between two ticks.
@@ -420,7 +420,13 @@ impl Decision<'_> {
             };
             due_count =
                 open.due(self.index(), now, if is_pooled(campaign.mode) { line_count_max } else { 1 }).len();
-            match count(&|it, _| !calls && now.since(it.permitted_at) >= NOTICE_DELAY_MAX) {
+            // Each try at the inbox renews the permit, so the wait counts from the first one.
+            let index = self.index();
+            let held = |it: &AttemptRecord| {
+                let first_at = index.lead(&it.lead_id).and_then(|it| it.last_permit_at());
+                first_at.is_some_and(|at| now.since(at) >= NOTICE_DELAY_MAX)
+            };
+            match count(&|it, _| !calls && held(it)) {
                 0 if due_count == 0 => no_leads(),
                 0 => stop,
                 held_count => (Constraint::Failures, format!("notices that wait at the inbox: {held_count}")),

@@ -2,6 +2,7 @@
 
 mod dialling;
 mod examples;
+mod gate;
 mod legacy;
 mod lists;
 mod notices;

@@ -20,7 +20,7 @@ fn thread_of(permit: &Permit) -> ThreadId {
 
 impl World {
     /// The inbox takes the notices of one tick.
-    fn queue_notices(&mut self) -> Vec<Permit> {
+    pub(super) fn queue_notices(&mut self) -> Vec<Permit> {
         let permits = self.tick(0);
         for permit in &permits {
             self.thread(ThreadFact::MessageAdded {
@@ -48,7 +48,7 @@ impl World {
         self.dialler.handle(self.now, Input::Thread(self.recorder.write(self.now.0, fact)));
     }
 
-    fn report(&mut self, permit: &Permit, status: DeliveryStatus, reason: &str) {
+    pub(super) fn report(&mut self, permit: &Permit, status: DeliveryStatus, reason: &str) {
         self.thread(ThreadFact::MessageStatusChanged {
             thread_id: thread_of(permit),
             company_id: aurora(),

@@ -7,9 +7,9 @@ mod place;
 use trunkline_directory_rules::limit_text;
 use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallLimit, CloseReason, DialMode, LeadNumber, LimitScope, LimitedEvent,
-    PermitEvidence, RetryDelays, RuleSet,
+    PERMIT_MS, PermitEvidence, RetryDelays, RuleSet,
 };
-use trunkline_model::vocabulary::{Millis, RuleSetId, Timestamp};
+use trunkline_model::vocabulary::{ContactId, Millis, RuleSetId, Timestamp};
 
 pub(crate) use self::hours::date_in;
 pub use self::place::CampaignAt;
@@ -17,7 +17,6 @@ pub(crate) use self::place::PlaceRules;
 use crate::index::Index;
 use crate::records::{LeadRecord, LeadState, PastCall};
 
-pub(crate) const PERMIT_MS: Millis = Millis::from_secs(2);
 /// A dead node cancels no call, so the phone may ring until the carrier gives up (Timer C, RFC 3261 §16.6).
 pub(crate) const LOST_CALL_RETRY_MIN: Millis = Millis::from_secs(180);
 /// A lead closes after so many failures of our side, which use up no attempt.
@@ -123,16 +122,41 @@ impl Verdict {
     }
 }
 
+/// A call or notice whose number is chosen, as the gate sees it.
+#[derive(Clone, Copy)]
+pub(crate) struct ChosenNumber<'a> {
+    pub digest: &'a str,
+    /// Its own entry in the history, which counts towards no limit.
+    pub contact_id: Option<&'a ContactId>,
+    pub applies: fn(Rule) -> bool,
+}
+
 /// Whether a lead may be called at `subject.at`.
 pub fn verdict(index: Index<'_>, subject: CampaignAt<'_>, lead: &LeadRecord) -> Verdict {
+    verdict_on(index, subject, lead, None)
+}
+
+/// As [`verdict`], for one of the lead's numbers if that is `chosen`.
+pub(crate) fn verdict_on(
+    index: Index<'_>,
+    subject: CampaignAt<'_>,
+    lead: &LeadRecord,
+    chosen: Option<ChosenNumber<'_>>,
+) -> Verdict {
     let (rules, at) = (subject.rules_of(&lead.place), subject.at);
-    let mut review = LeadReview::new(index, &rules, lead);
+    let mut review = LeadReview { chosen, ..LeadReview::new(index, &rules, lead) };
+    if chosen.is_some() {
+        // A provider may drop a notice that has closed its lead. And a number that did not exist may still be in a registry.
+        review.state.closed.take_if(|it| matches!(it, CloseReason::Delivered | CloseReason::OutOfAttempts));
+        review.state.wrong_numbers.clear();
+    }
     let (number, consent_at) = review.standing();
     let agent_required = review.timing();
     let (cause, attempt_number, mut checks) =
         (review.state.turn().0, review.state.attempt_count + 1, review.checks);
     checks.extend(rules.check_campaign(index));
     checks.push(rules.check_hours());
+    checks.retain(|check| chosen.is_none_or(|it| (it.applies)(check.rule)));
     let mut answers = checks.iter().map(|it| it.answer);
     let strongest = answers.clone().max().unwrap_or(Answer::Yes);
     // Of several reasons to close a lead, the first check's is the one that is recorded.
@@ -195,6 +219,7 @@ struct LeadReview<'a> {
     rules: &'a PlaceRules<'a>,
     lead: &'a LeadRecord,
     state: LeadState,
+    chosen: Option<ChosenNumber<'a>>,
     at: Timestamp,
     checks: Vec<RuleCheck>,
 }
@@ -202,7 +227,7 @@ struct LeadReview<'a> {
 impl<'a> LeadReview<'a> {
     fn new(index: Index<'a>, rules: &'a PlaceRules<'a>, lead: &'a LeadRecord) -> Self {
         let at = rules.subject.at;
-        Self { index, rules, lead, state: lead.state_at(at), at, checks: Vec::new() }
+        Self { index, rules, lead, state: lead.state_at(at), chosen: None, at, checks: Vec::new() }
     }
 
     fn add(&mut self, rule: Rule, answer: Answer, text: impl Into<String>) {
@@ -243,7 +268,9 @@ impl<'a> LeadReview<'a> {
         // Another allowed number makes up for a barred one, so the findings of one number stand for the lead.
         let tried =
             |number: &LeadNumber| self.state.attempts.iter().filter(|it| it.1 == number.digest).count();
-        let findings = lead.numbers.iter().map(|number| (number, self.check_number(number)));
+        let numbers =
+            lead.numbers.iter().filter(|number| self.chosen.is_none_or(|it| it.digest == number.digest));
+        let findings = numbers.map(|number| (number, self.check_number(number)));
         let best = findings.min_by_key(|(number, check)| {
             (check.answer != Answer::Yes, check.rule != Rule::Consent, tried(number))
         });
@@ -345,6 +372,7 @@ impl<'a> LeadReview<'a> {
 
         let mut history: Vec<PastCall> =
             lead.digests().flat_map(|it| self.index.history(it)).filter(|it| it.called_at <= at).collect();
+        history.retain(|call| self.chosen.is_none_or(|it| it.contact_id != Some(&call.contact_id)));
         self.checks.extend(self.check_number_wait(&history));
         history.sort_by(|a, b| (b.called_at, &b.contact_id).cmp(&(a.called_at, &a.contact_id)));
         history.dedup_by(|a, b| (a.called_at, &a.contact_id) == (b.called_at, &b.contact_id));

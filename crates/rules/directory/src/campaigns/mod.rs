@@ -70,6 +70,7 @@ pub(crate) fn campaign_text(it: &Campaign) -> String {
         ("closes_on", joined(&it.closing_codes)),
         ("successes", joined(&it.success_codes)),
         ("refusals", joined(&it.refusal_codes)),
+        ("do_not_call_on", joined(&it.do_not_call_codes)),
         ("abandoned_max", percent_text(it.abandon_limit_basis_points)),
         ("abandon_prompt", it.abandon_prompt.clone()),
         ("opt_out_key", format!("{} {}", it.opt_out_key, it.opt_out_prompt).trim_start().to_owned()),

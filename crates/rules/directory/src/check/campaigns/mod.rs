@@ -103,6 +103,7 @@ impl Check<'_> {
             ("closes_on", &it.closing_codes),
             ("successes", &it.success_codes),
             ("refusals", &it.refusal_codes),
+            ("do_not_call_on", &it.do_not_call_codes),
         ];
         for (key, codes) in lists.into_iter().filter(|_| !company.wrap_up_codes.is_empty()) {
             for code in codes.iter().filter(|code| !company.wrap_up_codes.iter().any(|it| it.code == **code))
