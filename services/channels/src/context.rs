@@ -33,6 +33,7 @@ pub(crate) struct Context {
     pub inboxes: Inboxes,
     /// `None` without a place.
     pub webhooks: Option<Webhooks>,
+    pub dialler: OwnerClient,
     reporting: OwnerClient,
 }
 
@@ -72,7 +73,8 @@ impl Context {
             })
         });
         let inboxes = Inboxes::new(&config, &host.platform)?;
-        Ok(Self { host, config, place, inboxes, webhooks, reporting })
+        let dialler = host.owners(Identity::Dialler, "dialler", Vec::new(), DEADLINE_DEFAULT);
+        Ok(Self { host, config, place, inboxes, webhooks, dialler, reporting })
     }
 
     /// The latest calls from and to a number, newest first.

@@ -21,6 +21,8 @@ pub(crate) struct OutgoingMessage {
     pub kind: MessageKind,
     /// `Sending` means that an earlier attempt may have left.
     pub status: DeliveryStatus,
+    /// Why it was deferred, as a code; otherwise empty.
+    pub reason: String,
     pub queued_at: Timestamp,
     pub window: SendWindow,
     pub content: MessageContent,
@@ -85,6 +87,7 @@ impl Port {
             sending_id,
             kind: message.kind,
             status: message.status.unwrap_or(DeliveryStatus::Queued),
+            reason: message.reason,
             queued_at: message.added_at,
             window,
             content,

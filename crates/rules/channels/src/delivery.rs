@@ -4,7 +4,7 @@
 //! a row from the threads log, which is compared with what the contacts log has.
 
 use trunkline_model::facts::{DeliveryStatus, InboxKind, MessageKind};
-use trunkline_model::vocabulary::{ContactId, MessageId, Millis, QueueId, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{AttemptId, ContactId, MessageId, Millis, QueueId, ThreadId, Timestamp};
 
 use crate::index::Index;
 use crate::records::{MessageRecord, ThreadRecord};
@@ -26,9 +26,9 @@ const ROUND_MARK: &str = "-r";
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SendWindow {
     /// When it was written, or last queued by an agent or after a recovery.
-    queued_at: Timestamp,
-    reply: bool,
-    notice: bool,
+    pub(crate) queued_at: Timestamp,
+    pub(crate) reply: bool,
+    pub(crate) notice: bool,
     /// The end of that pause, while it is deferred.
     pub not_before: Option<Timestamp>,
 }
@@ -143,6 +143,11 @@ impl Index<'_> {
             notice: self.0.get(&key::notice(thread_id, message.number)).is_some(),
             not_before: requeued.filter(|_| message.is_deferred()).map(pause_end),
         }
+    }
+
+    /// The attempt of a campaign's notice; `None` also for one that an earlier release has queued.
+    pub fn notice_attempt(self, thread_id: &ThreadId, number: u64) -> Option<AttemptId> {
+        read(self.0, &key::notice_attempt(thread_id, number))
     }
 
     /// `None` also for a reply that an earlier release folded.

@@ -9,6 +9,7 @@
 //! | folds of the threads log; of the contacts and agents logs | `fold/threads.rs`; `fold/contacts.rs` |
 //! | messages, links and erasure; cases | `decision/messages.rs`; `decision/cases.rs` |
 //! | delivery statuses, and replies that do not arrive | `delivery.rs`, `fold/deliveries.rs`, `decision/deliveries.rs` |
+//! | whether a message may leave now | `sending.rs` |
 //! | contacts; their offers; their timers and takeover | `decision/contacts.rs`; `decision/offers.rs`; `decision/timers.rs` |
 //! | when a customer's wait begins | `clock.rs` |
 //! | STOP and START | `decision/opt_outs.rs` |
@@ -27,6 +28,7 @@ mod recovery;
 mod rejection;
 pub mod reply;
 mod rows;
+mod sending;
 #[cfg(test)]
 mod tests;
 
@@ -46,3 +48,4 @@ pub use records::{
 pub use recovery::OptOut;
 pub use rejection::Rejection;
 pub use rows::{Order, Rows, RowsMut};
+pub use sending::{NO_ANSWER_REASON, SendCheck, SendProgress, SendVerdict};

@@ -61,6 +61,7 @@ pub(crate) mod key {
         unjournaled(customer_id: &CustomerId, sequence: u64) "unjournaled/{}/{:020}";
         /// When a campaign's notice was added, or released after a recovery.
         notice(thread_id: &ThreadId, number: u64) "notice/{}/{:020}";
+        notice_attempt(thread_id: &ThreadId, number: u64) "attempt/{}/{:020}";
         held_notices(inbox_id: &InboxId) "held/{}/";
         held(inbox_id: &InboxId, added_at_ms: i64, thread_id: &ThreadId, number: u64) "held/{}/{:020}/{}/{:020}";
         last_sending(inbox_id: &InboxId) "sending/{}";

@@ -4,6 +4,7 @@
 //! so the port drops duplicates by their ids.
 
 mod api;
+mod gate;
 mod health;
 mod mail;
 mod mail_login;

@@ -6,20 +6,19 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tokio::time::Instant;
-use trunkline_channels_rules::DEFERRAL_MAX;
+use trunkline_channels_rules::{DEFERRAL_MAX, NO_ANSWER_REASON, SendCheck, SendProgress, SendVerdict};
 use trunkline_connectors::{FailureKind, ProviderError};
-use trunkline_model::facts::{DeliveryStatus, EXPIRED_REASON, InboxKind, OPTED_OUT_REASON};
-use trunkline_model::vocabulary::{Millis, ThreadId};
+use trunkline_model::facts::{DeliveryStatus, EXPIRED_REASON, InboxKind};
+use trunkline_model::vocabulary::{Millis, ThreadId, Timestamp};
 use trunkline_runtime::retry::Backoff;
 
+use super::gate;
 use super::health::Job;
 use super::task::{InboxTask, asked_pause, not_stored};
 use crate::outbox::{OutgoingMessage, StatusReport};
 use crate::port::PortError;
 
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_secs(1), Duration::from_secs(120));
-/// So many passing failures of a message are in no log. After them it is deferred.
-const QUIET_RETRY_COUNT: u32 = 3;
 /// How often due retries are looked for. It is also the pause of the whole outbox after a failure that is not about one reply.
 const TICK: Duration = Duration::from_secs(1);
 /// The pause of the whole outbox after faults of the account in a row. Providers lengthen the lock of an account that keeps trying.
@@ -57,22 +56,12 @@ pub(super) struct Accepted {
     pub reason: &'static str,
 }
 
-/// How far this process has come with a reply.
-#[derive(Debug, Clone, Copy, Default)]
-struct Progress {
-    /// Whether this process has marked it as being sent. If another one has, it may have left.
-    begun: bool,
-    /// The requests before this one have succeeded, and are not repeated.
-    next_step: usize,
-    failure_count: u32,
-}
-
 type ReplyKey = (ThreadId, u64);
 
 /// Runs until it is dropped or the tenure ends.
 pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
     let mut changes = task.port.outgoing_changed();
-    let mut waiting: BTreeMap<ReplyKey, (Instant, Progress)> = BTreeMap::new();
+    let mut waiting: BTreeMap<ReplyKey, (Instant, SendProgress)> = BTreeMap::new();
     let mut busy_threads: BTreeSet<ThreadId> = BTreeSet::new();
     let (mut attempts, mut paused_until) = (FuturesUnordered::new(), Instant::now());
     let (mut account_fault_count, mut review_at) = (0, Instant::now() + REVIEW_EVERY);
@@ -157,8 +146,8 @@ async fn attempt<T: Transport>(
     task: &InboxTask,
     transport: &T,
     key: ReplyKey,
-    mut progress: Progress,
-) -> (ReplyKey, Progress, Result<(), ProviderError>) {
+    mut progress: SendProgress,
+) -> (ReplyKey, SendProgress, Result<(), ProviderError>) {
     let result = match Box::pin(send(task, transport, &key, &mut progress)).await {
         Ok(Some(report)) => record(task, &key, report).await,
         Ok(None) => Ok(()),
@@ -172,7 +161,7 @@ async fn send<T: Transport>(
     task: &InboxTask,
     transport: &T,
     key: &ReplyKey,
-    progress: &mut Progress,
+    progress: &mut SendProgress,
 ) -> Result<Option<StatusReport>, ProviderError> {
     let report = |status, reason: &str| StatusReport { status, reason: reason.to_owned(), provider_id: None };
     let outcome = |status, reason: &str| Ok(Some(report(status, reason)));
@@ -181,34 +170,38 @@ async fn send<T: Transport>(
         Err(PortError::Rejected(_)) => return outcome(DeliveryStatus::Failed, "content_gone"),
         Err(error) => return Err(not_stored(error)),
     };
-    if reply.status > DeliveryStatus::Sending {
-        return Ok(None);
-    }
-    if reply.status == DeliveryStatus::Sending && !progress.begun && !T::IDEMPOTENT {
-        return outcome(DeliveryStatus::Unconfirmed, "no_answer");
-    }
-    if Box::pin(task.port.is_opted_out(&task.inbox, &reply)).await.map_err(not_stored)? {
-        return outcome(DeliveryStatus::Failed, OPTED_OUT_REASON);
-    }
-    let window_ms = task.inbox.capabilities().window_ms;
-    if window_ms > Millis::ZERO
-        && reply.content.template.is_none()
-        && task.now() >= reply.last_incoming_at + window_ms
-    {
-        return outcome(DeliveryStatus::Failed, "window_closed");
-    }
-    if task.now() >= reply.window.expires_at(true) {
-        return outcome(DeliveryStatus::Failed, EXPIRED_REASON);
-    }
-    check_turn(task, &reply)?;
-    if reply.status == DeliveryStatus::Queued && (!T::IDEMPOTENT || reply.window.not_before.is_some()) {
-        record(task, key, report(DeliveryStatus::Sending, "")).await?;
+    progress.in_doubt |= reply.reason == NO_ANSWER_REASON;
+    let mut permitted_until = match Box::pin(check(task, &reply, progress.begun || T::IDEMPOTENT)).await? {
+        SendVerdict::Send => Timestamp(i64::MAX),
+        SendVerdict::AskGate => Timestamp(0),
+        SendVerdict::Wait => return Err(gate::held("deferred", "the provider drops messages")),
+        SendVerdict::End(status, reason) => return outcome(status, reason),
+        SendVerdict::Settled => return Ok(None),
+    };
+    let mut unmarked =
+        reply.status == DeliveryStatus::Queued && (!T::IDEMPOTENT || reply.window.not_before.is_some());
+    if unmarked {
         // A message that was deferred starts again.
         progress.next_step = 0;
     }
-    progress.begun = true;
     let mut last = Accepted::default();
     while progress.next_step < transport.step_count(&reply) {
+        if task.now() > permitted_until {
+            match Box::pin(gate::check(task, &reply)).await {
+                Ok(Some(until)) => permitted_until = until,
+                Ok(None) => {
+                    let (status, reason) = progress.revoked();
+                    return outcome(status, reason);
+                }
+                Err(held) => return Err(defer(task, key, *progress, held).await),
+            }
+        }
+        progress.begun = true;
+        if std::mem::take(&mut unmarked) {
+            record(task, key, report(DeliveryStatus::Sending, "")).await?;
+            // The append may have outlasted the permit.
+            continue;
+        }
         match transport.send(&reply, progress.next_step).await {
             Ok(accepted) => last = accepted,
             Err(error) if error.kind == FailureKind::Rejected => {
@@ -221,13 +214,8 @@ async fn send<T: Transport>(
                 return outcome(DeliveryStatus::Failed, EXPIRED_REASON);
             }
             Err(error) => {
-                // Left as being sent, it would be unconfirmed after a restart, and would count as an answer meanwhile.
-                let lasting =
-                    error.kind == FailureKind::Misconfigured || progress.failure_count >= QUIET_RETRY_COUNT;
-                if lasting && progress.next_step == 0 {
-                    record(task, key, report(DeliveryStatus::Queued, &error.code)).await?;
-                }
-                return Err(error);
+                progress.in_doubt |= error.kind == FailureKind::Unconfirmed;
+                return Err(defer(task, key, *progress, error).await);
             }
         }
         progress.next_step += 1;
@@ -236,14 +224,37 @@ async fn send<T: Transport>(
     Ok(Some(StatusReport { provider_id: last.provider_id, ..report(DeliveryStatus::Sent, last.reason) }))
 }
 
-/// Holds a message back while the provider drops messages that it has accepted.
-fn check_turn(task: &InboxTask, message: &OutgoingMessage) -> Result<(), ProviderError> {
-    if task.account_fault_at(Job::Deliver).is_none() || !message.window.waits_during_fault(task.now()) {
-        return Ok(());
+async fn check(
+    task: &InboxTask,
+    message: &OutgoingMessage,
+    repeatable: bool,
+) -> Result<SendVerdict, ProviderError> {
+    let window_ms = task.inbox.capabilities().window_ms;
+    let needs_window = window_ms > Millis::ZERO && message.content.template.is_none();
+    let check = SendCheck {
+        status: message.status,
+        window: message.window,
+        repeatable,
+        opted_out: task.port.is_opted_out(&task.inbox, message).await.map_err(not_stored)?,
+        closes_at: needs_window.then(|| message.last_incoming_at + window_ms),
+        provider_drops: task.account_fault_at(Job::Deliver).is_some(),
+    };
+    Ok(check.verdict(task.now()))
+}
+
+/// Records that a message waits, if its failure lasts. Returns why it is tried again.
+async fn defer(
+    task: &InboxTask,
+    key: &ReplyKey,
+    progress: SendProgress,
+    error: ProviderError,
+) -> ProviderError {
+    if !progress.defers(error.kind == FailureKind::Misconfigured) {
+        return error;
     }
-    let mut held = ProviderError::new(FailureKind::Transient, "deferred", "the provider drops messages");
-    held.of_recipient = true;
-    Err(held)
+    let report =
+        StatusReport { status: DeliveryStatus::Queued, reason: error.code.clone(), provider_id: None };
+    record(task, key, report).await.err().unwrap_or(error)
 }
 
 /// Waits until the status is durable: a reply whose result was forgotten would be sent twice.

@@ -37,7 +37,12 @@ pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<T
             write(rows, &key::customer_thread(customer_id, thread_id), thread_id);
             write(rows, &key::thread_age(company_id, at.0, thread_id), thread_id);
         }
-        ThreadFact::MessageAdded { .. } => message_added(rows, at, fact),
+        ThreadFact::MessageAdded { thread_id, number, attempt_id, .. } => {
+            if let Some(attempt_id) = attempt_id {
+                write(rows, &key::notice_attempt(thread_id, *number), attempt_id);
+            }
+            message_added(rows, at, fact);
+        }
         ThreadFact::MessageStatusChanged {
             thread_id,
             number,

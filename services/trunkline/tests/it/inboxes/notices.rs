@@ -1,5 +1,8 @@
 //! A campaign of SMS notices: leads, the do-not-call list, explanations, a restart, and erasure.
 
+use std::sync::Arc;
+
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use super::Centre;
@@ -111,4 +114,38 @@ fn a_notice_goes_once_to_each_allowed_lead_also_across_a_restart_and_an_erased_l
     let Centre { cluster, dir } = centre;
     cluster.stop();
     verify(&dir.path().join("data"));
+}
+
+#[test]
+fn a_waiting_notice_is_cancelled_by_an_entry_and_returns_to_its_campaign_at_a_pause() {
+    // `None` while the provider throttles.
+    let accepted: Arc<Mutex<Option<Vec<String>>>> = Arc::default();
+    let shared = Arc::clone(&accepted);
+    let provider = Provider::start(move |request, _| {
+        let taken = shared.lock().as_mut().map(|it| it.push(request.form("To")));
+        (if taken.is_some() { 201 } else { 429 }, "{}".to_owned())
+    });
+    let centre = start(&provider);
+    let lead = |phone: &str| json!({"values": {"name": "Tom", "phone": phone, "car": "Zastava"}});
+    post(&centre, "campaigns/cpg_ready/leads", json!({"leads": ([ANNA, BEN].map(lead))}));
+    load_registry(&centre, "0151 23456799");
+    post(&centre, "campaigns/cpg_ready/switch", json!({"running": true}));
+    for number in [ANNA, BEN] {
+        until("a first try", || {
+            hold(provider.requests(SENT).iter().any(|it| it.form("To") == number), number)
+        });
+    }
+    post(&centre, "do-not-call", json!({"numbers": [BEN]}));
+    post(&centre, "campaigns/cpg_ready/switch", json!({"running": false}));
+    until("two unused permits", || {
+        let settled = centre.streams_with("campaigns", "AttemptSettled")?;
+        hold(settled.len() == 2, settled)
+    });
+    explains(&centre, BEN, "the lead is closed: suppressed");
+
+    *accepted.lock() = Some(Vec::new());
+    post(&centre, "campaigns/cpg_ready/switch", json!({"running": true}));
+    explains(&centre, ANNA, "the lead is closed: delivered");
+    assert_eq!(accepted.lock().clone().unwrap(), [ANNA]);
+    verify(&centre.cluster.data);
 }
