@@ -9,7 +9,8 @@ use trunkline_runtime::grpc;
 use trunkline_runtime_host::owner_client::{away_service, not_installed};
 
 /// The reasons of UNAVAILABLE whose messages are written for clients. Other messages may name paths and addresses.
-const TOLD_REASONS: [&str; 5] = [
+const TOLD_REASONS: [&str; 6] = [
+    "GATE_UNAVAILABLE",
     "JOURNAL_UNAVAILABLE",
     "KEY_STORE_UNAVAILABLE",
     "THREADS_UNAVAILABLE",

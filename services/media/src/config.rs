@@ -58,6 +58,9 @@ pub struct MediaConfig {
     pub media_timeout_ms: u64,
     /// Whether agents transfer, consult and pause recordings with DTMF feature codes that begin with `*`.
     pub feature_keys: bool,
+    /// Whether manual calls and scheduled callbacks leave unchecked while the dialler does not answer. They may then reach numbers
+    /// on do-not-call lists. A cluster that has never run a dialler does not need it.
+    pub calls_without_dialler: bool,
     /// How many contacts the node may have at the same time. Another call is refused with 503. When the cluster
     /// serves several companies, the last eighth is kept for companies with few contacts.
     pub contact_count_max: usize,
@@ -108,6 +111,7 @@ impl Default for MediaConfig {
             ring_ms: 0,
             media_timeout_ms: 0,
             feature_keys: false,
+            calls_without_dialler: false,
             contact_count_max: 2_000,
             transaction_count_max: 20_000,
             connection_count_max: 2_000,

@@ -180,6 +180,10 @@ pub enum Input {
     Drain,
     /// The company no longer wants a callback, or an agent a call that it placed.
     Closed,
+    /// The gate does not allow the [`GatedCall`](crate::GatedCall): for good, or until `retry_at`.
+    CallRefused {
+        retry_at: Option<Timestamp>,
+    },
     /// Nothing but time passed.
     Tick,
 }

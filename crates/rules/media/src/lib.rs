@@ -56,8 +56,8 @@ pub use campaign::{
 };
 pub use contact::{
     AGENT_WAIT_MAX, AgentCall, CallControl, CallPhase, CallRole, ConsultationPhase, ConsultationView,
-    Contact, ControlContext, PAUSE_MAX, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, TONE_MS,
-    TRANSFER_WAIT_MAX, VOICEMAIL_MS_MIN,
+    Contact, ControlContext, GATE_RETRY_MS, GatedCall, PAUSE_MAX, QUIET, REFUSED, RecordingRefusal,
+    SILENCE_MS_MAX, TONE_MS, TRANSFER_WAIT_MAX, VOICEMAIL_MS_MIN,
 };
 pub use destinations::{DestinationResolver, shown, shown_as};
 pub use dialling::{

@@ -24,6 +24,7 @@ metrics! {
     // media
     CONTACTS_ARRIVED "trunkline.media.contacts.arrived" "Contacts that arrived.";
     CONTACTS_ENDED "trunkline.media.contacts.ended" "Contacts that ended, by cause.";
+    CALL_CHECKS "trunkline.media.call_checks" "Questions to the dialler's gate about calls, by result: allowed, refused, unavailable or unchecked.";
     CONTACTS_LIVE "trunkline.media.contacts.live" "Contacts that have not ended.";
     SIP_MESSAGES_REFUSED "trunkline.media.sip.messages.refused" "SIP messages that could not be taken, by reason.";
     CALLS_LEFT "trunkline.media.calls.left" "Calls left to another site.";

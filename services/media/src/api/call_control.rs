@@ -88,7 +88,14 @@ impl CallService for CallApi {
         let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
         let target = target("", &it.to_agent_id, &it.to_number)?;
         let agent = outbound::dial_party(&self.0, &agent_id).await;
-        let call = OutboundCall { target, queue: &queue, about, phone: None, traceparent: &traceparent };
+        let call = OutboundCall {
+            target,
+            queue: &queue,
+            about,
+            customer_requested: it.customer_requested,
+            phone: None,
+            traceparent: &traceparent,
+        };
         let placed = outbound::place(&self.0, &agent, call).await.map_err(not_placed)?;
         Ok(Response::new(api::PlaceCallResponse {
             contact_id: placed.map(|it| it.to_string()).unwrap_or_default(),

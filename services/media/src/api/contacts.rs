@@ -18,6 +18,7 @@ use trunkline_runtime_host::guard::may_ask_about;
 use crate::api::offers::{gone, id};
 use crate::intake::opening::{NotOpened, OpenRequest, ScheduledCallback};
 use crate::node::Node;
+use crate::node::gate::NotPermitted;
 use crate::node::inbox::{CallMessage, ContactAction, Reply, ask};
 
 const MINUTE: i64 = 60_000;
@@ -79,6 +80,19 @@ pub(crate) fn not_opened(why: &NotOpened) -> Status {
         NotOpened::Full => (RejectionKind::Unavailable, "NODE_FULL"),
         NotOpened::UnknownQueue(_) => (RejectionKind::InvalidArgument, "UNKNOWN_QUEUE"),
         NotOpened::OtherChannel { .. } => (RejectionKind::InvalidArgument, "OTHER_CHANNEL"),
+        NotOpened::NotPermitted(NotPermitted::Unavailable) => {
+            (RejectionKind::Unavailable, "GATE_UNAVAILABLE")
+        }
+        NotOpened::NotPermitted(NotPermitted::Refused(it)) => {
+            let code = match it.rule.as_str() {
+                "do_not_call" | "registry" => "DO_NOT_CALL",
+                "consent" => "NO_CONSENT",
+                "hours" => "OUTSIDE_CALLING_HOURS",
+                "limit" => "CALL_LIMIT_REACHED",
+                _ => "CALL_NOT_ALLOWED",
+            };
+            (RejectionKind::FailedPrecondition, code)
+        }
     };
     status_of(kind, code, why.to_string())
 }
@@ -166,11 +180,18 @@ fn scheduled_callback(
         retry_ms,
         ring_ms: Millis(30_000),
         within_ms,
-        // The person to be called chose the time, so no calling hours apply.
+        // The gate checks the calling hours of a lead. Any other person has chosen the time.
         hours: CallingHours::ALWAYS,
         trunk_id: None,
     };
-    Ok(ScheduledCallback { number, terms, due_at, owner, placed: None })
+    Ok(ScheduledCallback {
+        number,
+        terms,
+        due_at,
+        owner,
+        customer_requested: request.customer_requested,
+        placed: None,
+    })
 }
 
 #[tonic::async_trait]
@@ -193,7 +214,13 @@ impl ContactService for ContactApi {
         let api::ScheduleCallbackRequest { company_id, queue_id, reference, subject, link, author, .. } =
             request;
         let about = about(reference, subject, link, author)?;
-        let order = OpenRequest { company_id: id(&company_id)?, queue_id: id(&queue_id)?, about, callback };
+        let order = OpenRequest {
+            company_id: id(&company_id)?,
+            queue_id: id(&queue_id)?,
+            about,
+            callback,
+            agent_id: None,
+        };
         let (contact_id, known) = self.open(order, &traceparent).await?;
         Ok(Response::new(api::ScheduleCallbackResponse { contact_id, known }))
     }
@@ -209,14 +236,19 @@ impl ContactService for ContactApi {
         let wanted = api::ScheduleCallbackRequest {
             number: it.number,
             due_at_ms: it.due_at_ms,
+            customer_requested: it.customer_requested,
             agent_id: if it.own { it.agent_id.clone() } else { String::new() },
             ..api::ScheduleCallbackRequest::default()
         };
         let callback = scheduled_callback(&wanted, self.0.now())?;
         self.check_not_forbidden(&callback.number)?;
         let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
-        let (contact_id, known) =
-            self.open(OpenRequest { company_id, queue_id, about, callback }, &traceparent).await?;
+        let (contact_id, known) = self
+            .open(
+                OpenRequest { company_id, queue_id, about, callback, agent_id: Some(agent_id) },
+                &traceparent,
+            )
+            .await?;
         Ok(Response::new(api::PromiseCallbackResponse { contact_id, known }))
     }
 

@@ -2,6 +2,7 @@
 
 use tracing::{debug, error, warn};
 use trunkline_media_rules::{Endpoint, HangUpCause, Input, LegRef, Output};
+use trunkline_model::facts::campaigns::CallStage;
 use trunkline_model::vocabulary::{AgentId, CompanyId, LegId, PhoneNumber};
 
 use super::audio::log_refusal;
@@ -66,6 +67,10 @@ impl ContactTask {
                 self.again.push_back(Input::VoicemailKept { voicemail });
             }
             Output::RequestAccept { offer_id, agent_id, token } => {
+                if let Some(refused) = self.check_call(CallStage::Dial, Some(&agent_id)).await {
+                    self.again.push_back(refused);
+                    return Ok(());
+                }
                 self.accepts_pending += 1;
                 let traceparent = self.trace.accepting(&offer_id);
                 let lead = self.engine.connects_stand_by(&offer_id).then_some(&self.stream.contact_id);
@@ -130,6 +135,11 @@ impl ContactTask {
         let lead = self.campaign.as_mut().filter(|_| leg == LegRef::Caller).and_then(|it| it.route.take());
         if lead.is_some() && !self.may_call_lead() {
             warn!(contact_id = %self.stream.contact_id, "did not call a lead: the log does not have its attempt");
+            let failed = self.input_of(leg, leg_id, &LegEvent::Failed(None));
+            return self.again.extend(failed);
+        }
+        if matches!(to, Endpoint::Number { .. }) && !self.may_dial(&leg, lead.is_some()) {
+            error!(contact_id = %self.stream.contact_id, "did not call a number: the call has not passed the gate");
             let failed = self.input_of(leg, leg_id, &LegEvent::Failed(None));
             return self.again.extend(failed);
         }

@@ -138,6 +138,9 @@ impl ContactTask {
         if let Some(leg) = self.legs.get_mut(&agent(&offer_id)).filter(|_| granted) {
             leg.acknowledge().await;
         }
+        if granted && let Some(refused) = self.renew_permit().await {
+            self.feed(self.node.now(), refused);
+        }
         self.feed(
             self.node.now(),
             if granted { Input::AcceptGranted { offer_id } } else { Input::AcceptRefused { offer_id } },

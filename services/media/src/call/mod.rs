@@ -12,6 +12,7 @@ mod dtmf;
 mod effects;
 mod events;
 pub(crate) mod fact_stream;
+mod gate;
 pub(crate) mod internal;
 mod ivr;
 mod messages;
@@ -46,6 +47,7 @@ use self::reservation::{InheritedReservation, Reservations};
 use self::trace::Trace;
 use crate::leg::{Leg, LegMeasurement, Legs};
 use crate::node::agent_calls::{CallPublisher, CallSnapshot};
+use crate::node::gate::CallPermit;
 use crate::node::inbox::{CallMessage, INBOX_LEN_MAX, Inbox, LegSignal};
 use crate::node::writer::LeasedWriter;
 use crate::node::{Node, watch_audio};
@@ -162,6 +164,7 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         accepts_pending: 0,
         begun,
         campaign,
+        permit: None,
         inbox,
         outbox,
     };
@@ -218,6 +221,8 @@ struct ContactTask {
     accepts_pending: u32,
     begun: Option<oneshot::Sender<()>>,
     campaign: Option<CampaignLink>,
+    /// The gate's yes to the next call to the customer, and the agent that makes it.
+    permit: Option<(CallPermit, AgentId)>,
 }
 
 /// The search for an agent's lost device.
@@ -276,7 +281,10 @@ impl ContactTask {
                 biased;
                 () = ended.cancelled() => return Err(Fenced),
                 Some(message) = self.inbox.recv() => self.receive(message).await?,
-                () = clock.sleep_until(timeout) => self.turn(clock.now(), Input::Tick).await?,
+                () = clock.sleep_until(timeout) => {
+                    let input = self.timer_input(clock.now()).await;
+                    self.turn(clock.now(), input).await?;
+                }
                 () = clock.sleep_until(refresh_at) => self.legs.refresh().await,
                 () = clock.sleep_until(Some(watch_at)), if self.engine.is_connected() => {
                     watch_at = clock.now() + silence::WATCH_EVERY;

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use tokio::sync::oneshot;
 use trunkline_directory_rules::Directory;
-use trunkline_media_rules::{Input, OpenedContact};
+use trunkline_media_rules::{GatedCall, Input, OpenedContact};
+use trunkline_model::facts::campaigns::CallStage;
 use trunkline_model::facts::{About, Company, Queue};
 use trunkline_model::vocabulary::{
-    CallbackTerms, Channel, CompanyId, ContactId, Owner, PhoneNumber, Promise, QueueId, Timestamp,
+    AgentId, CallbackTerms, Channel, CompanyId, ContactId, Owner, PhoneNumber, Promise, QueueId, Timestamp,
 };
 
 use crate::call::fact_stream::FactStream;
@@ -16,6 +17,7 @@ use crate::call::{self, CallStart, CallerId, Role};
 use crate::leg::Leg;
 use crate::node::Node;
 use crate::node::directory::service_without_flow;
+use crate::node::gate::{GateQuery, NotPermitted};
 use crate::node::inbox::{CallMessage, ContactAction, ask};
 
 /// Contacts without a caller on a line that one node may have. Each costs a task but no ports, so there may be more
@@ -27,6 +29,8 @@ pub(crate) struct OpenRequest {
     pub queue_id: QueueId,
     pub about: About,
     pub callback: ScheduledCallback,
+    /// The agent that asks for the call; `None` for a program.
+    pub agent_id: Option<AgentId>,
 }
 
 pub(crate) struct ScheduledCallback {
@@ -34,6 +38,7 @@ pub(crate) struct ScheduledCallback {
     pub terms: CallbackTerms,
     pub due_at: Timestamp,
     pub owner: Option<Owner>,
+    pub customer_requested: bool,
     /// Set when the owner calls a customer now, who was promised nothing.
     pub placed: Option<CallPlacement>,
 }
@@ -59,6 +64,8 @@ pub(crate) enum NotOpened {
     NoOperator,
     #[error("no trunk is defined to call numbers through: add one to the operator's `trunks`")]
     NoTrunk,
+    #[error(transparent)]
+    NotPermitted(#[from] NotPermitted),
 }
 
 /// The number that a called person sees: the company's first number that leads to the queue, else its first number.
@@ -81,14 +88,16 @@ impl Node {
         order: OpenRequest,
         traceparent: &str,
     ) -> Result<(ContactId, bool), NotOpened> {
+        let contact_id = self.platform.mint.contact();
+        self.check_request(&contact_id, &order).await?;
         let writer = self.admitting_writer().ok_or(NotOpened::Closed)?;
-        let OpenRequest { company_id, queue_id, about, mut callback } = order;
+        let OpenRequest { company_id, queue_id, about, mut callback, .. } = order;
         let (first, dialled): (fn(_) -> Input, _) = match callback.placed.take() {
             None => (Input::Opened, None),
             Some(CallPlacement::AtDesk) => (Input::Placed, None),
             Some(CallPlacement::ByPhone(dialled)) => (Input::Placed, Some(dialled)),
         };
-        let (at, contact_id) = (self.now(), self.platform.mint.contact());
+        let at = self.now();
         let (begun, told) = oneshot::channel();
         let arrival = {
             let directory = self.directory.read();
@@ -149,5 +158,40 @@ impl Node {
         // The sender is dropped when the contact's facts could not be recorded.
         told.await.map_err(|_| NotOpened::Closed)?;
         Ok((contact_id, false))
+    }
+
+    /// Asks the gate ahead, so that the client learns of a refusal and a customer's request is recorded. The contact asks again.
+    async fn check_request(&self, contact_id: &ContactId, order: &OpenRequest) -> Result<(), NotOpened> {
+        let OpenRequest { company_id, queue_id, about, callback, agent_id } = order;
+        self.admitting_writer().ok_or(NotOpened::Closed)?;
+        let cell = {
+            let (directory, now) = (self.directory.read(), self.now());
+            let queue = directory.queue(queue_id, now).filter(|it| it.company_id == *company_id);
+            let company = queue.and(directory.company(company_id, now));
+            company.ok_or_else(|| NotOpened::UnknownQueue(queue_id.clone()))?.cell
+        };
+        if self.references.lock().has(company_id, &about.reference) {
+            return Ok(());
+        }
+        let query = GateQuery {
+            call: GatedCall {
+                company_id: company_id.clone(),
+                queue_id: queue_id.clone(),
+                number: callback.number.clone(),
+            },
+            cell,
+            contact_id,
+            agent_id: agent_id.as_ref(),
+            stage: CallStage::Request,
+            customer_requested: callback.customer_requested,
+            due_at: Some(callback.due_at),
+        };
+        match self.check_call(query).await {
+            // It has nothing to record, and can wait for the dialler.
+            Err(NotPermitted::Unavailable) if callback.placed.is_none() && !callback.customer_requested => {
+                Ok(())
+            }
+            checked => Ok(checked.map(drop)?),
+        }
     }
 }

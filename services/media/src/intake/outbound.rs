@@ -11,6 +11,7 @@ use crate::intake::opening::{CallPlacement, NotOpened, OpenRequest, ScheduledCal
 use crate::leg::Leg;
 use crate::node::Node;
 use crate::node::availability::availability;
+use crate::node::gate::NotPermitted;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NotPlaced {
@@ -24,6 +25,7 @@ impl NotPlaced {
     pub fn sip_status(&self) -> u16 {
         match self {
             Self::Refused(refusal) => refusal.sip_status(),
+            Self::NotOpened(NotOpened::NotPermitted(NotPermitted::Refused(_))) => 403,
             Self::NotOpened(_) => 503,
         }
     }
@@ -33,6 +35,7 @@ pub(crate) struct OutboundCall<'a> {
     pub target: Target,
     pub queue: &'a CallFor,
     pub about: About,
+    pub customer_requested: bool,
     /// The agent's leg, when its phone has dialled.
     pub phone: Option<Leg>,
     pub traceparent: &'a str,
@@ -49,7 +52,7 @@ pub(crate) async fn place(
     agent: &DialParty<'_>,
     call: OutboundCall<'_>,
 ) -> Result<Option<ContactId>, NotPlaced> {
-    let OutboundCall { target, queue, about, phone, traceparent } = call;
+    let OutboundCall { target, queue, about, customer_requested, phone, traceparent } = call;
     let number = match target {
         Target::Queue(_) => return Err(DialRefusal::OwnNumber.into()),
         Target::Agent(colleague_id) => {
@@ -69,8 +72,11 @@ pub(crate) async fn place(
     };
     let (terms, owner) = placed_terms(agent.agent_id.clone(), now);
     let placed = Some(phone.map_or(CallPlacement::AtDesk, |leg| CallPlacement::ByPhone(Box::new(leg))));
-    let callback = ScheduledCallback { number, terms, due_at: now, owner: Some(owner), placed };
-    let (contact_id, _) =
-        node.open_contact(OpenRequest { company_id, queue_id, about, callback }, traceparent).await?;
+    let callback =
+        ScheduledCallback { number, terms, due_at: now, owner: Some(owner), customer_requested, placed };
+    let agent_id = Some(agent.agent_id.clone());
+    let (contact_id, _) = node
+        .open_contact(OpenRequest { company_id, queue_id, about, callback, agent_id }, traceparent)
+        .await?;
     Ok(Some(contact_id))
 }

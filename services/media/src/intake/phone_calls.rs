@@ -56,7 +56,8 @@ pub(crate) fn take(node: &Arc<Node>, transaction: ServerTransaction, agent: &Age
         if let Err(why) = first_call(&node, transaction, &agent_id, target, &named).await {
             info!(%agent_id, %why, "refused a call of an agent's phone");
             // RFC 3261 §20.43: many phones show this text.
-            let warning = format!("399 trunkline \"{why}\"");
+            let text = why.to_string().replace(|it: char| it.is_control() || "\"\\".contains(it), " ");
+            let warning = format!("399 trunkline \"{text}\"");
             responder
                 .respond(Message::response(&request, why.sip_status(), "trunkline").with("Warning", warning));
         }
@@ -81,7 +82,14 @@ async fn first_call(
     }
     let Some(leg) = Leg::from_phone(node, transaction, None).await else { return Ok(()) };
     let about = About { author: agent_id.to_string(), ..About::default() };
-    let call = OutboundCall { target, queue: named, about, phone: Some(leg), traceparent: "" };
+    let call = OutboundCall {
+        target,
+        queue: named,
+        about,
+        customer_requested: false,
+        phone: Some(leg),
+        traceparent: "",
+    };
     outbound::place(node, &agent, call).await.map(drop)
 }
 

@@ -9,6 +9,7 @@ pub(crate) mod crm_lookup;
 pub(crate) mod directory;
 pub(crate) mod follow;
 pub(crate) mod followed_state;
+pub(crate) mod gate;
 pub(crate) mod inbox;
 pub(crate) mod numbers;
 pub(crate) mod privacy;
@@ -104,6 +105,7 @@ pub(crate) struct Node {
     pub recordings: RecordingStore,
     pub customers: CrmLookup,
     pub routing: OwnerClient,
+    gate: gate::GateClient,
     /// A call holds a permit from its INVITE until its first facts are durable.
     pub arrivals: Arc<Semaphore>,
     pub refusals: Mutex<RefusedCalls<RefusedInvite>>,
@@ -146,6 +148,7 @@ impl Node {
             spool: Spool::new(spool, &platform.telemetry),
             customers: CrmLookup::new(allowed, config.lookup_token_dir.clone()),
             routing: queue_position::routing(&platform, &agent_state),
+            gate: gate::GateClient::new(&platform),
             sites: Mutex::new(Sites::new(config.site.clone())),
             config,
             platform,

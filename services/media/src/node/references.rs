@@ -32,6 +32,10 @@ impl References {
         None
     }
 
+    pub fn has(&self, company_id: &CompanyId, reference: &str) -> bool {
+        self.by_name.contains_key(&(company_id.clone(), reference.to_owned()))
+    }
+
     /// A contact is over: its name is free.
     pub fn forget(&mut self, contact_id: &ContactId) {
         if let Some(name) = self.names.remove(contact_id) {

@@ -63,6 +63,8 @@ pub async fn agent_answers(phone: &Ua, ringing: &Message) -> Rtp {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_asked_for_it_is_called_back_and_hears_the_agent_who_waited() {
     let world = World::new().await;
+    // Such a callback does not wait for a dialler that is away.
+    world.mark_dialler_run().await;
     let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
     define_callback(&world, &carrier).await;
     let mut node = world.start(world.config()).await;
@@ -216,4 +218,42 @@ async fn a_callback_is_not_arranged_without_a_trunk_to_call_through() {
     };
     let refused = node.desk.schedule_callback(arranged).await.unwrap_err();
     assert_eq!(reason_of(&refused), Some("NO_TRUNK"), "{refused}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn while_the_dialler_is_away_a_scheduled_callback_waits_unless_the_operator_allows_it() {
+    for (has_run, calls_without_dialler, next) in
+        [(false, false, "CallbackBegun"), (true, false, "ContactFlowedOut"), (true, true, "CallbackBegun")]
+    {
+        let world = World::new().await;
+        let carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+        define_callback(&world, &carrier).await;
+        if has_run {
+            world.mark_dialler_run().await;
+        }
+        let mut node =
+            world.start(trunkline_media::MediaConfig { calls_without_dialler, ..world.config() }).await;
+        let [company_id, queue_id, number, author] =
+            ["cmp_acme", "que_sales", "+4930111111", "crm"].map(String::from);
+        let request = ScheduleCallbackRequest { company_id, queue_id, number, author, ..Default::default() };
+        node.desk.schedule_callback(request.clone()).await.unwrap();
+        let (contact_id, phone) = (visit(&world, 1).await.0, phone(&world, &node).await);
+        let ringing = offer_in_visit(1, &world, &mut node, &phone, &contact_id).await;
+        phone.pick_up(&ringing, Rtp::new()).await;
+        let facts = world.facts_until(next, |facts| names(facts).contains(&next)).await;
+        let requested = node
+            .desk
+            .schedule_callback(ScheduleCallbackRequest { customer_requested: true, ..request })
+            .await;
+        if next == "CallbackBegun" {
+            carrier.request(Method::Invite).await;
+            requested.unwrap();
+        } else {
+            assert!(
+                !names(&facts).iter().any(|it| ["CallbackBegun", "ContactEnded"].contains(it)),
+                "{facts:?}"
+            );
+            assert_eq!(trunkline_runtime::grpc::reason_of(&requested.unwrap_err()), Some("GATE_UNAVAILABLE"));
+        }
+    }
 }

@@ -14,7 +14,7 @@ use trunkline_model::vocabulary::{
 
 #[derive(Debug, Clone)]
 pub(super) struct Callback {
-    promise: Promise,
+    pub promise: Promise,
     /// When the promise was given. For an arranged callback: when it is due.
     promised_at: Timestamp,
     /// How often media has called the caller back.

@@ -40,6 +40,7 @@ use self::ivr::{IvrResult, IvrSession};
 use self::monitoring::Supervisor;
 pub use self::recording::RecordingRefusal;
 use self::recording::Recordings;
+pub use self::scheduled::{GATE_RETRY_MS, GatedCall};
 pub use self::voicemail::{SILENCE_MS_MAX, TONE_MS, VOICEMAIL_MS_MIN};
 use crate::input::{ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
 use crate::offer_leg::PastOffers;
@@ -190,6 +191,10 @@ impl Engine for Contact {
     type Output = Output;
 
     fn handle(&mut self, now: Timestamp, input: Input) {
+        // Before the timers, which would queue a callback that is due.
+        if let Input::CallRefused { retry_at } = input {
+            self.call_refused(now, retry_at);
+        }
         while let Some((_, timer)) = self.timers.pop_due(now) {
             match timer {
                 Timer::Answer => self.answer(now),
@@ -213,7 +218,7 @@ impl Engine for Contact {
         }
         match input {
             Input::Invited(invited) => self.invited(now, *invited),
-            Input::CallerAcked | Input::Tick => {}
+            Input::CallerAcked | Input::CallRefused { .. } | Input::Tick => {}
             Input::CallLead(call) => self.call_lead(now, *call),
             Input::Lead(signal) => self.lead_signal(now, signal),
             Input::StandBy(offer) => self.stand_by_taken(*offer),

@@ -1,7 +1,9 @@
 //! Contacts that do not start with a call: scheduled callbacks, and agents' calls to customers.
 
+mod gate;
 mod outbound;
 
+pub use self::gate::{GATE_RETRY_MS, GatedCall};
 use super::callback::{Callback, QueuePlace, leg_of};
 use super::{Call, Contact, IvrResult, Phase};
 use crate::input::OpenedContact;

@@ -42,6 +42,17 @@ fn a_placed_call_is_tried_once_and_by_its_agent_alone() {
         ("the agent is not ready in time", vec![(60_000, Input::Tick)], 0, CalledOff),
         ("pushed to another agent", vec![(10, to_ben)], 0, CalledOff),
         ("the queue overflows", vec![(10, overflows)], 0, CalledOff),
+        (
+            "the gate refuses",
+            vec![
+                (10, offer(1, 15_000)),
+                (20, answered(1)),
+                (25, Input::CallRefused { retry_at: Some(Timestamp(9_000)) }),
+                (30, granted(1)),
+            ],
+            0,
+            CalledOff,
+        ),
     ] {
         let mut contact = Contact::default();
         let (text, outputs) = tell(&mut contact, &[vec![(0, placed())], script].concat());

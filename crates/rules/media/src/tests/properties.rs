@@ -176,6 +176,7 @@ pub(crate) fn input() -> impl Strategy<Value = Input> {
         2 => n.clone().prop_map(|n| Input::AgentUnreachable { offer_id: offer_id(n) }),
         2 => n.clone().prop_map(|n| Input::AgentBye { offer_id: offer_id(n) }),
         1 => Just(Input::Closed),
+        1 => prop::option::of(0i64..20_000).prop_map(|at| Input::CallRefused { retry_at: at.map(Timestamp) }),
         // What the agent does with the caller.
         4 => (n.clone(), 2u32..4, 0i64..40_000).prop_map(|(n, visit, at)| crate::tests::consultation::offer_in(visit, n, at)),
         3 => prop_oneof![

@@ -85,17 +85,20 @@ fn a_digital_contact_of_an_earlier_release_goes_to_channels_with_its_place_and_i
     assert!(live.is_empty(), "a later start must not hand it over again");
 }
 
-#[test]
-fn who_was_promised_a_call_at_a_time_is_called_then_by_whom_it_was_promised() {
-    let promise = Promise {
+fn promise() -> Promise {
+    Promise {
         number: PhoneNumber::parse("+4930111111").unwrap(),
         time_zone: "Europe/Berlin".to_owned(),
         terms: terms(),
         due_at: Some(Timestamp(600_000)),
         owner: Some(Owner { agent_id: id("agt_anna"), until: Timestamp(900_000) }),
-    };
+    }
+}
+
+#[test]
+fn who_was_promised_a_call_at_a_time_is_called_then_by_whom_it_was_promised() {
     let mut contact = Contact::default();
-    let script = [(0, opened(promise))];
+    let script = [(0, opened(promise()))];
     let (text, outputs) = tell(&mut contact, &script);
     assert_eq!(contact.next_timeout(), Some(Timestamp(600_000)));
     // The promise outlives the node.
@@ -119,4 +122,35 @@ fn who_was_promised_a_call_at_a_time_is_called_then_by_whom_it_was_promised() {
           > Connect([Caller, Agent(ofr_1)])
         @605000 LegAnswered {leg_id: leg_1-1, party: Caller, agent_id: None} + ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 5000ms}
     "#]].assert_eq(&(text + &more + &rest));
+}
+
+#[test]
+fn a_refused_callback_is_no_attempt_and_waits_while_its_promise_lasts() {
+    let answers = [(600_000, Input::Tick), (600_100, offer(1, 615_000)), (601_000, answered(1))];
+    for (before, retry_at, next_at, facts) in [
+        (&[][..], Some(700_000), Some(700_000), ""),
+        (&[], Some(0), Some(602_000), ""),
+        (&[], Some(4_200_000), None, "ContactEnded"),
+        (&[], None, None, "ContactEnded"),
+        (&answers, Some(700_000), Some(700_000), "OfferWithdrawn ContactFlowedOut"),
+        (&answers, None, None, "OfferWithdrawn ContactFlowedOut ContactEnded"),
+    ] {
+        let mut contact = Contact::default();
+        tell(&mut contact, &[&[(0, opened(promise()))], before].concat());
+        assert_eq!(
+            (contact.gated_call().is_some(), contact.is_callback_due(Timestamp(601_000))),
+            (true, before.is_empty())
+        );
+        let refused = Input::CallRefused { retry_at: retry_at.map(Timestamp) };
+        let (text, outputs) = tell(&mut contact, &[(601_000, refused), (601_010, granted(1))]);
+        let recorded = outputs
+            .iter()
+            .flat_map(|it| if let Output::Record { facts, .. } = it { &facts[..] } else { &[] });
+        assert_eq!(recorded.map(LogFact::name).collect::<Vec<_>>().join(" "), facts, "{text}");
+        assert_eq!(
+            (contact.next_timeout(), text.contains("Dial")),
+            (next_at.map(Timestamp), false),
+            "{text}"
+        );
+    }
 }

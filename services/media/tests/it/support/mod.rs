@@ -165,6 +165,16 @@ impl World {
         define(&self.log, revision, std::iter::once(begin).chain(changes).collect()).await;
     }
 
+    /// Leaves a record in the campaigns log, as a dialler that has since stopped.
+    pub async fn mark_dialler_run(&self) {
+        let (mut writer, _) = FactWriter::open(&self.log, Cell(0), "dialler/0", Epoch(1)).await.unwrap();
+        let fact = campaigns::CampaignFact::SuppressionLifted {
+            company_id: id("cmp_acme"),
+            number_digest: "5d1c".to_owned(),
+        };
+        writer.append(&samples::record(1, 1, [fact])).unwrap().await.unwrap();
+    }
+
     pub fn config(&self) -> MediaConfig {
         let mut config = MediaConfig { sip_listen: "127.0.0.1:0".parse().unwrap(), ..MediaConfig::default() };
         config.plane.prompt_dir = self.dir.path().join("prompts");

@@ -133,6 +133,24 @@ async fn a_preview_call_rings_the_agent_first_and_the_lead_second() {
 }
 
 #[tokio::test]
+async fn a_preview_call_is_not_dialled_after_an_entry_that_came_while_its_agents_phone_rang() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, _carrier) = campaign(&dir, "mode: preview", 1).await;
+    let mut agent = at_work(&cluster).await;
+    let taken =
+        until("a lead", || cluster.post("/v1/agents/agt_1/previews", &json!({ "campaignId": "cpg_alpha" })));
+    let path = format!("/v1/agents/agt_1/previews/{}/dial", text(&taken["lead"], "leadId"));
+    until("a node for the call", || cluster.post(&path, &json!({})));
+    cluster
+        .post("/v1/companies/cmp_alpha/do-not-call", &json!({ "numbers": taken["lead"]["numbers"] }))
+        .unwrap();
+    agent.answers().await;
+    is_hung_up_on(&agent).await;
+    has_fact(&cluster, "campaigns", "PermitRevoked");
+    ends_with(cluster, &[("failed", "1")], 0);
+}
+
+#[tokio::test]
 async fn a_progressive_agent_keeps_its_line_and_leaves_it_for_an_inbound_caller() {
     let dir = TempDir::new().unwrap();
     let (cluster, mut carrier) = campaign(&dir, "mode: progressive, retry: { busy: 1s }", 2).await;

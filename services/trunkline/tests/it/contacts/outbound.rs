@@ -199,6 +199,70 @@ async fn an_agents_calls_to_customers_are_billed_and_stay_out_of_the_service_lev
 }
 
 #[tokio::test]
+async fn a_do_not_call_number_is_called_only_at_its_request_or_for_another_company() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, mut carrier) = cluster(&dir).await;
+    let mut phone = Side::registered(&cluster, "2001").await;
+    let (call, promise, schedule) =
+        ("/v1/agents/agt_1:call", "/v1/agents/agt_1/callbacks", "/v1/companies/cmp_alpha/callbacks");
+    let (placed, callback) = (
+        json!({"toNumber": CUSTOMER, "queueId": "que_alpha"}),
+        json!({"number": CUSTOMER, "queueId": "que_alpha"}),
+    );
+    sign_in(&cluster, "agt_1");
+
+    // The entry comes while the callback waits for an agent.
+    cluster.post(promise, &callback).unwrap();
+    until("the company at the dialler", || {
+        cluster.post("/v1/companies/cmp_alpha/do-not-call", &json!({"numbers": [CUSTOMER]}))
+    });
+    cluster.post("/v1/agents/agt_1:goReady", &json!({})).unwrap();
+    phone.answers().await;
+    phone.ua.accept(Method::Bye).await;
+    comes_to(&cluster, "ready");
+
+    let by_program = json!({"number": CUSTOMER, "queueId": "que_alpha", "author": "crm"});
+    for (path, body) in [(call, &placed), (promise, &callback), (schedule, &by_program)] {
+        let refused = cluster.post(path, body).unwrap_err();
+        assert!(refused.contains("on the company's do-not-call list"), "{path}: {refused}");
+    }
+    phone.dials(FOR_ALPHA).await;
+    let refused = phone.ua.answer(Method::Invite).await;
+    assert!(
+        refused.status() == Some(403) && refused.value("warning").unwrap().contains("do-not-call"),
+        "{refused:?}"
+    );
+
+    for (path, body) in [
+        (call, json!({"toNumber": CUSTOMER, "queueId": "que_beta"})),
+        (call, json!({"toNumber": CUSTOMER, "queueId": "que_alpha", "customerRequested": true})),
+        (promise, json!({"number": CUSTOMER, "queueId": "que_alpha", "customerRequested": true})),
+    ] {
+        cluster.post(path, &body).unwrap();
+        phone.answers().await;
+        let called = carrier.answers().await;
+        carrier.talks_and_hangs_up(&called, &mut phone).await;
+        comes_to(&cluster, "ready");
+    }
+    until("the ends of four contacts", || {
+        let contacts = cluster.contacts()?;
+        let mut causes: Vec<_> = contacts.iter().map(|it| text(it, "cause")).collect();
+        causes.sort_unstable();
+        hold(causes == ["called_off", "completed", "completed", "completed"], &causes)
+    });
+    let explained =
+        cluster.post("/v1/companies/cmp_alpha/leads/explain", &json!({"number": CUSTOMER})).unwrap();
+    let mut checks: Vec<_> = list(&explained, "callChecks")
+        .iter()
+        .rev()
+        .map(|it| format!("{} {}", &text(it, "stage")[11..], text(it, "rule")))
+        .collect();
+    checks.dedup();
+    assert_eq!(checks, ["DIAL do_not_call", "REQUEST do_not_call", "REQUEST ", "DIAL ", "REQUEST ", "DIAL "]);
+    cluster.stop_and_verify();
+}
+
+#[tokio::test]
 async fn colleagues_call_each_other_and_no_company_gets_a_contact() {
     let dir = TempDir::new().unwrap();
     let (cluster, mut carrier) = cluster(&dir).await;
