@@ -1,8 +1,8 @@
 //! A correct campaign breaks no promise, and each planted bug is found by its checker alone.
 
 use trunkline_model::facts::campaigns::{
-    AttemptCause, AttemptOutcome, CampaignFact, CloseReason, DialMode, ListRow, PermitEvidence, RowFate,
-    RuleSet, SuppressionSource,
+    AttemptCause, AttemptOutcome, CallStage, CampaignFact, CloseReason, DialMode, ListRow, PermitEvidence,
+    RowFate, RuleSet, SuppressionSource,
 };
 use trunkline_model::facts::{AbandonCause, AttemptMode, ContactFact, DirectoryFact, OpeningSpan, Operator};
 use trunkline_model::samples::{self, Call, id};
@@ -95,6 +95,46 @@ fn settled(n: u64, outcome: AttemptOutcome) -> CampaignFact {
     }
 }
 
+fn evidence([connected_count, abandoned_count, uncovered_count]: [u64; 3]) -> PermitEvidence {
+    PermitEvidence {
+        cause: AttemptCause::NewLead,
+        attempt_number: 1,
+        directory_revision: 2,
+        rule_sets: vec!["rul_day".to_owned()],
+        zone_sources: Vec::new(),
+        local_times: vec!["1970-01-01T11:00:00+01:00[Europe/Berlin]".to_owned()],
+        registry_dated_at: None,
+        consent_at: None,
+        agent_required: false,
+        period: "1970-01-01".to_owned(),
+        limit_basis_points: 300,
+        connected_count,
+        abandoned_count,
+        uncovered_count,
+    }
+}
+
+fn suppressed() -> CampaignFact {
+    CampaignFact::NumberSuppressed {
+        company_id: id("cmp_aurora"),
+        number_digest: "number".to_owned(),
+        sealed_number: String::new(),
+        source: SuppressionSource::OptOut,
+    }
+}
+
+fn checked(customer_requested: bool, rule: &str) -> CampaignFact {
+    CampaignFact::CallChecked {
+        company_id: id("cmp_aurora"),
+        contact_id: id("ctc_manual"),
+        number_digest: "number".to_owned(),
+        agent_id: None,
+        stage: CallStage::Dial,
+        customer_requested,
+        rule: rule.to_owned(),
+    }
+}
+
 impl HistoryBuilder {
     fn campaigns(&mut self, at: i64, facts: Vec<CampaignFact>) {
         let record = self.record(at, facts);
@@ -102,23 +142,7 @@ impl HistoryBuilder {
     }
 
     /// Permits attempt `n` to lead 1, with the connected, abandoned and uncovered calls of a budget of 3 %.
-    fn permit(&mut self, at: i64, n: u64, [connected_count, abandoned_count, uncovered_count]: [u64; 3]) {
-        let evidence = PermitEvidence {
-            cause: AttemptCause::NewLead,
-            attempt_number: 1,
-            directory_revision: 2,
-            rule_sets: vec!["rul_day".to_owned()],
-            zone_sources: Vec::new(),
-            local_times: vec!["1970-01-01T11:00:00+01:00[Europe/Berlin]".to_owned()],
-            registry_dated_at: None,
-            consent_at: None,
-            agent_required: false,
-            period: "1970-01-01".to_owned(),
-            limit_basis_points: 300,
-            connected_count,
-            abandoned_count,
-            uncovered_count,
-        };
+    fn permit(&mut self, at: i64, n: u64, counts: [u64; 3]) {
         let permit = CampaignFact::AttemptPermitted {
             attempt_id: attempt(n),
             lead_id: lead(1),
@@ -132,7 +156,7 @@ impl HistoryBuilder {
             node_epoch: Epoch(1),
             agent_id: None,
             expires_at: Timestamp(at + 5_000),
-            evidence,
+            evidence: evidence(counts),
         };
         self.campaigns(at, vec![permit]);
     }
@@ -155,6 +179,19 @@ impl HistoryBuilder {
         self.begin(ELEVEN, 2);
         let (contact_id, attempt_id) = (attempt(2).contact_id(), attempt(2));
         self.contacts(ELEVEN + 9_000, vec![ContactFact::AttemptAbandoned { contact_id, attempt_id, cause }]);
+    }
+
+    fn renew_after(&mut self, hour_count: i64, fact: CampaignFact) {
+        self.permit(ELEVEN, 2, [0; 3]);
+        let renewed = CampaignFact::PermitRenewed {
+            attempt_id: attempt(2),
+            lead_id: lead(1),
+            campaign_id: id("cpg_x"),
+            company_id: id("cmp_aurora"),
+            number_digest: "number".to_owned(),
+            evidence: evidence([0; 3]),
+        };
+        self.campaigns(ELEVEN + hour_count * 3_600_000, vec![fact, renewed]);
     }
 
     fn permit_after(&mut self, facts: Vec<CampaignFact>) {
@@ -249,13 +286,17 @@ fn a_call_that_the_rules_forbid_is_found() {
                     reason,
                 }]);
             }),
-            ("do-not-call list", |pen| {
-                pen.permit_after(vec![CampaignFact::NumberSuppressed {
-                    company_id: id("cmp_aurora"),
-                    number_digest: "number".to_owned(),
-                    sealed_number: String::new(),
-                    source: SuppressionSource::OptOut,
-                }]);
+            ("do-not-call list", |pen| pen.permit_after(vec![suppressed()])),
+            ("", |pen| pen.renew_after(1, switched(true))),
+            ("outside the calling hours", |pen| pen.renew_after(9, switched(true))),
+            ("paused", |pen| pen.renew_after(1, switched(false))),
+            ("do-not-call list", |pen| pen.renew_after(1, suppressed())),
+            ("do-not-call list", |pen| pen.campaigns(ELEVEN, vec![suppressed(), checked(false, "")])),
+            ("", |pen| {
+                pen.campaigns(
+                    ELEVEN,
+                    vec![checked(false, ""), suppressed(), checked(true, ""), checked(false, "do_not_call")],
+                )
             }),
             ("in a registry", |pen| {
                 let (registry, dated_at, number_digests) =

@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
 mod folders;
+mod gate;
 mod host;
 mod links;
 mod phone_numbers;

@@ -1,15 +1,16 @@
 //! Every campaign call has a permit, and every permit respects the switch, the lists and the calling hours as the logs had them.
+//! So does every renewal of a permit, and the gate lets no other call go to a do-not-call number unless the customer asked for it.
 //!
 //! Otherwise a person is called at night, or after asking not to be. Attempt limits and consent are not recounted here.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, PermitEvidence, RowFate, RuleSet};
-use trunkline_model::facts::{ContactFact, DirectoryFact};
-use trunkline_model::vocabulary::{
-    AttemptId, CampaignId, CompanyId, ContactId, LeadId, ListId, NodeId, Timestamp,
+use trunkline_model::facts::campaigns::{
+    AttemptOutcome, CallStage, CampaignFact, PermitEvidence, RowFate, RuleSet,
 };
+use trunkline_model::facts::{ContactFact, DirectoryFact};
+use trunkline_model::vocabulary::{CampaignId, CompanyId, ContactId, LeadId, ListId, NodeId, Timestamp};
 use trunkline_spill::Partitioner;
 
 use crate::checks::{Invariant, Violation, first_of_each};
@@ -37,8 +38,8 @@ enum PermitFault {
     OutsideHours(String),
 }
 
-/// A permit, as its violation names it.
-type Permit = (RecordLocation, AttemptId);
+/// A permit, as its violation names it: by its attempt, or else by its contact.
+type Permit = (RecordLocation, String);
 
 struct Permits<'a> {
     rules: RuleHistory<'a>,
@@ -119,22 +120,27 @@ impl Permits<'_> {
     }
 
     fn add_permit(&mut self, LocatedFact { place, meta, fact }: LocatedFact<'_, CampaignFact>) {
-        let CampaignFact::AttemptPermitted {
+        let (CampaignFact::AttemptPermitted {
             attempt_id,
-            lead_id,
             campaign_id,
             company_id,
             number_digest,
-            node_id,
-            expires_at,
             evidence,
             ..
-        } = fact
+        }
+        | CampaignFact::PermitRenewed {
+            attempt_id,
+            campaign_id,
+            company_id,
+            number_digest,
+            evidence,
+            ..
+        }) = fact
         else {
             return;
         };
         let (permit, rule_sets) =
-            ((place, attempt_id.clone()), self.rules.named_by(evidence, meta.occurred_at));
+            ((place, attempt_id.to_string()), self.rules.named_by(evidence, meta.occurred_at));
         let closed_in =
             |time: &&String| rule_sets.iter().any(|rules| !is_open(rules, meta.occurred_at, time));
         let fault = if !self.running.contains(campaign_id) {
@@ -153,6 +159,8 @@ impl Permits<'_> {
         });
         let copies = copies.collect();
         self.push_number(company_id, number_digest, Row::NumberPermitted { permit: permit.clone(), copies });
+        // A notice that its provider has dropped is renewed after its lead has closed.
+        let CampaignFact::AttemptPermitted { lead_id, node_id, expires_at, .. } = fact else { return };
         self.push(lead_id, Row::LeadPermitted { permit, number: self.permit_count });
         self.push(
             attempt_id,
@@ -198,7 +206,25 @@ impl Check for Permits<'_> {
             CampaignFact::RegistryLoaded { company_id, registry, dated_at } => {
                 self.registries.insert((company_id.clone(), registry.clone()), *dated_at);
             }
-            CampaignFact::AttemptPermitted { .. } => self.add_permit(seen),
+            CampaignFact::AttemptPermitted { .. } | CampaignFact::PermitRenewed { .. } => {
+                self.add_permit(seen)
+            }
+            CampaignFact::CallChecked {
+                company_id,
+                contact_id,
+                number_digest,
+                stage: CallStage::Dial,
+                customer_requested: false,
+                rule,
+                ..
+            } if rule.is_empty() => {
+                let permit = (seen.place, contact_id.to_string());
+                self.push_number(
+                    company_id,
+                    number_digest,
+                    Row::NumberPermitted { permit, copies: Vec::new() },
+                );
+            }
             CampaignFact::AttemptSettled { attempt_id, outcome: AttemptOutcome::NotPlaced, .. } => {
                 self.push(attempt_id, Row::NotPlaced)
             }
