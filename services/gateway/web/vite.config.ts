@@ -24,6 +24,9 @@ const WITH_VISITORS = /\/src\/api\/(attachments|eventText|problem)\./;
 const SETUP =
   /\/src\/(pages\/admin\/(changes\/(Differences|Review)|fields\/(Fields|Groups|scope|Skills)|lists\/(address|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))|parts\/LazyDateField)\./;
 
+/** Small controls that the desk's panes share. In one piece they pack better. */
+const DESK_CONTROLS = /\/src\/pages\/desk\/(Command|CustomerRequested|Icon)\./;
+
 export default defineConfig({
   plugins: [
     react(),
@@ -53,6 +56,7 @@ export default defineConfig({
             { name: 'packages', test: FRAMEWORK, priority: 2 },
             { name: 'parts', test: SHARED, minShareCount: 3, priority: 1 },
             { name: 'setup', test: SETUP, includeDependenciesRecursively: false },
+            { name: 'controls', test: DESK_CONTROLS, includeDependenciesRecursively: false },
             { name: 'frame', test: FRAME, minShareCount: 2, priority: 1 },
           ],
         },

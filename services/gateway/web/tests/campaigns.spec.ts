@@ -1,28 +1,32 @@
 // A campaign from its list to its result: the manager uploads and starts it, and an agent previews and calls a lead.
-import type { Page } from '@playwright/test';
+import { fromAbsolute, toTimeZone } from '@internationalized/date';
+import type { Locator, Page } from '@playwright/test';
 
 import { expectAccessible } from './support/axe';
+import type { Cluster } from './support/cluster';
 import { submit } from './support/dialog';
 import { expect, test } from './support/fixtures';
-import { HELIO, MARKUP, SUPPORT, VERA } from './support/scene';
+import { HELIO, MARKUP, REFUNDS, SUPPORT, VERA, ZONE } from './support/scene';
 
 const LIST = `Kunden\r\nName;Rückruf;Tarif\r\nJürgen Beck;3023125111;${MARKUP}\r\nJ. Beck;030 23125111;\r\nOhne;4,93E+11;Flex\r\n`;
 
 const STATUS = '**/campaigns/cpg_helio/status';
 
-const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
+const button = (page: Page | Locator, name: string | RegExp) => page.getByRole('button', { name, exact: true });
+
+function withCampaign(cluster: Cluster, ruleSets = '{ id: rul_any }'): string {
+  const campaign = `{ id: cpg_helio, name: Renewals, queue: ${SUPPORT.id}, purpose: sales, mode: preview, caller_id: '${SUPPORT.number}', successes: [sold] }`;
+  return cluster.document
+    .replace('  agents_may_call:', `  rule_sets: [${ruleSets}]\n  agents_may_call:`)
+    .replace('    wrap_up_codes:', `    campaigns: [${campaign}]\n    wrap_up_codes:`);
+}
 
 test('a list is previewed and imported, its lead is called, and the portal says why not again @short', async ({
   cluster,
   signIn,
   phones,
 }) => {
-  const campaign = `{ id: cpg_helio, name: Renewals, queue: ${SUPPORT.id}, purpose: sales, mode: preview, caller_id: '${SUPPORT.number}', successes: [sold] }`;
-  await cluster.apply(
-    cluster.document
-      .replace('  agents_may_call:', '  rule_sets: [{ id: rul_any }]\n  agents_may_call:')
-      .replace('    wrap_up_codes:', `    campaigns: [${campaign}]\n    wrap_up_codes:`),
-  );
+  await cluster.apply(withCampaign(cluster));
   const page = await signIn('manager', `/${HELIO}/campaigns`);
   await page.getByRole('link', { name: 'Renewals' }).click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('The campaign is paused');
@@ -98,4 +102,120 @@ test('a list is previewed and imported, its lead is called, and the portal says 
   await button(officer, 'Find').click();
   await expect(officer.getByText('This number is on the do-not-call list')).toBeVisible();
   await expect(button(officer, 'Export as JSON')).toBeVisible();
+});
+
+test('a number on the do-not-call list is called only at the customer’s request, and each check is shown', async ({
+  cluster,
+  signIn,
+  phones,
+}) => {
+  const [number, other] = ['+493023125198', '+493023125199'];
+  await cluster.apply(
+    withCampaign(cluster).replace(' skills: [skl_portal-h1]', ' skills: [skl_portal-h1, skl_portal-h2]'),
+  );
+  const page = await signIn('manager', `/${HELIO}/campaigns`);
+  await expect(page.getByRole('link', { name: 'Renewals' })).toBeVisible();
+  await cluster.post('/v1/companies/{company_id}/do-not-call', { company_id: HELIO, numbers: [number, other] });
+  await phones.seat(VERA);
+  const desk = await signIn('agent', '/desk');
+  const dialog = desk.getByRole('dialog');
+  const requested = dialog.getByLabel('The customer asked for this call');
+  const overrideRefusal = async (action: string) => {
+    await expect(button(dialog, action)).toBeVisible();
+    await expect(requested).toBeHidden();
+    await button(dialog, action).click();
+    await expect(dialog.getByRole('alert')).toHaveText('This number is on a do-not-call list.');
+    await requested.dispatchEvent('click', { detail: 2 });
+    await expect(requested).not.toBeChecked();
+    await requested.check();
+  };
+
+  await button(desk, 'New call').click();
+  await dialog.getByLabel('Number').fill(other);
+  await dialog.getByLabel('For the queue').selectOption(REFUNDS.id);
+  await desk.route(/:call$/, (route) => route.fulfill({ status: 503, json: { reason: 'GATE_UNAVAILABLE' } }), {
+    times: 1,
+  });
+  await button(dialog, 'New call').click();
+  await expect(dialog.getByRole('alert')).toContainText('cannot be checked now');
+  await overrideRefusal('New call');
+  await dialog.getByLabel('For the queue').selectOption(SUPPORT.id);
+  await overrideRefusal('New call');
+  await dialog.getByLabel('Number').fill(number);
+  await overrideRefusal('New call');
+  await expectAccessible(desk);
+  await submit(desk, 'New call');
+  await phones.carrier.connected();
+
+  await button(desk, 'Schedule a callback').click();
+  await dialog.getByLabel('Number').fill(other);
+  await overrideRefusal('Schedule a callback');
+  await submit(desk, 'Schedule a callback');
+  await button(desk, 'Schedule a callback').click();
+  await expect(dialog.getByLabel('Number')).toBeVisible();
+  await expect(requested).toBeHidden();
+
+  await page.getByLabel('Number with +').fill(number);
+  await button(page, 'Find').click();
+  await expect(page.getByText('No list has this person')).toBeVisible();
+  const checks = page.getByRole('region', { name: 'Manual calls and callbacks' }).getByRole('listitem');
+  await expect(checks).toContainText([
+    /Before dialling.*Allowed at the customer’s request/,
+    /When requested.*Allowed at the customer’s request/,
+    /When requested.*Refused: Do-not-call list/,
+  ]);
+  await expect(checks.first().getByRole('link')).toHaveAttribute('href', new RegExp(`^/${HELIO}/calls/ctc_`));
+  await expect(checks.last().getByRole('link')).toHaveCount(0);
+  await expectAccessible(page);
+});
+
+test('Call later shows the lead’s time, and refuses one outside the calling hours', async ({
+  cluster,
+  signIn,
+  phones,
+}) => {
+  // The calling hours apply from next week, so the lead may be called whenever the test runs.
+  const now = fromAbsolute(Date.now(), 'Asia/Tokyo');
+  const from = now.add({ weeks: 1 }).toString().slice(0, 10);
+  await cluster.apply(
+    withCampaign(cluster, `{ id: rul_any }, { id: rul_days, from: ${from}, hours: ['daily 09:00-18:00'] }`),
+  );
+  const page = await signIn('manager', `/${HELIO}/campaigns`);
+  await page.getByRole('link', { name: 'Renewals' }).click();
+  await button(page, 'Start dialling').click();
+  await expect(button(page, 'Pause dialling')).toBeVisible();
+  await page.getByRole('link', { name: 'Lists' }).click();
+  const buffer = Buffer.from('Name,Phone,Time zone\nAiko Mori,+493023125111,Asia/Tokyo\n');
+  await page.getByLabel('Add a list').setInputFiles({ name: 'leads.csv', mimeType: 'text/csv', buffer });
+  await button(page, 'Import').click();
+
+  await phones.seat(VERA);
+  const desk = await signIn('agent', '/desk');
+  // The import ends in the background.
+  await expect(async () => {
+    const [taken] = await Promise.all([
+      desk.waitForResponse((it) => it.request().method() === 'POST' && it.url().endsWith('/previews')),
+      button(desk, 'Next lead: Renewals').click(),
+    ]);
+    expect(await taken.json()).toHaveProperty('lead.name', 'Aiko Mori');
+  }).toPass();
+  await button(desk, 'Call').click();
+  await phones.carrier.connected();
+  await button(desk, 'Call later').click();
+  const dialog = desk.getByRole('dialog');
+  const field = dialog.getByRole('group', { name: `When (${ZONE} time)` });
+  const enterLeadHour = async (hour: number) => {
+    const due = toTimeZone(now.add({ months: 2 }).set({ day: 15, hour, minute: 30 }), ZONE);
+    for (const part of ['day', 'month', 'year', 'hour', 'minute'] as const)
+      await field.locator(`[data-type=${part}]`).pressSequentially(String(due[part]));
+    await expect(dialog.getByRole('status')).toHaveText(new RegExp(`^For the lead: .* 15 .*${hour}:30 \\(Asia/Tokyo`));
+  };
+  await enterLeadHour(23);
+  await button(dialog, 'Call later').click();
+  await expect(dialog.getByRole('alert')).toContainText('outside the calling hours');
+  await expect(dialog.getByRole('checkbox')).toHaveCount(0);
+  await expectAccessible(desk);
+  await enterLeadHour(12);
+  await submit(desk, 'Call later');
+  await expect(desk.getByText('The callback is scheduled.')).toBeVisible();
 });

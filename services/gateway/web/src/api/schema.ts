@@ -7794,6 +7794,25 @@ export interface components {
             /** @description The agent's code; may be empty. */
             wrapUpCode: string;
         };
+        /** @description A decision of the gate on a call that no campaign made. */
+        "trunkline.dialler.v1.CallCheck": {
+            /**
+             * Format: int64
+             * @description Unix time of the decision.
+             */
+            checkedAtMs: string;
+            /** @description The contact, `ctc_…`; empty if its request was refused. */
+            contactId: string;
+            /** @description Whether the customer has asked for the call. */
+            customerRequested: boolean;
+            /** @description The rule that forbade the call, as in a finding; empty if it was allowed. */
+            rule: string;
+            /**
+             * @description How far the call had come.
+             * @enum {string}
+             */
+            stage: "CALL_STAGE_UNSPECIFIED" | "CALL_STAGE_REQUEST" | "CALL_STAGE_DUE" | "CALL_STAGE_DIAL";
+        };
         /** @description A quarter-hour of a campaign. */
         "trunkline.dialler.v1.CampaignInterval": {
             /**
@@ -8011,6 +8030,8 @@ export interface components {
              * @description Unix time that is answered for.
              */
             atMs: string;
+            /** @description The gate's decisions on agents' own calls and scheduled callbacks to the number up to that time, newest first, at most 50. */
+            callChecks: components["schemas"]["trunkline.dialler.v1.CallCheck"][];
             /** @description The person's leads, newest first, at most 20; none when no list has the person. */
             leads: components["schemas"]["trunkline.dialler.v1.LeadExplanation"][];
             /** @description The number's present entry in the do-not-call list, if it has one. */
@@ -8341,7 +8362,7 @@ export interface components {
             contactId?: string;
             /**
              * Format: int64
-             * @description For a later call: Unix time of it, within 366 days.
+             * @description For a later call: Unix time of it, within 366 days and the lead's calling hours.
              */
             dueAtMs?: string;
             /**
@@ -8884,6 +8905,7 @@ export interface components {
             callerId: string;
             campaignId: string;
             closingCodes: string[];
+            doNotCallCodes: string[];
             flowId: string;
             hours: components["schemas"]["trunkline.directory.v1.OpeningSpan"][];
             inboxId: string;
@@ -10368,6 +10390,8 @@ export interface components {
         "trunkline.media.v1.PlaceCallRequest": {
             /** @description The agent that calls, `agt_…`, with a registered phone. */
             agentId?: string;
+            /** @description Whether the customer has asked for this call. Only a later objection then forbids it, and the statement is recorded. */
+            customerRequested?: boolean;
             /** @description The queue for which the customer is called, `que_…`. May be empty when the agent works for one company. */
             queueId?: string;
             /** @description At most 100 bytes. While a contact with this reference is live, another request with it calls no customer. */
@@ -10388,6 +10412,8 @@ export interface components {
         "trunkline.media.v1.PromiseCallbackRequest": {
             /** @description The agent who promises it, `agt_…`. */
             agentId?: string;
+            /** @description Whether the customer has asked for this call. Only a later objection then forbids it, and the statement is recorded. */
+            customerRequested?: boolean;
             /**
              * Format: int64
              * @description Unix time from which the number is called; zero for at once. At most 31 days from now.
@@ -10456,6 +10482,8 @@ export interface components {
             author?: string;
             /** @description The company, `cmp_…`. */
             companyId?: string;
+            /** @description Whether the customer has asked for this call. Only a later objection then forbids it, and the statement is recorded. */
+            customerRequested?: boolean;
             /**
              * Format: int64
              * @description Unix time from which the number is called; zero for at once. At most 31 days from now.

@@ -1,7 +1,7 @@
 import './action.css';
 
 import { useMutation } from '@tanstack/react-query';
-import { Suspense, useState, type FormEvent, type ReactNode } from 'react';
+import { Suspense, useRef, useState, type FormEvent, type ReactNode } from 'react';
 import { Button, Dialog, DialogTrigger, Heading, Modal, ModalOverlay } from 'react-aria-components';
 
 import type { Why } from '../api/desk/commands';
@@ -10,6 +10,14 @@ import { useText } from '../i18n/text';
 import { Failed } from './Why';
 
 const AUTHOR = 'trunkline-author';
+
+/** A field that overrides a refusal. The dialog shows it only after that refusal. */
+export interface Override {
+  appliesTo: (error: unknown) => boolean;
+  /** The names of the fields that the refusal is about. A change of one removes `field` with its value. */
+  scope: string[];
+  field: ReactNode;
+}
 
 interface Props {
   /** What the button says, and the dialog's heading. */
@@ -28,6 +36,7 @@ interface Props {
   main?: boolean;
   /** The key that opens the dialog, on pages with shortcuts. */
   shortcut?: string;
+  override?: Override;
 }
 
 /** A button whose dialog asks for name and reason before it acts, and shows why the gateway refuses. */
@@ -41,6 +50,7 @@ export function Action({
   signed = true,
   main = false,
   shortcut,
+  override,
 }: Props): ReactNode {
   const [open, setOpen] = useState(false);
   return (
@@ -55,7 +65,14 @@ export function Action({
             {effect && <p className="quiet">{effect}</p>}
             {/* The button appears together with fields that are still being loaded. */}
             <Suspense>
-              <Form act={act} reasoned={reasoned && signed} signed={signed} title={title} done={() => setOpen(false)}>
+              <Form
+                act={act}
+                override={override}
+                reasoned={reasoned && signed}
+                signed={signed}
+                title={title}
+                done={() => setOpen(false)}
+              >
                 {children}
               </Form>
             </Suspense>
@@ -67,12 +84,15 @@ export function Action({
 }
 
 function Form(
-  props: Pick<Props, 'act' | 'children' | 'reasoned' | 'signed' | 'title'> & { done: () => void },
+  props: Pick<Props, 'act' | 'children' | 'override' | 'reasoned' | 'signed' | 'title'> & { done: () => void },
 ): ReactNode {
   const t = useText();
   // Of a person who signed in the gateway knows the name.
   const person = Boolean(useSession().expiresAtMs);
   const signed = props.signed && !person;
+  const { override } = props;
+  const form = useRef<HTMLFormElement>(null);
+  const [overridable, setOverridable] = useState(false);
   const doing = useMutation({
     mutationFn: (fields: FormData) => {
       const author = String(fields.get('author') ?? '');
@@ -80,13 +100,24 @@ function Form(
       return props.act({ author, reason: String(fields.get('reason') ?? '') }, fields);
     },
     onSuccess: props.done,
+    onError: (error, sent) => {
+      if (!form.current || !override?.appliesTo(error)) return;
+      // The fields may have changed while the request was under way.
+      const shown = new FormData(form.current);
+      setOverridable(override.scope.every((name) => shown.get(name) === sent.get(name)));
+    },
   });
+  const change = ({ target }: FormEvent) => {
+    if (!override?.scope.includes((target as HTMLInputElement).name)) return;
+    setOverridable(false);
+    if (doing.isError) doing.reset();
+  };
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     doing.mutate(new FormData(event.currentTarget));
   };
   return (
-    <form onSubmit={submit} className="fields">
+    <form ref={form} onSubmit={submit} onChange={change} className="fields">
       {props.children}
       {props.reasoned && (
         <label>
@@ -101,6 +132,7 @@ function Form(
         </label>
       )}
       <Failed of={doing} />
+      {overridable && override?.field}
       <div className="acts">
         <Button type="submit" className="main" isDisabled={doing.isPending}>
           {props.title}

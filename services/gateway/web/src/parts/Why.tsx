@@ -1,10 +1,11 @@
 import type { ReactNode } from 'react';
+import { useIntl } from 'react-intl';
 
 import { Problem } from '../api/problem';
 import type { MessageId } from '../i18n/languages';
 import { useText } from '../i18n/text';
 
-/** What the gateway says often, in the reader's language. Other sentences of it stay as they are, in English. */
+/** The messages of reasons that have no `refusal.REASON`. With neither, the gateway's English sentence is shown. */
 const KNOWN: Record<string, MessageId> = {
   UNAVAILABLE: 'problem.away',
   DEADLINE_EXCEEDED: 'problem.late',
@@ -22,9 +23,6 @@ const KNOWN: Record<string, MessageId> = {
   CONTACTS_OPEN: 'privacy.stillOpen',
   MALFORMED_ADDRESS: 'privacy.badAddress',
   UNKNOWN_WRAP_UP_CODE: 'problem.code',
-  NOT_SIGNED_IN: 'refusal.notSignedIn',
-  NOT_REACHABLE: 'refusal.notReachable',
-  NUMBER_NOT_ALLOWED: 'refusal.number',
   NOT_AVAILABLE: 'transfer.notAvailable',
   BUSY: 'transfer.busy',
   AGENT_BUSY: 'refusal.elsewhere',
@@ -32,27 +30,26 @@ const KNOWN: Record<string, MessageId> = {
   QUEUE_CLOSED: 'transfer.queueClosed',
   HELD_BY_PHONE: 'control.heldByPhone',
   CANNOT_ANSWER: 'control.answerOnPhone',
-  NOBODY_THERE: 'refusal.noThirdParty',
-  NOT_TALKING: 'refusal.ended',
   NEWER_MESSAGE: 'thread.stale',
   WINDOW_CLOSED: 'template.only',
   OPTED_OUT: 'thread.optedOut',
   CONTACT_GONE: 'thread.gone',
   NOT_THEIRS: 'thread.gone',
-  WRAP_UP_FORCED: 'refusal.wrapUpForced',
   WRAP_UP_CODE_REQUIRED: 'desk.codeFirst',
-  WRAP_UP_EXTENSION_TOO_LONG: 'refusal.extension',
 };
 
 /** Why something failed, in words: never what a browser calls it. */
 export function Why({ of }: { of: unknown }): ReactNode {
   const t = useText();
+  const { messages } = useIntl();
   if (!of) return null;
   if (!(of instanceof Problem)) return of instanceof Refusal ? of.message : t('late.silent');
   const id =
     of.reason === 'UNAVAILABLE' && of.message.includes('is not installed') ? 'problem.absent' : KNOWN[of.reason];
   // `reporting does not answer now`: the service comes first.
   if (id) return t(id, { service: of.message.split(' ')[0] ?? '' });
+  const own = `refusal.${of.reason}`;
+  if (own in messages) return t(own as MessageId);
   return <span lang="en">{of.message}</span>;
 }
 

@@ -11,6 +11,7 @@ type Schemas = components['schemas'];
 export type CampaignView = Schemas['trunkline.dialler.v1.CampaignView'];
 export type CampaignStatus = Schemas['trunkline.dialler.v1.CampaignStatus'];
 export type LeadExplanation = Schemas['trunkline.dialler.v1.LeadExplanation'];
+export type CallCheck = Schemas['trunkline.dialler.v1.CallCheck'];
 export type Lead = Schemas['trunkline.dialler.v1.LeadView'];
 export type Attempt = Schemas['trunkline.dialler.v1.AttemptView'];
 export type Suppressed = Schemas['trunkline.dialler.v1.SuppressedNumber'];

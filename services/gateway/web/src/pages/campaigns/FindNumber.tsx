@@ -9,6 +9,7 @@ import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Failed } from '../../parts/Why';
 import { Attempts } from './Attempts';
+import { CallChecks } from './CallChecks';
 import { useCampaignWords, wordOf } from './words';
 
 /** Why a person was or was not called, now or at an earlier time. The number stays out of the address, which browsers keep. */
@@ -57,6 +58,7 @@ export function FindNumber({ company, campaign }: { company: string; campaign: s
       {read.data?.leads.map((it) => (
         <Verdict key={it.lead?.leadId} of={it} />
       ))}
+      <CallChecks company={company} of={read.data?.callChecks ?? []} />
     </section>
   );
 }

@@ -119,7 +119,7 @@ function Campaign({ of }: { of: Fields }): ReactNode {
           <ChipsField k="closes_on" options={codes} empty={t('campaign.setup.anyResult')} />
         </>
       )}
-      <More keys="id hours time_zone retry trunk ring refusals opt_out_key opt_out_prompt keep_free lines per_second waiting_max">
+      <More keys="id hours time_zone retry trunk ring refusals do_not_call_on opt_out_key opt_out_prompt keep_free lines per_second waiting_max">
         <TextField k="id" required />
         <ZoneField k="time_zone" />
         <WeekField k="hours" />
@@ -128,6 +128,7 @@ function Campaign({ of }: { of: Fields }): ReactNode {
         <TextField k="opt_out_key" inputMode="numeric" />
         <PromptField k="opt_out_prompt" />
         <ChipsField k="refusals" options={codes} />
+        <ChipsField k="do_not_call_on" options={codes} />
         <CountField k="lines" fallback={60} />
         <CountField k="per_second" fallback={10} />
         {agentless ? <CountField k="waiting_max" fallback={5} /> : <CountField k="keep_free" fallback={0} />}

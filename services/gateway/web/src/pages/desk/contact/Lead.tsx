@@ -1,6 +1,6 @@
 import '../../campaigns/campaigns.css';
 
-import { fromAbsolute, parseDateTime, toCalendarDateTime } from '@internationalized/date';
+import { fromAbsolute, parseDateTime, toCalendarDateTime, type CalendarDateTime } from '@internationalized/date';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
@@ -12,7 +12,6 @@ import {
   type Lead,
   type Mark,
 } from '../../../api/campaigns/campaigns';
-import { useNow } from '../../../app/now';
 import { phone } from '../../../format/names';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
@@ -24,6 +23,7 @@ import { Attempts } from '../../campaigns/Attempts';
 import { Command } from '../Command';
 
 const DAY_MS = 86_400_000;
+const LOCAL_TIME = { weekday: 'short', day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' } as const;
 
 function LeadRow({ of }: { of: Lead }): ReactNode {
   return (
@@ -40,6 +40,35 @@ function LeadRow({ of }: { of: Lead }): ReactNode {
   );
 }
 
+/** The time of a later call in the view's zone, and the lead's local times where they differ. */
+function DueField({ leadZones }: { leadZones: string[] }): ReactNode {
+  const t = useText();
+  const { zone, locale } = useFormats();
+  const [due, setDue] = useState<CalendarDateTime | null>(() =>
+    toCalendarDateTime(fromAbsolute(Date.now() + DAY_MS, zone)),
+  );
+  const timeIn = (timeZone: string) => {
+    try {
+      return due?.toDate(zone).toLocaleString(locale, { ...LOCAL_TIME, timeZone }) ?? '';
+    } catch {
+      // The server's time zone database can be newer than the browser's.
+      return '–';
+    }
+  };
+  return (
+    <>
+      <DateField label={t('campaign.desk.due', { zone })} name="due" isRequired value={due} onChange={setDue} />
+      <div role="status" className="small">
+        {leadZones
+          .filter((it) => timeIn(it) !== timeIn(zone))
+          .map((it) => (
+            <p key={it}>{t('campaign.desk.leadTime', { time: timeIn(it), zone: it })}</p>
+          ))}
+      </div>
+    </>
+  );
+}
+
 /** The lead of a campaign's call, with the agent's three keys. `hangUp` is absent once the call has ended. */
 export function LeadOfCall(props: {
   agentId: string;
@@ -49,7 +78,6 @@ export function LeadOfCall(props: {
   const { agentId, contactId, hangUp } = props;
   const t = useText();
   const { zone } = useFormats();
-  const now = useNow(60_000);
   const read = useQuery(deskLeadQuery(agentId, contactId));
   const [marked, setMarked] = useState<Mark>();
   const mark = (how: Mark, dueAtMs?: number) =>
@@ -79,12 +107,7 @@ export function LeadOfCall(props: {
             )
           }
         >
-          <DateField
-            label={t('desk.due')}
-            name="due"
-            isRequired
-            defaultValue={toCalendarDateTime(fromAbsolute(now + DAY_MS, zone))}
-          />
+          <DueField leadZones={lead?.timeZones ?? []} />
         </Action>
         <Action
           title={t('campaign.desk.never')}

@@ -6,6 +6,7 @@ import { dayKey, REPORTED_MS } from '../../../api/desk/day';
 import { desk } from '../../../api/desk/desk';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
+import { GATE_OVERRIDE } from '../CustomerRequested';
 
 // The date field is large, and few calls need it.
 const CallbackFields = lazy(() => import('./CallbackFields').then((it) => ({ default: it.CallbackFields })));
@@ -27,13 +28,20 @@ export function PromiseCallback({ queue, number, agentId }: Props): ReactNode {
     const [year = 0, month = 1, day = 1, hour = 0, minute = 0] = text('due').split(/\D/).map(Number);
     const at = new CalendarDateTime(year, month, day, hour, minute).toDate(zone).getTime();
     const wanted = { queueId: queue, number: text('number'), subject: text('subject'), reference: text('reference') };
-    await desk.promise(agentId, { ...wanted, dueAtMs: String(at), own: fields.has('own') });
+    const customerRequested = fields.has('customerRequested');
+    await desk.promise(agentId, { ...wanted, dueAtMs: String(at), own: fields.has('own'), customerRequested });
     setPromised(dayTime(at));
     setTimeout(() => queries.invalidateQueries({ queryKey: dayKey(agentId) }), REPORTED_MS);
   };
   return (
     <>
-      <Action title={t('desk.callback')} act={(_, fields) => act(fields)} signed={false}>
+      <Action
+        key={queue}
+        title={t('desk.callback')}
+        act={(_, fields) => act(fields)}
+        signed={false}
+        override={GATE_OVERRIDE}
+      >
         <CallbackFields number={number} />
       </Action>
       <span role="status" className="small">

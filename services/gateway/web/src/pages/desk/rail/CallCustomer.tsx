@@ -6,6 +6,7 @@ import { useNames } from '../../../api/names';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { usePhone } from '../../../phone';
+import { GATE_OVERRIDE } from '../CustomerRequested';
 
 /** Calls a customer through the agent's phone. It is not there when the operator lets agents call no number. */
 export function CallCustomer({ agentId, number }: { agentId: string; number?: string }): ReactNode {
@@ -16,8 +17,9 @@ export function CallCustomer({ agentId, number }: { agentId: string; number?: st
   const act = async (fields: FormData) => {
     const text = (name: string) => String(fields.get(name) ?? '').trim();
     const about = { subject: text('subject'), reference: text('reference') };
+    const customerRequested = fields.has('customerRequested');
     await prepareCall();
-    return desk.call(agentId, { toNumber: text('number'), queueId: text('queue'), ...about });
+    return desk.call(agentId, { toNumber: text('number'), queueId: text('queue'), ...about, customerRequested });
   };
   return (
     <Action
@@ -25,6 +27,7 @@ export function CallCustomer({ agentId, number }: { agentId: string; number?: st
       effect={t('desk.callEffect')}
       act={(_, fields) => act(fields)}
       signed={false}
+      override={GATE_OVERRIDE}
     >
       <Fields agentId={agentId} queues={queues} number={number} />
     </Action>

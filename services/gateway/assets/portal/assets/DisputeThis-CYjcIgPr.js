@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-DnI0j04m.js";

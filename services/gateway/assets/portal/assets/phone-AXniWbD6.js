@@ -1,0 +1,1 @@
+import"./store-DJHPtY6K.js";export{n as PhoneDock}from"./phone-DHYFTaZn.js";

@@ -1,1 +1,0 @@
-import"./store-_VcsyPAs.js";export{n as PhoneDock}from"./phone-B6UK3AMM.js";

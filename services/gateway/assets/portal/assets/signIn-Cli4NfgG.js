@@ -1,0 +1,1 @@
+export{n as signIn}from"./signIn-Bhyskct9.js";
