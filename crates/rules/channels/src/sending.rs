@@ -5,7 +5,7 @@ use trunkline_model::vocabulary::Timestamp;
 
 use crate::SendWindow;
 
-/// So many passing failures of a message are in no log. After them it is deferred.
+/// So many passing failures of a reply are in no log. After them it is deferred.
 const QUIET_RETRY_COUNT: u32 = 3;
 /// The reason of a message whose request got no answer.
 pub const NO_ANSWER_REASON: &str = "no_answer";
@@ -24,9 +24,9 @@ pub struct SendProgress {
 
 impl SendProgress {
     /// Whether a message goes back to `Queued` after a passing failure. Left as being sent, it would be unconfirmed after a restart,
-    /// and would count as an answer meanwhile.
-    pub fn defers(self, account_fault: bool) -> bool {
-        (account_fault || self.failure_count >= QUIET_RETRY_COUNT) && self.next_step == 0
+    /// and would count as an answer meanwhile. A notice does at once, because no agent sends an unconfirmed one again.
+    pub fn defers(self, window: SendWindow, account_fault: bool) -> bool {
+        (window.notice || account_fault || self.failure_count >= QUIET_RETRY_COUNT) && self.next_step == 0
     }
 
     /// The status of a notice whose permit is revoked. The lead of a failed one gets another notice, so one in doubt must not fail.
@@ -123,6 +123,17 @@ mod tests {
             (SendCheck { status: Sending, repeatable: true, ..notice }, 0, AskGate),
         ] {
             assert_eq!(check.verdict(hours(hour)), expected, "{check:?} after {hour} h");
+        }
+    }
+
+    #[test]
+    fn a_throttled_notice_is_queued_again_at_once_and_a_reply_after_three_tries() {
+        for (notice, failure_count, next_step, defers) in
+            [(true, 0, 0, true), (false, 2, 0, false), (false, 3, 0, true), (true, 9, 1, false)]
+        {
+            let window = SendWindow { queued_at: Timestamp(0), reply: !notice, notice, not_before: None };
+            let progress = SendProgress { failure_count, next_step, ..SendProgress::default() };
+            assert_eq!(progress.defers(window, false), defers, "{window:?} {progress:?}");
         }
     }
 }

@@ -193,7 +193,7 @@ async fn send<T: Transport>(
                     let (status, reason) = progress.revoked();
                     return outcome(status, reason);
                 }
-                Err(held) => return Err(defer(task, key, *progress, held).await),
+                Err(held) => return Err(defer(task, &reply, *progress, held).await),
             }
         }
         progress.begun = true;
@@ -215,7 +215,7 @@ async fn send<T: Transport>(
             }
             Err(error) => {
                 progress.in_doubt |= error.kind == FailureKind::Unconfirmed;
-                return Err(defer(task, key, *progress, error).await);
+                return Err(defer(task, &reply, *progress, error).await);
             }
         }
         progress.next_step += 1;
@@ -245,16 +245,16 @@ async fn check(
 /// Records that a message waits, if its failure lasts. Returns why it is tried again.
 async fn defer(
     task: &InboxTask,
-    key: &ReplyKey,
+    message: &OutgoingMessage,
     progress: SendProgress,
     error: ProviderError,
 ) -> ProviderError {
-    if !progress.defers(error.kind == FailureKind::Misconfigured) {
+    if !progress.defers(message.window, error.kind == FailureKind::Misconfigured) {
         return error;
     }
     let report =
         StatusReport { status: DeliveryStatus::Queued, reason: error.code.clone(), provider_id: None };
-    record(task, key, report).await.err().unwrap_or(error)
+    record(task, &(message.thread_id.clone(), message.number), report).await.err().unwrap_or(error)
 }
 
 /// Waits until the status is durable: a reply whose result was forgotten would be sent twice.
