@@ -15,7 +15,7 @@ use trunkline_model::vocabulary::{
 };
 
 use crate::Place;
-use crate::gate::{fold_call_check, fold_renewal};
+use crate::gate::{fold_call_check, fold_renewal, fold_wrap_up_code};
 use crate::index::{Index, key};
 use crate::journal::note_suppression;
 use crate::records::{
@@ -168,6 +168,7 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
                 retry_at: None,
             };
             write(rows, &key::past_call(number_digest, called_at.0, contact_id.as_str()), &call);
+            rows.remove(&key::leaving(number_digest, contact_id));
         }
     }
 }
@@ -468,13 +469,10 @@ pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
     {
         write(rows, &key::answers(&attempt_id, script_id.as_str()), answers);
     }
-    if let (AgentFact::WrapUpEnded { wrap_up_code, .. }, Some(attempt_id)) =
-        (fact, AttemptId::of_contact(contact_id))
-        && Index(&*rows).attempt(&attempt_id).is_none_or(|it| it.settlement.is_none())
+    if let AgentFact::WrapUpEnded { wrap_up_code, .. } = fact
+        && !wrap_up_code.is_empty()
     {
-        let mut codes = Index(&*rows).wrap_up_codes(&attempt_id);
-        codes.push(wrap_up_code.clone());
-        write(rows, &key::codes(&attempt_id), &codes);
+        fold_wrap_up_code(rows, contact_id, wrap_up_code);
     }
     change_progress(rows, contact_id, |it| match fact {
         AgentFact::ReservationReleased { offer_id, .. } => it.released.push(offer_id.clone()),

@@ -35,6 +35,8 @@ pub(crate) mod key {
     pub(crate) const LIVE: &str = "live/";
     /// The notices whose failures no decision has looked at.
     pub(crate) const FAILED_NOTICES: &str = "failed/";
+    /// The wrap-up codes of manual calls and callbacks that no decision has looked at.
+    pub(crate) const CODED: &str = "coded/";
     pub(crate) const LATEST: &str = "latest";
     pub(crate) const WITHDRAWING: &str = "withdrawing/";
     /// The time of the last start of any campaign.
@@ -86,10 +88,16 @@ pub(crate) mod key {
         answers(attempt_id: &AttemptId, script_id: &str) "answers/{}/{}";
         /// When the customer asked for a call.
         requested(contact_id: &ContactId) "requested/{}";
+        /// The last call of a contact that the gate has let leave.
+        allowed(contact_id: &ContactId) "allowed/{}";
+        coded(at_ms: i64, contact_id: &ContactId, code: &str) "coded/{:015}/{}/{}";
         // A digest is keyed by its company, so it needs no company beside it.
         lock(digest: &str) "lock/{}";
         history(digest: &str) "history/{}/";
         past_call(digest: &str, at_ms: i64, contact_id: &str) "history/{}/{:015}/{}";
+        /// The allowed calls to a number that its history does not have yet.
+        leaving_calls(digest: &str) "leaving/{}/";
+        leaving(digest: &str, contact_id: &ContactId) "leaving/{}/{}";
         call_checks(digest: &str) "checked/{}/";
         call_check(digest: &str, at_ms: i64, sequence: u64) "checked/{}/{:015}/{:020}";
         number(digest: &str) "number/{}";

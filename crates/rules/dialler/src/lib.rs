@@ -12,7 +12,7 @@
 //! | whose turn it is; how many calls ring; permits | `decision/queue.rs`; `decision/pace.rs`; `decision/attempts.rs` |
 //! | the check just before a call or a notice leaves | `gate.rs`, `decision/gate.rs` |
 //! | the delivery of notices | `notices.rs`, `decision/notices.rs` |
-//! | preview and the agent's keys | `decision/desk.rs` |
+//! | preview and the agent's keys; objections during a call | `decision/desk.rs`; `decision/objections.rs` |
 //! | suppressions for the journal; the pause and the journal after a recovery | `journal.rs`; `decision/recovery.rs` |
 //! | everything in memory, for simulations | `engine.rs` |
 

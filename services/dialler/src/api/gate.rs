@@ -75,7 +75,9 @@ impl GateService for DiallerApi {
             customer_requested: it.customer_requested,
             due_at: Timestamp(it.due_at_ms),
         };
-        let refusal = port.run(move |it| it.check_call(call).err()).await?;
+        // The agents log may have an objection of a moment ago. The refusal need not wait for the journal.
+        let owner = port.caught_up().without_journal_wait();
+        let refusal = owner.run(move |it| it.check_call(call).err()).await?;
         Ok(Response::new(api::CheckCallResponse { refusal: refusal.map(refusal_view) }))
     }
 }

@@ -138,7 +138,7 @@ impl Decision<'_> {
             if self.state.queued_notices.contains(&attempt.attempt_id) {
                 return true;
             }
-            self.obey_wrap_up_codes(attempt);
+            self.obey_objections(attempt, progress);
             let (company_id, campaign_id, now) = (&attempt.company_id, &attempt.campaign_id, self.now);
             self.state.campaigns.entry(campaign_id.clone()).or_default().learn(attempt, progress, now);
             let ring_ms =
@@ -159,9 +159,6 @@ impl Decision<'_> {
                 let (outcome, counted) = outcome_of(attempt, progress);
                 self.settle(attempt, progress, outcome, counted);
                 return false;
-            }
-            if progress.opted_out {
-                self.suppress_called(attempt, SuppressionSource::OptOut);
             }
             let asked_at =
                 self.state.inquiries.get(&attempt.attempt_id).copied().unwrap_or(attempt.expires_at);

@@ -1,6 +1,6 @@
 //! What an agent does: previews a lead, and says that a machine answered, or that the person wants a later call or none.
 
-use trunkline_model::facts::campaigns::{CampaignFact, CloseReason, DialMode, SuppressionSource};
+use trunkline_model::facts::campaigns::{CampaignFact, CloseReason, DialMode};
 use trunkline_model::vocabulary::{AgentId, AttemptId, CampaignId, LeadId, Millis, Timestamp};
 
 use super::{Decision, Permit};
@@ -168,30 +168,7 @@ impl<'a> Decision<'a> {
     /// Unless it is the agent's call.
     pub fn never_again(&mut self, agent_id: &AgentId, attempt_id: &AttemptId) -> Result<(), Rejection> {
         let attempt = self.index().attempt_of(agent_id, attempt_id)?;
-        self.suppress_lead(&attempt);
+        self.suppress_lead(&attempt.lead_id);
         Ok(())
-    }
-
-    /// A code of `do_not_call_on` acts as [`Decision::never_again`], whichever agent of the call has chosen it.
-    pub(super) fn obey_wrap_up_codes(&mut self, attempt: &AttemptRecord) {
-        let defined = |at| self.directory.campaign(&attempt.company_id, &attempt.campaign_id, at);
-        let Some(campaign) = defined(self.now).or_else(|| defined(attempt.permitted_at)) else { return };
-        let barring = &campaign.do_not_call_codes;
-        if !barring.is_empty()
-            && self.index().wrap_up_codes(&attempt.attempt_id).iter().any(|it| barring.contains(it))
-        {
-            self.suppress_lead(attempt);
-        }
-    }
-
-    fn suppress_lead(&mut self, attempt: &AttemptRecord) {
-        for number in self.index().lead(&attempt.lead_id).map(|it| it.numbers).unwrap_or_default() {
-            self.suppress_digest(
-                &attempt.company_id,
-                &number.digest,
-                number.sealed,
-                SuppressionSource::Agent,
-            );
-        }
     }
 }

@@ -53,7 +53,7 @@ impl Decision<'_> {
         }
         let chosen = ChosenNumber {
             digest: &attempt.number_digest,
-            contact_id: Some(&contact_id),
+            contact_id: &contact_id,
             applies: applies_after_permit,
         };
         let verdict = verdict_on(index, subject, &lead, Some(chosen));
@@ -99,6 +99,11 @@ impl Decision<'_> {
     /// # Errors
     /// When a rule forbids the call. If the customer has asked for it, only a later objection does.
     pub fn check_call(&mut self, call: CallRequest) -> Result<(), GateRefusal> {
+        // The agent who has just chosen a code may get this call before the next tick.
+        self.obey_other_calls_codes();
+        if let Some(attempt) = self.index().lock(&call.number_digest) {
+            self.obey_objections(&attempt, &self.index().progress(&attempt.attempt_id));
+        }
         let states_request = call.customer_requested && call.stage == CallStage::Request;
         let requested_at: Option<Timestamp> = if states_request {
             Some(self.now)
@@ -133,8 +138,11 @@ impl Decision<'_> {
                 .filter(|it| it.campaign.queue_id == call.queue_id && it.campaign.inbox_id.is_none())?;
         // An agent starts it, as in the preview mode. The campaign's own hours are no law.
         let campaign = Campaign { mode: DialMode::Preview, hours: Vec::new(), ..subject.campaign.clone() };
-        let chosen =
-            ChosenNumber { digest: &call.number_digest, contact_id: None, applies: applies_to_any_call };
+        let chosen = ChosenNumber {
+            digest: &call.number_digest,
+            contact_id: &call.contact_id,
+            applies: applies_to_any_call,
+        };
         Some(verdict_on(self.index(), CampaignAt { campaign: &campaign, ..subject }, lead, Some(chosen)))
     }
 }

@@ -7,6 +7,7 @@ mod leads;
 mod legacy;
 mod notices;
 mod numbers;
+mod objections;
 mod pace;
 mod queue;
 mod recovery;

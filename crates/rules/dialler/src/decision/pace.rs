@@ -258,6 +258,7 @@ impl Decision<'_> {
         let (directory, now, cell) = (self.directory, self.now, self.state.cell);
         (self.state.nodes, self.state.needs_nodes) = (nodes, false);
         let live = self.settle_finished();
+        self.obey_other_calls_codes();
         self.correct_failed_notices();
         self.close_withdrawn();
         let (mut demands, mut known) = (Vec::new(), std::mem::take(&mut self.state.campaigns));

@@ -5,7 +5,7 @@ use trunkline_model::facts::campaigns::CampaignPurpose::{Debt, Sales};
 use trunkline_model::facts::{DeliveryStatus, REVOKED_REASON};
 
 use super::*;
-use crate::{CallRequest, Constraint, GateRefusal};
+use crate::{CallRequest, Constraint, GateRefusal, OtherCall};
 
 /// Tuesday, 11:00 in Berlin. `de-sales` ends at 19:00Z, and begins again at 07:00Z.
 const START: &str = "2027-01-12T10:00Z";
@@ -50,6 +50,18 @@ fn waiting_notice(preset: &str, purpose: CampaignPurpose, lead: ListedLead) -> (
 fn sales() -> World {
     let mut world = World::new(START, &["de-sales"], vec![campaign(Sales, DialMode::Progressive)]);
     world.import(lead(NUMBER));
+    world
+}
+
+/// Its lead has two numbers.
+fn with_do_not_call_code() -> World {
+    let barring =
+        Campaign { do_not_call_codes: vec!["objects".to_owned()], ..campaign(Sales, DialMode::Progressive) };
+    let mut world = World::new(START, &[], vec![barring]);
+    world.import(ListedLead {
+        numbers: [NUMBER, "+493023125101"].map(samples::phone).to_vec(),
+        ..lead(NUMBER)
+    });
     world
 }
 
@@ -240,15 +252,7 @@ fn a_later_call_is_agreed_only_within_the_leads_hours() {
 #[test]
 fn a_do_not_call_code_of_any_agent_of_the_call_bars_all_numbers_of_the_lead() {
     for (codes, suppressed_count) in [(&["objects"][..], 2), (&["objects", "sale"], 2), (&["refusal"], 0)] {
-        let barring = Campaign {
-            do_not_call_codes: vec!["objects".to_owned()],
-            ..campaign(Sales, DialMode::Progressive)
-        };
-        let mut world = World::new(START, &[], vec![barring]);
-        world.import(ListedLead {
-            numbers: [NUMBER, "+493023125101"].map(samples::phone).to_vec(),
-            ..lead(NUMBER)
-        });
+        let mut world = with_do_not_call_code();
         let permit = world.tick(1).remove(0);
         world.play(&permit, Call::Talks(""));
         codes.iter().for_each(|code| world.wrap_up(&permit, code));
@@ -259,4 +263,58 @@ fn a_do_not_call_code_of_any_agent_of_the_call_bars_all_numbers_of_the_lead() {
             "{codes:?}"
         );
     }
+}
+
+#[test]
+fn a_call_that_follows_such_a_code_at_once_is_refused() {
+    let mut world = with_do_not_call_code();
+    let permit = world.tick(1).remove(0);
+    world.play(&permit, Call::Talks("objects"));
+    assert_eq!(world.ask_call(call(Dial)), "do_not_call");
+}
+
+#[test]
+fn such_a_code_counts_after_a_manual_call_and_a_new_owner_does_not_undo_a_lift() {
+    for (number, code, suppressed_count) in
+        [(NUMBER, "objects", 2), ("+493023125999", "objects", 1), (NUMBER, "sale", 0)]
+    {
+        let (mut world, digest) = (with_do_not_call_code(), PlainKeys.digest(number));
+        world.ask_call(CallRequest { number_digest: digest.clone(), ..call(Dial) });
+        let wrap_up = |world: &mut World| {
+            let ended = AgentFact::WrapUpEnded {
+                agent_id: id("agt_anna"),
+                offer_id: id("ofr_one"),
+                contact_id: id("ctc_manual"),
+                finished_by_agent: true,
+                wrap_up_code: code.to_owned(),
+            };
+            world.wait(60);
+            world.dialler.handle(world.now, Input::Agent(ended));
+            world.tick(0);
+        };
+        wrap_up(&mut world);
+        assert_eq!(world.dialler.index().suppressions(&aurora(), "", 10).len(), suppressed_count);
+        world.decide(|it| it.lift_suppression(&aurora(), &digest));
+        world.take_over();
+        wrap_up(&mut world);
+        assert_eq!(world.dialler.index().suppression(&aurora(), &digest), None);
+    }
+}
+
+#[test]
+fn simultaneous_calls_share_a_limit_and_each_counts_once() {
+    let (mut world, spent) = (sales(), "limit until 2027-01-13T07:00Z");
+    let nth = |n: u32| CallRequest { contact_id: id(&format!("ctc_{n}")), ..call(Dial) };
+    // `de-sales` allows three attempts a day. The campaign's call rings, and the second manual call asks twice.
+    assert_eq!(world.tick(1).len(), 1);
+    assert_eq!([1, 2, 2, 3].map(|n| world.ask_call(nth(n))), ["yes", "yes", "yes", spent]);
+    world.wait(1);
+    let (number, called_at) = (samples::phone(NUMBER), world.now);
+    let first =
+        OtherCall { company_id: aurora(), contact_id: id("ctc_1"), number, called_at, connected: false };
+    world.decide(|it| it.count_other_call(first, Some(PlainKeys.digest(NUMBER))));
+    assert_eq!([2, 3].map(|n| world.ask_call(nth(n))), ["yes", spent]);
+    // The second never left.
+    world.wait(60);
+    assert_eq!([3, 1].map(|n| world.ask_call(nth(n))), ["yes", spent]);
 }

@@ -126,8 +126,8 @@ impl Verdict {
 #[derive(Clone, Copy)]
 pub(crate) struct ChosenNumber<'a> {
     pub digest: &'a str,
-    /// Its own entry in the history, which counts towards no limit.
-    pub contact_id: Option<&'a ContactId>,
+    /// The call does not count against itself. The earlier calls of a callback, which have the same contact, do.
+    pub contact_id: &'a ContactId,
     pub applies: fn(Rule) -> bool,
 }
 
@@ -372,8 +372,11 @@ impl<'a> LeadReview<'a> {
 
         let mut history: Vec<PastCall> =
             lead.digests().flat_map(|it| self.index.history(it)).filter(|it| it.called_at <= at).collect();
-        history.retain(|call| self.chosen.is_none_or(|it| it.contact_id != Some(&call.contact_id)));
-        self.checks.extend(self.check_number_wait(&history));
+        let is_other = |call: &PastCall| self.chosen.is_none_or(|it| *it.contact_id != call.contact_id);
+        history.retain(|call| call.lead.is_none() || is_other(call));
+        let number_wait = self.check_number_wait(&history);
+        history.extend(lead.digests().flat_map(|it| self.index.calls_under_way(it, at)).filter(is_other));
+        self.checks.extend(number_wait);
         history.sort_by(|a, b| (b.called_at, &b.contact_id).cmp(&(a.called_at, &a.contact_id)));
         history.dedup_by(|a, b| (a.called_at, &a.contact_id) == (b.called_at, &b.contact_id));
         let locked = lead.digests().filter_map(|it| self.index.lock(it)).any(|it| it.permitted_at <= at);
