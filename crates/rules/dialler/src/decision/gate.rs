@@ -99,7 +99,7 @@ impl Decision<'_> {
     /// # Errors
     /// When a rule forbids the call. If the customer has asked for it, only a later objection does.
     pub fn check_call(&mut self, call: CallRequest) -> Result<(), GateRefusal> {
-        // The agent who has just chosen a code may get this call before the next tick.
+        // Routing may offer this call right after a wrap-up, before a tick has read its code.
         self.obey_other_calls_codes();
         if let Some(attempt) = self.index().lock(&call.number_digest) {
             self.obey_objections(&attempt, &self.index().progress(&attempt.attempt_id));
