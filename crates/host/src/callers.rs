@@ -117,6 +117,9 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.dialler.v1.LeadListService", &[
         (&[Gateway], &["UploadListPart", "PreviewList", "ImportList", "AddLeads", "ListLeadLists", "ListRows", "DownloadListResults"]),
     ]),
+    ("trunkline.dialler.v1.SteeringService", &[
+        (&[Gateway], &["GetLeadSupply", "ConfigureList", "PreviewRecycling", "RecycleLeads", "UndoRecycling", "ListLeadCallbacks"]),
+    ]),
     ("trunkline.directory.v1.AccessService", &[
         (&[Gateway], &[
             "ListPeople", "AddPerson", "ChangePerson", "RemovePerson", "InvitePerson", "SignPersonOut", "SetPassword", "AdmitPerson",

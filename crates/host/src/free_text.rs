@@ -138,7 +138,10 @@ mod tests {
              confirmed_removals currency date digest due_date everyone_of field first_date keys last_date month page \
              page_token paid_on price_name rate_date registry site week wrap_up_codes",
         ),
-        ("a filter or a question", "ListContactsRequest SearchTranscriptsRequest TryFlowRequest"),
+        (
+            "a filter or a question",
+            "LeadCondition LeadSelection ListContactsRequest Recycling SearchTranscriptsRequest TryFlowRequest",
+        ),
         ("signalling", "ConnectPhoneRequest.offer SendDtmfRequest.digits"),
     ];
 

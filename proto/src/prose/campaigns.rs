@@ -55,6 +55,32 @@ pub(super) fn campaign(fact: &Fact) -> String {
             };
             format!("{} checked ({}): {decision}", short(contact_id), stage.as_str())
         }
+        Fact::ListConfigured { list_id, priority, paused, selection, .. } => format!(
+            "list {} configured: priority {priority}{}{}",
+            short(list_id),
+            if *paused { ", paused" } else { "" },
+            if selection.conditions.is_empty() { "" } else { ", filtered" },
+        ),
+        Fact::LeadsRecycled { list_id, lead_ids, attempt_count, .. } => {
+            format!("{} leads of {} recycled for {attempt_count} attempts", lead_ids.len(), short(list_id))
+        }
+        Fact::CallLinked { contact_id, lead_id, .. } => {
+            format!("{} linked to {}", short(contact_id), short(lead_id))
+        }
+        Fact::LinkedCallSettled { lead_id, result, wrap_up_code, .. } => {
+            let result = match wrap_up_code.as_str() {
+                _ if !result => "no result",
+                "" => "connected",
+                code => code,
+            };
+            format!("linked call of {} settled: {result}", short(lead_id))
+        }
+        Fact::WrongPersonMarked { lead_id, agent_id, .. } => {
+            format!("a number of {} marked as another person's by {}", short(lead_id), short(agent_id))
+        }
+        Fact::LeadNumberAdded { lead_id, agent_id, .. } => {
+            format!("a number added to {} by {}", short(lead_id), short(agent_id))
+        }
         Fact::OtherCallCounted { contact_id, .. } => {
             format!("{} counts towards the limits of its number", short(contact_id))
         }

@@ -8,6 +8,7 @@
 //! | a tenure's handle for requests; what the cells of a process share | `port.rs`; `context.rs` |
 //! | ask the media nodes, and tick; send permits and demands | `ticks.rs`; `effects.rs` |
 //! | the journal of suppressions, and the restart after a recovery | `recovery.rs` |
+//! | open the numbers of calls that no campaign made; open cells for a list's filter and order | `other_calls.rs`; `sorting.rs` |
 //! | gRPC | `api/` |
 //! | upload, import and results of lists; funnel and compliance | `lists/`; `reports/` |
 
@@ -17,10 +18,12 @@ mod context;
 mod effects;
 mod erasures;
 mod lists;
+mod other_calls;
 mod port;
 mod recovery;
 mod reports;
 mod service;
+mod sorting;
 mod ticks;
 
 use std::net::TcpListener;

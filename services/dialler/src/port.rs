@@ -8,12 +8,14 @@ use parking_lot::Mutex;
 use tonic::Status;
 use trunkline_dialler_rules::list::Columns;
 use trunkline_dialler_rules::{
-    CampaignAt, CampaignStatus, Decision, Index, LeadKeys, LeadValues, NewRow, Rejection, RowMatcher,
-    RowRecord, SealedRow, hex, split_cells,
+    CampaignAt, CampaignStatus, Decision, Index, LeadKeys, LeadValues, ListRecord, NewRow, Rejection,
+    RowMatcher, RowRecord, SealedRow, hex, split_cells,
 };
+use trunkline_model::facts::campaigns::LeadNumber;
 use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, ListId, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::cell_host::CellPort;
+use trunkline_runtime_host::cell_host::request::id;
 use trunkline_runtime_keys::{DigestKey, KeyStore};
 
 use crate::context::Context;
@@ -25,14 +27,22 @@ const RECORD_BYTES_MAX: usize = 256 * 1024;
 pub(crate) fn refused(rejection: Rejection) -> Status {
     use Rejection as R;
     let kind = match &rejection {
-        R::UnknownCampaign | R::UnknownList | R::UnknownLead | R::UnknownAttempt => RejectionKind::NotFound,
-        R::BadCallbackTime | R::CallbackOutsideHours { .. } | R::FutureDate => RejectionKind::InvalidArgument,
+        R::UnknownCampaign | R::UnknownList | R::UnknownLead | R::UnknownAttempt | R::UnknownCallback => {
+            RejectionKind::NotFound
+        }
+        R::BadCallbackTime
+        | R::CallbackOutsideHours { .. }
+        | R::FutureDate
+        | R::UnusableNumber(_)
+        | R::BadListSettings(_)
+        | R::BadRecycling(_) => RejectionKind::InvalidArgument,
         R::NoNode => RejectionKind::Unavailable,
         R::ListWithdrawn
         | R::NoPreview
         | R::PreviewExpired
         | R::NotAllowed(_)
         | R::Settled
+        | R::NotServed
         | R::LeadClosed(_)
         | R::OlderCopy => RejectionKind::FailedPrecondition,
     };
@@ -101,6 +111,14 @@ impl Port {
             let subject = CampaignAt::of(directory, company_id, campaign_id, now);
             let subject = subject.ok_or_else(|| refused(Rejection::UnknownCampaign))?;
             self.read(|index| query(index, subject))
+        })
+    }
+
+    pub fn list(&self, campaign_id: &CampaignId, list_id: &str) -> Result<ListRecord, Status> {
+        let list_id: ListId = id(list_id)?;
+        let list = self.read(|index| index.list(&list_id))?.filter(|it| it.campaign_id == *campaign_id);
+        list.ok_or_else(|| {
+            status_of(RejectionKind::NotFound, "UNKNOWN_LIST", "the campaign has no such list")
         })
     }
 
@@ -203,6 +221,15 @@ impl Port {
     /// Opens a sealed text; empty after its erasure.
     pub async fn open(&self, sealed: &str) -> Result<String, Status> {
         Ok(Box::pin(self.context().platform.keys.open(sealed)).await?)
+    }
+
+    /// Opens those of a lead's numbers that are not erased.
+    pub async fn numbers(&self, sealed: &[LeadNumber]) -> Result<Vec<String>, Status> {
+        let mut numbers = Vec::new();
+        for number in sealed {
+            numbers.extend(Some(self.open(&number.sealed).await?).filter(|it| !it.is_empty()));
+        }
+        Ok(numbers)
     }
 
     /// Opens the cells of a row; none after their erasure.

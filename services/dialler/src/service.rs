@@ -2,8 +2,8 @@
 
 use tokio::task::JoinSet;
 use trunkline_dialler_rules::{
-    Decision, DiallerState, Effect, Outputs, fold_agents, fold_campaigns, fold_contacts, fold_other_calls,
-    fold_threads,
+    Decision, DiallerState, Effect, Outputs, fold_agents, fold_campaigns, fold_contacts, fold_desk_agents,
+    fold_desk_contacts, fold_other_calls, fold_threads,
 };
 use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::kernel::rows::RowsMut;
@@ -17,13 +17,13 @@ use trunkline_runtime_log::Pace;
 
 use crate::context::Context;
 use crate::port::Port;
-use crate::{effects, erasures, recovery, ticks};
+use crate::{effects, erasures, other_calls, recovery, sorting, ticks};
 
 impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "dialler",
         file: "leads",
-        version: 4,
+        version: 5,
         writes: &[LogName::Campaigns],
         reads: &[LogName::Contacts, LogName::Agents, LogName::Threads],
         single: false,
@@ -46,9 +46,11 @@ impl CellService for Context {
             Input::Contacts(_, record) => {
                 record.outcome.facts.iter().for_each(|it| fold_contacts(rows, it));
                 fold_other_calls(rows, &record.outcome.facts);
+                record.outcome.facts.iter().for_each(|it| fold_desk_contacts(rows, it));
             }
             Input::Agents(_, record) => {
-                record.outcome.facts.iter().for_each(|it| fold_agents(rows, &it.fact))
+                record.outcome.facts.iter().for_each(|it| fold_agents(rows, &it.fact));
+                record.outcome.facts.iter().for_each(|it| fold_desk_agents(rows, it));
             }
             Input::Threads(_, record) => record.outcome.facts.iter().for_each(|it| fold_threads(rows, it)),
             // No other log is read.
@@ -97,7 +99,8 @@ impl CellService for Context {
         workers.spawn(Box::pin(recovery::apply_journal(port.clone())));
         workers.spawn(Box::pin(erasures::repeat_recorded(port.clone())));
         workers.spawn(Box::pin(ticks::run(port.clone())));
-        workers.spawn(Box::pin(ticks::count_other_calls(port.clone())));
+        workers.spawn(Box::pin(other_calls::run(port.clone())));
+        workers.spawn(Box::pin(sorting::run(port.clone())));
     }
 
     fn pace(state: &DiallerState) -> Pace {

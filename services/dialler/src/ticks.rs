@@ -1,12 +1,11 @@
-//! The periodic tasks of a tenure: the tick with the media nodes' reports, and the count of calls outside of campaigns.
+//! The tick, with the media nodes' reports.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::join_all;
-use tokio::time::{Instant, sleep, sleep_until, timeout};
-use tonic::Status;
-use trunkline_dialler_rules::{Constraint, LeadKeys as _, NodeReport, POLL_MS, PoolReport};
+use tokio::time::{Instant, sleep_until, timeout};
+use trunkline_dialler_rules::{Constraint, NodeReport, POLL_MS, PoolReport};
 use trunkline_media_api::v1::{CampaignPool, DescribePoolsRequest};
 use trunkline_model::vocabulary::Epoch;
 use trunkline_runtime::telemetry::names;
@@ -17,8 +16,6 @@ use crate::port::Port;
 /// A node that does not report in this time is left out of the tick.
 const REPORT_TIME_MAX: Duration = Duration::from_millis(400);
 const LEASES_EVERY: Duration = Duration::from_secs(2);
-const OTHER_CALLS_EVERY: Duration = Duration::from_secs(1);
-const OTHER_CALL_COUNT_MAX: usize = 500;
 
 /// Ticks until the tenure ends.
 pub(crate) async fn run(port: Port) {
@@ -83,36 +80,4 @@ async fn report(mut node: MediaClient) -> Option<NodeReport> {
         pools: answer.pools.into_iter().filter_map(pool).collect(),
     };
     answer.takes_calls.then_some(report)
-}
-
-/// Counts callbacks and agents' own calls for the companies that have campaigns, until the tenure ends.
-pub(crate) async fn count_other_calls(port: Port) {
-    loop {
-        // The key store's health reports its outage, and the calls wait.
-        if !Box::pin(count_some(&port)).await.is_ok_and(|count| count == OTHER_CALL_COUNT_MAX) {
-            sleep(OTHER_CALLS_EVERY).await;
-        }
-    }
-}
-
-async fn count_some(port: &Port) -> Result<usize, Status> {
-    let (context, mut calls) = (port.context(), Vec::new());
-    for call in port.read(|index| index.uncounted_calls(OTHER_CALL_COUNT_MAX))? {
-        let dials = context.with_directory(|it, now| {
-            it.company(&call.company_id, now).is_some_and(|it| !it.campaigns.is_empty())
-        });
-        let mut digest = None;
-        if dials && context.platform.keys.is_configured() {
-            let (number, keys) =
-                (port.open(call.number.reveal()).await?, port.cached_keys(&call.company_id).await?);
-            digest = (!number.is_empty()).then(|| keys.digest(&number));
-        }
-        calls.push((call, digest));
-    }
-    let count = calls.len();
-    if count > 0 {
-        port.run(move |it| calls.into_iter().for_each(|(call, digest)| it.count_other_call(call, digest)))
-            .await?;
-    }
-    Ok(count)
 }

@@ -114,6 +114,23 @@ fn evidence([connected_count, abandoned_count, uncovered_count]: [u64; 3]) -> Pe
     }
 }
 
+fn list_paused(paused: bool) -> CampaignFact {
+    let (list_id, campaign_id, company_id) = (id("lst_x"), id("cpg_x"), id("cmp_aurora"));
+    CampaignFact::ListConfigured {
+        list_id,
+        campaign_id,
+        company_id,
+        priority: 5,
+        paused,
+        selection: Default::default(),
+    }
+}
+
+fn lead_closed() -> CampaignFact {
+    let (campaign_id, company_id, reason) = (id("cpg_x"), id("cmp_aurora"), CloseReason::Result);
+    CampaignFact::LeadClosed { lead_id: lead(1), campaign_id, company_id, reason }
+}
+
 fn suppressed() -> CampaignFact {
     CampaignFact::NumberSuppressed {
         company_id: id("cmp_aurora"),
@@ -277,14 +294,19 @@ fn a_call_that_the_rules_forbid_is_found() {
                 let (list_id, campaign_id, company_id) = (id("lst_x"), id("cpg_x"), id("cmp_aurora"));
                 pen.permit_after(vec![CampaignFact::ListWithdrawn { list_id, campaign_id, company_id }]);
             }),
-            ("lead is closed", |pen| {
-                let (campaign_id, company_id, reason) = (id("cpg_x"), id("cmp_aurora"), CloseReason::Result);
-                pen.permit_after(vec![CampaignFact::LeadClosed {
-                    lead_id: lead(1),
+            ("list is paused", |pen| pen.permit_after(vec![list_paused(true)])),
+            ("", |pen| pen.permit_after(vec![list_paused(true), list_paused(false)])),
+            ("lead is closed", |pen| pen.permit_after(vec![lead_closed()])),
+            ("", |pen| {
+                let (list_id, campaign_id, company_id) = (id("lst_x"), id("cpg_x"), id("cmp_aurora"));
+                let recycled = CampaignFact::LeadsRecycled {
+                    list_id,
                     campaign_id,
                     company_id,
-                    reason,
-                }]);
+                    lead_ids: vec![lead(1)],
+                    attempt_count: 1,
+                };
+                pen.permit_after(vec![lead_closed(), recycled]);
             }),
             ("do-not-call list", |pen| pen.permit_after(vec![suppressed()])),
             ("", |pen| pen.renew_after(1, switched(true))),

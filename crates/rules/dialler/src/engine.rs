@@ -39,7 +39,7 @@ pub struct Dialler {
     pub directory: Directory,
     /// What the tenure knows besides the rows.
     pub state: DiallerState,
-    rows: BTreeMap<String, Vec<u8>>,
+    pub(crate) rows: BTreeMap<String, Vec<u8>>,
     outputs: VecDeque<Output>,
     tick_at: Timestamp,
 }

@@ -11,18 +11,21 @@ use trunkline_model::facts::{self, AgentFact, ContactFact, Recorded};
 use trunkline_model::kernel::canonical_v1;
 use trunkline_model::kernel::rows::{RowsMut, read, write};
 use trunkline_model::vocabulary::{
-    AttemptId, CampaignId, CompanyId, ContactEndCause, ContactId, LeadId, ListId, Timestamp,
+    AttemptId, CampaignId, CompanyId, ContactEndCause, ContactId, ListId, Timestamp,
 };
 
 use crate::Place;
-use crate::gate::{fold_call_check, fold_renewal, fold_wrap_up_code};
+use crate::desk::fold_link;
+use crate::gate::{fold_call_check, fold_renewal};
 use crate::index::{Index, key};
 use crate::journal::note_suppression;
+use crate::lead::{LeadEvent, LeadRecord};
+use crate::queue::{add_event, change_lead, store_lead};
 use crate::records::{
-    AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, LeadClass, LeadEvent, LeadGroup,
-    LeadRecord, LeadTally, ListRecord, MergedRow, PastCall, RefusedRow, RemarkTally, RowRecord, Settlement,
-    Suppression,
+    AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, ListRecord, MergedRow, PastCall,
+    RefusedRow, RemarkTally, RowRecord, Settlement, Suppression,
 };
+use crate::steering::{fold_settings, sort_again};
 
 pub fn hex(digest: &[u8], byte_count: usize) -> String {
     digest.iter().take(byte_count).fold(String::new(), |mut hex, byte| {
@@ -59,6 +62,10 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
     let at = meta.occurred_at;
     write(rows, key::LATEST, &at);
     note_suppression(rows, meta, fact);
+    let company_key = key::company(fact.company_id());
+    if !matches!(fact, CampaignFact::CampaignSwitched { .. }) && rows.get(&company_key).is_none() {
+        write(rows, &company_key, &true);
+    }
     match fact {
         CampaignFact::CampaignSwitched { campaign_id, company_id, running, alarm } => {
             write(rows, &key::switched(campaign_id), &(company_id.clone(), campaign_id.clone()));
@@ -75,12 +82,16 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
         }
         CampaignFact::ListImported { list_id, campaign_id, company_id, title, columns, .. } => {
             let list = open_list(rows, at, list_id, campaign_id, company_id);
+            if list.imported_at.is_none() || list.columns != *columns {
+                sort_again(rows, &list);
+            }
             let (title, columns, imported_at) =
                 (title.clone(), columns.clone(), list.imported_at.or(Some(at)));
             write(rows, &key::list(list_id), &ListRecord { title, columns, imported_at, ..list });
         }
         CampaignFact::ListWithdrawn { list_id, campaign_id, company_id } => {
             let list = open_list(rows, at, list_id, campaign_id, company_id);
+            sort_again(rows, &list);
             write(rows, &key::list(list_id), &ListRecord { withdrawn_at: Some(at), ..list });
             write(rows, &key::withdrawing(list_id), list_id);
         }
@@ -88,15 +99,34 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
             add_event(rows, lead_id, at, LeadEvent::Closed(*reason))
         }
         CampaignFact::LeadReopened { lead_id, .. } => add_event(rows, lead_id, at, LeadEvent::Reopened),
-        CampaignFact::CallbackAgreed { lead_id, due_at, .. } => {
-            add_event(rows, lead_id, at, LeadEvent::CallbackAgreed { due_at: *due_at });
+        CampaignFact::CallbackAgreed { lead_id, due_at, agent_id, personal, .. } => {
+            let owner = personal.then(|| agent_id.clone());
+            add_event(rows, lead_id, at, LeadEvent::CallbackAgreed { due_at: *due_at, owner });
+        }
+        CampaignFact::ListConfigured { .. } => fold_settings(rows, at, fact),
+        CampaignFact::LeadsRecycled { lead_ids, attempt_count, .. } => {
+            for lead_id in lead_ids {
+                add_event(rows, lead_id, at, LeadEvent::Recycled { attempt_count: *attempt_count });
+            }
+        }
+        CampaignFact::CallLinked { .. } | CampaignFact::LinkedCallSettled { .. } => fold_link(rows, at, fact),
+        CampaignFact::WrongPersonMarked { contact_id, lead_id, number_digest, .. } => {
+            let (contact_id, number_digest) = (contact_id.clone(), number_digest.clone());
+            add_event(rows, lead_id, at, LeadEvent::WrongPerson { contact_id, number_digest });
+        }
+        CampaignFact::LeadNumberAdded { lead_id, row, .. } => {
+            change_lead(rows, lead_id, |lead| lead.merge(row, at));
+            for number in &row.numbers {
+                write(rows, &key::holder(&number.digest, lead_id), lead_id);
+                add_event(rows, lead_id, at, LeadEvent::NumberAdded { number_digest: number.digest.clone() });
+            }
         }
         CampaignFact::LeadErased { lead_id, .. } => {
             if let Some(lead) = change_lead(rows, lead_id, |lead| lead.erased = true) {
                 lead.digests().for_each(|digest| rows.remove(&key::holder(digest, lead_id)));
             }
         }
-        CampaignFact::AttemptPermitted { .. } => permitted(rows, at, fact),
+        CampaignFact::AttemptPermitted { .. } => permitted(rows, at, meta.sequence, fact),
         CampaignFact::PermitRenewed { .. } => fold_renewal(rows, at, fact),
         // The attempt's settlement follows.
         CampaignFact::PermitRevoked { .. } => {}
@@ -157,16 +187,8 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
             write(rows, &key, &copies);
         }
         CampaignFact::OtherCallCounted { contact_id, number_digest, called_at, connected, .. } => {
-            let call = PastCall {
-                contact_id: contact_id.clone(),
-                lead: None,
-                called_at: *called_at,
-                ended_at: *called_at,
-                outcome: if *connected { AttemptOutcome::Connected } else { AttemptOutcome::Unanswered },
-                wrap_up_code: String::new(),
-                notice: false,
-                retry_at: None,
-            };
+            let outcome = if *connected { AttemptOutcome::Connected } else { AttemptOutcome::Unanswered };
+            let call = PastCall::other(contact_id.clone(), *called_at, outcome);
             write(rows, &key::past_call(number_digest, called_at.0, contact_id.as_str()), &call);
             rows.remove(&key::leaving(number_digest, contact_id));
         }
@@ -236,62 +258,7 @@ fn add_row(rows: &mut dyn RowsMut, at: Timestamp, list: &mut ListRecord, row: &L
     }
 }
 
-fn add_event(rows: &mut dyn RowsMut, lead_id: &LeadId, at: Timestamp, event: LeadEvent) {
-    change_lead(rows, lead_id, |lead| lead.events.push((at, event)));
-}
-
-fn change_lead(
-    rows: &mut dyn RowsMut,
-    lead_id: &LeadId,
-    change: impl FnOnce(&mut LeadRecord),
-) -> Option<LeadRecord> {
-    let mut lead = Index(&*rows).lead(lead_id)?;
-    let before = LeadClass::from(lead.state());
-    change(&mut lead);
-    store_lead(rows, Some(before), &mut lead);
-    Some(lead)
-}
-
-/// Writes a lead with its tally and its place in the queue.
-fn store_lead(rows: &mut dyn RowsMut, before: Option<LeadClass>, lead: &mut LeadRecord) {
-    let key = key::tally(&lead.campaign_id, &lead.list_id);
-    let (mut tallies, class) =
-        (read::<Vec<LeadTally>>(&*rows, &key).unwrap_or_default(), lead.state().into());
-    tallies.iter_mut().filter(|it| Some(&it.class) == before.as_ref()).for_each(|it| it.count -= 1);
-    match tallies.iter_mut().find(|it| it.class == class) {
-        Some(tally) => tally.count += 1,
-        None => tallies.push(LeadTally { list_id: lead.list_id.clone(), class, count: 1 }),
-    }
-    tallies.retain(|it| it.count > 0);
-    write(rows, &key, &tallies);
-    enqueue(rows, lead, Timestamp(0));
-}
-
-/// Writes a lead, and queues it for its turn or for `not_before`. The queue only says when to look at a lead again: a
-/// postponement is in no log, and a new owner repeats it.
-pub(crate) fn enqueue(rows: &mut dyn RowsMut, lead: &mut LeadRecord, not_before: Timestamp) {
-    if !lead.queue_key.is_empty() {
-        rows.remove(&std::mem::take(&mut lead.queue_key));
-    }
-    let state = lead.state();
-    if state.closed.is_none() && !state.calling {
-        let name = group_name(&lead.list_id, &lead.place);
-        let (group_key, (cause, due_at)) = (key::group(&lead.campaign_id, &name), state.turn());
-        let due_at = due_at.max(not_before);
-        lead.queue_key = key::queued(&name, cause as u8, due_at.0, &lead.lead_id);
-        write(rows, &lead.queue_key, &(due_at, lead.lead_id.clone()));
-        if rows.get(&group_key).is_none() {
-            write(
-                rows,
-                &group_key,
-                &LeadGroup { name, list_id: lead.list_id.clone(), place: lead.place.clone() },
-            );
-        }
-    }
-    write(rows, &key::lead(&lead.lead_id), &*lead);
-}
-
-fn permitted(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFact) {
+fn permitted(rows: &mut dyn RowsMut, at: Timestamp, sequence: u64, fact: &CampaignFact) {
     let CampaignFact::AttemptPermitted {
         attempt_id,
         lead_id,
@@ -312,6 +279,7 @@ fn permitted(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFact) {
     let event = LeadEvent::Permitted { attempt_id: attempt_id.clone(), number_digest: number_digest.clone() };
     if let Some(lead) = change_lead(rows, &lead_id, |lead| lead.events.push((at, event))) {
         lead.digests().for_each(|digest| write(rows, &key::lock(digest), &attempt_id));
+        write(rows, &key::last_turn(&lead.list_id), &sequence);
     }
     if has_budget(mode) && Index(&*rows).budget(&campaign_id).period != evidence.period {
         let (connected_count, abandoned_count) = (evidence.connected_count, evidence.abandoned_count);
@@ -424,11 +392,13 @@ fn change_progress(rows: &mut dyn RowsMut, contact_id: &ContactId, change: impl 
 }
 
 pub fn fold_contacts(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<ContactFact>) {
-    change_progress(rows, fact.contact_id(), |it| match fact {
+    change_progress(rows, fact.contact_id(), |it| note_contact_fact(it, meta.occurred_at, fact));
+}
+
+pub(crate) fn note_contact_fact(it: &mut CallProgress, at: Timestamp, fact: &ContactFact) {
+    match fact {
         ContactFact::AttemptBegun { .. } => it.begun = true,
-        ContactFact::AttemptAnswered { rang_ms, .. } => {
-            (it.answered_at, it.ring_ms) = (Some(meta.occurred_at), *rang_ms)
-        }
+        ContactFact::AttemptAnswered { rang_ms, .. } => (it.answered_at, it.ring_ms) = (Some(at), *rang_ms),
         ContactFact::AttemptFailed { outcome, sip_status, rang, rang_ms, retry_after_ms, .. } => {
             use facts::AttemptOutcome as Line;
             let settled = match outcome {
@@ -454,12 +424,12 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<
             it.connected.push((agent_id.clone(), offer_id.clone()));
         }
         ContactFact::ContactEnded { cause, .. } => {
-            (it.ended_at, it.queued) = (Some(meta.occurred_at), false);
+            (it.ended_at, it.queued) = (Some(at), false);
             it.node_lost = *cause == ContactEndCause::MediaLost;
         }
         // The other facts change neither the outcome nor the end of an attempt.
         _ => {}
-    });
+    }
 }
 
 pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
@@ -471,10 +441,18 @@ pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
     }
     if let AgentFact::WrapUpEnded { wrap_up_code, .. } = fact
         && !wrap_up_code.is_empty()
+        && let Some(attempt_id) = AttemptId::of_contact(contact_id)
+        && Index(&*rows).attempt(&attempt_id).is_none_or(|it| it.settlement.is_none())
     {
-        fold_wrap_up_code(rows, contact_id, wrap_up_code);
+        let mut codes = Index(&*rows).wrap_up_codes(&attempt_id);
+        codes.push(wrap_up_code.clone());
+        write(rows, &key::codes(&attempt_id), &codes);
     }
-    change_progress(rows, contact_id, |it| match fact {
+    change_progress(rows, contact_id, |it| note_agent_fact(it, fact));
+}
+
+pub(crate) fn note_agent_fact(it: &mut CallProgress, fact: &AgentFact) {
+    match fact {
         AgentFact::ReservationReleased { offer_id, .. } => it.released.push(offer_id.clone()),
         AgentFact::WrapUpStarted { offer_id, .. } => it.wrapping_up.push(offer_id.clone()),
         AgentFact::WrapUpEnded { offer_id, wrap_up_code, .. } => {
@@ -485,5 +463,5 @@ pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
         }
         // Only the end of an agent's work matters.
         _ => {}
-    });
+    }
 }

@@ -1,9 +1,9 @@
 //! The questions to the gate, its answers, and the rows that its decisions leave (ADR 0077).
 
+use trunkline_model::facts::Meta;
 use trunkline_model::facts::campaigns::{AttemptOutcome, CallStage, CampaignFact, PERMIT_MS};
-use trunkline_model::facts::{Company, Meta};
 use trunkline_model::kernel::rows::{Order, RowsMut, below, between, read, write};
-use trunkline_model::vocabulary::{AgentId, AttemptId, CompanyId, ContactId, Millis, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Millis, QueueId, Timestamp};
 
 use crate::index::{Index, key};
 use crate::records::PastCall;
@@ -60,25 +60,14 @@ pub struct CallCheck {
     pub rule: String,
 }
 
-/// A manual call or a callback that the gate has let leave.
-#[derive(Debug, Clone)]
-pub(crate) struct AllowedCall {
-    pub company_id: CompanyId,
-    pub contact_id: ContactId,
-    pub number_digest: String,
-    pub allowed_at: Timestamp,
-}
-
 trunkline_model::saved_records! {
-    AllowedCall { company_id, contact_id, number_digest, allowed_at }
     CallCheck { checked_at, contact_id, stage, customer_requested, rule }
 }
 
 impl Index<'_> {
     /// Whether a company has ever had a list, a do-not-call entry, a consent or a registry. Otherwise nothing forbids a call.
-    pub fn has_numbers(self, company: &Company) -> bool {
-        self.sequence(company.company_id.as_str()) > 0
-            || company.campaigns.iter().any(|it| self.has_rows(&key::lists(&it.campaign_id)))
+    pub fn has_numbers(self, company_id: &CompanyId) -> bool {
+        self.0.get(&key::company(company_id)).is_some()
     }
 
     /// The decisions on the calls to a number up to an instant, newest first.
@@ -90,22 +79,16 @@ impl Index<'_> {
     /// The calls that count for a number or a person, and are not in its history yet. Without them, simultaneous calls would each
     /// take the last attempt of a limit.
     pub(crate) fn calls_under_way(self, digest: &str, at: Timestamp) -> Vec<PastCall> {
-        let call = |contact_id, lead, called_at| PastCall {
-            contact_id,
+        let call = |contact_id, lead, at| PastCall {
             lead,
-            called_at,
-            ended_at: called_at,
-            outcome: AttemptOutcome::Unknown,
-            wrap_up_code: String::new(),
-            notice: false,
-            retry_at: None,
+            ..PastCall::other(contact_id, at, AttemptOutcome::Unknown)
         };
-        let leaving: Vec<AllowedCall> =
+        let leaving: Vec<(ContactId, Timestamp)> =
             below(self.0, &key::leaving_calls(digest), Order::Ascending, usize::MAX);
-        let recent = leaving.into_iter().filter(|it| at.since(it.allowed_at) < LEAVING_MS_MAX);
+        let recent = leaving.into_iter().filter(|it| at.since(it.1) < LEAVING_MS_MAX);
         let attempt = self.lock(digest).filter(|it| it.node_id.is_some());
         recent
-            .map(|it| call(it.contact_id, None, it.allowed_at))
+            .map(|(contact_id, allowed_at)| call(contact_id, None, allowed_at))
             .chain(attempt.map(|it| {
                 call(it.attempt_id.contact_id(), Some((it.campaign_id, it.lead_id)), it.permitted_at)
             }))
@@ -137,15 +120,8 @@ impl Index<'_> {
 }
 
 pub(crate) fn fold_call_check(rows: &mut dyn RowsMut, meta: &Meta, fact: &CampaignFact) {
-    let CampaignFact::CallChecked {
-        company_id,
-        contact_id,
-        number_digest,
-        stage,
-        customer_requested,
-        rule,
-        ..
-    } = fact.clone()
+    let CampaignFact::CallChecked { contact_id, number_digest, stage, customer_requested, rule, .. } =
+        fact.clone()
     else {
         return;
     };
@@ -154,37 +130,13 @@ pub(crate) fn fold_call_check(rows: &mut dyn RowsMut, meta: &Meta, fact: &Campai
         write(rows, &key::requested(&contact_id), &checked_at);
     }
     if stage == CallStage::Dial && rule.is_empty() {
-        let call = AllowedCall {
-            company_id,
-            contact_id: contact_id.clone(),
-            number_digest: number_digest.clone(),
-            allowed_at: checked_at,
-        };
-        write(rows, &key::allowed(&contact_id), &call);
-        write(rows, &key::leaving(&number_digest, &contact_id), &call);
+        write(rows, &key::leaving(&number_digest, &contact_id), &(contact_id.clone(), checked_at));
     } else {
         rows.remove(&key::leaving(&number_digest, &contact_id));
     }
     let contact_id = (!first || rule.is_empty()).then_some(contact_id);
     let check = CallCheck { checked_at, contact_id, stage, customer_requested, rule };
     write(rows, &key::call_check(&number_digest, checked_at.0, meta.sequence), &check);
-}
-
-/// Notes a wrap-up code, which may be one of `do_not_call_on`.
-///
-/// That of a manual call or a callback is noted only after the gate's fact, or every inbound contact would need a row. Rows that are
-/// rebuilt may therefore miss a code that was chosen while the cell had no owner.
-pub(crate) fn fold_wrap_up_code(rows: &mut dyn RowsMut, contact_id: &ContactId, code: &str) {
-    let index = Index(&*rows);
-    if let Some(attempt_id) = AttemptId::of_contact(contact_id)
-        && index.attempt(&attempt_id).is_none_or(|it| it.settlement.is_none())
-    {
-        let mut codes = index.wrap_up_codes(&attempt_id);
-        codes.push(code.to_owned());
-        write(rows, &key::codes(&attempt_id), &codes);
-    } else if let Some(call) = read::<AllowedCall>(&*rows, &key::allowed(contact_id)) {
-        write(rows, &key::coded(call.allowed_at.0, contact_id, code), &(call, code.to_owned()));
-    }
 }
 
 /// Moves an attempt to the time at which it leaves, for the reports and for the limits.

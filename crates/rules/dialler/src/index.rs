@@ -1,16 +1,15 @@
 //! The keys of the rows, and their queries.
 
-use trunkline_model::facts::campaigns::AttemptCause;
 use trunkline_model::kernel::rows::{Order, Rows, below, between, end_of, read};
 use trunkline_model::vocabulary::{
     AttemptId, CampaignId, CompanyId, ContactId, LeadId, ListId, ThreadId, Timestamp,
 };
 
 use crate::records::{
-    AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, LeadGroup, LeadRecord, LeadTally, ListRecord,
-    MergedRow, NumberRecord, PastCall, RefusedRow, RowRecord, Suppression,
+    AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, LeadGroup, ListRecord, MergedRow,
+    NumberRecord, PastCall, RefusedRow, RowRecord, Suppression,
 };
-use crate::{Rejection, SealedRow};
+use crate::{LeadRecord, LeadTally, Rejection, SealedRow};
 
 /// The most leads that are looked up for one number.
 const HOLDER_COUNT_MAX: usize = 1_000;
@@ -35,8 +34,16 @@ pub(crate) mod key {
     pub(crate) const LIVE: &str = "live/";
     /// The notices whose failures no decision has looked at.
     pub(crate) const FAILED_NOTICES: &str = "failed/";
-    /// The wrap-up codes of manual calls and callbacks that no decision has looked at.
+    /// The desk calls with wrap-up codes that no decision has looked at.
     pub(crate) const CODED: &str = "coded/";
+    pub(crate) const DESK_CALL_TIMES: &str = "desk-time/";
+    /// The desk calls whose numbers the owner has not opened.
+    pub(crate) const UNMATCHED: &str = "unmatched/";
+    pub(crate) const LIVE_LINKS: &str = "live-link/";
+    /// The lists to whose leads the owner has to apply a filter or an order.
+    pub(crate) const SORTING: &str = "sorting/";
+    /// The lists with leads that joined the queue after that.
+    pub(crate) const UNCHECKED: &str = "unchecked/";
     pub(crate) const LATEST: &str = "latest";
     pub(crate) const WITHDRAWING: &str = "withdrawing/";
     /// The time of the last start of any campaign.
@@ -73,8 +80,31 @@ pub(crate) mod key {
         refused_row(digest: &str, lead_id: &LeadId) "refused/{}/{}";
         groups(campaign_id: &CampaignId) "group/{}/";
         group(campaign_id: &CampaignId, name: &str) "group/{}/{}";
-        queue(group: &str, cause: u8) "queue/{}/{}/";
-        queued(group: &str, cause: u8, at_ms: i64, lead_id: &LeadId) "queue/{}/{}/{:015}/{}";
+        queue(group: &str, slot: u8) "queue/{}/{}/";
+        queued(group: &str, slot: u8, at_ms: i64, lead_id: &LeadId) "queue/{}/{}/{:015}/{}";
+        queue_lengths(group: &str) "lengths/{}";
+        settings(list_id: &ListId) "settings/{}";
+        sorting(list_id: &ListId) "sorting/{}";
+        unchecked(list_id: &ListId) "unchecked/{}";
+        /// The number of a list's last permit in its campaign's stream.
+        last_turn(list_id: &ListId) "turn/{}";
+        /// `of` is the id of a campaign or of an agent.
+        callbacks(of: &str) "callback/{}/";
+        callback(of: &str, at_ms: i64, lead_id: &str) "callback/{}/{:015}/{}";
+        /// A company that has had a list, a do-not-call entry, a consent or a registry.
+        company(company_id: &CompanyId) "company/{}";
+        desk_call(contact_id: &ContactId) "desk/{}";
+        desk_call_time(at_ms: i64, contact_id: &str) "desk-time/{:015}/{}";
+        unmatched(at_ms: i64, contact_id: &str) "unmatched/{:015}/{}";
+        link(contact_id: &ContactId) "link/{}";
+        live_link(contact_id: &ContactId) "live-link/{}";
+        /// The linked calls of a person or a number that are not settled.
+        link_locks(digest: &str) "link-lock/{}/";
+        link_lock(digest: &str, contact_id: &ContactId) "link-lock/{}/{}";
+        /// The first time that a lead got a wrap-up code, if it was in a linked call.
+        linked_result(campaign_id: &CampaignId, at_ms: i64, contact_id: &str) "link-result/{}/{:015}/{}";
+        /// The number of a manual call or a callback, until its contact ends.
+        outbound(contact_id: &ContactId) "outbound/{}";
         attempt(attempt_id: &AttemptId) "attempt/{}";
         attempt_time(campaign_id: &CampaignId, at_ms: i64, attempt_id: &str) "attempts/{}/{:015}/{}";
         live(attempt_id: &AttemptId) "live/{}";
@@ -88,9 +118,7 @@ pub(crate) mod key {
         answers(attempt_id: &AttemptId, script_id: &str) "answers/{}/{}";
         /// When the customer asked for a call.
         requested(contact_id: &ContactId) "requested/{}";
-        /// The last call of a contact that the gate has let leave.
-        allowed(contact_id: &ContactId) "allowed/{}";
-        coded(at_ms: i64, contact_id: &ContactId, code: &str) "coded/{:015}/{}/{}";
+        coded(at_ms: i64, contact_id: &ContactId) "coded/{:015}/{}";
         // A digest is keyed by its company, so it needs no company beside it.
         lock(digest: &str) "lock/{}";
         history(digest: &str) "history/{}/";
@@ -315,18 +343,6 @@ impl Index<'_> {
 
     pub(crate) fn groups(self, campaign_id: &CampaignId) -> Vec<LeadGroup> {
         below(self.0, &key::groups(campaign_id), Order::Ascending, usize::MAX)
-    }
-
-    /// The leads of a group whose turn has come for one cause, with the time since when, in their order.
-    pub(crate) fn due(
-        self,
-        group: &str,
-        cause: AttemptCause,
-        now: Timestamp,
-        count_max: usize,
-    ) -> Vec<(Timestamp, LeadId)> {
-        let from = key::queue(group, cause as u8);
-        between(self.0, &from, &format!("{from}{:015}~", now.0), Order::Ascending, count_max)
     }
 
     /// The waiting leads of a group, due or not.

@@ -60,6 +60,12 @@ impl SuppressionChange {
             | F::PermitRenewed { .. }
             | F::PermitRevoked { .. }
             | F::CallChecked { .. }
+            | F::ListConfigured { .. }
+            | F::LeadsRecycled { .. }
+            | F::CallLinked { .. }
+            | F::LinkedCallSettled { .. }
+            | F::WrongPersonMarked { .. }
+            | F::LeadNumberAdded { .. }
             | F::OtherCallCounted { .. } => return None,
         };
         Some(Self { company_id: fact.company_id().clone(), recorded_at, cause, number_digests })

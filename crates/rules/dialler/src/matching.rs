@@ -86,22 +86,8 @@ impl RowMatcher {
         keys: &dyn LeadKeys,
     ) -> ListRow {
         let own_id = format!("{}-{:07}", short_name(self.list_id.as_str()), new.line_number);
-        let mut row = ListRow {
-            line_number: new.line_number,
-            fate: RowFate::Refused,
-            lead_id: LeadId::from_name(&own_id).expect("hex and a number are an id"),
-            remark: String::new(),
-            other_remarks: Vec::new(),
-            sealed_cells: String::new(),
-            person_digest: String::new(),
-            numbers: Vec::new(),
-            regions: Vec::new(),
-            time_zones: Vec::new(),
-            zone_sources: Vec::new(),
-            consent_at: None,
-            email_digest: String::new(),
-            replaces_values: false,
-        };
+        let own_id = LeadId::from_name(&own_id).expect("hex and a number are an id");
+        let mut row = ListRow::new(new.line_number, RowFate::Refused, own_id);
         let used = self.use_row(index, subject, new, keys, &mut row);
         if used.is_err() {
             let number = |it: &String| LeadNumber { digest: keys.digest(it), sealed: String::new() };

@@ -6,7 +6,7 @@ use trunkline_model::kernel::rows::{Order, RowsMut, below, read, write};
 use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{AttemptId, CompanyId, ContactId, Party, PhoneNumber, Timestamp};
 
-use crate::Index;
+use crate::index::{Index, key};
 
 const UNCOUNTED: &str = "uncounted/";
 
@@ -39,7 +39,7 @@ impl Index<'_> {
 
 pub fn fold_other_calls(rows: &mut dyn RowsMut, record: &[Recorded<ContactFact>]) {
     for Recorded { meta, fact } in record {
-        let key = || format!("outbound/{}", fact.contact_id());
+        let key = || key::outbound(fact.contact_id());
         let mut expect = |company_id: &CompanyId, number: &PhoneNumber| {
             let (company_id, contact_id, number) =
                 (company_id.clone(), fact.contact_id().clone(), number.clone());

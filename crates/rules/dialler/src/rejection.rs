@@ -33,6 +33,16 @@ pub enum Rejection {
     FutureDate,
     #[error("a newer copy of this registry is loaded")]
     OlderCopy,
+    #[error("the agent has no callback of its own for this lead")]
+    UnknownCallback,
+    #[error("the agent does not serve the campaign's queue: leave the callback to any agent")]
+    NotServed,
+    #[error("the number cannot be added: {0}")]
+    UnusableNumber(String),
+    #[error("{0}")]
+    BadListSettings(String),
+    #[error("{0}")]
+    BadRecycling(String),
 }
 
 impl Rejection {
@@ -53,6 +63,11 @@ impl Rejection {
             Self::CallbackOutsideHours { .. } => "OUTSIDE_CALLING_HOURS",
             Self::FutureDate => "FUTURE_DATE",
             Self::OlderCopy => "OLDER_COPY",
+            Self::UnknownCallback => "UNKNOWN_CALLBACK",
+            Self::NotServed => "CAMPAIGN_NOT_SERVED",
+            Self::UnusableNumber(_) => "UNUSABLE_NUMBER",
+            Self::BadListSettings(_) => "BAD_LIST_SETTINGS",
+            Self::BadRecycling(_) => "BAD_RECYCLING",
         }
     }
 }

@@ -110,6 +110,12 @@ impl LeadValues {
         name.trim_start().to_owned()
     }
 
+    /// The cell under a heading, whatever its case.
+    pub fn cell(&self, heading: &str) -> Option<&str> {
+        let heading = heading.trim().to_lowercase();
+        self.0.iter().find(|it| it.0.to_lowercase() == heading).map(|it| it.1.as_str())
+    }
+
     /// Replaces each `{heading}` by its cell, whatever its case. A cell is never read as a template.
     ///
     /// # Errors
@@ -119,10 +125,8 @@ impl LeadValues {
         while let Some((before, (heading, after))) =
             rest.split_once('{').and_then(|(before, it)| Some((before, it.split_once('}')?)))
         {
-            let cell =
-                self.0.iter().find(|(column, _)| column.to_lowercase() == heading.trim().to_lowercase());
             filled.push_str(before);
-            filled.push_str(&cell.ok_or_else(|| format!("the list has no column `{heading}`"))?.1);
+            filled.push_str(self.cell(heading).ok_or_else(|| format!("the list has no column `{heading}`"))?);
             rest = after;
         }
         Ok(filled + rest)

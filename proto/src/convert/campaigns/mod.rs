@@ -1,14 +1,14 @@
 //! Converts the facts of the campaigns log.
 
 use trunkline_model::facts::campaigns::{
-    AttemptCause, AttemptOutcome, CallStage, Campaign, CampaignFact, CloseReason, DialMode, LeadNumber,
-    ListRow, PermitEvidence, RowFate, RuleSet, SuppressionSource,
+    AttemptCause, AttemptOutcome, CallStage, Campaign, CampaignFact, CloseReason, Comparison, DialMode,
+    LeadCondition, LeadNumber, LeadSelection, ListRow, PermitEvidence, RowFate, RuleSet, SuppressionSource,
 };
 
 use crate::campaigns::v1 as wire;
 
 facts! {
-    CampaignFact as campaign_fact, body Campaigns, schema version 3 by version_of;
+    CampaignFact as campaign_fact, body Campaigns, schema version 4 by version_of;
     CampaignSwitched { campaign_id, company_id, running, alarm }
     LeadsAdded { list_id, campaign_id, company_id, rows }
     ListImported { list_id, campaign_id, company_id, title, columns, taken_count, merged_count, refused_count }
@@ -16,7 +16,7 @@ facts! {
     LeadClosed { lead_id, campaign_id, company_id, reason }
     LeadReopened { lead_id, campaign_id, company_id }
     LeadErased { lead_id, campaign_id, company_id }
-    CallbackAgreed { lead_id, campaign_id, company_id, agent_id | due_at as due_at_ms }
+    CallbackAgreed { lead_id, campaign_id, company_id, agent_id, personal | due_at as due_at_ms }
     ConsentRecorded { company_id, number_digest, granted, proof | given_at as given_at_ms }
     NumberSuppressed { company_id, number_digest, sealed_number, source }
     SuppressionLifted { company_id, number_digest }
@@ -38,12 +38,30 @@ facts! {
     PermitRenewed { attempt_id, lead_id, campaign_id, company_id, number_digest, evidence }
     PermitRevoked { attempt_id, lead_id, campaign_id, company_id, rule }
     CallChecked { company_id, contact_id, number_digest, agent_id, stage, customer_requested, rule }
+    ListConfigured { list_id, campaign_id, company_id, priority, paused, selection }
+    LeadsRecycled { list_id, campaign_id, company_id, lead_ids, attempt_count }
+    CallLinked { contact_id, lead_id, campaign_id, company_id, own_queue }
+    LinkedCallSettled {
+        contact_id, lead_id, campaign_id, company_id, queue_id, inbound, conversation, result, wrap_up_code,
+        first_reached, first_result
+        ; retry_at as retry_at_ms
+    }
+    WrongPersonMarked { contact_id, lead_id, campaign_id, company_id, agent_id, number_digest }
+    LeadNumberAdded { lead_id, campaign_id, company_id, agent_id, row }
 }
 
 /// Version 2: notices are undelivered. A reader before it knows neither the fact nor the values.
 /// Version 3 has the decisions of the gate.
+/// Version 4 has the settings of lists, recycling, linked calls, and agents' corrections and own callbacks.
 fn version_of(fact: &CampaignFact) -> u32 {
     match fact {
+        CampaignFact::ListConfigured { .. }
+        | CampaignFact::LeadsRecycled { .. }
+        | CampaignFact::CallLinked { .. }
+        | CampaignFact::LinkedCallSettled { .. }
+        | CampaignFact::WrongPersonMarked { .. }
+        | CampaignFact::LeadNumberAdded { .. }
+        | CampaignFact::CallbackAgreed { personal: true, .. } => 4,
         CampaignFact::PermitRenewed { .. }
         | CampaignFact::PermitRevoked { .. }
         | CampaignFact::CallChecked { .. } => 3,
@@ -62,6 +80,9 @@ message!(ListRow {
 repeated!(ListRow);
 message!(LeadNumber { digest, sealed });
 repeated!(LeadNumber);
+message!(LeadSelection { conditions, order_column, descending });
+message!(LeadCondition { column, comparison, values });
+repeated!(LeadCondition);
 message!(PermitEvidence {
     cause, attempt_number, directory_revision, rule_sets, local_times, agent_required, period, limit_basis_points,
     connected_count, abandoned_count, uncovered_count, zone_sources
@@ -75,6 +96,7 @@ values!(AttemptOutcome as wire::AttemptOutcome [
     Blocked, Failed, NotPlaced, Unknown, Undelivered
 ]);
 values!(CallStage as wire::CallStage [Request, Due, Dial]);
+values!(Comparison as wire::Comparison [Is, IsNot, StartsWith, AtLeast, AtMost]);
 values!(RowFate as wire::RowFate [Taken, Merged, Refused]);
 values!(CloseReason as wire::CloseReason [
     Result, Delivered, OutOfAttempts, WrongNumber, Suppressed, Registered, NoConsent, Withdrawn, Erased,
@@ -84,6 +106,15 @@ values!(SuppressionSource as wire::SuppressionSource [Client, Agent, OptOut, Net
 
 pub fn permit_evidence(evidence: &PermitEvidence) -> Option<wire::PermitEvidence> {
     super::Field::to_wire(evidence)
+}
+
+pub fn lead_selection(it: &LeadSelection) -> Option<wire::LeadSelection> {
+    super::Field::to_wire(it)
+}
+
+/// `None` when a comparison is missing or unknown.
+pub fn read_lead_selection(it: wire::LeadSelection) -> Option<LeadSelection> {
+    super::Field::from_wire(Some(it), "selection").ok()
 }
 
 pub fn campaign(it: &Campaign) -> Option<crate::directory::v1::Campaign> {

@@ -1,7 +1,7 @@
 use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallLimit, CallStage, Campaign, CampaignFact, CampaignPurpose, CloseReason,
-    DialMode, LeadNumber, LimitScope, LimitedEvent, ListRow, PermitEvidence, RowFate, RuleSet,
-    SuppressionSource,
+    Comparison, DialMode, LeadCondition, LeadNumber, LeadSelection, LimitScope, LimitedEvent, ListRow,
+    PermitEvidence, RowFate, RuleSet, SuppressionSource,
 };
 use trunkline_model::facts::{Company, DirectoryFact, OpeningSpan, Operator};
 use trunkline_model::samples;
@@ -157,6 +157,7 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
                 company_id: id("cmp_aurora"),
                 agent_id: id("agt_anna"),
                 due_at: DAY,
+                personal: false,
             },
             "agt_anna agreed to call led_one back at 2027-01-15T08:00:00.000Z",
         ),
@@ -304,6 +305,104 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
             "requested",
             checked(CallStage::Request, ""),
             "ctc_one checked (request): allowed at the customer's request",
+        ),
+        (
+            "personal",
+            CampaignFact::CallbackAgreed {
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                agent_id: id("agt_anna"),
+                due_at: DAY,
+                personal: true,
+            },
+            "agt_anna agreed to call led_one back at 2027-01-15T08:00:00.000Z",
+        ),
+        (
+            "",
+            CampaignFact::ListConfigured {
+                list_id: id("lst_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                priority: 2,
+                paused: true,
+                selection: LeadSelection {
+                    conditions: vec![LeadCondition {
+                        column: text("Tariff"),
+                        comparison: Comparison::Is,
+                        values: vec![text("Plus")],
+                    }],
+                    order_column: text("Debt"),
+                    descending: true,
+                },
+            },
+            "list lst_one configured: priority 2, paused, filtered",
+        ),
+        (
+            "",
+            CampaignFact::LeadsRecycled {
+                list_id: id("lst_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                lead_ids: vec![id("led_one"), id("led_two")],
+                attempt_count: 3,
+            },
+            "2 leads of lst_one recycled for 3 attempts",
+        ),
+        (
+            "",
+            CampaignFact::CallLinked {
+                contact_id: id("ctc_one"),
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                own_queue: true,
+            },
+            "ctc_one linked to led_one",
+        ),
+        (
+            "",
+            CampaignFact::LinkedCallSettled {
+                contact_id: id("ctc_one"),
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                queue_id: id("que_sales"),
+                inbound: true,
+                conversation: true,
+                result: true,
+                wrap_up_code: text("later"),
+                first_reached: true,
+                first_result: true,
+                retry_at: Some(DAY),
+            },
+            "linked call of led_one settled: later",
+        ),
+        (
+            "",
+            CampaignFact::WrongPersonMarked {
+                contact_id: id("ctc_one"),
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                agent_id: id("agt_anna"),
+                number_digest: text("5d1c"),
+            },
+            "a number of led_one marked as another person's by agt_anna",
+        ),
+        (
+            "",
+            CampaignFact::LeadNumberAdded {
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                agent_id: id("agt_anna"),
+                row: ListRow {
+                    numbers: vec![LeadNumber { digest: text("90aa"), sealed: text("sealed") }],
+                    ..ListRow::new(0, RowFate::Merged, id("led_one"))
+                },
+            },
+            "a number added to led_one by agt_anna",
         ),
     ]
 }

@@ -21,10 +21,7 @@ pub(super) async fn lead_view(
     at: Timestamp,
 ) -> Result<api::LeadView, Status> {
     let values = port.values(&port.read(|index| index.value_rows(lead))?).await?;
-    let (state, mut numbers) = (lead.state_at(at), Vec::new());
-    for number in &lead.numbers {
-        numbers.extend(Some(port.open(&number.sealed).await?).filter(|it| !it.is_empty()));
-    }
+    let state = lead.state_at(at);
     Ok(api::LeadView {
         lead_id: lead.lead_id.to_string(),
         campaign_id: lead.campaign_id.to_string(),
@@ -32,7 +29,8 @@ pub(super) async fn lead_view(
         list_id: lead.list_id.to_string(),
         line_number: lead.line_number,
         name: values.name(),
-        numbers,
+        numbers: port.numbers(&lead.numbers).await?,
+        wrong_numbers: port.numbers(&lead.numbers_of(&state.wrong_numbers)).await?,
         cells: values.0.into_iter().map(|(column, text)| api::LeadCell { column, text }).collect(),
         regions: lead.place.regions.clone(),
         time_zones: lead.place.zones.keys().cloned().collect(),

@@ -58,10 +58,7 @@ impl GateService for DiallerApi {
         port.journal_applied().await?;
         // The calls of a company without lists and entries do not depend on the key store.
         let company = company_id.clone();
-        let has_numbers = port.run(move |it| {
-            it.directory.last_company(&company, it.now).is_none_or(|company| it.index().has_numbers(company))
-        });
-        if !has_numbers.await? {
+        if !port.run(move |it| it.index().has_numbers(&company)).await? {
             return allowed;
         }
         let stage = CallStage::ALL.iter().copied().find(|stage| call_stage_number(*stage) == it.stage);

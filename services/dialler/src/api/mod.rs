@@ -7,6 +7,7 @@ mod gate;
 mod lead_rows;
 mod leads;
 mod privacy;
+mod steering;
 #[cfg(test)]
 mod tests;
 
@@ -19,6 +20,7 @@ use trunkline_dialler_api::v1::campaign_service_server::CampaignServiceServer;
 use trunkline_dialler_api::v1::gate_service_server::GateServiceServer;
 use trunkline_dialler_api::v1::lead_data_service_server::LeadDataServiceServer;
 use trunkline_dialler_api::v1::lead_service_server::LeadServiceServer;
+use trunkline_dialler_api::v1::steering_service_server::SteeringServiceServer;
 use trunkline_dialler_rules::Rejection;
 use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::vocabulary::{AgentId, CompanyId};
@@ -39,6 +41,7 @@ pub(crate) fn routes(api: DiallerApi) -> Routes {
     Routes::new(CampaignServiceServer::new(api.clone()))
         .add_service(LeadServiceServer::new(api.clone()))
         .add_service(CampaignDeskServiceServer::new(api.clone()))
+        .add_service(SteeringServiceServer::new(api.clone()))
         .add_service(GateServiceServer::new(api.clone()))
         .add_service(LeadDataServiceServer::new(api))
 }

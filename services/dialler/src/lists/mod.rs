@@ -18,16 +18,13 @@ use jiff::tz::TimeZone;
 use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_api::v1::lead_list_service_server::LeadListService;
-use trunkline_dialler_rules::ListRecord;
 use trunkline_model::facts::campaigns::Campaign;
-use trunkline_model::vocabulary::{CampaignId, ListId};
-use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 pub(crate) use trunkline_runtime_host::cell_host::request::blocking;
 
 use self::import::Imports;
 use self::uploads::Uploads;
-use crate::api::{DiallerApi, id, invalid};
+use crate::api::{DiallerApi, invalid};
 use crate::port::Port;
 
 const PAGE_SIZES: PageSizes = PageSizes::new(200, 200);
@@ -76,12 +73,6 @@ pub(crate) fn zone_of(port: &Port, campaign: &Campaign) -> TimeZone {
         let name = if campaign.time_zone.is_empty() { operator } else { campaign.time_zone.as_str() };
         TimeZone::get(name).unwrap_or(TimeZone::UTC)
     })
-}
-
-fn list_of(port: &Port, campaign_id: &CampaignId, list_id: &str) -> Result<ListRecord, Status> {
-    let list_id: ListId = id(list_id)?;
-    let list = port.read(|index| index.list(&list_id))?.filter(|it| it.campaign_id == *campaign_id);
-    list.ok_or_else(|| status_of(RejectionKind::NotFound, "UNKNOWN_LIST", "the campaign has no such list"))
 }
 
 #[tonic::async_trait]
@@ -139,7 +130,7 @@ impl LeadListService for ListApi {
     ) -> Result<Response<pb::ListRowsResponse>, Status> {
         let request = request.into_inner();
         let (port, _, campaign) = self.api.campaign(&request.company_id, &request.campaign_id)?;
-        let list = list_of(&port, &campaign.campaign_id, &request.list_id)?;
+        let list = port.list(&campaign.campaign_id, &request.list_id)?;
         results::page(&port, list, &request).await.map(Response::new)
     }
 
@@ -149,7 +140,7 @@ impl LeadListService for ListApi {
     ) -> Result<Response<Self::DownloadListResultsStream>, Status> {
         let request = request.into_inner();
         let (port, _, campaign) = self.api.campaign(&request.company_id, &request.campaign_id)?;
-        let list = list_of(&port, &campaign.campaign_id, &request.list_id)?;
+        let list = port.list(&campaign.campaign_id, &request.list_id)?;
         let parts = results::download(port, &campaign, list, &scratch_file(&self.api), &request.format)?;
         let parts = parts.map_ok(|it| pb::DownloadListResultsResponse {
             content: it.content,

@@ -12,7 +12,8 @@ use trunkline_model::facts::campaigns::{ListRow, RowFate};
 use super::file::{ListFile, obstacle};
 use super::import::{Destination, new_row};
 use super::results::{shown_remark, shown_row};
-use super::{ListApi, blocking, id};
+use super::{ListApi, blocking};
+use crate::api::id;
 use crate::port::CompanyKeys;
 
 const SHOWN_ROW_COUNT: usize = 20;

@@ -10,7 +10,7 @@ use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_rules::list::remark_text;
 use trunkline_dialler_rules::{Index, ListRecord, RemarkTally, RowRecord};
 use trunkline_exports::{Column, Kind, Table, Value};
-use trunkline_model::facts::campaigns::{Campaign, RowFate};
+use trunkline_model::facts::campaigns::{Campaign, LeadNumber, RowFate};
 use trunkline_model::facts::decode_answers;
 use trunkline_runtime::paging::{PageSizes, Pager};
 
@@ -36,6 +36,10 @@ const RESULT_COLUMNS: [Column; 13] = [
     Column::new("contact_id", Kind::Text),
     Column::new("do_not_call", Kind::Text),
 ];
+
+/// They come last, so that the answers keep their places.
+const CORRECTION_COLUMNS: [Column; 2] =
+    [Column::new("added_numbers", Kind::Text), Column::new("wrong_numbers", Kind::Text)];
 
 pub(super) fn shown_row(row: &RowRecord, cells: Vec<String>) -> pb::LeadRow {
     pb::LeadRow {
@@ -103,8 +107,14 @@ pub(super) fn download(
 ) -> Result<BoxStream<'static, Result<FilePart, Status>>, Status> {
     let fields = answer_fields(&port, &list, campaign);
     let answers = fields.iter().map(|it| Column::titled(&format!("answer_{it}")));
-    let columns =
-        list.columns.iter().map(|it| Column::titled(it)).chain(RESULT_COLUMNS).chain(answers).collect();
+    let columns = list
+        .columns
+        .iter()
+        .map(|it| Column::titled(it))
+        .chain(RESULT_COLUMNS)
+        .chain(answers)
+        .chain(CORRECTION_COLUMNS)
+        .collect();
     let table = Table { name: "results", columns, time_zone: zone_of(&port, campaign) };
     let name =
         format!("{}-results", list.title.rsplit_once('.').map_or(list.title.as_str(), |(stem, _)| stem));
@@ -118,7 +128,7 @@ pub(super) fn download(
             })?;
             let Some((_, last)) = rows.last() else { return Ok(()) };
             after = last.line_number;
-            for ((result, sealed_answers), row) in rows {
+            for ((result, sealed_answers, corrections), row) in rows {
                 let mut cells = runtime.block_on(port.cells(&row.sealed_cells))?;
                 // A refused row may have more cells than there are columns: the last column takes them.
                 if let Some(last) = list.columns.len().checked_sub(1).filter(|last| *last < cells.len()) {
@@ -132,26 +142,35 @@ pub(super) fn download(
                 }
                 let answers =
                     fields.iter().map(|it| Value::text(answers.get(it).cloned().unwrap_or_default()));
-                file.row(
-                    &cells.into_iter().map(Value::text).chain(result).chain(answers).collect::<Vec<_>>(),
-                )?;
+                let mut values: Vec<Value> =
+                    cells.into_iter().map(Value::text).chain(result).chain(answers).collect();
+                for sealed in &corrections {
+                    values.push(Value::text(runtime.block_on(port.numbers(sealed))?.join(", ")));
+                }
+                file.row(&values)?;
             }
         }
     })
 }
 
-/// The values of [`RESULT_COLUMNS`], and the sealed answers of the lead's conversations, oldest first.
-fn result(index: Index<'_>, list: &ListRecord, row: &RowRecord) -> (Vec<Value>, Vec<String>) {
+/// The values of [`RESULT_COLUMNS`]; the sealed answers of the lead's conversations, oldest first; and the numbers of
+/// [`CORRECTION_COLUMNS`].
+fn result(
+    index: Index<'_>,
+    list: &ListRecord,
+    row: &RowRecord,
+) -> (Vec<Value>, Vec<String>, [Vec<LeadNumber>; 2]) {
     let mut values =
         vec![Value::count(row.line_number), Value::text(row.fate.as_str()), Value::text(remarks_text(row))];
     let Some(lead) = index.lead(&row.lead_id).filter(|_| row.fate != RowFate::Refused) else {
         values.resize(RESULT_COLUMNS.len(), Value::Missing);
-        return (values, Vec::new());
+        return (values, Vec::new(), Default::default());
     };
     let state = lead.state();
     let suppression = lead.numbers.iter().find_map(|it| index.suppression(&list.company_id, &it.digest));
     let open = state.closed.is_none() && list.withdrawn_at.is_none();
     let last = state.last_attempt_id.as_ref().and_then(|it| index.attempt(it));
+    let called = last.as_ref().filter(|it| it.node_id.is_some()).map(|it| it.attempt_id.contact_id());
     values.extend([
         Value::text(row.lead_id.as_str()),
         Value::text(if state.calling {
@@ -167,14 +186,14 @@ fn result(index: Index<'_>, list: &ListRecord, row: &RowRecord) -> (Vec<Value>, 
         Value::text(state.last_outcome.map_or("", |it| it.as_str())),
         Value::text(state.last_code.as_str()),
         Value::time(if open && !state.calling { state.turn().1.0 } else { 0 }),
-        Value::text(
-            last.filter(|it| it.node_id.is_some())
-                .map(|it| it.attempt_id.contact_id().to_string())
-                .unwrap_or_default(),
-        ),
+        Value::text(state.linked_contact_id.as_ref().or(called.as_ref()).map_or("", |it| it.as_str())),
         Value::text(suppression.map_or("", |it| it.source.as_str())),
     ]);
-    (values, state.attempts.iter().flat_map(|(attempt_id, _)| index.answers(attempt_id)).collect())
+    (
+        values,
+        state.attempts.iter().flat_map(|(attempt_id, _)| index.answers(attempt_id)).collect(),
+        [&state.added_numbers, &state.wrong_numbers].map(|it| lead.numbers_of(it)),
+    )
 }
 
 /// The fields of the scripts that the campaign's agents see, each once.

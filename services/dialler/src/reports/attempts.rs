@@ -144,6 +144,9 @@ impl Attempts {
             }
             Ok(())
         })?;
+        let linked =
+            self.port.read(|index| index.linked_results(&self.campaign_id, self.bounds.0, self.bounds.1))?;
+        linked.iter().for_each(|code| results.add(code, 1));
         Ok(pb::GetComplianceReportResponse {
             period: self.period.clone(),
             time_zone: self.zone.iana_name().unwrap_or("UTC").to_owned(),

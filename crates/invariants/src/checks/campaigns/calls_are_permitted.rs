@@ -31,6 +31,7 @@ const DAY_MINUTES: i64 = 1_440;
 enum PermitFault {
     Paused,
     Unlisted,
+    ListPaused,
     Closed,
     Suppressed,
     Registered,
@@ -44,14 +45,21 @@ type Permit = (RecordLocation, String);
 struct Permits<'a> {
     rules: RuleHistory<'a>,
     running: BTreeSet<CampaignId>,
-    /// When each list was imported (`true`) or withdrawn, as the number of permits before.
-    lists: BTreeMap<ListId, Vec<(u64, bool)>>,
+    lists: BTreeMap<ListId, ListChanges>,
     permit_count: u64,
     /// The date of the copy in force.
     registries: BTreeMap<(CompanyId, String), Timestamp>,
     faults: Vec<(Permit, PermitFault)>,
     /// By lead, by number or by attempt.
     rows: Partitioner<(String, Row)>,
+}
+
+/// Each change has the number of permits before it.
+#[derive(Default)]
+struct ListChanges {
+    /// `false` is the withdrawal.
+    imported: Vec<(u64, bool)>,
+    paused: Vec<(u64, bool)>,
 }
 
 enum Row {
@@ -184,10 +192,16 @@ impl Check for Permits<'_> {
             }
             CampaignFact::ListImported { list_id, .. } | CampaignFact::ListWithdrawn { list_id, .. } => {
                 let imported = matches!(seen.fact, CampaignFact::ListImported { .. });
-                self.lists.entry(list_id.clone()).or_default().push((self.permit_count, imported));
+                self.lists.entry(list_id.clone()).or_default().imported.push((self.permit_count, imported));
             }
             CampaignFact::LeadClosed { lead_id, .. } => self.push(lead_id, Row::Closed(true)),
             CampaignFact::LeadReopened { lead_id, .. } => self.push(lead_id, Row::Closed(false)),
+            CampaignFact::LeadsRecycled { lead_ids, .. } => {
+                lead_ids.iter().for_each(|it| self.push(it, Row::Closed(false)))
+            }
+            CampaignFact::ListConfigured { list_id, paused, .. } => {
+                self.lists.entry(list_id.clone()).or_default().paused.push((self.permit_count, *paused));
+            }
             CampaignFact::NumberSuppressed { company_id, number_digest, .. } => {
                 self.push_number(company_id, number_digest, Row::Suppressed(true));
             }
@@ -280,21 +294,19 @@ impl Check for Permits<'_> {
 }
 
 impl KeyState {
-    fn apply(
-        &mut self,
-        row: Row,
-        lists: &BTreeMap<ListId, Vec<(u64, bool)>>,
-    ) -> Option<(Permit, PermitFault)> {
+    fn apply(&mut self, row: Row, lists: &BTreeMap<ListId, ListChanges>) -> Option<(Permit, PermitFault)> {
         match row {
             Row::Listed(list_id) => self.list_id = Some(list_id),
             Row::Closed(closed) => self.closed = closed,
             Row::LeadPermitted { permit, number } => {
                 let changes = self.list_id.as_ref().and_then(|it| lists.get(it));
-                if !changes
-                    .and_then(|it| it.iter().rfind(|(before, _)| *before <= number))
-                    .is_some_and(|(_, imported)| *imported)
-                {
+                let holds = |changes: &[(u64, bool)]| {
+                    changes.iter().rfind(|it| it.0 <= number).is_some_and(|it| it.1)
+                };
+                if !changes.is_some_and(|it| holds(&it.imported)) {
                     return Some((permit, PermitFault::Unlisted));
+                } else if changes.is_some_and(|it| holds(&it.paused)) {
+                    return Some((permit, PermitFault::ListPaused));
                 }
                 return self.closed.then_some((permit, PermitFault::Closed));
             }
@@ -341,6 +353,7 @@ impl PermitFault {
         let text = match self {
             Self::Paused => "its campaign is paused",
             Self::Unlisted => "its lead is on no imported list",
+            Self::ListPaused => "its list is paused",
             Self::Closed => "its lead is closed",
             Self::Suppressed => "its number is on the do-not-call list",
             Self::Registered => "its number is in a registry",

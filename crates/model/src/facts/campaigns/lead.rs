@@ -22,6 +22,26 @@ pub struct ListRow {
 }
 
 impl ListRow {
+    /// A row without content.
+    pub fn new(line_number: u64, fate: RowFate, lead_id: LeadId) -> Self {
+        Self {
+            line_number,
+            fate,
+            lead_id,
+            remark: String::new(),
+            other_remarks: Vec::new(),
+            sealed_cells: String::new(),
+            person_digest: String::new(),
+            numbers: Vec::new(),
+            regions: Vec::new(),
+            time_zones: Vec::new(),
+            zone_sources: Vec::new(),
+            consent_at: None,
+            email_digest: String::new(),
+            replaces_values: false,
+        }
+    }
+
     pub fn remarks(&self) -> impl Iterator<Item = &String> {
         [&self.remark].into_iter().chain(&self.other_remarks).filter(|it| !it.is_empty())
     }

@@ -25,10 +25,12 @@ macro_rules! words {
 mod attempt;
 mod definition;
 mod lead;
+mod selection;
 
 pub use attempt::*;
 pub use definition::*;
 pub use lead::*;
+pub use selection::*;
 
 use super::LogFact;
 use crate::vocabulary::{
@@ -69,6 +71,8 @@ facts! {
             company_id: CompanyId,
             agent_id: AgentId,
             due_at: Timestamp,
+            /// Whether that agent is to make it.
+            personal: bool,
         },
         /// A person gave or withdrew consent.
         ConsentRecorded {
@@ -172,6 +176,52 @@ facts! {
             customer_requested: bool,
             rule: String,
         },
+        ListConfigured {
+            list_id: ListId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            priority: u32,
+            paused: bool,
+            selection: LeadSelection,
+        },
+        /// Closed leads wait again, each for `attempt_count` further attempts.
+        LeadsRecycled {
+            list_id: ListId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            lead_ids: Vec<LeadId>,
+            attempt_count: u32,
+        },
+        /// A call that no campaign made is a lead's. It replaces an earlier link of the contact.
+        CallLinked { contact_id: ContactId, lead_id: LeadId, campaign_id: CampaignId, company_id: CompanyId, own_queue: bool },
+        /// A linked call is over, with its wrap-up.
+        LinkedCallSettled {
+            contact_id: ContactId,
+            lead_id: LeadId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            queue_id: QueueId,
+            inbound: bool,
+            /// Whether the person talked to an agent about the campaign.
+            conversation: bool,
+            /// Whether that conversation is the lead's latest result.
+            result: bool,
+            wrap_up_code: String,
+            first_reached: bool,
+            first_result: bool,
+            retry_at: Option<Timestamp>,
+        },
+        /// An agent said that a number of a lead is another person's.
+        WrongPersonMarked {
+            contact_id: ContactId,
+            lead_id: LeadId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            agent_id: AgentId,
+            number_digest: String,
+        },
+        /// An agent gave a lead another number. The row has neither a line nor cells.
+        LeadNumberAdded { lead_id: LeadId, campaign_id: CampaignId, company_id: CompanyId, agent_id: AgentId, row: ListRow },
     }
 
     each company_id: CompanyId;

@@ -9,7 +9,8 @@ use trunkline_model::facts::campaigns::{
 use trunkline_model::vocabulary::{AgentId, AttemptId, Epoch, Millis, NodeId};
 
 use super::{Decision, Effect};
-use crate::records::{CallProgress, reaches};
+use crate::lead::reaches;
+use crate::records::CallProgress;
 use crate::verdict::LOST_CALL_RETRY_MIN;
 use crate::{AttemptRecord, CampaignAt, LeadRecord, SealedRow, Verdict};
 
@@ -76,7 +77,7 @@ impl Decision<'_> {
             company_id: lead.company_id,
             person_digest: lead.person_digest,
             number_digest: number.digest,
-            mode: subject.campaign.mode,
+            mode: if agent_id.is_some() { DialMode::Preview } else { subject.campaign.mode },
             node_epoch: node.as_ref().map_or(Epoch(0), |it| it.1),
             node_id: node.map(|it| it.0),
             agent_id,
@@ -151,11 +152,7 @@ impl Decision<'_> {
             let lost_at = (attempt.expires_at + ring_ms).max(self.state.started_at) + LOST_AFTER;
             let in_call = !progress.connected.is_empty()
                 || progress.answered_at.is_some() && attempt.mode == DialMode::Agentless;
-            // A restore may keep a connection and lose its reservation, which is then never released.
-            let unreleased = progress.node_lost
-                && progress.wrapping_up.is_empty()
-                && progress.ended_at.is_some_and(|at| now >= at.max(self.state.started_at) + LOST_AFTER);
-            if progress.is_over() || unreleased || now >= lost_at && !in_call {
+            if self.is_finished(progress) || now >= lost_at && !in_call {
                 let (outcome, counted) = outcome_of(attempt, progress);
                 self.settle(attempt, progress, outcome, counted);
                 return false;
@@ -169,6 +166,15 @@ impl Decision<'_> {
             true
         });
         live
+    }
+
+    /// Whether a call and its wrap-ups are over.
+    pub(super) fn is_finished(&self, progress: &CallProgress) -> bool {
+        // A restore may keep a connection and lose its reservation, which is then never released.
+        let unreleased = progress.node_lost
+            && progress.wrapping_up.is_empty()
+            && progress.ended_at.is_some_and(|at| self.now >= at.max(self.state.started_at) + LOST_AFTER);
+        progress.is_over() || unreleased
     }
 
     /// Puts the number of an attempt on the do-not-call list.
@@ -202,11 +208,12 @@ impl Decision<'_> {
         }
         let (before, code) = (lead.state(), &progress.wrap_up_code);
         let called_again = before.callback.is_some() && lead.callback_agreed_since(*permitted_at);
+        let wrong_person = before.is_wrong_person(&attempt_id.contact_id());
+        let closes =
+            if wrong_person { campaign.success_codes.contains(code) } else { campaign.closes_on(code) };
         // A promise to the person wins over the wrap-up code.
         let closing = match outcome {
-            AttemptOutcome::Connected if campaign.closes_on(code) && !called_again => {
-                Some(CloseReason::Result)
-            }
+            AttemptOutcome::Connected if closes && !called_again => Some(CloseReason::Result),
             AttemptOutcome::Answered | AttemptOutcome::Sent => Some(CloseReason::Delivered),
             _ => None,
         };
@@ -232,11 +239,11 @@ impl Decision<'_> {
             ring_ms: progress.ring_ms,
             talk_ms: talk_ms.unwrap_or_default(),
             first_attempt: counted && before.attempt_count == 0,
-            first_reached: reaches(outcome) && !before.reached,
+            first_reached: reaches(outcome) && !before.reached && !wrong_person,
             first_result: !code.is_empty() && !before.codes.contains(code),
             retry_at: campaign
                 .retry
-                .after(outcome)
+                .after(if wrong_person { AttemptOutcome::WrongNumber } else { outcome })
                 .filter(|_| retries)
                 .map(|wait| self.now + wait.max(wait_min)),
         });

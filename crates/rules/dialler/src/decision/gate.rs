@@ -13,7 +13,7 @@ use crate::{Answer, AttemptRecord, CallRequest, CampaignAt, GateRefusal, LeadRec
 
 /// The other rules say whose turn it is, and the permit has settled that.
 fn applies_after_permit(rule: Rule) -> bool {
-    !matches!(rule, Rule::Attempts | Rule::Turn | Rule::NumberWait | Rule::Lock)
+    !matches!(rule, Rule::Attempts | Rule::Filter | Rule::Turn | Rule::NumberWait | Rule::Lock)
 }
 
 /// The rules that protect the person however the call is placed. The others are about a campaign's own dialling.

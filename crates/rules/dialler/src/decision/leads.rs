@@ -6,6 +6,7 @@ use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, ListId};
 
 use super::{Decision, LeadKeys};
 use crate::index::key;
+use crate::lead::is_finished;
 use crate::list::{NewRow, Objection, RowNotice};
 use crate::verdict::{close_reason, is_reversible};
 use crate::{LeadRecord, ListRecord, Rejection, RowMatcher, RowRecord};
@@ -15,7 +16,11 @@ const WITHDRAWN_COUNT_MAX: usize = 250;
 
 impl Decision<'_> {
     /// A campaign's list, if it has rows.
-    fn open_list(&self, campaign_id: &CampaignId, list_id: &ListId) -> Result<Option<ListRecord>, Rejection> {
+    pub(super) fn open_list(
+        &self,
+        campaign_id: &CampaignId,
+        list_id: &ListId,
+    ) -> Result<Option<ListRecord>, Rejection> {
         match self.index().list(list_id) {
             Some(list) if list.campaign_id != *campaign_id => Err(Rejection::UnknownList),
             Some(list) if list.withdrawn_at.is_some() => Err(Rejection::ListWithdrawn),
@@ -170,12 +175,12 @@ impl Decision<'_> {
     /// When the company has no such lead.
     pub fn withdraw_lead(&mut self, company_id: &CompanyId, lead_id: &LeadId) -> Result<bool, Rejection> {
         let lead = self.index().lead_of(company_id, lead_id)?;
-        let closed = lead.state().closed;
-        // A later consent must not reopen it.
-        if closed.is_none_or(is_reversible) {
+        let state = lead.state();
+        // Neither a later consent nor recycling may reopen it.
+        if !state.withdrawn && state.closed.is_none_or(|it| is_reversible(it) || is_finished(it)) {
             self.close(&lead, CloseReason::Withdrawn);
         }
-        Ok(closed.is_none())
+        Ok(state.closed.is_none())
     }
 
     /// Records that a lead's key is destroyed. Its number no longer finds it.

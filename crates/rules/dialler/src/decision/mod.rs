@@ -5,12 +5,15 @@ mod desk;
 mod gate;
 mod leads;
 mod legacy;
+mod links;
+mod marks;
 mod notices;
 mod numbers;
 mod objections;
 mod pace;
 mod queue;
 mod recovery;
+mod steering;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,10 +27,12 @@ use trunkline_model::vocabulary::{
 
 pub use self::attempts::{DialAnswer, Permit};
 pub use self::legacy::stored_digests;
+pub use self::marks::DeskContact;
 pub use self::numbers::suppression_key_id;
 use self::pace::CampaignPace;
 pub use self::pace::{CampaignStatus, Constraint, NodeReport, POLL_MS, PoolReport, StandByDemand};
 pub use self::recovery::RECOVERY_ALARM;
+pub use self::steering::ListChange;
 use crate::fold::{fold_campaigns, short_name};
 use crate::index::{Index, key};
 use crate::{CampaignAt, Rejection, SuppressionChange};
@@ -46,6 +51,8 @@ pub struct DiallerState {
     cell: Cell,
     epoch: Epoch,
     started_at: Timestamp,
+    /// The time of the last fact of earlier owners, from the first decision on.
+    resumed_from: Option<Timestamp>,
     permit_count: u64,
     nodes: Vec<NodeReport>,
     campaigns: BTreeMap<CampaignId, CampaignPace>,
@@ -66,6 +73,7 @@ impl DiallerState {
             cell,
             epoch,
             started_at: now,
+            resumed_from: None,
             permit_count: 0,
             nodes: Vec::new(),
             campaigns: BTreeMap::new(),
@@ -130,6 +138,7 @@ impl<'a> Decision<'a> {
         now: Timestamp,
     ) -> Self {
         let latest: Timestamp = read(&*rows, key::LATEST).unwrap_or_default();
+        state.resumed_from.get_or_insert(latest);
         let clock_behind = latest.since(now) > PERMIT_MS;
         Self {
             state,

@@ -1,14 +1,12 @@
 //! Objections that are made during a call: the opt-out key, and the wrap-up codes of `do_not_call_on`.
 
 use trunkline_model::facts::campaigns::SuppressionSource;
-use trunkline_model::kernel::rows::{Order, below};
 use trunkline_model::vocabulary::LeadId;
 
 use super::Decision;
-use crate::AttemptRecord;
-use crate::gate::AllowedCall;
 use crate::index::key;
 use crate::records::CallProgress;
+use crate::{AttemptRecord, DeskCall};
 
 /// The most codes that one decision looks at. The newest come first, because a new owner has all earlier ones again.
 const CODE_COUNT_MAX: usize = 200;
@@ -29,25 +27,34 @@ impl Decision<'_> {
         }
     }
 
-    /// Wrap-up codes belong to the company, so one that any of its campaigns names counts after a manual call or a callback too.
+    /// Wrap-up codes belong to the company, so one that any of its campaigns names counts after any other call too.
     pub(super) fn obey_other_calls_codes(&mut self) {
-        for (call, code) in
-            below::<(AllowedCall, String)>(&*self.rows, key::CODED, Order::Descending, CODE_COUNT_MAX)
-        {
-            let AllowedCall { company_id, contact_id, number_digest, allowed_at } = call;
-            // This is no fact: the next owner looks at the code again, and finds its entry, also a lifted one.
-            self.rows.remove(&key::coded(allowed_at.0, &contact_id, &code));
-            let company = self.directory.company(&company_id, allowed_at);
-            let bars =
-                company.is_some_and(|it| it.campaigns.iter().any(|it| it.do_not_call_codes.contains(&code)));
-            if bars && self.index().number(&number_digest).suppressions.iter().all(|it| it.0 < allowed_at) {
-                for lead in self.index().holders(&number_digest) {
-                    self.suppress_lead(&lead.lead_id);
-                }
-                self.suppress_digest(&company_id, &number_digest, String::new(), SuppressionSource::Agent);
-                self.end_record();
-            }
+        self.index().desk_calls(key::CODED, CODE_COUNT_MAX).iter().for_each(|call| self.obey_codes(call));
+    }
+
+    pub(super) fn obey_codes(&mut self, call: &DeskCall) {
+        let (Some(digest), Some(began_at), Some(key)) = (call.digest(), call.began_at, call.work_key())
+        else {
+            return;
+        };
+        // This is no fact: the next owner looks at the codes again, and finds their entry, also a lifted one.
+        self.rows.remove(&key);
+        let campaigns =
+            self.directory.company(&call.company_id, began_at).into_iter().flat_map(|it| &it.campaigns);
+        let bars = campaigns.flat_map(|it| &it.do_not_call_codes).any(|it| call.codes.contains(it));
+        if bars && self.index().number(digest).suppressions.iter().all(|it| it.0 < began_at) {
+            self.suppress_party(call);
+            self.end_record();
         }
+    }
+
+    /// Bars the number of a desk call, and all numbers of the leads that have it.
+    pub(super) fn suppress_party(&mut self, call: &DeskCall) {
+        let (Some(digest), Some(number)) = (call.digest(), &call.number) else { return };
+        for lead in self.index().holders(digest) {
+            self.suppress_lead(&lead.lead_id);
+        }
+        self.suppress_digest(&call.company_id, digest, number.reveal().to_owned(), SuppressionSource::Agent);
     }
 
     pub(super) fn suppress_lead(&mut self, lead_id: &LeadId) {

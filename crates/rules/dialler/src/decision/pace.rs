@@ -259,6 +259,7 @@ impl Decision<'_> {
         (self.state.nodes, self.state.needs_nodes) = (nodes, false);
         let live = self.settle_finished();
         self.obey_other_calls_codes();
+        self.settle_links();
         self.correct_failed_notices();
         self.close_withdrawn();
         let (mut demands, mut known) = (Vec::new(), std::mem::take(&mut self.state.campaigns));
@@ -317,7 +318,8 @@ impl Decision<'_> {
             live.iter().filter(|it| is(&it.0, &it.1)).count()
         };
         let here = |it: &AttemptRecord| it.node_id.as_ref() == node.as_ref().map(|it| &it.0);
-        let mut under_way = count(&|it, call| call.needs_agent() && here(it));
+        // An agent's own callback takes no agent of the pool.
+        let mut under_way = count(&|it, call| call.needs_agent() && here(it) && it.agent_id.is_none());
         // What no agent of this pool can take. An abandoned call is among it until its settlement adds it to the budget.
         let beyond =
             count(&|it, call| is_pooled(it.mode) && (call.abandoned || call.needs_agent() && !here(it)))

@@ -1,14 +1,15 @@
-//! Whose turn it is: agreed callbacks, then due retries, then new leads, those whose hours end soonest first.
+//! Whose turn it is: agreed callbacks, then the lists by priority. Of one priority, due retries come first, and then the lists take
+//! turns with their untried leads.
 
 use std::collections::BTreeMap;
 
-use trunkline_model::facts::campaigns::AttemptCause;
-use trunkline_model::vocabulary::{LeadId, Millis, Timestamp};
+use trunkline_model::kernel::rows::read;
+use trunkline_model::vocabulary::{LeadId, ListId, Millis, Timestamp};
 
 use super::{Constraint, Decision};
-use crate::fold::enqueue;
 use crate::index::{Index, key};
-use crate::{Answer, CampaignAt, LeadRecord, Verdict, verdict};
+use crate::queue::{QueueSlot, enqueue};
+use crate::{Answer, CampaignAt, LeadRecord, Rule, Verdict, verdict};
 
 /// How many leads are passed over in one search. The next tick goes on.
 const SKIPPED_COUNT_MAX: usize = 50;
@@ -19,8 +20,8 @@ const POSTPONED_MS_MAX: Millis = Millis::from_secs(3_600);
 
 /// The groups of a campaign's leads that may be called now.
 pub(super) struct OpenGroups {
-    /// With the end of their hours.
-    groups: Vec<(String, Timestamp)>,
+    /// By priority.
+    lists: Vec<OpenList>,
     /// Why other leads wait, and the first finding.
     pub obstacle: Option<(Constraint, String)>,
     pub opens_at: Option<Timestamp>,
@@ -28,53 +29,110 @@ pub(super) struct OpenGroups {
     empty: Vec<String>,
 }
 
+struct OpenList {
+    list_id: ListId,
+    priority: u32,
+    opened_at: Timestamp,
+    /// Whether a manager has chosen its order. Otherwise the leads whose hours end soonest come first.
+    ordered: bool,
+    /// Whether only its callbacks are called, until its filter and order are applied.
+    sorting: bool,
+    /// With the end of their hours.
+    groups: Vec<(String, Timestamp)>,
+}
+
 impl OpenGroups {
     fn of(index: Index<'_>, subject: CampaignAt<'_>) -> Self {
-        let mut open = Self { groups: Vec::new(), obstacle: None, opens_at: None, empty: Vec::new() };
-        let mut places = BTreeMap::new();
+        let mut open = Self { lists: Vec::new(), obstacle: None, opens_at: None, empty: Vec::new() };
+        let (mut places, mut by_list, mut held_by) =
+            (BTreeMap::new(), BTreeMap::<ListId, Vec<_>>::new(), None);
         for group in index.groups(&subject.campaign.campaign_id) {
-            if index.waiting(&group.name, 1).is_empty() {
-                open.empty.push(group.name);
-            } else if index.list(&group.list_id).is_some_and(|it| it.is_callable()) {
-                let closes_at = places.entry(group.place).or_insert_with_key(|place| {
-                    let rules = subject.rules_of(place);
-                    let (hours, mut checks) = (rules.check_hours(), rules.check_campaign(index).into_iter());
-                    if let Some(check) = checks.find(|it| it.answer != Answer::Yes) {
-                        open.obstacle = Some((Constraint::Rules, check.text));
-                        return None;
-                    }
-                    if hours.answer == Answer::Yes {
-                        return Some(hours.at.unwrap_or(Timestamp(i64::MAX)));
-                    }
-                    if let Answer::NotBefore(at) = hours.answer {
-                        open.opens_at = Some(open.opens_at.map_or(at, |it| it.min(at)));
-                    }
-                    open.obstacle.get_or_insert((Constraint::Hours, hours.text));
-                    None
-                });
-                open.groups.extend(closes_at.map(|at| (group.name, at)));
+            let lengths = index.queue_lengths(&group.name);
+            match lengths.total() {
+                0 => open.empty.push(group.name),
+                count if count == lengths.of(QueueSlot::Held) => held_by = Some("a filter holds leads back"),
+                _ => by_list.entry(group.list_id).or_default().push((group.name, group.place)),
             }
         }
+        for (list_id, groups) in by_list {
+            let Some(list) = index.list(&list_id).filter(|it| it.is_callable()) else { continue };
+            let (settings, sorting) =
+                (index.settings(&list_id), index.sorting(&list_id).is_some_and(|it| it.blocking));
+            if settings.paused_since(subject.at).is_some() {
+                held_by = Some("a list is paused");
+                continue;
+            }
+            held_by = sorting.then_some("a list is being sorted").or(held_by);
+            let with_end = |(name, place)| {
+                Some((name, (*places.entry(place).or_insert_with_key(|it| open.check(index, subject, it)))?))
+            };
+            let groups = groups.into_iter().filter_map(with_end).collect();
+            let ordered = settings.selection.descending || !settings.selection.order_column.is_empty();
+            open.lists.push(OpenList {
+                list_id,
+                priority: settings.priority,
+                opened_at: list.opened_at,
+                ordered,
+                sorting,
+                groups,
+            });
+        }
+        open.lists.sort_by_key(|it| (it.priority, it.opened_at));
+        open.obstacle = open.obstacle.or(held_by.map(|it| (Constraint::Leads, it.to_owned())));
         open
+    }
+
+    /// When the hours of a place end, if it may be called now. Otherwise notes why not.
+    fn check(
+        &mut self,
+        index: Index<'_>,
+        subject: CampaignAt<'_>,
+        place: &crate::Place,
+    ) -> Option<Timestamp> {
+        let check = subject.rules_of(place).check_place(index);
+        if let Answer::NotBefore(at) = check.answer {
+            self.opens_at = Some(self.opens_at.map_or(at, |it| it.min(at)));
+        }
+        match check.rule {
+            _ if check.answer == Answer::Yes => return Some(check.at.unwrap_or(Timestamp(i64::MAX))),
+            Rule::Hours => _ = self.obstacle.get_or_insert((Constraint::Hours, check.text)),
+            _ => self.obstacle = Some((Constraint::Rules, check.text)),
+        }
+        None
     }
 
     /// When the hours of the last open group end.
     pub fn closes_at(&self) -> Option<Timestamp> {
-        self.groups.iter().map(|it| it.1).max().filter(|it| it.0 < i64::MAX)
+        self.lists.iter().flat_map(|it| &it.groups).map(|it| it.1).max().filter(|it| it.0 < i64::MAX)
     }
 
     /// The first leads whose turn has come, in their order.
     pub fn due(&self, index: Index<'_>, now: Timestamp, count_max: usize) -> Vec<LeadId> {
-        let mut due = Vec::new();
-        for cause in AttemptCause::ALL.iter().copied() {
-            let (wanted, mut of_cause) = (count_max - due.len(), Vec::new());
-            for (group, closes_at) in self.groups.iter().filter(|_| wanted > 0) {
-                let urgency = if cause == AttemptCause::NewLead { *closes_at } else { Timestamp(0) };
-                of_cause.extend(index.due(group, cause, now, wanted).into_iter().map(|it| (urgency, it)));
-                of_cause.sort();
-                of_cause.truncate(wanted);
+        let first_of = |lists: &[OpenList], slot: QueueSlot, wanted: usize| {
+            let mut first = Vec::new();
+            for list in lists.iter().filter(|it| wanted > 0 && (slot == QueueSlot::Callback || !it.sorting)) {
+                for (group, closes_at) in &list.groups {
+                    let urgency =
+                        if slot == QueueSlot::Untried && !list.ordered { *closes_at } else { Timestamp(0) };
+                    first.extend(index.due(group, slot, now, wanted).into_iter().map(|it| (urgency, it)));
+                    first.sort();
+                    first.truncate(wanted);
+                }
             }
-            due.extend(of_cause.into_iter().map(|(_, (_, lead_id))| lead_id));
+            first.into_iter().map(|(_, (_, lead_id))| lead_id)
+        };
+        let mut due: Vec<LeadId> = first_of(&self.lists, QueueSlot::Callback, count_max).collect();
+        for equal in self.lists.chunk_by(|a, b| a.priority == b.priority) {
+            due.extend(first_of(equal, QueueSlot::Retry, count_max - due.len()));
+            let (wanted, mut turns) = (count_max - due.len(), Vec::new());
+            for list in equal.iter().filter(|_| wanted > 0) {
+                let last_turn: u64 = read(index.0, &key::last_turn(&list.list_id)).unwrap_or(0);
+                let own = first_of(std::slice::from_ref(list), QueueSlot::Untried, wanted);
+                turns.extend(own.enumerate().map(|(round, lead_id)| ((round, last_turn), lead_id)));
+                turns.sort_by_key(|it| it.0);
+                turns.truncate(wanted);
+            }
+            due.extend(turns.into_iter().map(|it| it.1));
         }
         due
     }
@@ -102,7 +160,7 @@ impl Decision<'_> {
         open: &OpenGroups,
         covered: bool,
     ) -> Option<(LeadRecord, Verdict)> {
-        if self.clock_behind {
+        if self.clock_behind || self.awaits_missed_calls() {
             return None;
         }
         for _ in 0..SKIPPED_COUNT_MAX {

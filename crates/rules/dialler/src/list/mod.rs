@@ -12,6 +12,7 @@ use trunkline_model::vocabulary::DialPlan;
 
 pub use columns::{COLUMN_COUNT_MAX, ColumnRole, Columns};
 pub use remarks::{RowNotice, RowRefusal, remark_text};
+pub(crate) use row::NUMBER_COUNT_MAX;
 pub use row::{ListedLead, NewRow, Objection, RowRules};
 
 pub const ROW_COUNT_MAX: u64 = 2_000_000;

@@ -12,7 +12,7 @@ use super::remarks::{RowNotice, RowRefusal};
 use crate::place::{Place, StatedPlace, ZoneRemark, lacks_zones, read_region};
 use crate::spelling::{is_among, letters};
 
-const NUMBER_COUNT_MAX: usize = 10;
+pub(crate) const NUMBER_COUNT_MAX: usize = 10;
 const ROW_BYTES_MAX: usize = 8_000;
 /// RFC 5321 §4.5.3.1.
 const EMAIL_LEN_MAX: usize = 320;

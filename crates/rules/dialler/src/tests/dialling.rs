@@ -201,7 +201,14 @@ fn an_agreed_callback_comes_first_and_beyond_the_attempts() {
     world.play(&permit, Call::Talks("sale"));
     world.wait(5);
     world
-        .decide(|it| it.agree_callback(&anna(), &permit.attempt.attempt_id, at("2027-01-12T15:00Z")))
+        .decide(|it| {
+            it.agree_callback(
+                &anna(),
+                &permit.attempt.attempt_id.contact_id(),
+                at("2027-01-12T15:00Z"),
+                false,
+            )
+        })
         .unwrap();
     world.tick(0);
     world.check(&leads[0], &[("2027-01-12T11:00Z", "2027-01-12T15:00Z")]);
@@ -260,7 +267,7 @@ fn a_previewed_lead_belongs_to_one_agent_and_is_checked_again_at_the_click() {
     let permit = world.decide(|it| it.dial_preview(&anna(), &leads[0])).unwrap();
     assert!(matches!(world.decide(|it| it.dial_preview(&anna(), &leads[0])), Err(Rejection::NotAllowed(_))));
     world.play(&permit, Call::Talks("maybe"));
-    world.decide(|it| it.never_again(&anna(), &permit.attempt.attempt_id)).unwrap();
+    world.decide(|it| it.never_again(&anna(), &permit.attempt.attempt_id.contact_id())).unwrap();
     world.tick(0);
     world.check(&leads[0], &[(START, "suppressed")]);
 }

@@ -237,8 +237,11 @@ fn a_later_call_is_agreed_only_within_the_leads_hours() {
     let mut world = sales();
     let permit = world.tick(1).remove(0);
     world.start(&permit, Call::Talks(""));
-    let mut agree =
-        |due| world.decide(|it| it.agree_callback(&id("agt_anna"), &permit.attempt.attempt_id, at(due)));
+    let mut agree = |due| {
+        world.decide(|it| {
+            it.agree_callback(&id("agt_anna"), &permit.attempt.attempt_id.contact_id(), at(due), false)
+        })
+    };
     let refused = agree(NIGHT).unwrap_err().to_string();
     assert!(
         refused.starts_with(
@@ -271,34 +274,6 @@ fn a_call_that_follows_such_a_code_at_once_is_refused() {
     let permit = world.tick(1).remove(0);
     world.play(&permit, Call::Talks("objects"));
     assert_eq!(world.ask_call(call(Dial)), "do_not_call");
-}
-
-#[test]
-fn such_a_code_counts_after_a_manual_call_and_a_new_owner_does_not_undo_a_lift() {
-    for (number, code, suppressed_count) in
-        [(NUMBER, "objects", 2), ("+493023125999", "objects", 1), (NUMBER, "sale", 0)]
-    {
-        let (mut world, digest) = (with_do_not_call_code(), PlainKeys.digest(number));
-        world.ask_call(CallRequest { number_digest: digest.clone(), ..call(Dial) });
-        let wrap_up = |world: &mut World| {
-            let ended = AgentFact::WrapUpEnded {
-                agent_id: id("agt_anna"),
-                offer_id: id("ofr_one"),
-                contact_id: id("ctc_manual"),
-                finished_by_agent: true,
-                wrap_up_code: code.to_owned(),
-            };
-            world.wait(60);
-            world.dialler.handle(world.now, Input::Agent(ended));
-            world.tick(0);
-        };
-        wrap_up(&mut world);
-        assert_eq!(world.dialler.index().suppressions(&aurora(), "", 10).len(), suppressed_count);
-        world.decide(|it| it.lift_suppression(&aurora(), &digest));
-        world.take_over();
-        wrap_up(&mut world);
-        assert_eq!(world.dialler.index().suppression(&aurora(), &digest), None);
-    }
 }
 
 #[test]

@@ -12,7 +12,7 @@ fn world() -> World {
     World::new("2027-01-12T10:00Z", &[], vec![campaign(CampaignPurpose::Survey, DialMode::Progressive)])
 }
 
-fn opened(rows: &[SealedRow]) -> LeadValues {
+pub(super) fn opened(rows: &[SealedRow]) -> LeadValues {
     let mut values = LeadValues::default();
     for row in rows {
         values.update(LeadValues::new(row.columns.clone(), split_cells(&row.sealed_cells)));

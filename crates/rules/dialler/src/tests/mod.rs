@@ -1,5 +1,6 @@
 //! A campaign in memory, with a media node that the tests play.
 
+mod desk;
 mod dialling;
 mod examples;
 mod gate;
@@ -7,6 +8,7 @@ mod legacy;
 mod lists;
 mod notices;
 mod recovery;
+mod steering;
 mod waits;
 mod zones;
 

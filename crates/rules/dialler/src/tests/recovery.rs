@@ -63,7 +63,7 @@ fn lift(world: &mut World) {
 fn agent_marks(world: &mut World) {
     let permit = world.tick(1).remove(0);
     world.play(&permit, Call::Talks("maybe"));
-    world.decide(|it| it.never_again(&id("agt_anna"), &permit.attempt.attempt_id)).unwrap();
+    world.decide(|it| it.never_again(&id("agt_anna"), &permit.attempt.attempt_id.contact_id())).unwrap();
 }
 
 fn person_presses_the_key(world: &mut World) {

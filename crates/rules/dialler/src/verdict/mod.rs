@@ -9,13 +9,16 @@ use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallLimit, CloseReason, DialMode, LeadNumber, LimitScope, LimitedEvent,
     PERMIT_MS, PermitEvidence, RetryDelays, RuleSet,
 };
+use trunkline_model::kernel::rows::{Order, below};
 use trunkline_model::vocabulary::{ContactId, Millis, RuleSetId, Timestamp};
 
 pub(crate) use self::hours::date_in;
 pub use self::place::CampaignAt;
 pub(crate) use self::place::PlaceRules;
-use crate::index::Index;
-use crate::records::{LeadRecord, LeadState, PastCall};
+use crate::index::{Index, key};
+use crate::lead::{LeadRecord, LeadState};
+use crate::queue::OWN_CALLBACK_KEPT_MS;
+use crate::records::PastCall;
 
 /// A dead node cancels no call, so the phone may ring until the carrier gives up (Timer C, RFC 3261 §16.6).
 pub(crate) const LOST_CALL_RETRY_MIN: Millis = Millis::from_secs(180);
@@ -55,6 +58,8 @@ macro_rules! rules {
 rules! {
     Lead "lead" "The lead is open, and its list is imported.",
     Campaign "campaign" "The campaign runs.",
+    List "list" "The lead's list is not paused.",
+    Filter "filter" "The list's filter lets the lead pass.",
     Suppression "do_not_call" "No number of the lead is on the company's do-not-call list.",
     Registry "registry" "A number is in no do-not-call registry.",
     Number "number" "A number exists.",
@@ -271,24 +276,30 @@ impl<'a> LeadReview<'a> {
         let numbers =
             lead.numbers.iter().filter(|number| self.chosen.is_none_or(|it| it.digest == number.digest));
         let findings = numbers.map(|number| (number, self.check_number(number)));
+        let is_fresh =
+            |number: &LeadNumber| self.state.added_numbers.contains(&number.digest) && tried(number) == 0;
         let best = findings.min_by_key(|(number, check)| {
-            (check.answer != Answer::Yes, check.rule != Rule::Consent, tried(number))
+            (check.answer != Answer::Yes, check.rule != Rule::Consent, tried(number), !is_fresh(number))
         });
         let consent_at =
             best.as_ref().filter(|(_, check)| check.answer == Answer::Yes).and_then(|(_, check)| check.at);
         let number = best.as_ref().map(|(number, _)| (*number).clone());
+        // A number that an agent has added gets one attempt in any case.
+        let fresh = number.as_ref().is_some_and(is_fresh);
         self.checks.extend(best.map(|(_, check)| check));
 
-        let (state, most) = (&self.state, campaign.attempt_count_max);
+        let (state, most) = (&self.state, self.state.attempt_count_max.unwrap_or(campaign.attempt_count_max));
         let used = format!("{} of {most} attempts", state.attempt_count);
         let spent = Answer::Never(CloseReason::OutOfAttempts);
         let (answer, text) = match state.last_outcome {
             _ if state.failure_count >= FAILURE_COUNT_MAX => {
                 (spent, format!("{FAILURE_COUNT_MAX} calls failed"))
             }
-            _ if state.callback.is_some() || state.calling || state.closed.is_some() => (Answer::Yes, used),
+            _ if fresh || state.callback.is_some() || state.calling || state.closed.is_some() => {
+                (Answer::Yes, used)
+            }
             _ if state.attempt_count >= most => (spent, used),
-            Some(outcome) if state.retry_at.is_none() => {
+            Some(outcome) if state.retry_at.is_none() && state.recycled.is_none() => {
                 (spent, format!("no retry follows {}", outcome.as_str()))
             }
             _ => (Answer::Yes, used),
@@ -305,7 +316,7 @@ impl<'a> LeadReview<'a> {
             return RuleCheck::new(
                 Rule::Number,
                 Answer::Never(CloseReason::WrongNumber),
-                "the number does not exist".to_owned(),
+                "the number does not exist, or is another person's".to_owned(),
             );
         }
         if self.state.undelivered_numbers.contains(&number.digest) {
@@ -360,8 +371,15 @@ impl<'a> LeadReview<'a> {
             };
             self.add(Rule::Campaign, Answer::NotNow, format!("the campaign is paused{alarm}"));
         }
+        self.check_list();
         let (cause, due_at) = self.state.turn();
         let text = match (cause, self.state.last_outcome) {
+            (AttemptCause::Callback, _) if self.state.callback_owner.is_some() => format!(
+                "a callback is agreed for {}, and kept for its agent for {} min",
+                rules.clock(due_at),
+                OWN_CALLBACK_KEPT_MS.0 / 60_000
+            ),
+            (AttemptCause::Retry, _) if due_at == Timestamp(0) => "the lead was recycled".to_owned(),
             (AttemptCause::Callback, _) => format!("a callback is agreed for {}", rules.clock(due_at)),
             (AttemptCause::Retry, Some(last)) => {
                 format!("the retry after {} is due at {}", last.as_str(), rules.clock(due_at))
@@ -385,6 +403,12 @@ impl<'a> LeadReview<'a> {
             let waits = last.is_some_and(|it| self.index.notice(it).is_some());
             let text = if waits { "its notice is under way" } else { "the person is being called" };
             self.add(Rule::Lock, Answer::NotNow, text);
+        } else if lead
+            .digests()
+            .flat_map(|it| below::<Timestamp>(self.index.0, &key::link_locks(it), Order::Ascending, 1))
+            .any(|it| it <= at)
+        {
+            self.add(Rule::Lock, Answer::NotNow, "the person is in a call with the company");
         }
         let mut agent_required = false;
         for set in &rules.rule_sets {
@@ -418,6 +442,26 @@ impl<'a> LeadReview<'a> {
         agent_required
     }
 
+    /// An agreed callback passes every filter. Only the present filter is known, so the time before it has no finding.
+    fn check_list(&mut self) {
+        let settings = self.index.settings(&self.lead.list_id);
+        if let Some(since) = settings.paused_since(self.at) {
+            self.add(
+                Rule::List,
+                Answer::NotNow,
+                format!("its list is paused since {}", self.rules.clock(since)),
+            );
+        }
+        let waits = self.state.callback.is_none() && self.state.closed.is_none();
+        if waits && !settings.selection.conditions.is_empty() && settings.selected_at <= self.at {
+            match settings.rank_of(self.lead).map(|it| it.held) {
+                None => self.add(Rule::Filter, Answer::NotNow, "its list's filter is being applied"),
+                Some(true) => self.add(Rule::Filter, Answer::NotNow, "its list's filter holds it back"),
+                Some(false) => self.add(Rule::Filter, Answer::Yes, "it passes its list's filter"),
+            }
+        }
+    }
+
     /// The wait after a call holds for every lead of the company with that number. An agreed callback waits only for a lost call.
     fn check_number_wait(&self, history: &[PastCall]) -> Option<RuleCheck> {
         let calls = self.rules.subject.campaign.inbox_id.is_none();
@@ -442,20 +486,29 @@ impl<'a> LeadReview<'a> {
     fn check_limit(&self, limit: &CallLimit, history: &[PastCall]) -> RuleCheck {
         let CampaignAt { company, at, .. } = self.rules.subject;
         let counts = |call: &&PastCall| {
-            let own = call.lead.as_ref().is_some_and(|(_, lead_id)| *lead_id == self.lead.lead_id);
-            let refused = |(campaign_id, _): &(_, _)| {
+            let link = call.lead.is_none().then(|| self.index.link(&call.contact_id)).flatten();
+            let about = call.lead.as_ref().map(|it| (&it.0, &it.1, &call.wrap_up_code));
+            let about = about.or(link
+                .as_ref()
+                .filter(|it| it.for_campaign)
+                .map(|it| (&it.campaign_id, &it.lead_id, &it.wrap_up_code)));
+            // A manual call that has just left has no link yet.
+            let own = about.map_or(link.is_none() && call.outcome == AttemptOutcome::Unknown, |it| {
+                *it.1 == self.lead.lead_id
+            });
+            let refused = |(campaign_id, _, code)| {
                 let campaign =
                     self.rules.subject.directory.campaign(&company.company_id, campaign_id, call.called_at);
-                campaign.is_some_and(|it| it.refusal_codes.contains(&call.wrap_up_code))
+                campaign.is_some_and(|it| it.refusal_codes.contains(code))
             };
             (own || limit.scope == LimitScope::Person)
                 && match limit.event {
-                    LimitedEvent::Attempts => !call.notice,
+                    LimitedEvent::Attempts => !call.notice && !link.as_ref().is_some_and(|it| it.inbound),
                     LimitedEvent::Messages => call.notice,
                     LimitedEvent::Conversations => {
                         matches!(call.outcome, AttemptOutcome::Connected | AttemptOutcome::Answered)
                     }
-                    LimitedEvent::Refusals => call.lead.as_ref().is_some_and(refused),
+                    LimitedEvent::Refusals => about.is_some_and(refused),
                 }
         };
         let leaves_at = |call: &PastCall| {

@@ -4,7 +4,7 @@ use jiff::tz::TimeZone;
 use trunkline_directory_rules::{Directory, days_text};
 use trunkline_model::facts::Company;
 use trunkline_model::facts::campaigns::{Campaign, DialMode, RuleSet};
-use trunkline_model::vocabulary::{CampaignId, CompanyId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CampaignId, CompanyId, Timestamp};
 
 use super::hours::{Schedule, clock_text, date_in, next_open};
 use super::{Answer, PERMIT_MS, Rule, RuleCheck};
@@ -35,6 +35,23 @@ impl<'a> CampaignAt<'a> {
         let (company, campaign) =
             directory.company(company_id, at).zip(directory.campaign(company_id, campaign_id, at))?;
         Some(Self { directory, company, campaign, at })
+    }
+
+    /// Whether an agent has the cell, the certification and the skills for the campaign's calls.
+    pub(crate) fn is_served_by(self, agent_id: &AgentId) -> bool {
+        let Self { directory, company, campaign, at } = self;
+        directory.agent(agent_id, at).zip(directory.queue(&campaign.queue_id, at)).is_some_and(
+            |(agent, queue)| {
+                company.cell == agent.cell
+                    && directory.certified(agent_id, &company.company_id, at)
+                    && directory.can_serve(agent, queue, at)
+            },
+        )
+    }
+
+    /// The zones in which a place's calling hours must be open; none if they are not known.
+    pub fn zones_of(self, place: &Place) -> Vec<String> {
+        self.rules_of(place).known_zones()
     }
 
     /// The zone of the budget's day, and of leads that have neither a number nor a region.
@@ -136,6 +153,23 @@ impl PlaceRules<'_> {
         // A span that ends at midnight may go on in the next day's.
         let (next_at, closes_next_at) = next_open(&schedules, &self.zones, closes_at)?;
         Some((if next_at == closes_at { opens_at } else { next_at }, closes_next_at))
+    }
+
+    /// The names of its zones; none if they are not known.
+    pub fn known_zones(&self) -> Vec<String> {
+        self.zones
+            .iter()
+            .filter(|_| self.zone_known)
+            .map(|it| it.iana_name().unwrap_or("UTC").to_owned())
+            .collect()
+    }
+
+    /// What forbids all calls to the place, or else its hours.
+    pub fn check_place(&self, index: Index<'_>) -> RuleCheck {
+        self.check_campaign(index)
+            .into_iter()
+            .find(|it| it.answer != Answer::Yes)
+            .unwrap_or_else(|| self.check_hours())
     }
 
     pub fn check_hours(&self) -> RuleCheck {

@@ -7,7 +7,7 @@ use tempfile::TempDir;
 use trunkline_media::sip::message::{Message, Method};
 
 use super::outbound::Side;
-use crate::support::cluster::{Cluster, facts, list, text};
+use crate::support::cluster::{Cluster, facts, int, list, text};
 use crate::support::operator::{ALPHA, DOCUMENT, go_ready, sign_in};
 use crate::support::{hold, until};
 
@@ -53,10 +53,12 @@ async fn is_hung_up_on(side: &Side) {
     side.ua.respond(&bye, 200, false).await;
 }
 
-async fn is_busy(carrier: &Side) {
+/// Returns the header To.
+async fn is_busy(carrier: &Side) -> String {
     let called = carrier.ua.request(Method::Invite).await;
     carrier.ua.respond(&called, 486, false).await;
     carrier.ua.request(Method::Ack).await;
+    called.value("to").unwrap().to_owned()
 }
 
 /// Both hear each other. Then the lead hangs up, and the agent's line stays open.
@@ -194,4 +196,90 @@ async fn a_predictive_campaign_without_a_budget_calls_one_lead_at_a_time_and_let
     is_hung_up_on(&agent).await;
     until("the pause", || cluster.agents().and_then(|agents| hold(agents["agt_1"] == "not_ready", &agents)));
     ends_with(cluster, &[("busy", "1"), ("connected", "1")], 1);
+}
+
+#[tokio::test]
+async fn a_list_is_dialled_by_its_filter_and_order_and_again_after_its_recycling() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, carrier) =
+        campaign(&dir, "mode: agentless, flow: flw_notice, lines: 1, attempts: 1, retry: { busy: never }", 1)
+            .await;
+    is_busy(&carrier).await;
+    let supply = |state: &str, open_count: i64| {
+        until(state, || {
+            let first = cluster.get(&format!("{CAMPAIGN}/supply"))?["lists"][0].clone();
+            hold(first["state"] == state && int(&first, "openCount") == open_count, &first).map(|()| first)
+        })
+    };
+    let list = format!("{CAMPAIGN}/lists/{}", text(&supply("used_up", 0), "listId"));
+    let post = |route: &str, body: Value| cluster.post(&format!("{list}/{route}"), &body).unwrap();
+    let add = |nth: u32, due: &str| {
+        let lead = json!({ "values": { "phone": format!("+491713920001{nth}"), "due": due } });
+        cluster.post(&format!("{CAMPAIGN}/leads"), &json!({ "leads": [lead] })).unwrap();
+    };
+    post("settings", json!({ "paused": true }));
+    (1..).zip(["28.03.2027", "2027-04-01", "14.02.2027"]).for_each(|(nth, due)| add(nth, due));
+    let recycling = json!({ "recycling": { "outcomes": ["busy"], "attemptCount": 1 } });
+    let counted = post("recycle/preview", recycling.clone());
+    assert_eq!(int(&counted["counts"], "recycledCount"), 1);
+    let since = post("recycle", recycling.clone())["recycledAtMs"].clone();
+    assert_eq!(int(&post("recycle/undo", json!({ "sinceMs": since })), "closedCount"), 1);
+    assert_eq!(post("recycle", recycling)["counts"], counted["counts"]);
+
+    let until_april =
+        json!({ "column": "due", "comparison": "COMPARISON_AT_MOST", "values": ["2027-03-31"] });
+    post(
+        "settings",
+        json!({ "paused": false, "selection": { "conditions": [until_april], "orderColumn": "due" } }),
+    );
+    for nth in [3, 0, 1] {
+        assert!(is_busy(&carrier).await.contains(&format!("1713920001{nth}")), "{nth}");
+    }
+    add(4, "2027-05-01");
+    add(5, "2027-01-01");
+    assert!(is_busy(&carrier).await.contains("17139200015"));
+    assert_eq!(int(&supply("waiting", 2), "heldCount"), 2);
+    ends_with(cluster, &[("busy", "5")], 0);
+}
+
+#[tokio::test]
+async fn a_lead_that_rings_back_is_recognised_and_its_agent_calls_it_later_at_another_number() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, carrier) = campaign(&dir, "mode: agentless, flow: flw_notice", 1).await;
+    is_busy(&carrier).await;
+    let (mut agent, mut caller) = (at_work(&cluster).await, Side::new("caller").await);
+    caller.ua.peer = cluster.sip();
+    let (invite, ok) = caller.ua.call_with("4917139200010", &ALPHA[1..], "inbound", caller.sound.sdp()).await;
+    agent.answers().await;
+    let lead = until("the lead at the desk", || {
+        let linked = facts(&cluster.data, "campaigns")?
+            .into_iter()
+            .find(|it| it["name"] == "CallLinked")
+            .ok_or("no link")?;
+        let path = format!("/v1/agents/agt_1/contacts/{}/lead", text(&linked, "correlation_id"));
+        cluster
+            .get(&path)
+            .and_then(|it| hold(it["linked"] == true && it["lead"]["name"] == "Lea", &it))
+            .map(|()| path)
+    });
+    let mark = |body: Value| cluster.post(&format!("{lead}/mark"), &body);
+    mark(json!({ "mark": "ATTEMPT_MARK_ADD_NUMBER", "number": "0171 39200077" })).unwrap();
+    until("a time that has not passed", || {
+        let now_ms = int(&cluster.get(&format!("{CAMPAIGN}/supply"))?, "countedAtMs");
+        mark(json!({ "mark": "ATTEMPT_MARK_CALL_LATER", "dueAtMs": now_ms + 2_000, "personal": true }))
+    });
+    caller.ua.bye(&invite, &ok).await;
+    is_hung_up_on(&agent).await;
+
+    let own = cluster.get("/v1/agents/agt_1/preview-campaigns").unwrap()["callbacks"].clone();
+    assert_eq!(own, cluster.get(&format!("{CAMPAIGN}/callbacks")).unwrap()["callbacks"]);
+    let lead_id = text(&own[0], "leadId");
+    until("the callback's time", || cluster.post("/v1/agents/agt_1/previews", &json!({ "leadId": lead_id })));
+    until("a node for the call", || {
+        cluster.post(&format!("/v1/agents/agt_1/previews/{lead_id}/dial"), &json!({}))
+    });
+    agent.answers().await;
+    assert!(is_busy(&carrier).await.contains("17139200077"));
+    is_hung_up_on(&agent).await;
+    ends_with(cluster, &[("busy", "2")], 1);
 }
