@@ -11,7 +11,7 @@ use super::{DecodeError, Field};
 use crate::billing::v1 as wire;
 
 facts! {
-    BillingFact as billing_fact, body Billing, schema version 10 by version_of;
+    BillingFact as billing_fact, body Billing, schema version 11 by version_of;
     UsageRated {
         item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms,
         billed_ms, outage_ms, sliced, price, price_per_ms, causes | occurred_at as occurred_at_ms
@@ -24,7 +24,7 @@ facts! {
         item_id, company_id, contact_id, queue_id, channel, author, first_reply, causes | occurred_at as occurred_at_ms
     }
     AttemptCounted {
-        item_id, company_id, contact_id, queue_id, wrap_up_code, first_attempt, first_reached, first_result, causes
+        item_id, company_id, contact_id, queue_id, wrap_up_code, first_attempt, first_reached, first_result, linked_call, causes
         | occurred_at as occurred_at_ms
     }
     ContactExempted { item_id, company_id, contact_id, result, causes | began_at as began_at_ms, ended_at as ended_at_ms }
@@ -64,8 +64,10 @@ facts! {
 /// Version 9: the files of documents are stored. A reader before it does not know the fact.
 /// Version 9: contacts are exempted. A reader before it would charge them.
 /// Version 10: messages that did not arrive are free. A reader before it would charge them.
+/// Version 11: leads are reached by linked calls. A reader before it would charge those as attempts.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
+        BillingFact::AttemptCounted { linked_call: true, .. } => 11,
         BillingFact::DeliveryUpdated { .. } => 10,
         BillingFact::ContactExempted { .. } => 9,
         BillingFact::DocumentFileStored { .. } => 9,

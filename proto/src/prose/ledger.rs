@@ -217,6 +217,9 @@ pub(super) fn billing(fact: &BillingFact) -> String {
         BillingFact::DeliveryUpdated { company_id, .. } => {
             format!("message free for {}: not delivered", short(company_id))
         }
+        BillingFact::AttemptCounted { company_id, linked_call: true, .. } => {
+            format!("linked call counted for {}", short(company_id))
+        }
         BillingFact::AttemptCounted { company_id, .. } => {
             format!("attempt counted for {}", short(company_id))
         }

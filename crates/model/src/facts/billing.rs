@@ -101,6 +101,8 @@ facts! {
             first_attempt: bool,
             first_reached: bool,
             first_result: bool,
+            /// Whether it is a lead's conversation in a call that no campaign made, and so no attempt.
+            linked_call: bool,
             occurred_at: Timestamp,
             causes: Vec<EventId>,
         },

@@ -163,6 +163,7 @@ impl MeasuredWork {
                 first_attempt,
                 first_reached,
                 first_result,
+                linked_call,
                 occurred_at,
                 causes,
             } => Some(Self {
@@ -172,7 +173,12 @@ impl MeasuredWork {
                 ..Self::of_piece(
                     item_id,
                     company_id,
-                    Piece::Attempt(CountedAttempt { first_attempt, first_reached, first_result }),
+                    Piece::Attempt(CountedAttempt {
+                        first_attempt,
+                        first_reached,
+                        first_result,
+                        linked_call,
+                    }),
                     (occurred_at, occurred_at),
                     causes,
                 )
@@ -496,7 +502,9 @@ trunkline_model::canonical! {
             "delivery": if let Some(Piece::Delivery(it)) = piece { Some(it) } else { None }
         }
         CountedMessage { author, first_reply }
-        CountedAttempt { first_attempt, first_reached, first_result }
+        CountedAttempt { first_attempt, first_reached, first_result; linked_call } + {
+            "linked_call": linked_call.then_some(true)
+        }
     }
 }
 

@@ -119,6 +119,7 @@ fn measured(terms: &Terms, work: &Work, part: &Part<'_>) -> Option<BillingFact> 
                 first_attempt: attempt.first_attempt,
                 first_reached: attempt.first_reached,
                 first_result: attempt.first_result,
+                linked_call: attempt.linked_call,
                 occurred_at,
                 causes,
             },

@@ -61,7 +61,7 @@ pub fn counted() -> Vec<Sample<BillingFact>> {
         occurred_at: NOON,
         causes: vec![id("evt_c-01jnf9h3zqv7e0w1m2x4k5t6r8-6")],
     };
-    let attempt = BillingFact::AttemptCounted {
+    let attempt = |linked_call| BillingFact::AttemptCounted {
         item_id: id("itm_a-01jnf9h3zqv7e0w1m2x4k5t6r8"),
         company_id: id("cmp_aurora"),
         contact_id: Some(id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8")),
@@ -70,6 +70,7 @@ pub fn counted() -> Vec<Sample<BillingFact>> {
         first_attempt: false,
         first_reached: true,
         first_result: true,
+        linked_call,
         occurred_at: NOON,
         causes: vec![id("evt_d-01jnf9h3zqv7e0w1m2x4k5t6r8-2")],
     };
@@ -96,8 +97,9 @@ pub fn counted() -> Vec<Sample<BillingFact>> {
     vec![
         ("", fact, "agent message counted for cmp_aurora"),
         ("", updated, "message free for cmp_aurora: not delivered"),
-        ("", attempt, "attempt counted for cmp_aurora"),
+        ("", attempt(false), "attempt counted for cmp_aurora"),
         ("", exempted, "free for cmp_aurora: spam"),
+        ("linked_call", attempt(true), "linked call counted for cmp_aurora"),
     ]
 }
 

@@ -72,6 +72,33 @@ fn a_lead_and_its_sale_are_charged_once_and_our_failures_never() {
 }
 
 #[test]
+fn a_sale_to_a_lead_that_rings_back_is_charged_and_is_no_attempt() {
+    let work = [("ctc_1", true), ("ctc_1", true), ("ctc_2", false)].map(|(contact, first)| {
+        let fact = CampaignFact::LinkedCallSettled {
+            contact_id: id(contact),
+            lead_id: id("led_1"),
+            campaign_id: id("cpg_renewals"),
+            company_id: company(),
+            queue_id: call(1).queue_id,
+            inbound: true,
+            conversation: true,
+            result: true,
+            wrap_up_code: "sale".to_owned(),
+            first_reached: first,
+            first_result: first,
+            retry_at: None,
+        };
+        attempt_work(&FactRecorder::default().write(DAY, fact))
+    });
+    let prices = vec![
+        Price::new("attempts", Measure::Attempts, euros("0.05")),
+        Price::new("reached", Measure::Reached, euros("1.50")),
+        sales(),
+    ];
+    assert_eq!(bill(prices, work.into_iter().flatten().collect())[0], "reached 150, sales 1800");
+}
+
+#[test]
 fn stand_by_is_charged_only_where_a_price_counts_it_and_is_split_at_the_end_of_a_month() {
     let call = call(1);
     let began = AgentFact::AgentStoodBy {

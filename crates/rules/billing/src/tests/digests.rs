@@ -79,6 +79,7 @@ fn ledger() -> Ledger {
         first_attempt: true,
         first_reached: false,
         first_result: true,
+        linked_call: false,
         occurred_at,
         causes: Vec::new(),
     });

@@ -13,12 +13,14 @@ pub struct CountedAttempt {
     pub first_reached: bool,
     /// Whether the lead has this wrap-up code for the first time.
     pub first_result: bool,
+    /// Whether no campaign made the call, as when the lead rang back. It is no attempt then.
+    pub linked_call: bool,
 }
 
 impl CountedAttempt {
     pub(crate) fn counts_for(self, measure: Measure) -> bool {
         match measure {
-            Measure::Attempts => true,
+            Measure::Attempts => !self.linked_call,
             Measure::Leads => self.first_attempt,
             Measure::Reached => self.first_reached,
             Measure::LeadResults => self.first_result,
@@ -48,7 +50,7 @@ pub fn attempt_work(event: &Recorded<CampaignFact>) -> Option<Work> {
         ..
     } = &event.fact
     else {
-        return delivery::of_notice(event);
+        return delivery::of_notice(event).or_else(|| of_linked_call(event));
     };
     if matches!(outcome, Abandoned | Blocked | Failed | NotPlaced | Undelivered | Unknown) {
         return None;
@@ -57,11 +59,41 @@ pub fn attempt_work(event: &Recorded<CampaignFact>) -> Option<Work> {
         first_attempt: *first_attempt,
         first_reached: *first_reached,
         first_result: *first_result,
+        linked_call: false,
     };
     let item_id = item_of(attempt_id)?;
     Some(Work {
         contact_id: (*outcome != Sent).then(|| contact_id.clone()),
         wrap_up_code: wrap_up_code.clone(),
         ..Work::of_piece(item_id, company_id, queue_id, Piece::Attempt(attempt), &event.meta)
+    })
+}
+
+/// A conversation outside of the campaign that has reached a lead first, or has given it a new wrap-up code.
+fn of_linked_call(Recorded { meta, fact }: &Recorded<CampaignFact>) -> Option<Work> {
+    let CampaignFact::LinkedCallSettled {
+        contact_id,
+        company_id,
+        queue_id,
+        wrap_up_code,
+        first_reached,
+        first_result,
+        ..
+    } = fact
+    else {
+        return None;
+    };
+    let (first_reached, first_result) = (*first_reached, *first_result);
+    let piece = Piece::Attempt(CountedAttempt {
+        first_attempt: false,
+        first_reached,
+        first_result,
+        linked_call: true,
+    });
+    let item_id = item_id('a', contact_id.as_str()).filter(|_| first_reached || first_result)?;
+    Some(Work {
+        contact_id: Some(contact_id.clone()),
+        wrap_up_code: wrap_up_code.clone(),
+        ..Work::of_piece(item_id, company_id, queue_id, piece, meta)
     })
 }
