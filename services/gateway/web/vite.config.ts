@@ -27,6 +27,9 @@ const SETUP =
 /** Small controls that the desk's panes share. In one piece they pack better. */
 const DESK_CONTROLS = /\/src\/pages\/desk\/(Command|CustomerRequested|Icon)\./;
 
+/** The portal's entry has loaded these. Naming them among the preloads of every page would only lengthen the first script. */
+const LOADED = /^assets\/(rolldown-runtime|packages|parts|api|frame)-[\w-]{8}\.js$/;
+
 export default defineConfig({
   plugins: [
     react(),
@@ -41,7 +44,11 @@ export default defineConfig({
     assetsInlineLimit: 0,
     manifest: true,
     license: { fileName: 'assets/licenses.md' },
-    modulePreload: { polyfill: false },
+    modulePreload: {
+      polyfill: false,
+      resolveDependencies: (_, files, { hostType }) =>
+        hostType === 'js' ? files.filter((it) => !LOADED.test(it)) : files,
+    },
     rolldownOptions: {
       input: { index: 'index.html', chat: 'chat.html', case: 'case.html', loader: 'src/visitor/loader.ts' },
       output: {
