@@ -708,8 +708,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Returns the lead of a campaign's call that the agent has.
-         * @description Returns the lead of a campaign's call that the agent has.
+         * Returns the lead of a call that the agent has: a campaign's, or any other with the number of a lead.
+         * @description Returns the lead of a call that the agent has: a campaign's, or any other with the number of a lead.
          */
         get: operations["GetDeskLead"];
         put?: never;
@@ -730,8 +730,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Says that a machine answered, or that the person wants a later call or none.
-         * @description Says that a machine answered, or that the person wants a later call or none.
+         * Says that a machine answered, or that the person wants a later call or none. Or corrects the lead.
+         * @description Says that a machine answered, or that the person wants a later call or none. Or corrects the lead.
          */
         post: operations["MarkAttempt"];
         delete?: never;
@@ -1012,8 +1012,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the running preview campaigns that the agent may work on.
-         * @description Lists the running preview campaigns that the agent may work on.
+         * Lists the running preview campaigns that the agent may work on, and the agent's own callbacks.
+         * @description Lists the running preview campaigns that the agent may work on, and the agent's own callbacks.
          */
         get: operations["ListPreviewCampaigns"];
         put?: never;
@@ -1750,6 +1750,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/callbacks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the callbacks that agents have agreed with leads, the earliest first.
+         * @description Lists the callbacks that agents have agreed with leads, the earliest first.
+         */
+        get: operations["ListLeadCallbacks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/campaigns/{campaign_id}/compliance": {
         parameters: {
             query?: never;
@@ -1876,6 +1896,67 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/lists/{list_id}/recycle": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Gives the closed leads with some results further attempts, in a part of a list.
+         * @description Gives the closed leads with some results further attempts, in a part of a list.
+         *     A success and an opt-out are never recycled.
+         */
+        post: operations["RecycleLeads"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/lists/{list_id}/recycle/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Counts what RecycleLeads would do in a part of a list, and changes nothing.
+         * @description Counts what RecycleLeads would do in a part of a list, and changes nothing.
+         */
+        post: operations["PreviewRecycling"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/lists/{list_id}/recycle/undo": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Closes the recycled leads that have not been dialled since, in a part of a list.
+         * @description Closes the recycled leads that have not been dialled since, in a part of a list.
+         */
+        post: operations["UndoRecycling"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/campaigns/{campaign_id}/lists/{list_id}/results": {
         parameters: {
             query?: never;
@@ -1916,6 +1997,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/lists/{list_id}/settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Changes a list's priority, pause, filter or order. No permit against them follows the response.
+         * @description Changes a list's priority, pause, filter or order. No permit against them follows the response.
+         */
+        post: operations["ConfigureList"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/campaigns/{campaign_id}/lists/{list_id}/withdraw": {
         parameters: {
             query?: never;
@@ -1948,6 +2049,26 @@ export interface paths {
          * @description Returns what a campaign does now, and the one reason why it does not dial faster.
          */
         get: operations["GetCampaignStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/supply": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a campaign's waiting and due leads, by list and by time zone.
+         * @description Returns a campaign's waiting and due leads, by list and by time zone.
+         */
+        get: operations["GetLeadSupply"];
         put?: never;
         post?: never;
         delete?: never;
@@ -7077,6 +7198,17 @@ export interface components {
             /** Format: uint64 */
             workCount: string;
         };
+        "trunkline.campaigns.v1.LeadCondition": {
+            column: string;
+            /** @enum {string} */
+            comparison: "COMPARISON_UNSPECIFIED" | "COMPARISON_IS" | "COMPARISON_IS_NOT" | "COMPARISON_STARTS_WITH" | "COMPARISON_AT_LEAST" | "COMPARISON_AT_MOST";
+            values: string[];
+        };
+        "trunkline.campaigns.v1.LeadSelection": {
+            conditions: components["schemas"]["trunkline.campaigns.v1.LeadCondition"][];
+            descending: boolean;
+            orderColumn: string;
+        };
         "trunkline.campaigns.v1.PermitEvidence": {
             /** Format: uint64 */
             abandonedCount: string;
@@ -7993,6 +8125,23 @@ export interface components {
              */
             unansweredRingMsMin: string;
         };
+        /** @description Changes the settings that it states. */
+        "trunkline.dialler.v1.ConfigureListRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The list, `lst_…`. */
+            listId?: string;
+            /** @description Whether none of its leads is called, nor any of their callbacks. */
+            paused?: boolean;
+            /** @description From 1, which is dialled first, to 9. */
+            priority?: number;
+            /** @description The filter and the order; an empty message removes both. */
+            selection?: components["schemas"]["trunkline.campaigns.v1.LeadSelection"];
+        };
+        /** @description The settings are durable. */
+        "trunkline.dialler.v1.ConfigureListResponse": Record<string, never>;
         /** @description Calls the lead that the agent holds. */
         "trunkline.dialler.v1.DialPreviewRequest": {
             /** @description The agent, `agt_…`. */
@@ -8084,10 +8233,16 @@ export interface components {
         "trunkline.dialler.v1.GetDeskLeadResponse": {
             /** @description Its attempts, newest first. */
             attempts: components["schemas"]["trunkline.dialler.v1.AttemptView"][];
-            /** @description The lead. */
+            /** @description The lead; absent when no lead has the number. The agent can still mark the call NEVER_AGAIN. */
             lead?: components["schemas"]["trunkline.dialler.v1.LeadView"];
+            /** @description Whether no campaign made the call, so that only its number says who the person is. */
+            linked: boolean;
+            /** @description With `linked`: the further leads with that number, at most 10. */
+            otherLeads: components["schemas"]["trunkline.dialler.v1.OtherLead"][];
             /** @description What the portal calls its campaign; may be empty. */
             title: string;
+            /** @description Whether the call is marked WRONG_PERSON. */
+            wrongPerson: boolean;
         };
         /** @description The steps from rows to results. Each step is the one before, less its losses. */
         "trunkline.dialler.v1.GetFunnelResponse": {
@@ -8100,6 +8255,33 @@ export interface components {
             rowCount: string;
             /** @description `leads`, `callable`, `dialled` and `reached`, in this order. */
             steps: components["schemas"]["trunkline.dialler.v1.FunnelStep"][];
+        };
+        /** @description A campaign's waiting leads. */
+        "trunkline.dialler.v1.GetLeadSupplyResponse": {
+            /**
+             * Format: uint64
+             * @description The agreed callbacks that are still to be made.
+             */
+            callbackCount: string;
+            /**
+             * Format: int64
+             * @description Unix time of these figures.
+             */
+            countedAtMs: string;
+            /**
+             * Format: uint64
+             * @description The sum over the lists.
+             */
+            dueCount: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the due leads are used up at the pace of the last 15 minutes; 0 with fewer than 10 attempts in them.
+             */
+            lastsUntilMs: string;
+            /** @description The imported lists that are not withdrawn, by priority, then oldest first. */
+            lists: components["schemas"]["trunkline.dialler.v1.ListSupply"][];
+            /** @description The waiting leads of the lists that are not paused, open zones first. Held leads are left out. */
+            zones: components["schemas"]["trunkline.dialler.v1.ZoneSupply"][];
         };
         /** @description Asks for an import. */
         "trunkline.dialler.v1.ImportListRequest": {
@@ -8120,6 +8302,31 @@ export interface components {
             list?: components["schemas"]["trunkline.dialler.v1.LeadList"];
             /** @description Whether the campaign had this list already. */
             repeatedImport: boolean;
+        };
+        /** @description An agreed call that is still to be made. */
+        "trunkline.dialler.v1.LeadCallback": {
+            /** @description The agent that is to make it, `agt_…`; empty for any. */
+            agentId: string;
+            /** @description The campaign, `cpg_…`. */
+            campaignId: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /**
+             * Format: int64
+             * @description Unix time of the call.
+             */
+            dueAtMs: string;
+            /**
+             * Format: int64
+             * @description With an agent: Unix time from which any agent may get it.
+             */
+            keptUntilMs: string;
+            /** @description The lead, `led_…`. */
+            leadId: string;
+            /** @description The lead's name, or else its first number. */
+            name: string;
+            /** @description The lead's IANA zones. */
+            timeZones: string[];
         };
         /** @description One cell of a lead's row. */
         "trunkline.dialler.v1.LeadCell": {
@@ -8255,6 +8462,8 @@ export interface components {
             regions: string[];
             /** @description The zones that its row or its numbers give. */
             timeZones: string[];
+            /** @description Those of `numbers` that do not exist, or are another person's. */
+            wrongNumbers: string[];
         };
         /** @description Takes a number off the do-not-call list. */
         "trunkline.dialler.v1.LiftSuppressionRequest": {
@@ -8301,6 +8510,13 @@ export interface components {
             /** @description The sheet of a workbook; the first when empty. */
             sheet: string;
         };
+        /** @description A page of callbacks. */
+        "trunkline.dialler.v1.ListLeadCallbacksResponse": {
+            /** @description The earliest first. */
+            callbacks: components["schemas"]["trunkline.dialler.v1.LeadCallback"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+        };
         /** @description The lists. */
         "trunkline.dialler.v1.ListLeadListsResponse": {
             /** @description Newest first. */
@@ -8310,8 +8526,12 @@ export interface components {
         };
         /** @description An agent's preview campaigns. */
         "trunkline.dialler.v1.ListPreviewCampaignsResponse": {
+            /** @description The agent's own callbacks in campaigns of any mode: the earliest 50. */
+            callbacks: components["schemas"]["trunkline.dialler.v1.LeadCallback"][];
             /** @description By company. */
             campaigns: components["schemas"]["trunkline.dialler.v1.PreviewCampaign"][];
+            /** @description Whether the agent works for a company with a campaign. Otherwise none of its calls has a lead. */
+            withCampaigns: boolean;
         };
         /** @description A page of rows. */
         "trunkline.dialler.v1.ListRowsResponse": {
@@ -8328,6 +8548,56 @@ export interface components {
             presets: components["schemas"]["trunkline.directory.v1.RuleSet"][];
             /** @description Those in effect. */
             ruleSets: components["schemas"]["trunkline.directory.v1.RuleSet"][];
+        };
+        /** @description The settings and the leads of a list. */
+        "trunkline.dialler.v1.ListSupply": {
+            /**
+             * Format: uint64
+             * @description Those whose turn has come and whose hours are open. Retries are counted up to 10,000 for each place.
+             */
+            dueCount: string;
+            /** @description The headings that a condition may name. */
+            filterColumns: string[];
+            /**
+             * Format: uint64
+             * @description Those that the filter holds back.
+             */
+            heldCount: string;
+            /**
+             * Format: uint64
+             * @description All its leads.
+             */
+            leadCount: string;
+            /** @description The list, `lst_…`. */
+            listId: string;
+            /**
+             * Format: uint64
+             * @description Those that are not closed.
+             */
+            openCount: string;
+            /**
+             * Format: int64
+             * @description Unix time since which it is paused; 0 if it is not.
+             */
+            pausedAtMs: string;
+            /** @description From 1, which is dialled first, to 9. A new list has 5. */
+            priority: number;
+            /**
+             * Format: uint64
+             * @description Those that were recycled, and have not been dialled since.
+             */
+            recycledCount: string;
+            /** @description Its filter and order. */
+            selection?: components["schemas"]["trunkline.campaigns.v1.LeadSelection"];
+            /** @description With `sorting`: how much of that is done. */
+            sortedPercent: number;
+            /**
+             * @description `paused`; `sorting`, while a new filter or order is applied; `due`; `waiting`, for hours, retries, calls under way or
+             *     another filter; or `used_up`.
+             */
+            state: string;
+            /** @description What it is called. */
+            title: string;
         };
         /** @description A page of the do-not-call list. */
         "trunkline.dialler.v1.ListSuppressionsResponse": {
@@ -8358,18 +8628,24 @@ export interface components {
         "trunkline.dialler.v1.MarkAttemptRequest": {
             /** @description The agent, `agt_…`. */
             agentId?: string;
-            /** @description The contact of the attempt, `ctc_…`. */
+            /** @description The contact, `ctc_…`. */
             contactId?: string;
             /**
              * Format: int64
              * @description For a later call: Unix time of it, within 366 days and the lead's calling hours.
              */
             dueAtMs?: string;
+            /** @description For OTHER_LEAD: one of `other_leads`, `led_…`. */
+            leadId?: string;
             /**
              * @description Which key.
              * @enum {string}
              */
-            mark?: "ATTEMPT_MARK_UNSPECIFIED" | "ATTEMPT_MARK_MACHINE" | "ATTEMPT_MARK_CALL_LATER" | "ATTEMPT_MARK_NEVER_AGAIN";
+            mark?: "ATTEMPT_MARK_UNSPECIFIED" | "ATTEMPT_MARK_MACHINE" | "ATTEMPT_MARK_CALL_LATER" | "ATTEMPT_MARK_NEVER_AGAIN" | "ATTEMPT_MARK_WRONG_PERSON" | "ATTEMPT_MARK_ADD_NUMBER" | "ATTEMPT_MARK_OTHER_LEAD";
+            /** @description For ADD_NUMBER: the number. Without a country code, it is of the country of the lead's first number. */
+            number?: string;
+            /** @description For a later call: whether this agent is to make it. */
+            personal?: boolean;
         };
         /** @description The mark is durable. */
         "trunkline.dialler.v1.MarkAttemptResponse": Record<string, never>;
@@ -8382,6 +8658,15 @@ export interface components {
             count: string;
             /** @description An outcome, a reason, or a wrap-up code. */
             name: string;
+        };
+        /** @description Another lead with the number of a call. */
+        "trunkline.dialler.v1.OtherLead": {
+            /** @description The lead, `led_…`. */
+            leadId: string;
+            /** @description Its name. */
+            name: string;
+            /** @description What the portal calls its campaign; may be empty. */
+            title: string;
         };
         /** @description A running preview campaign. */
         "trunkline.dialler.v1.PreviewCampaign": {
@@ -8439,6 +8724,41 @@ export interface components {
              */
             takenCount: string;
         };
+        /** @description Asks what recycling would do. */
+        "trunkline.dialler.v1.PreviewRecyclingRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The list, `lst_…`. */
+            listId?: string;
+            /** @description `next_page_token` of the previous part; empty for the first. */
+            pageToken?: string;
+            /** @description The choice. Without it, only `results` and `barred` are counted. */
+            recycling?: components["schemas"]["trunkline.dialler.v1.Recycling"];
+        };
+        /** @description What recycling would do in up to 10,000 rows. The counts of the parts add up. */
+        "trunkline.dialler.v1.PreviewRecyclingResponse": {
+            /** @description The leads of these rows. */
+            counts?: components["schemas"]["trunkline.dialler.v1.RecyclingCounts"];
+            /** @description The token for the next part of the list; empty at its end. */
+            nextPageToken: string;
+            /**
+             * Format: uint64
+             * @description The rows of the list that this part has covered.
+             */
+            rowCount: string;
+        };
+        /** @description The leads that are left out for one reason. */
+        "trunkline.dialler.v1.ReasonCount": {
+            /**
+             * Format: uint64
+             * @description How many leads.
+             */
+            leadCount: string;
+            /** @description The reason. */
+            reason: string;
+        };
         /** @description A consent, or its withdrawal. */
         "trunkline.dialler.v1.RecordConsentRequest": {
             /** @description The company, `cmp_…`. */
@@ -8457,6 +8777,69 @@ export interface components {
         };
         /** @description The consent is recorded. */
         "trunkline.dialler.v1.RecordConsentResponse": Record<string, never>;
+        /** @description Recycles leads. */
+        "trunkline.dialler.v1.RecycleLeadsRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The list, `lst_…`. */
+            listId?: string;
+            /** @description `next_page_token` of the previous part; empty for the first. */
+            pageToken?: string;
+            /** @description The choice. */
+            recycling?: components["schemas"]["trunkline.dialler.v1.Recycling"];
+        };
+        /** @description What was done in up to 10,000 rows. */
+        "trunkline.dialler.v1.RecycleLeadsResponse": {
+            /** @description The leads of these rows, as they were before. */
+            counts?: components["schemas"]["trunkline.dialler.v1.RecyclingCounts"];
+            /** @description The token for the next part of the list; empty at its end. */
+            nextPageToken: string;
+            /**
+             * Format: int64
+             * @description Unix time at which this part began.
+             */
+            recycledAtMs: string;
+            /**
+             * Format: uint64
+             * @description The rows of the list that this part has covered.
+             */
+            rowCount: string;
+        };
+        /** @description Which closed leads get further attempts. */
+        "trunkline.dialler.v1.Recycling": {
+            /** @description The further attempts of each: 1 to 20. */
+            attemptCount?: number;
+            /** @description Those whose last attempt had one of these outcomes, such as `unanswered`, `busy` or `machine`. */
+            outcomes?: string[];
+            /** @description Only those that were not tried for so many days: 0 to 366. */
+            restDayCount?: number;
+            /** @description And those whose last conversation had one of these codes. */
+            wrapUpCodes?: string[];
+        };
+        /** @description Each lead is open, barred or has a result. Each one with a chosen result is skipped or recycled. */
+        "trunkline.dialler.v1.RecyclingCounts": {
+            /**
+             * @description Those that are never recycled: `success`; `possible_success`, a conversation without a code or in a campaign without
+             *     `successes`; or their `close_reason`, such as `suppressed` or `wrong_number`.
+             */
+            barred: components["schemas"]["trunkline.dialler.v1.ReasonCount"][];
+            /**
+             * Format: uint64
+             * @description The leads that are not closed.
+             */
+            openCount: string;
+            /**
+             * Format: uint64
+             * @description The rest of the chosen ones.
+             */
+            recycledCount: string;
+            /** @description The others, whether chosen or not. */
+            results: components["schemas"]["trunkline.dialler.v1.ResultCount"][];
+            /** @description Of the chosen ones: `tried_recently`, `success_elsewhere`, `listed_again`, or the `close_reason` that they would get now. */
+            skipped: components["schemas"]["trunkline.dialler.v1.ReasonCount"][];
+        };
         /** @description The rows with one fate and one remark. A row with several remarks counts for each. */
         "trunkline.dialler.v1.RemarkCount": {
             /** @description `taken`, `merged` or `refused`. */
@@ -8476,6 +8859,18 @@ export interface components {
              */
             rowCount: string;
         };
+        /** @description The closed leads with one last result. */
+        "trunkline.dialler.v1.ResultCount": {
+            /**
+             * Format: uint64
+             * @description How many leads.
+             */
+            leadCount: string;
+            /** @description The outcome; empty for a conversation. */
+            outcome: string;
+            /** @description The code of the conversation. */
+            wrapUpCode: string;
+        };
         /** @description One reason for or against a call. */
         "trunkline.dialler.v1.RuleFinding": {
             /**
@@ -8487,7 +8882,7 @@ export interface components {
             /** @description Whether it allows the call. */
             passed: boolean;
             /**
-             * @description What it is about: `lead`, `campaign`, `do_not_call`, `registry`, `number`, `consent`, `attempts`, `turn`, `lock`,
+             * @description What it is about: `lead`, `campaign`, `list`, `filter`, `do_not_call`, `registry`, `number`, `consent`, `attempts`, `turn`, `lock`,
              *     `limit`, `agent_waiting`, `hours`, `coverage`, `mode`, `ring`, `caller_id`, `opt_out_key` or `registry_age`.
              */
             rule: string;
@@ -8546,6 +8941,8 @@ export interface components {
             agentId?: string;
             /** @description The campaign, `cpg_…`. */
             campaignId?: string;
+            /** @description The lead of one of the agent's own callbacks that is due, `led_…`; empty for the next lead. */
+            leadId?: string;
         };
         /** @description The next lead. */
         "trunkline.dialler.v1.TakePreviewResponse": {
@@ -8556,6 +8953,37 @@ export interface components {
             heldUntilMs: string;
             /** @description Absent when no lead may be called now. */
             lead?: components["schemas"]["trunkline.dialler.v1.LeadView"];
+        };
+        /** @description Takes recycling back. */
+        "trunkline.dialler.v1.UndoRecyclingRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The list, `lst_…`. */
+            listId?: string;
+            /** @description `next_page_token` of the previous part; empty for the first. */
+            pageToken?: string;
+            /**
+             * Format: int64
+             * @description `recycled_at_ms` of the first part of the recycling; 0 for every recycling of the list.
+             */
+            sinceMs?: string;
+        };
+        /** @description What was done in up to 10,000 rows. */
+        "trunkline.dialler.v1.UndoRecyclingResponse": {
+            /**
+             * Format: uint64
+             * @description The leads that are closed again.
+             */
+            closedCount: string;
+            /** @description The token for the next part of the list; empty at its end. */
+            nextPageToken: string;
+            /**
+             * Format: uint64
+             * @description The rows of the list that this part has covered.
+             */
+            rowCount: string;
         };
         /** @description A part of a file. */
         "trunkline.dialler.v1.UploadListPartRequest": {
@@ -8632,6 +9060,25 @@ export interface components {
             source: string;
             /** @description The IANA name. */
             timeZone: string;
+        };
+        /** @description The waiting leads with the same time zones and calling hours. */
+        "trunkline.dialler.v1.ZoneSupply": {
+            /**
+             * Format: int64
+             * @description Unix time at which the hours end, or else open; 0 if they do not.
+             */
+            changesAtMs: string;
+            /**
+             * Format: uint64
+             * @description How many leads.
+             */
+            leadCount: string;
+            /** @description Why they wait, in English, if it is not for the next opening. */
+            obstacle: string;
+            /** @description Whether they may be called now. */
+            open: boolean;
+            /** @description The IANA zones, all of which must be open; empty when they are not known. */
+            timeZones: string[];
         };
         /** @description Acknowledges alerts. */
         "trunkline.directory.v1.AcknowledgeAlertsRequest": {
@@ -16386,7 +16833,7 @@ export interface operations {
             path: {
                 /** @description The agent, `agt_…`. */
                 agent_id: string;
-                /** @description The contact of the attempt, `ctc_…`. */
+                /** @description The contact, `ctc_…`. */
                 contact_id: string;
             };
             cookie?: never;
@@ -16420,7 +16867,7 @@ export interface operations {
             path: {
                 /** @description The agent, `agt_…`. */
                 agent_id: string;
-                /** @description The contact of the attempt, `ctc_…`. */
+                /** @description The contact, `ctc_…`. */
                 contact_id: string;
             };
             cookie?: never;
@@ -18283,6 +18730,45 @@ export interface operations {
             };
         };
     };
+    ListLeadCallbacks: {
+        parameters: {
+            query?: {
+                /** @description How many callbacks, at most 200; zero for 50. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of callbacks. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ListLeadCallbacksResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetComplianceReport: {
         parameters: {
             query?: {
@@ -18544,6 +19030,126 @@ export interface operations {
             };
         };
     };
+    RecycleLeads: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The list, `lst_…`. */
+                list_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.RecycleLeadsRequest"];
+            };
+        };
+        responses: {
+            /** @description What was done in up to 10,000 rows. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.RecycleLeadsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PreviewRecycling: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The list, `lst_…`. */
+                list_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.PreviewRecyclingRequest"];
+            };
+        };
+        responses: {
+            /** @description What recycling would do in up to 10,000 rows. The counts of the parts add up. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.PreviewRecyclingResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    UndoRecycling: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The list, `lst_…`. */
+                list_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.UndoRecyclingRequest"];
+            };
+        };
+        responses: {
+            /** @description What was done in up to 10,000 rows. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.UndoRecyclingResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     DownloadListResults: {
         parameters: {
             query?: {
@@ -18628,6 +19234,46 @@ export interface operations {
             };
         };
     };
+    ConfigureList: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The list, `lst_…`. */
+                list_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.ConfigureListRequest"];
+            };
+        };
+        responses: {
+            /** @description The settings are durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ConfigureListResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     WithdrawList: {
         parameters: {
             query?: never;
@@ -18689,6 +19335,40 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.dialler.v1.GetCampaignStatusResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetLeadSupply: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A campaign's waiting leads. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.GetLeadSupplyResponse"];
                 };
             };
             /** @description What went wrong. */

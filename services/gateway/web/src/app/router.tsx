@@ -426,8 +426,13 @@ const campaign = createRoute({
 const leadLists = createRoute({
   getParentRoute: () => company,
   path: '/campaigns/$campaign/lists',
-  validateSearch: values('list', 'fate'),
+  validateSearch: values('list', 'fate', 'filter', 'recycle'),
   component: lazyRouteComponent(() => import('../pages/campaigns/Lists'), 'Lists'),
+});
+const leadCallbacks = createRoute({
+  getParentRoute: () => company,
+  path: '/campaigns/$campaign/callbacks',
+  component: lazyRouteComponent(() => import('../pages/campaigns/steering/Callbacks'), 'Callbacks'),
 });
 const compliance = createRoute({
   getParentRoute: () => company,
@@ -440,6 +445,7 @@ const ofClient = [
   campaigns,
   campaign,
   leadLists,
+  leadCallbacks,
   compliance,
   overview,
   live,

@@ -1,22 +1,21 @@
 import './campaigns.css';
 
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { statusQuery, switchCampaign, type CampaignStatus } from '../../api/campaigns/campaigns';
+import { statusQuery, type CampaignStatus } from '../../api/campaigns/campaigns';
 import { dayQuery } from '../../api/campaigns/lists';
 import { absent } from '../../api/problem';
 import { Missing } from '../../app/routes/Missing';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { Text, useFormats, useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
 import { Figures } from '../../parts/Figures';
 import { Late } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
-import { Failed } from '../../parts/Why';
-import { useCampaignPath } from './CampaignFrame';
+import { CampaignTabs, useCampaignPath } from './CampaignFrame';
+import { CampaignSwitch, useRecoveryLoss } from './CampaignSwitch';
 import { FindNumber } from './FindNumber';
 import { Funnel } from './Funnel';
 import { Outcomes, Pacing } from './Today';
@@ -25,35 +24,24 @@ import { constraintOf, useCampaignWords, wordOf } from './words';
 /** The dialler counts due leads up to here. */
 const DUE_COUNT_MAX = 10_000;
 
-/** What a person confirms before a campaign starts again, after lost records and after lost keys. */
-const RECORD_STEPS = ['calls', 'results', 'optOuts'];
-const KEY_STEPS = ['lists', 'consents', 'limits'];
-
 /** One campaign: what slows it now, its abandon budget, and the way from rows to results. */
 export function CampaignPage(): ReactNode {
   const t = useText();
   const word = useCampaignWords();
-  const { time, dayTime } = useFormats();
+  const { time } = useFormats();
   const path = useCampaignPath();
   const params = { company: path.company_id, campaign: path.campaign_id };
-  const [switches, configures, leads] = [useMay('dial'), useMay('configure'), useMay('leads')];
+  const leads = useMay('leads');
   const read = useQuery(statusQuery(path));
   const day = useQuery(dayQuery(path));
   const { campaign, status } = read.data?.campaign ?? {};
-  const switching = useMutation({
-    mutationFn: (running: boolean) => switchCampaign(path, running),
-    onSuccess: () => read.refetch(),
-  });
+  const loss = useRecoveryLoss(status);
   const title = campaign?.title || path.campaign_id;
   useTitle(title);
   if (absent(read.error)) return <Missing />;
   const mode = wordOf(campaign?.mode ?? '');
   const pooled = mode === 'progressive' || mode === 'predictive';
   const cause = status && constraintOf(status);
-  const loss =
-    status && (cause === 'recovery' || cause === 'keysLost')
-      ? t('campaign.recovery.loss', { cause, since: dayTime(status.lostSinceMs) })
-      : undefined;
   return (
     <div className="split">
       <main id="main" className="page campaign">
@@ -70,50 +58,12 @@ export function CampaignPage(): ReactNode {
                 `, ${t('campaign.until', { time: time(status.closesAtMs) })}`}
             </span>
           </p>
-          <div className="acts">
-            <Link to="/$company/campaigns/$campaign/lists" params={params}>
-              {t('campaign.lists.title')}
-            </Link>
-            <Link to="/$company/campaigns/$campaign/compliance" params={params}>
-              {t('campaign.compliance.title')}
-            </Link>
-            {configures && (
-              <Link to="/setup/campaigns" search={{ client: params.company }}>
-                {t('campaign.settings')}
-              </Link>
-            )}
-            {switches && loss && (
-              <Action
-                title={t('campaign.start')}
-                about={title}
-                effect={loss}
-                act={() => switchCampaign(path, true).then(() => read.refetch())}
-                signed={false}
-                main
-              >
-                {(cause === 'keysLost' ? KEY_STEPS : RECORD_STEPS).map((step) => (
-                  <label key={step} className="choice">
-                    <input type="checkbox" required />
-                    {t('campaign.recovery.step', { step })}
-                  </label>
-                ))}
-              </Action>
-            )}
-            {switches && status && !loss && (
-              <button
-                type="button"
-                className={status.running ? '' : 'main'}
-                onClick={() => switching.isPending || switching.mutate(!status.running)}
-              >
-                {t(status.running ? 'campaign.pause' : 'campaign.start')}
-              </button>
-            )}
-          </div>
+          <CampaignSwitch title={title} />
         </div>
         <h1>{cause ? word('constraint', cause) : title}</h1>
-        {loss && <p className="recovery-loss">{loss}</p>}
+        {loss && <p className="campaign-notice">{loss}</p>}
         {status && !loss && <Explanation of={status} mode={mode} />}
-        <Failed of={switching} />
+        <CampaignTabs />
         <Late of={read.error ? read : day} />
         {pooled && status && day.data && (
           <Pacing of={day.data} limit={status.limitBasisPoints / 10_000} now={day.dataUpdatedAt} />

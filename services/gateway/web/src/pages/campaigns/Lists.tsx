@@ -1,141 +1,86 @@
 import './campaigns.css';
+import './steering/steering.css';
 
-import { useInfiniteQuery, useQuery, useQueryClient } from '@tanstack/react-query';
-import { Link, useSearch } from '@tanstack/react-router';
-import { useState, type ReactNode } from 'react';
+import { useQuery } from '@tanstack/react-query';
+import { useSearch } from '@tanstack/react-router';
+import { useEffect, type ReactNode } from 'react';
 
-import { withdrawList } from '../../api/campaigns/campaigns';
-import { listsQuery, rowsPage, saveResults, type CampaignPath, type LeadList } from '../../api/campaigns/lists';
+import { statusQuery } from '../../api/campaigns/campaigns';
+import { listsQuery } from '../../api/campaigns/lists';
+import { supplyQuery, type Supply } from '../../api/campaigns/steering';
 import { useMay } from '../../app/session';
 import { useFormats, useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
-import type { Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
-import { Rows } from '../../parts/Rows';
 import { CampaignFrame, useCampaignPath } from './CampaignFrame';
-import { Download, FormatChoice } from './Download';
-import { Remarks } from './Remarks';
-import { RowTable } from './RowTable';
-import { Upload } from './Upload';
-import { useCampaignWords } from './words';
+import { CampaignSwitch } from './CampaignSwitch';
+import { Imports } from './Imports';
+import { NextCallbacks } from './steering/Callbacks';
+import { FilterPanel } from './steering/FilterPanel';
+import { localTime } from './steering/localTime';
+import { RecyclePanel } from './steering/RecyclePanel';
+import { SupplyTable } from './steering/SupplyTable';
+import { Zones } from './steering/Zones';
+import { Upload, UploadButton, useUpload } from './Upload';
 
-const FATES = ['taken', 'merged', 'refused'] as const;
+const STATUS_MS = 5000;
 
-/** A campaign's lists: their upload, what became of their rows, and their results. */
+/** A campaign's lists: which leads are called next, the controls that change it, and the imports. */
 export function Lists(): ReactNode {
   const t = useText();
-  const word = useCampaignWords();
-  const { number, dayTime } = useFormats();
   const path = useCampaignPath();
-  const { list, fate } = useSearch({ from: '/$company/campaigns/$campaign/lists' });
-  const [reads, writes] = [useMay('leads'), useMay('changeLeads')];
-  const [format, setFormat] = useState('xlsx');
-  const read = useQuery(listsQuery(path));
-  const queries = useQueryClient();
-  const withdraw = (it: LeadList) =>
-    withdrawList(path, it.listId).then(() => queries.invalidateQueries(listsQuery(path)));
-  const state = (it: LeadList) => {
-    const done = FATES.reduce((sum, of) => sum + Number(it[`${of}Count`]), 0);
-    if (it.state === 'importing')
-      return <progress aria-label={t('campaign.lists.importing')} max={it.rowCount} value={done} />;
-    if (it.state === 'failed')
-      return (
-        <span className="missed" lang="en">
-          {it.error}
-        </span>
-      );
-    return it.state === 'imported' ? dayTime(it.importedAtMs) : t('campaign.lists.withdrawn');
-  };
-  const columns: Column<LeadList>[] = [
-    {
-      id: 'title',
-      title: t('campaign.lists.list'),
-      cell: (it) => <span className="token">{it.title || it.listId}</span>,
-    },
-    { id: 'state', title: t('campaign.lists.imported'), cell: state },
-    { id: 'rows', title: t('campaign.lists.rows'), figure: true, wide: true, cell: (it) => number(it.rowCount) },
-    ...FATES.map((of) => ({
-      id: of,
-      title: word('fate', of),
-      figure: true,
-      cell: (it: LeadList) =>
-        reads && it[`${of}Count`] !== '0' ? (
-          <Link className="n" to="." search={{ list: it.listId, fate: of }} resetScroll={false}>
-            {number(it[`${of}Count`])}
-          </Link>
-        ) : (
-          number(it[`${of}Count`])
-        ),
-    })),
-    {
-      id: 'acts',
-      title: t('campaign.actions'),
-      cell: (it) => (
-        <div className="acts">
-          {reads && it.importedAtMs !== '0' && (
-            <Download
-              title={t('campaign.lists.results')}
-              about={it.title}
-              save={() => saveResults(path, it.listId, format)}
-            />
-          )}
-          {writes && ['imported', 'failed'].includes(it.state) && (
-            <Action
-              title={t('campaign.lists.withdraw')}
-              about={it.title}
-              effect={t('campaign.lists.withdrawEffect')}
-              signed={false}
-              act={() => withdraw(it)}
-            />
-          )}
-        </div>
-      ),
-    },
-  ];
-  const chosen = read.data?.lists.find((it) => it.listId === list);
+  const { filter, recycle } = useSearch({ from: '/$company/campaigns/$campaign/lists' });
+  const [controls, reads, writes] = [useMay('dial'), useMay('leads'), useMay('changeLeads')];
+  const upload = useUpload(path);
+  const imports = useQuery(listsQuery(path));
+  const read = useQuery(supplyQuery(path));
+  const view = useQuery({ ...statusQuery(path), refetchInterval: STATUS_MS });
+  const { campaign, status } = view.data?.campaign ?? {};
+  const { data: supply, refetch } = read;
+  const lists = imports.data?.lists;
+  const importedCount = lists?.filter((it) => it.state === 'imported').length;
+  useEffect(() => {
+    if (importedCount) void refetch({ cancelRefetch: false });
+  }, [importedCount, refetch]);
+  const headline = useHeadline(supply, status?.running);
+  const open = controls ? supply?.lists.find((it) => it.listId === (filter ?? recycle)) : undefined;
+  const file = lists?.find((it) => it.listId === open?.listId);
+  const acts = (
+    <>
+      {writes && <UploadButton of={upload} />}
+      <CampaignSwitch title={campaign?.title || path.campaign_id} />
+    </>
+  );
   return (
-    <CampaignFrame title={t('campaign.lists.title')}>
-      {writes && <Upload path={path} />}
-      <Late of={read} />
-      {read.data && (
-        <Rows
-          title={t('campaign.lists.all')}
-          none={t('campaign.lists.none')}
-          columns={columns}
-          rows={read.data.lists}
-          id={(it) => it.listId}
-        />
+    <div className={open ? 'split' : ''}>
+      <CampaignFrame title={t('campaign.lists.title')} headline={headline} acts={acts}>
+        <Upload of={upload} />
+        <Late of={[read, imports].find((it) => it.error) ?? view} />
+        <p role="status">{lists?.some((it) => it.state === 'importing') && t('campaign.lists.underWay')}</p>
+        {supply && supply.lists.length > 0 && (
+          <>
+            <SupplyTable of={supply} running={Boolean(status?.running)} selected={open?.listId} />
+            <div className="columns-2 supply-details">
+              <Zones of={supply} />
+              {reads && <NextCallbacks count={Number(supply.callbackCount)} />}
+            </div>
+          </>
+        )}
+        {lists && <Imports lists={lists} />}
+      </CampaignFrame>
+      {open && filter && <FilterPanel key={filter} list={open} columns={file?.columns ?? open.filterColumns} />}
+      {open && !filter && (
+        <RecyclePanel key={recycle} list={open} rowCount={Number(file?.rowCount ?? open.leadCount)} />
       )}
-      {reads && Boolean(read.data?.lists.length) && (
-        <div className="controls">
-          <FormatChoice value={format} pick={setFormat} />
-        </div>
-      )}
-      {chosen && fate && <RowsOfList path={path} list={chosen} fate={fate} />}
-    </CampaignFrame>
+    </div>
   );
 }
 
-function RowsOfList({ path, list, fate }: { path: CampaignPath; list: LeadList; fate: string }): ReactNode {
+function useHeadline(supply: Supply | undefined, running: boolean | undefined): string | undefined {
   const t = useText();
-  const title = `${list.title}: ${useCampaignWords()('fate', fate)}`;
-  const read = useInfiniteQuery({
-    queryKey: ['campaign', path, 'rows', list.listId, fate],
-    queryFn: ({ pageParam }) => rowsPage(path, list.listId, fate, pageParam),
-    initialPageParam: '0',
-    getNextPageParam: (page) => (page.more ? page.rows.at(-1)?.lineNumber : undefined),
-  });
-  return (
-    <section>
-      <h2 className="token">{title}</h2>
-      <Late of={read} />
-      <Remarks remarks={list.remarks.filter((it) => it.fate === fate)} />
-      {read.data && <RowTable label={title} names={list.columns} rows={read.data.pages.flatMap((it) => it.rows)} />}
-      {read.hasNextPage && (
-        <button type="button" className="foot" onClick={() => void read.fetchNextPage()}>
-          {t('campaign.more')}
-        </button>
-      )}
-    </section>
-  );
+  const { locale, zone } = useFormats();
+  if (!supply?.lists.length) return undefined;
+  const due = t('campaign.supply.due', { count: Number(supply.dueCount) });
+  if (running === false) return t('campaign.supply.paused', { due });
+  if (supply.lastsUntilMs === '0' || supply.dueCount === '0') return due;
+  return t('campaign.supply.lasts', { due, time: localTime(supply.lastsUntilMs, supply.countedAtMs, zone, locale) });
 }

@@ -32,9 +32,8 @@ const ROLES = [
 ];
 const ENCODINGS = ['utf-8', 'windows-1252', 'windows-1251', 'windows-1250', 'koi8-r', 'ibm866', 'macintosh'];
 
-/** Takes a file, shows how it would be read, and imports it. */
-export function Upload({ path }: { path: CampaignPath }): ReactNode {
-  const t = useText();
+/** The upload that `UploadButton` begins and `Upload` shows. */
+export function useUpload(path: CampaignPath) {
   const [share, setShare] = useState(0);
   const [repeated, setRepeated] = useState(false);
   const sending = useMutation({
@@ -48,31 +47,42 @@ export function Upload({ path }: { path: CampaignPath }): ReactNode {
     setRepeated(again);
     sending.reset();
   };
+  return { path, share, repeated, sending, done };
+}
+
+export function UploadButton({ of: { sending } }: { of: ReturnType<typeof useUpload> }): ReactNode {
+  const t = useText();
   return (
-    <section>
-      <div className="controls">
-        <label>
-          {t('campaign.upload.file')}
-          <input
-            type="file"
-            accept=".csv,.tsv,.txt,.xlsx"
-            disabled={sending.isPending}
-            onChange={({ target }) => {
-              const file = target.files?.[0];
-              if (file) sending.mutate(file);
-              target.value = '';
-            }}
-          />
-        </label>
-        {sending.isPending && <progress aria-label={t('campaign.upload.sending')} value={share} />}
-      </div>
-      <p className="small quiet">{t('campaign.upload.limits')}</p>
+    <label className="file">
+      {t('campaign.upload.file')}
+      <input
+        type="file"
+        className="unseen"
+        accept=".csv,.tsv,.txt,.xlsx"
+        disabled={sending.isPending}
+        onChange={({ target }) => {
+          const file = target.files?.[0];
+          if (file) sending.mutate(file);
+          target.value = '';
+        }}
+      />
+    </label>
+  );
+}
+
+/** Shows how an uploaded file would be read, and imports it. */
+export function Upload({ of }: { of: ReturnType<typeof useUpload> }): ReactNode {
+  const { path, share, repeated, sending, done } = of;
+  const t = useText();
+  return (
+    <>
+      {sending.isPending && <progress aria-label={t('campaign.upload.sending')} value={share} />}
       <Failed of={sending} />
       <p role="status">{repeated && t('campaign.upload.repeated')}</p>
       {sending.data && (
         <Preview key={sending.data} path={path} uploadId={sending.data} title={sending.variables.name} done={done} />
       )}
-    </section>
+    </>
   );
 }
 
@@ -104,7 +114,7 @@ function Preview(props: {
     setFormat({ ...format, columns: [...kept.filter((it) => it.name !== name), { name, role }] });
   };
   return (
-    <section>
+    <section className="list-preview">
       <h2 className="token">{title}</h2>
       <div className="controls">
         <label>

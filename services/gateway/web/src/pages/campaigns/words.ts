@@ -5,7 +5,19 @@ import type { MessageId } from '../../i18n/languages';
 import { useText } from '../../i18n/text';
 
 type Group =
-  'outcome' | 'loss' | 'remark' | 'role' | 'fate' | 'mode' | 'constraint' | 'cause' | 'source' | 'check' | 'zoneSource';
+  | 'outcome'
+  | 'loss'
+  | 'remark'
+  | 'role'
+  | 'fate'
+  | 'mode'
+  | 'constraint'
+  | 'cause'
+  | 'source'
+  | 'check'
+  | 'zoneSource'
+  | 'listState'
+  | 'lastResult';
 
 /** Translates a word of the dialler. One that this portal does not know yet stays as it is, or becomes `otherwise`. */
 export function useCampaignWords(): (group: Group, word: string, otherwise?: string) => string {

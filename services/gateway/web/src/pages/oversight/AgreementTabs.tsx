@@ -18,7 +18,7 @@ export function AgreementTabs({ company }: { company: string }): ReactNode {
   const t = useText();
   const who = useSession();
   return (
-    <nav className="agreement-tabs" aria-label={t('nav.agreement')}>
+    <nav className="page-tabs" aria-label={t('nav.agreement')}>
       {TABS.filter(([, , feature]) => may(who, feature)).map(([to, name]) => (
         <Link key={to} to={to} params={{ company }} activeOptions={{ exact: true, includeSearch: false }}>
           {t(name)}
