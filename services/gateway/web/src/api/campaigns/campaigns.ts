@@ -15,13 +15,12 @@ export type CallCheck = Schemas['trunkline.dialler.v1.CallCheck'];
 export type Lead = Schemas['trunkline.dialler.v1.LeadView'];
 export type Attempt = Schemas['trunkline.dialler.v1.AttemptView'];
 export type Suppressed = Schemas['trunkline.dialler.v1.SuppressedNumber'];
-export type Mark = NonNullable<Schemas['trunkline.dialler.v1.MarkAttemptRequest']['mark']>;
+export type MarkRequest = Schemas['trunkline.dialler.v1.MarkAttemptRequest'];
 
 const COMPANY = '/v1/companies/{company_id}';
 const CAMPAIGN = `${COMPANY}/campaigns/{campaign_id}`;
 const LIVE_MS = 1000;
 const RUNNING_MS = 5000;
-const QUIET_MS = 15_000;
 
 const ofCompany = (company: string) => ({ path: { company_id: company } });
 
@@ -85,41 +84,19 @@ export const liftSuppression = (company: string, number: string) =>
 
 const AGENT = '/v1/agents/{agent_id}';
 
-export const previewCampaignsQuery = (agent: string) =>
-  queryOptions({
-    queryKey: ['preview-campaigns', agent],
-    queryFn: ({ signal }) =>
-      body(api.GET(`${AGENT}/preview-campaigns`, { params: { path: { agent_id: agent } }, signal })),
-    refetchInterval: unlessAbsent(QUIET_MS),
-  });
-
-export const takePreview = (agent: string, campaignId: string) =>
-  body(api.POST(`${AGENT}/previews`, { params: { path: { agent_id: agent } }, body: { campaignId } }));
+/** `leadId` names one of the agent's own callbacks; without it, the dialler picks the lead. */
+export const takePreview = (agent: string, wanted: { campaignId: string; leadId?: string }) =>
+  body(api.POST(`${AGENT}/previews`, { params: { path: { agent_id: agent } }, body: wanted }));
 
 export const dialPreview = (agent: string, lead: string) =>
   body(
     api.POST(`${AGENT}/previews/{lead_id}/dial`, { params: { path: { agent_id: agent, lead_id: lead } }, body: {} }),
   );
 
-/** Asks only about the calls of campaigns, which their ids tell. */
-export const deskLeadQuery = (agent: string, contact: string) =>
-  queryOptions({
-    queryKey: ['desk-lead', agent, contact],
-    queryFn: ({ signal }) =>
-      body(
-        api.GET(`${AGENT}/contacts/{contact_id}/lead`, {
-          params: { path: { agent_id: agent, contact_id: contact } },
-          signal,
-        }),
-      ),
-    enabled: contact.startsWith('ctc_att-'),
-    staleTime: Infinity,
-  });
-
-export const markAttempt = (agent: string, contact: string, mark: Mark, dueAtMs = 0) =>
+export const markAttempt = (agent: string, contact: string, request: MarkRequest) =>
   body(
     api.POST(`${AGENT}/contacts/{contact_id}/lead/mark`, {
       params: { path: { agent_id: agent, contact_id: contact } },
-      body: { mark, dueAtMs: String(dueAtMs) },
+      body: request,
     }),
   );

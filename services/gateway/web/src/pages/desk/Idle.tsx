@@ -1,9 +1,9 @@
 import { useQuery } from '@tanstack/react-query';
 import { lazy, Suspense, type ReactNode } from 'react';
 
-import { previewCampaignsQuery } from '../../api/campaigns/campaigns';
 import type { TransferTarget } from '../../api/desk/call';
 import { desk } from '../../api/desk/desk';
+import { previewCampaignsQuery } from '../../api/desk/leads';
 import type { Agent } from '../../api/operator';
 import { useText } from '../../i18n/text';
 import { usePhone } from '../../phone';
@@ -13,7 +13,7 @@ import { useDock } from './call/Dock';
 import { Control } from './Command';
 import { MyCallbacks } from './MyCallbacks';
 
-const Previews = lazy(() => import('./contact/Lead').then((it) => ({ default: it.Previews })));
+const Previews = lazy(() => import('./lead/Previews').then((it) => ({ default: it.Previews })));
 
 /** The desk without a contact: what to do next, the callbacks, and the colleagues. */
 export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): ReactNode {
@@ -24,7 +24,7 @@ export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): 
   const state = agent.lost ? 'lost' : busyElsewhere(agent) ? 'elsewhere' : stateOf(agent);
   const standing = state === 'available' && agent.slots.some(standsBy);
   // A cluster need not run the dialler, so its failure is not the desk's.
-  const campaigns = useQuery(previewCampaignsQuery(agentId)).data?.campaigns ?? [];
+  const { campaigns = [], callbacks = [] } = useQuery(previewCampaignsQuery(agentId)).data ?? {};
   const send = async (to: TransferTarget) => {
     await prepareCall();
     if ('toAgentId' in to) await desk.call(agentId, to);
@@ -50,8 +50,12 @@ export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): 
       </header>
       <div className="work-panes">
         <div className="pane script-and-result">
-          <Suspense>{campaigns.length > 0 && <Previews agentId={agentId} campaigns={campaigns} />}</Suspense>
-          <MyCallbacks agentId={agentId} />
+          <Suspense>
+            {campaigns.length + callbacks.length > 0 && (
+              <Previews agentId={agentId} campaigns={campaigns} callbacks={callbacks} />
+            )}
+          </Suspense>
+          <MyCallbacks agentId={agentId} hideEmpty={callbacks.length > 0} />
         </div>
         {dock.open && (
           <Directory title={t('transfer.colleagues')} agentId={agentId} actions={[call]} close={dock.close} />

@@ -8,12 +8,13 @@ import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 
 /** The open callbacks that are assigned to the agent. Each is offered to the agent when it is due. */
-export function MyCallbacks({ agentId }: { agentId: string }): ReactNode {
+export function MyCallbacks({ agentId, hideEmpty }: { agentId: string; hideEmpty?: boolean }): ReactNode {
   const t = useText();
   const name = useNames();
   const { dayTime } = useFormats();
   const read = useQuery(agentCallbacksQuery(agentId));
   const callbacks = read.data?.callbacks ?? [];
+  if (hideEmpty && callbacks.length === 0 && !read.error) return null;
   return (
     <section>
       <h2>{t('myDay.callbacks')}</h2>

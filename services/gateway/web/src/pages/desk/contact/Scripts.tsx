@@ -14,7 +14,7 @@ interface Props {
   agentId: string;
   slot: Slot;
   of: AtDesk;
-  /** The lead of a campaign call. */
+  /** The lead of the call, if it has one. */
   lead?: { name: string; cells: { column: string; text: string }[] } | undefined;
   folded?: boolean;
 }

@@ -1,7 +1,5 @@
-import { useQuery } from '@tanstack/react-query';
 import { lazy, Suspense, type ReactNode } from 'react';
 
-import { deskLeadQuery } from '../../../api/campaigns/campaigns';
 import type { AtDesk, Slot } from '../../../api/desk/desk';
 import type { WorkItem } from '../../../api/desk/work';
 import { useNames } from '../../../api/names';
@@ -19,6 +17,7 @@ import { CallDock } from '../call/CallDock';
 import { Consultation } from '../call/Consultation';
 import { useDock } from '../call/Dock';
 import type { Line } from '../call/line';
+import { useLead } from '../lead/useLead';
 import { useThread } from '../thread/useThread';
 import { CustomerHeading } from './CustomerHeading';
 import { DigitalControls } from './DigitalControls';
@@ -31,7 +30,7 @@ import { subjectOf } from './subject';
 import { useContact } from './useContact';
 import { WrapUpControls } from './WrapUpControls';
 
-const LeadOfCall = lazy(() => import('./Lead').then((it) => ({ default: it.LeadOfCall })));
+const LeadOfCall = lazy(() => import('../lead/LeadOfCall').then((it) => ({ default: it.LeadOfCall })));
 const ThreadPanes = lazy(() => import('../thread/ThreadPanes').then((it) => ({ default: it.ThreadPanes })));
 
 interface Props {
@@ -50,7 +49,7 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
   const status = useSlotStatus();
   const caller = useCaller(phone);
   const read = useContact(agentId, slot);
-  const lead = useQuery(deskLeadQuery(agentId, slot.contactId));
+  const lead = useLead(agentId, slot, line?.call?.phase);
   const dock = useDock(slot.offerId);
   const { data } = read;
   const { control, read: threadRead, threaded } = useThread(agentId, slot, item);
@@ -118,9 +117,10 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
       ) : (
         <div className="work-panes">
           <Customer of={data} title={customer}>
-            {lead.isEnabled && (
+            {lead.shown && (
               <Suspense>
                 <LeadOfCall
+                  of={lead}
                   agentId={agentId}
                   contactId={slot.contactId}
                   hangUp={line && (() => line.control.send('hangUp'))}
@@ -131,7 +131,7 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
           {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control */}
           <section className="pane script-and-result" aria-label={t('desk.script')} tabIndex={0}>
             {data && data.scripts.length > 0 && (
-              <Scripts agentId={agentId} slot={slot} of={data} lead={lead.data?.lead} />
+              <Scripts agentId={agentId} slot={slot} of={data} lead={lead.read.data?.lead} />
             )}
             {state !== 'ringing' && <ResultAndNote agentId={agentId} slot={slot} contact={data} />}
           </section>
