@@ -5,20 +5,37 @@ import type { Locator, Page } from '@playwright/test';
 import { expectAccessible } from './support/axe';
 import type { Cluster } from './support/cluster';
 import { submit } from './support/dialog';
-import { expect, test } from './support/fixtures';
+import { expect, test, type SignIn } from './support/fixtures';
 import { HELIO, MARKUP, REFUNDS, SUPPORT, VERA, ZONE } from './support/scene';
+import { until } from './support/until';
 
 const LIST = `Kunden\r\nName;Rückruf;Tarif\r\nJürgen Beck;3023125111;${MARKUP}\r\nJ. Beck;030 23125111;\r\nOhne;4,93E+11;Flex\r\n`;
 
 const STATUS = '**/campaigns/cpg_helio/status';
 
 const button = (page: Page | Locator, name: string | RegExp) => page.getByRole('button', { name, exact: true });
+const supply = (page: Page) => page.getByRole('table', { name: 'Lists of the campaign' });
 
 function withCampaign(cluster: Cluster, ruleSets = '{ id: rul_any }'): string {
   const campaign = `{ id: cpg_helio, name: Renewals, queue: ${SUPPORT.id}, purpose: sales, mode: preview, caller_id: '${SUPPORT.number}', successes: [sold] }`;
   return cluster.document
     .replace('  agents_may_call:', `  rule_sets: [${ruleSets}]\n  agents_may_call:`)
     .replace('    wrap_up_codes:', `    campaigns: [${campaign}]\n    wrap_up_codes:`);
+}
+
+/** Imports a list and starts the campaign. Returns the manager's page *Lists*. */
+async function startWithList(signIn: SignIn, csv: string): Promise<Page> {
+  const page = await signIn('manager', `/${HELIO}/campaigns`);
+  await page.getByRole('link', { name: 'Renewals' }).click();
+  await page.getByRole('link', { name: 'Lists' }).click();
+  await page
+    .getByLabel('Add a list')
+    .setInputFiles({ name: 'leads.csv', mimeType: 'text/csv', buffer: Buffer.from(csv) });
+  await button(page, 'Import').click();
+  await expect(supply(page)).toContainText('Ready');
+  await button(page, 'Start dialling').click();
+  await expect(supply(page)).toContainText('Dialling');
+  return page;
 }
 
 test('a list is previewed and imported, its lead is called, and the portal says why not again @short', async ({
@@ -42,12 +59,14 @@ test('a list is previewed and imported, its lead is called, and the portal says 
   await expectAccessible(page);
   await button(page, 'Import').click();
   await page
+    .getByRole('table', { name: 'Imports and results' })
     .getByRole('row', { name: /kunden\.csv/ })
     .getByRole('link')
     .nth(2)
     .click();
   await expect(page.getByRole('row', { name: /Ohne/ })).toContainText('A spreadsheet has rounded the number');
   await page.getByRole('link', { name: 'Renewals' }).click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('The campaign is paused');
   await button(page, 'Start dialling').click();
   await expect(button(page, 'Pause dialling')).toBeVisible();
   await cluster.post('/v1/companies/{company_id}/campaigns/{campaign_id}/switch', {
@@ -180,25 +199,11 @@ test('Call later shows the lead’s time, and refuses one outside the calling ho
   await cluster.apply(
     withCampaign(cluster, `{ id: rul_any }, { id: rul_days, from: ${from}, hours: ['daily 09:00-18:00'] }`),
   );
-  const page = await signIn('manager', `/${HELIO}/campaigns`);
-  await page.getByRole('link', { name: 'Renewals' }).click();
-  await button(page, 'Start dialling').click();
-  await expect(button(page, 'Pause dialling')).toBeVisible();
-  await page.getByRole('link', { name: 'Lists' }).click();
-  const buffer = Buffer.from('Name,Phone,Time zone\nAiko Mori,+493023125111,Asia/Tokyo\n');
-  await page.getByLabel('Add a list').setInputFiles({ name: 'leads.csv', mimeType: 'text/csv', buffer });
-  await button(page, 'Import').click();
+  await startWithList(signIn, 'Name,Phone,Time zone\nAiko Mori,+493023125111,Asia/Tokyo\n');
 
   await phones.seat(VERA);
   const desk = await signIn('agent', '/desk');
-  // The import ends in the background.
-  await expect(async () => {
-    const [taken] = await Promise.all([
-      desk.waitForResponse((it) => it.request().method() === 'POST' && it.url().endsWith('/previews')),
-      button(desk, 'Next lead: Renewals').click(),
-    ]);
-    expect(await taken.json()).toHaveProperty('lead.name', 'Aiko Mori');
-  }).toPass();
+  await button(desk, 'Next lead: Renewals').click();
   await button(desk, 'Call').click();
   await phones.carrier.connected();
   await button(desk, 'Call later').click();
@@ -213,9 +218,180 @@ test('Call later shows the lead’s time, and refuses one outside the calling ho
   await enterLeadHour(23);
   await button(dialog, 'Call later').click();
   await expect(dialog.getByRole('alert')).toContainText('outside the calling hours');
-  await expect(dialog.getByRole('checkbox')).toHaveCount(0);
+  await expect(dialog.getByRole('checkbox')).toHaveAccessibleName('I will call myself');
   await expectAccessible(desk);
   await enterLeadHour(12);
   await submit(desk, 'Call later');
   await expect(desk.getByText('The callback is scheduled.')).toBeVisible();
+});
+
+test('a list is paused, filtered and sorted, and its closed lead is recycled and closed again', async ({
+  cluster,
+  signIn,
+  phones,
+}) => {
+  await cluster.apply(withCampaign(cluster).replace('successes:', 'closes_on: [solved], successes:'));
+  const page = await startWithList(
+    signIn,
+    'Name,Phone,Tariff\nEva Lorenz,+493023125111,Max\nRui Matos,+493023125112,Plus\nJana Roth,+493023125113,Start\n',
+  );
+  const headline = page.getByRole('heading', { level: 1 });
+  await expect(headline).toHaveText('3 leads are due');
+  await expect(page.getByRole('table', { name: 'Time zones: 1 of 1 is open' })).toContainText('Berlin');
+  await page.getByLabel('Priority: leads.csv').selectOption('2');
+  await button(page, 'Pause: leads.csv').click();
+  await expect(headline).toHaveText('No lead is due');
+  await button(page, 'Resume: leads.csv').click();
+
+  const panel = page.getByRole('complementary');
+  await page.getByRole('link', { name: 'Filter: leads.csv' }).click();
+  await button(panel, 'Add a condition').click();
+  await panel.getByLabel('Values').fill('Plus\nMax');
+  await panel.getByLabel('Comparison').selectOption('is at least');
+  await button(panel, 'Apply').click();
+  await expect(panel.getByRole('alert')).not.toBeEmpty();
+  await panel.getByLabel('Comparison').selectOption('is');
+  await panel.getByLabel('Order of untried leads').selectOption('Tariff');
+  await panel.getByLabel('Descending').check();
+  await expectAccessible(page);
+  await button(panel, 'Apply').click();
+  await expect(supply(page)).toContainText(/Tariff is Plus or Max, by Tariff, descending · holds back 1.*Dialling/);
+
+  await phones.seat(VERA);
+  const desk = await signIn('agent', '/desk');
+  await button(desk, 'Next lead: Renewals').click();
+  await expect(desk.getByRole('heading', { name: 'Rui Matos' })).toBeVisible();
+  await button(desk, 'Call').click();
+  await phones.carrier.connected();
+  await cluster.slot(VERA.id, 'TALKING');
+  await phones.carrier.hangUp();
+  await cluster.slot(VERA.id, 'WRAP_UP');
+  await cluster.post('/v1/agents/{agent_id}:finishWrapUp', { agent_id: VERA.id, wrapUpCode: 'solved' });
+  await until('the lead is closed', async () => {
+    const path = { company_id: HELIO, campaign_id: 'cpg_helio' };
+    const { lists } = await cluster.get('/v1/companies/{company_id}/campaigns/{campaign_id}/supply', path);
+    return lists[0]?.openCount === '2';
+  });
+
+  await page.getByRole('link', { name: 'Recycle: leads.csv' }).click();
+  await panel.getByLabel('Problem solved').check();
+  await expect(panel).toContainText('Tried in the last 7 days−1');
+  await expect(button(panel, 'Recycle')).toBeDisabled();
+  await panel.getByLabel('Not tried for').selectOption('0');
+  await button(panel, 'Recycle 1 lead').click();
+  await expect(panel.getByRole('status')).toHaveText('1 lead was recycled.');
+  await expectAccessible(page, { colorScheme: 'dark' });
+  const [undo] = await Promise.all([page.waitForRequest('**/undo'), button(panel, 'Undo this recycling').click()]);
+  expect(Number(undo.postDataJSON().sinceMs)).toBeGreaterThan(0);
+  await expect(panel.getByRole('status')).toHaveText('1 lead was closed again.');
+
+  // The list gets a second part, which fails.
+  await page.route('**/recycle', async (route) => {
+    if (route.request().postDataJSON().pageToken) return route.abort();
+    return route.fulfill({ json: { ...(await (await route.fetch()).json()), rowCount: '2', nextPageToken: 'next' } });
+  });
+  await button(panel, 'Recycle 1 lead').click();
+  await expect(panel.getByRole('status')).toContainText('broke off after 2 of 3 rows. At least 1 lead was recycled');
+  await page.reload();
+  await button(panel, 'Undo all recycling: 1 lead').click();
+  await expect(panel.getByRole('status')).toHaveText('1 lead was closed again.');
+
+  const viewer = await signIn('reader', page.url());
+  await expect(supply(viewer).getByRole('cell')).toHaveText(['2', /^leads/, 'Dialling', '3', '1']);
+  await expect(viewer.getByRole('main').locator('button, select, input')).toHaveCount(0);
+  await expect(viewer.getByRole('complementary').or(viewer.getByRole('link', { name: 'Callbacks' }))).toHaveCount(0);
+});
+
+test('a lead who rings back is recognised, and the agent makes the agreed callback', async ({
+  cluster,
+  signIn,
+  phones,
+}) => {
+  await cluster.apply(withCampaign(cluster).replace('Ask for the', 'Greet {{lead.name}}. Ask for the'));
+  const page = await startWithList(signIn, 'Name,Phone\nEva Lorenz,+493023125111\nRui Matos,+493023125111\n');
+  await phones.seat(VERA);
+  const desk = await signIn('agent', '/desk');
+  const caller = await phones.dial(SUPPORT.number, '+493023125111');
+  const { contactId } = await cluster.slot(VERA.id, 'TALKING');
+  const lead = desk.getByRole('region', { name: 'Lead', exact: true });
+  await expect(lead).toContainText('Recognised by the number');
+  await expect(button(lead, 'Answering machine')).toBeHidden();
+  const other = button(lead, /^Renewals · /);
+  const name = (await other.innerText()).replace('Renewals · ', '');
+  await other.click();
+  await expect(desk.getByText(`Greet ${name}.`)).toBeVisible();
+  await button(lead, 'Call later').click();
+  await desk.getByLabel('I will call myself').check();
+  await submit(desk, 'Call later');
+  await expectAccessible(desk);
+  // The dialog takes whole minutes. A time that a pause has put in the past is refused, and sent anew.
+  await until('the callback is brought forward', () =>
+    cluster.post('/v1/agents/{agent_id}/contacts/{contact_id}/lead/mark', {
+      agent_id: VERA.id,
+      contact_id: contactId,
+      mark: 'ATTEMPT_MARK_CALL_LATER',
+      dueAtMs: String(Date.now() + 2000),
+      personal: true,
+    }),
+  );
+  await caller.hangUp();
+  await cluster.slot(VERA.id, 'WRAP_UP');
+  await cluster.post('/v1/agents/{agent_id}:finishWrapUp', { agent_id: VERA.id, wrapUpCode: 'solved' });
+
+  await page.getByRole('link', { name: 'All 1' }).click();
+  await expect(page.getByRole('table', { name: 'Callbacks', exact: true })).toContainText(
+    new RegExp(`${name}.*Berlin`),
+  );
+  await expectAccessible(page);
+  await expect(desk.getByText('Your callback is due')).toBeVisible();
+  // The dialler settles the call in the background.
+  await expect(async () => {
+    const [taken] = await Promise.all([
+      desk.waitForResponse('**/previews'),
+      button(desk, `Open lead: ${name}`).click(),
+    ]);
+    expect(await taken.json()).toHaveProperty('lead.name', name);
+  }).toPass({ timeout: 60_000 });
+  await expectAccessible(desk);
+  await button(desk, 'Call').click();
+  await phones.carrier.connected();
+  await expect(button(lead, 'Answering machine')).toBeVisible();
+});
+
+test('a lead who is called by hand is corrected, and a stranger can only opt out', async ({
+  cluster,
+  signIn,
+  phones,
+}) => {
+  await cluster.apply(withCampaign(cluster));
+  await startWithList(signIn, 'Name,Phone\nEva Lorenz,+493023125111\n');
+  await phones.seat(VERA);
+  const desk = await signIn('agent', '/desk');
+  await button(desk, 'New call').click();
+  await submit(desk, 'New call', { Number: '+493023125111' });
+  await phones.carrier.connected();
+  await cluster.slot(VERA.id, 'TALKING');
+  const lead = desk.getByRole('region', { name: 'Lead', exact: true });
+  await button(lead, 'Wrong person').click();
+  await submit(desk, 'Wrong person');
+  await expect(lead).toContainText(/Wrong number[+\d\s]+111/);
+  await button(lead, 'Another number').click();
+  const dialog = desk.getByRole('dialog');
+  await dialog.getByRole('textbox').fill('12');
+  await button(dialog, 'Another number').click();
+  await expect(dialog.getByRole('alert')).not.toBeEmpty();
+  await submit(desk, 'Another number', { Number: '030 23125112' });
+  await expect(lead).toContainText(/Number\+49[\d\s]+112/);
+  await expectAccessible(desk);
+  await phones.carrier.hangUp();
+  await cluster.slot(VERA.id, 'WRAP_UP');
+  await cluster.post('/v1/agents/{agent_id}:finishWrapUp', { agent_id: VERA.id, wrapUpCode: 'solved' });
+  await expect(lead).toBeHidden();
+
+  await phones.dial(SUPPORT.number);
+  await cluster.slot(VERA.id, 'TALKING');
+  await button(desk, 'Do not call').click();
+  await submit(desk, 'Do not call');
+  await expect(desk.getByText('The number is on the do-not-call list.')).toBeVisible();
+  await expect(lead).toBeHidden();
 });

@@ -45,6 +45,7 @@ const STAFF_PAGES: View[] = [
   '/wallboard',
   '/campaigns',
   '/cmp_cygnus/campaigns/cpg_cygnus-renewals',
+  '/cmp_cygnus/campaigns/cpg_cygnus-renewals/callbacks',
   '/cmp_cygnus/campaigns/cpg_cygnus-renewals/compliance',
   '/setup/campaigns?client=cmp_cygnus',
   '/setup/rules',
