@@ -1,1 +1,0 @@
-export{n as EarlierState}from"./Corrections-BzTLY-OH.js";

@@ -1,1 +1,0 @@
-import{dt as e}from"./parts-BMVfCVHj.js";import{Z as t}from"./setup-DHsvo70e.js";import{L as n}from"./packages-D-DZ0lvJ.js";var r=n();function i(){let n=e();return r.jsxs(r.Fragment,{children:[r.jsx(t,{name:`first`,label:n(`roster.firstDay`),isRequired:!0}),r.jsx(t,{name:`last`,label:n(`roster.lastDay`)})]})}export{i as t};

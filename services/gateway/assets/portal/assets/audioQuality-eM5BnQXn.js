@@ -1,1 +1,0 @@
-import{A as e,P as t}from"./packages-D-DZ0lvJ.js";import{an as n,on as r}from"./parts-BMVfCVHj.js";var i=15e3,a=(a,o)=>e({queryKey:[`audioQuality`,a,o],queryFn:({signal:e})=>{let t={fromMs:String(a),toMs:String(o??0)};return r(n.GET(`/v1/audio-quality`,{params:{query:t},signal:e}))},refetchInterval:!o&&i,placeholderData:o?void 0:t});export{a as t};

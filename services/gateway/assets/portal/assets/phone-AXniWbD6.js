@@ -1,1 +1,0 @@
-import"./store-DJHPtY6K.js";export{n as PhoneDock}from"./phone-DHYFTaZn.js";
