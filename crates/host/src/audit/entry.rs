@@ -120,6 +120,21 @@ fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option
             describe_changes(changes.into_iter().map(|it| fields.map(|field| shown(it, field))))
         }
         "SwitchCampaign" => (if flag(request, "running") { "started" } else { "paused" }).to_owned(),
+        "ConfigureList" => {
+            let changes = [
+                ("priority", format!("priority {}", shown(request, "priority"))),
+                ("paused", (if flag(request, "paused") { "paused" } else { "resumed" }).to_owned()),
+                ("selection", "filter and order".to_owned()),
+            ];
+            changes
+                .into_iter()
+                .filter(|it| request.has_field_by_name(it.0))
+                .map(|it| it.1)
+                .collect::<Vec<_>>()
+                .join(", ")
+        }
+        "RecycleLeads" => format!("{} recycled", shown(&nested(response, "counts")?, "recycled_count")),
+        "UndoRecycling" => format!("{} closed again", shown(response, "closed_count")),
         "LinkCustomer" => text(request, "unlink_customer_id").map_or("linked", |_| "unlinked").to_owned(),
         "RecordCosts" => {
             format!("{} new, {} known", shown(response, "recorded_count"), shown(response, "known_count"))
