@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::list::{ColumnRole, Columns};
+use crate::spelling::plain;
 
 /// Between the cells of a row. A cell's own is replaced by a space.
 const CELL_SEPARATOR: char = '\u{1f}';
@@ -24,26 +25,11 @@ pub fn split_cells(opened: &str) -> Vec<String> {
 
 /// The words of a name, without what two systems commonly write differently: order, case and accents.
 fn words(name: &str) -> BTreeSet<String> {
-    let mut plain = String::new();
-    for letter in name.chars().flat_map(char::to_lowercase) {
-        match letter {
-            'ä' => plain += "ae",
-            'ö' => plain += "oe",
-            'ü' => plain += "ue",
-            'ß' => plain += "ss",
-            'à'..='ã' => plain += "a",
-            'ç' => plain += "c",
-            'è'..='ë' => plain += "e",
-            'ì'..='ï' => plain += "i",
-            'ñ' => plain += "n",
-            'ò'..='õ' => plain += "o",
-            'ù'..='û' => plain += "u",
-            'ё' => plain += "е",
-            '\'' | '’' => {}
-            _ => plain.push(letter),
-        }
-    }
-    plain.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+    plain(name)
+        .split(|it: char| !it.is_alphanumeric())
+        .filter(|it| !it.is_empty())
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Whether a name leaves out words of another, or has their initials: `Beck` and `J. Beck` for `Jürgen Beck`.

@@ -4,6 +4,7 @@ use jiff::civil::{Date, DateTime};
 use trunkline_model::facts::campaigns::{Comparison, LeadCondition, LeadSelection};
 
 use crate::list::ColumnRole;
+use crate::spelling::plain;
 use crate::{LeadRecord, LeadValues, ListRecord};
 
 const CONDITION_COUNT_MAX: usize = 10;
@@ -61,7 +62,7 @@ impl CheckedLead {
 
 fn text_key(cell: &str) -> SortKey {
     let mut bytes = [0; SORTED_TEXT_LEN];
-    bytes.iter_mut().zip(cell.to_lowercase().bytes()).for_each(|(to, byte)| *to = byte);
+    bytes.iter_mut().zip(plain(cell).bytes()).for_each(|(to, byte)| *to = byte);
     SortKey::Text(bytes)
 }
 
@@ -80,7 +81,7 @@ pub fn rank_leads(leads: &mut [CheckedLead], selection: &LeadSelection) {
 }
 
 fn meets(LeadCondition { comparison, values, .. }: &LeadCondition, cell: &str, read: CellReader<'_>) -> bool {
-    let (text, mut wanted) = (cell.trim().to_lowercase(), values.iter().map(|it| it.trim().to_lowercase()));
+    let (text, mut wanted) = (plain(cell.trim()), values.iter().map(|it| plain(it.trim())));
     let order = || match (read(cell)?, bound(values)?) {
         (Quantity::Number(cell), Quantity::Number(bound)) => Some(cell.cmp(&bound)),
         (Quantity::Moment(cell), Quantity::Moment(bound)) => Some(cell.date().cmp(&bound.date())),
