@@ -27,9 +27,12 @@ const RECORD_BYTES_MAX: usize = 256 * 1024;
 pub(crate) fn refused(rejection: Rejection) -> Status {
     use Rejection as R;
     let kind = match &rejection {
-        R::UnknownCampaign | R::UnknownList | R::UnknownLead | R::UnknownAttempt | R::UnknownCallback => {
-            RejectionKind::NotFound
-        }
+        R::UnknownCampaign
+        | R::UnknownList
+        | R::UnknownLead
+        | R::UnknownAttempt
+        | R::UnknownCallback
+        | R::UnknownNumber => RejectionKind::NotFound,
         R::BadCallbackTime
         | R::CallbackOutsideHours { .. }
         | R::FutureDate

@@ -248,6 +248,7 @@ fn add_row(rows: &mut dyn RowsMut, at: Timestamp, list: &mut ListRecord, row: &L
         }
         RowFate::Merged => {
             list.merged_count += 1;
+            write(rows, &key::joined(&list.list_id, lead_id), lead_id);
             let merged = MergedRow { list_id: list.list_id.clone(), line_number, replaces_values };
             change_lead(rows, lead_id, |lead| lead.merge(row, at))
                 .inspect(|lead| write(rows, &key::merged_row(lead_id, lead.merged_count), &merged))

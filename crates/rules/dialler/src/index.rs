@@ -68,6 +68,9 @@ pub(crate) mod key {
         lead(lead_id: &LeadId) "lead/{}";
         merged_rows(lead_id: &LeadId) "merged/{}/";
         merged_row(lead_id: &LeadId, nth: u64) "merged/{}/{:010}";
+        /// The leads that the rows of a list have joined.
+        joined_leads(list_id: &ListId) "joined/{}/";
+        joined(list_id: &ListId, lead_id: &LeadId) "joined/{}/{}";
         tallies(campaign_id: &CampaignId) "tally/{}/";
         tally(campaign_id: &CampaignId, list_id: &ListId) "tally/{}/{}";
         /// The leads that have a number, or that are a person.

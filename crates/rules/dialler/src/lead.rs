@@ -27,6 +27,7 @@ pub struct LeadRecord {
     pub consent_at: Option<Timestamp>,
     /// When a row of it first denied consent.
     pub denied_at: Option<Timestamp>,
+    /// Rises whenever its values may have changed, and numbers its merged rows.
     pub(crate) merged_count: u64,
     pub erased: bool,
     /// Its history, from which [`LeadRecord::state_at`] gives the state of any moment.
@@ -63,6 +64,7 @@ pub(crate) enum LeadEvent {
     /// A conversation in a linked call.
     Talked {
         contact_id: ContactId,
+        linked_at: Timestamp,
         code: String,
         retry_at: Option<Timestamp>,
     },
@@ -116,7 +118,7 @@ pub struct LeadState {
     pub(crate) last_uncoded: bool,
     /// Once it is recycled, this replaces the campaign's `attempts`.
     pub(crate) attempt_count_max: Option<u32>,
-    /// When it was recycled and why it had closed, until it is dialled.
+    /// When it was recycled and why it had closed, until it has used an attempt.
     pub(crate) recycled: Option<(Timestamp, CloseReason)>,
     /// Whether the client took it back. One that was finished by then keeps that reason.
     pub(crate) withdrawn: bool,
@@ -150,6 +152,15 @@ impl LeadState {
         self.wrong_person_calls.iter().any(|it| it.0 == *contact_id)
     }
 
+    pub(crate) fn last_met_wrong_person(&self) -> bool {
+        self.last_attempt_id.as_ref().is_some_and(|it| self.is_wrong_person(&it.contact_id()))
+    }
+
+    /// Whether an agent has met another person at one of its numbers.
+    pub fn is_strangers(&self, number_digest: &str) -> bool {
+        self.wrong_person_calls.iter().any(|it| it.1 == number_digest)
+    }
+
     fn take_result(
         &mut self,
         at: Timestamp,
@@ -157,7 +168,7 @@ impl LeadState {
         code: &str,
         retry_at: Option<Timestamp>,
     ) {
-        (self.last_outcome, self.retry_at, self.recycled) = (Some(outcome), retry_at, None);
+        (self.last_outcome, self.retry_at) = (Some(outcome), retry_at);
         (self.last_tried_at, self.last_uncoded) = (Some(at), code.is_empty());
         if !code.is_empty() {
             code.clone_into(&mut self.last_code);
@@ -211,7 +222,7 @@ impl LeadRecord {
     pub(crate) fn merge(&mut self, row: &ListRow, at: Timestamp) {
         (self.merged_at, self.consent_at) = (at, self.consent_at.max(row.consent_at));
         self.denied_at = self.denied_at.or(denies_consent(row).then_some(at));
-        (self.merged_count, self.rank) = (self.merged_count + 1, None);
+        self.note_new_values();
         let is_new = |it: &&LeadNumber| self.numbers.iter().all(|own| own.digest != it.digest);
         let new: Vec<_> = row.numbers.iter().filter(is_new).cloned().collect();
         let repeats = row.replaces_values && row.numbers.len() == self.numbers.len() + new.len();
@@ -219,12 +230,16 @@ impl LeadRecord {
         self.numbers.extend(new);
     }
 
+    pub(crate) fn note_new_values(&mut self) {
+        (self.merged_count, self.rank) = (self.merged_count + 1, None);
+    }
+
     pub fn state(&self) -> LeadState {
         self.state_at(Timestamp(i64::MAX))
     }
 
     pub fn state_at(&self, at: Timestamp) -> LeadState {
-        let (mut state, mut keeps_callback) = (LeadState::default(), false);
+        let (mut state, mut keeps_callback, mut agreed_at) = (LeadState::default(), false, Timestamp(0));
         for (event_at, event) in self.events.iter().take_while(|(event_at, _)| *event_at <= at) {
             let last_number = || state.attempts.last().map(|(_, digest)| digest.clone());
             match event {
@@ -238,9 +253,7 @@ impl LeadRecord {
                     state.calling = false;
                     state.attempt_count += u32::from(*counted);
                     state.failure_count += u32::from(!*counted);
-                    let wrong_person = |it: &AttemptId| state.is_wrong_person(&it.contact_id());
-                    state.reached |=
-                        reaches(*outcome) && !state.last_attempt_id.as_ref().is_some_and(wrong_person);
+                    state.reached |= reaches(*outcome) && !state.last_met_wrong_person();
                     state.callback = state.callback.filter(|_| keeps_callback || !*counted);
                     match outcome {
                         AttemptOutcome::WrongNumber => state.wrong_numbers.extend(last_number()),
@@ -248,15 +261,18 @@ impl LeadRecord {
                         _ => {}
                     }
                     state.take_result(*event_at, *outcome, code, *retry_at);
+                    state.recycled.take_if(|_| *counted || retry_at.is_none());
                 }
-                LeadEvent::Talked { contact_id, code, retry_at } => {
+                LeadEvent::Talked { contact_id, linked_at, code, retry_at } => {
                     (state.reached, state.linked_contact_id) = (true, Some(contact_id.clone()));
-                    state.callback.take_if(|due_at| *due_at <= *event_at);
+                    // One that was agreed in this call stands, however long the wrap-up took.
+                    state.callback.take_if(|due_at| *due_at <= *event_at && agreed_at < *linked_at);
                     state.take_result(*event_at, AttemptOutcome::Connected, code, *retry_at);
+                    state.recycled = None;
                 }
                 LeadEvent::CallbackAgreed { due_at, owner } => {
                     (state.callback, state.callback_owner) = (Some(*due_at), owner.clone());
-                    (state.recycled, keeps_callback) = (None, true);
+                    (state.recycled, keeps_callback, agreed_at) = (None, true, *event_at);
                 }
                 LeadEvent::Recycled { attempt_count } => {
                     state.recycled = state.closed.take().map(|reason| (*event_at, reason));
@@ -354,7 +370,7 @@ impl From<LeadState> for LeadClass {
             attempted,
             reached,
             callback,
-            recycled: it.recycled.is_some(),
+            recycled: it.recycled.is_some() && closed.is_none(),
             last_outcome,
             last_code,
         }
@@ -387,7 +403,7 @@ saved_choices! {
         Reopened,
         NoticeFailed,
         Recycled { attempt_count },
-        Talked { contact_id, code, retry_at },
+        Talked { contact_id, linked_at, code, retry_at },
         WrongPerson { contact_id, number_digest },
         NumberAdded { number_digest }
     }

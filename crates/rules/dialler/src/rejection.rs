@@ -11,6 +11,8 @@ pub enum Rejection {
     UnknownLead,
     #[error("the agent has no such call of a campaign")]
     UnknownAttempt,
+    #[error("the dialler does not know the number of this call: it may be withheld")]
+    UnknownNumber,
     #[error("the list was withdrawn")]
     ListWithdrawn,
     #[error("the campaign is not a running preview campaign of this agent")]
@@ -51,7 +53,7 @@ impl Rejection {
             Self::UnknownCampaign => "UNKNOWN_CAMPAIGN",
             Self::UnknownList => "UNKNOWN_LIST",
             Self::UnknownLead => "UNKNOWN_LEAD",
-            Self::UnknownAttempt => "UNKNOWN_ATTEMPT",
+            Self::UnknownAttempt | Self::UnknownNumber => "UNKNOWN_ATTEMPT",
             Self::ListWithdrawn => "LIST_WITHDRAWN",
             Self::NoPreview => "NO_PREVIEW",
             Self::PreviewExpired => "PREVIEW_EXPIRED",

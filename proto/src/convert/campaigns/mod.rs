@@ -40,7 +40,7 @@ facts! {
     CallChecked { company_id, contact_id, number_digest, agent_id, stage, customer_requested, rule }
     ListConfigured { list_id, campaign_id, company_id, priority, paused, selection }
     LeadsRecycled { list_id, campaign_id, company_id, lead_ids, attempt_count }
-    CallLinked { contact_id, lead_id, campaign_id, company_id, own_queue }
+    CallLinked { contact_id, lead_id, campaign_id, company_id, own_queue, machine }
     LinkedCallSettled {
         contact_id, lead_id, campaign_id, company_id, queue_id, inbound, conversation, result, wrap_up_code,
         first_reached, first_result

@@ -357,6 +357,7 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
                 campaign_id: id("cpg_renewals"),
                 company_id: id("cmp_aurora"),
                 own_queue: true,
+                machine: false,
             },
             "ctc_one linked to led_one",
         ),

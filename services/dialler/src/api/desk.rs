@@ -1,14 +1,14 @@
 //! An agent's previews, the lead of a call, and the agent's keys.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_api::v1::campaign_desk_service_server::CampaignDeskService;
+use trunkline_dialler_rules::list::{remark_text, typed_number};
 use trunkline_dialler_rules::{LeadRecord, Rejection};
-use trunkline_model::vocabulary::{
-    AgentId, AttemptId, CampaignId, ContactId, DialPlan, LeadId, PhoneNumber, Timestamp,
-};
+use trunkline_model::vocabulary::{AgentId, CampaignId, ContactId, DialPlan, LeadId, PhoneNumber, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::explain::{attempt_view, attempts, lead_view};
@@ -16,7 +16,7 @@ use super::steering::callback_views;
 use super::{DiallerApi, id, invalid};
 use crate::effects::{Dialled, dial};
 use crate::other_calls::digest_of;
-use crate::port::{Port, refused};
+use crate::port::Port;
 
 const LATEST: Timestamp = Timestamp(i64::MAX);
 const OTHER_LEAD_COUNT_MAX: usize = 10;
@@ -56,13 +56,10 @@ async fn add_number(
     let lead =
         port.decide(move |it| it.desk_contact(&ids.0, &ids.1)?.lead.ok_or(Rejection::UnknownLead)).await?;
     let first = port.numbers(&lead.numbers).await?.first().and_then(|it| PhoneNumber::parse(it).ok());
-    let read = match first.as_ref().and_then(PhoneNumber::country).and_then(DialPlan::of_country) {
-        Some(plan) => plan.read(typed).map(|it| it.number),
-        None => PhoneNumber::parse(typed),
-    };
-    let number = read
-        .and_then(|it| it.check().map(|()| it))
-        .map_err(|error| invalid("MALFORMED_NUMBER", format!("number: {error}")))?;
+    let plan =
+        first.as_ref().and_then(PhoneNumber::country).and_then(DialPlan::of_country).unwrap_or_default();
+    let number =
+        typed_number(typed, &plan).map_err(|it| invalid("MALFORMED_NUMBER", remark_text(it.as_str())))?;
     let keys = port.sealing_keys(&lead.company_id).await?;
     port.decide(move |it| it.add_number(&agent_id, &contact_id, &number, &keys)).await
 }
@@ -74,6 +71,10 @@ impl CampaignDeskService for DiallerApi {
         request: Request<api::ListPreviewCampaignsRequest>,
     ) -> Result<Response<api::ListPreviewCampaignsResponse>, Status> {
         let (port, agent_id) = self.agent(&request.get_ref().agent_id)?;
+        let with_campaigns = self.context.with_directory(|directory, now| {
+            let companies: BTreeSet<_> = directory.campaigns(now).map(|it| &it.0.company_id).collect();
+            companies.into_iter().any(|it| directory.works_for(&agent_id, it, now))
+        });
         let found = port.run(move |it| {
             let listed = it.preview_campaigns(&agent_id).into_iter().map(|subject| api::PreviewCampaign {
                 campaign_id: subject.campaign.campaign_id.to_string(),
@@ -81,13 +82,9 @@ impl CampaignDeskService for DiallerApi {
                 title: subject.campaign.title.clone(),
                 due: !it.index().due_leads(subject, 1).is_empty(),
             });
-            let with_campaigns = it
-                .directory
-                .campaigns(it.now)
-                .any(|(company, _)| it.directory.works_for(&agent_id, &company.company_id, it.now));
-            (listed.collect::<Vec<_>>(), it.own_callbacks(&agent_id), with_campaigns)
+            (listed.collect::<Vec<_>>(), it.own_callbacks(&agent_id))
         });
-        let (campaigns, leads, with_campaigns) = found.await?;
+        let (campaigns, leads) = found.await?;
         let callbacks = callback_views(&port, leads).await?;
         Ok(Response::new(api::ListPreviewCampaignsResponse { campaigns, callbacks, with_campaigns }))
     }
@@ -153,7 +150,11 @@ impl CampaignDeskService for DiallerApi {
                     .unwrap_or_default()
             })
         };
-        let mut answer = api::GetDeskLeadResponse { linked: contact.call.is_some(), ..Default::default() };
+        let mut answer = api::GetDeskLeadResponse {
+            linked: contact.call.is_some(),
+            inbound: contact.is_inbound(),
+            ..Default::default()
+        };
         if let Some(lead) = &contact.lead {
             (answer.lead, answer.title) = (Some(lead_view(&port, lead, LATEST).await?), title(lead));
             answer.attempts = port
@@ -179,11 +180,7 @@ impl CampaignDeskService for DiallerApi {
         let (due_at, personal) = (Timestamp(it.due_at_ms), it.personal);
         catch_up(&port, &agent_id, &contact_id).await?;
         match it.mark() {
-            api::AttemptMark::Machine => {
-                let attempt_id =
-                    AttemptId::of_contact(&contact_id).ok_or_else(|| refused(Rejection::UnknownAttempt))?;
-                port.decide(move |it| it.mark_machine(&agent_id, &attempt_id)).await
-            }
+            api::AttemptMark::Machine => port.decide(move |it| it.mark_machine(&agent_id, &contact_id)).await,
             api::AttemptMark::CallLater => {
                 port.decide(move |it| it.agree_callback(&agent_id, &contact_id, due_at, personal)).await
             }

@@ -7,7 +7,7 @@ use trunkline_dialler_api::v1::lead_data_service_server::LeadDataService;
 use trunkline_dialler_rules::{
     Consent, LeadRecord, LeadValues, RefusedRow, Suppression, stored_digests, suppression_key_id,
 };
-use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
+use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, Timestamp};
 
 use super::explain::attempts;
 use super::leads::address;
@@ -53,17 +53,27 @@ async fn describe(
     for (list_id, line_number) in &lines {
         rows.push(lead_rows::open(port, list_id, *line_number).await?);
     }
+    let state = lead.state();
+    let (of_strangers, of_lead): (Vec<_>, Vec<_>) =
+        lead.numbers.iter().cloned().partition(|it| state.is_strangers(&it.digest));
+    let strangers = port.numbers(&of_strangers).await?;
+    if strangers.iter().any(|it| it == wanted) {
+        // The rows are another person's, but an erasure of the number has to take them.
+        answer.other_rows.extend(rows.into_iter().map(|it| it.name));
+        return Ok(describe_bare(&lead.lead_id, &lead.campaign_id, LeadValues::default(), "wrongPerson"));
+    }
     // A cell without `+` or `@` is left out: any number would pass for a telephone number.
     let cells = rows.iter().flat_map(|it| &it.values.0).map(|(_, text)| text.trim());
     let cells = cells.filter(|it| it.starts_with('+') || it.contains('@'));
-    let mut addresses: Vec<String> = cells.filter_map(|it| address("cell", it).ok()).collect();
+    let mut addresses: Vec<String> =
+        cells.filter_map(|it| address("cell", it).ok()).filter(|it| !strangers.contains(it)).collect();
 
     // The client's key says that all rows are one person's.
     let keyed = lead.numbers.iter().all(|it| it.digest != lead.person_digest);
     let whole = keyed || !rows.iter().any(|it| it.has(wanted));
     let (own, others): (Vec<_>, Vec<_>) = rows.into_iter().partition(|it| whole || it.has(wanted));
     let (mut numbers, mut digests) = (Vec::new(), Vec::new());
-    for it in &lead.numbers {
+    for it in &of_lead {
         let number = port.open(&it.sealed).await?;
         if others.is_empty() || own.iter().any(|row| row.has(&number)) {
             digests.push(&it.digest);
@@ -102,17 +112,17 @@ async fn describe(
 }
 
 /// It has the keys of a lead, which programs expect of every entry.
-fn describe_refused(row: &RefusedRow, values: LeadValues) -> Value {
+fn describe_bare(lead_id: &LeadId, campaign_id: &CampaignId, values: LeadValues, flag: &str) -> Value {
     json!({
-        "leadId": row.lead_id.as_str(),
-        "campaignId": row.campaign_id.as_str(),
+        "leadId": lead_id.as_str(),
+        "campaignId": campaign_id.as_str(),
         "numbers": [],
         "cells": cells_json(values),
         "mergedRows": [],
         "regions": [],
         "timeZones": [],
         "attempts": [],
-        "refused": true,
+        flag: true,
     })
 }
 
@@ -149,7 +159,7 @@ impl LeadDataService for DiallerApi {
             let values = lead_rows::open(&port, &row.list_id, row.line_number).await?.values;
             if !values.0.is_empty() {
                 answer.sealed.push(sealed(&row.lead_id, row.added_at, row.added_at));
-                exported.push(describe_refused(row, values));
+                exported.push(describe_bare(&row.lead_id, &row.campaign_id, values, "refused"));
             }
         }
         answer.lead_count = u32::try_from(answer.sealed.len()).unwrap_or(u32::MAX);

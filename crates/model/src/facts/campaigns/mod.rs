@@ -193,7 +193,15 @@ facts! {
             attempt_count: u32,
         },
         /// A call that no campaign made is a lead's. It replaces an earlier link of the contact.
-        CallLinked { contact_id: ContactId, lead_id: LeadId, campaign_id: CampaignId, company_id: CompanyId, own_queue: bool },
+        CallLinked {
+            contact_id: ContactId,
+            lead_id: LeadId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            own_queue: bool,
+            /// Whether an agent has said that a machine answered.
+            machine: bool,
+        },
         /// A linked call is over, with its wrap-up.
         LinkedCallSettled {
             contact_id: ContactId,

@@ -33,13 +33,18 @@ impl Decision<'_> {
         if self.index().link(&call.contact_id).is_none_or(dialled_again)
             && let Some(first) = self.index().link_candidates(self.directory, &call).into_iter().next()
         {
-            self.link(&call.contact_id, first);
+            self.link(&call.contact_id, first, false);
         }
         self.obey_codes(&call);
         self.end_record();
     }
 
-    pub(super) fn link(&mut self, contact_id: &ContactId, (lead, own_queue): (LeadRecord, bool)) {
+    pub(super) fn link(
+        &mut self,
+        contact_id: &ContactId,
+        (lead, own_queue): (LeadRecord, bool),
+        machine: bool,
+    ) {
         let LeadRecord { lead_id, campaign_id, company_id, .. } = lead;
         self.record(CampaignFact::CallLinked {
             contact_id: contact_id.clone(),
@@ -47,6 +52,7 @@ impl Decision<'_> {
             campaign_id,
             company_id,
             own_queue,
+            machine,
         });
     }
 
@@ -84,7 +90,8 @@ impl Decision<'_> {
             return;
         };
         let (campaign, before) = (subject.campaign, lead.state());
-        let talk = call.filter(|it| it.is_connected() && !before.is_wrong_person(&link.contact_id));
+        let talk =
+            call.filter(|it| it.is_connected() && !link.machine && !before.is_wrong_person(&link.contact_id));
         // After a transfer, the last agent's code may be about something else.
         let codes = talk.iter().flat_map(|it| &it.codes);
         let code = codes
@@ -92,13 +99,11 @@ impl Decision<'_> {
             .cloned()
             .unwrap_or_default();
         let (named, success) = (names_code(campaign, &code), campaign.success_codes.contains(&code));
+        let own_queue = talk.is_some_and(|it| it.queue_ids.contains(&campaign.queue_id));
+        let conversation = named || own_queue;
         // A customer that was never called knows nothing of the campaign, even if its queue takes the call.
-        let expected = |it: &DeskCall| {
-            it.queue_ids.contains(&campaign.queue_id)
-                && campaign.mode != DialMode::Agentless
-                && !(it.inbound && before.attempts.is_empty())
-        };
-        let conversation = named || talk.is_some_and(expected);
+        let expected = campaign.mode != DialMode::Agentless
+            && talk.is_some_and(|it| !it.inbound || self.index().was_called(&lead));
         let outdated =
             talk.and_then(|it| it.progress.ended_at).is_some_and(|at| lead.last_permit_at() > Some(at));
         let stands = outdated
@@ -107,7 +112,7 @@ impl Decision<'_> {
         let listed = !lead.erased
             && before.taken_back().is_none()
             && self.index().list(&lead.list_id).is_some_and(|it| it.is_callable());
-        let result = conversation && listed && (success || !stands);
+        let result = (named || own_queue && expected) && listed && (success || !stands);
         let called_again =
             before.callback.is_some() && lead.callback_agreed_since(link.linked_at - Millis(1));
         let closes = result && !code.is_empty() && campaign.closes_on(&code) && !called_again;

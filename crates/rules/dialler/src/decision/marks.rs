@@ -22,6 +22,10 @@ pub struct DeskContact {
 }
 
 impl DeskContact {
+    pub fn is_inbound(&self) -> bool {
+        self.call.as_ref().is_some_and(|it| it.inbound)
+    }
+
     fn lead(&self) -> Result<LeadRecord, Rejection> {
         self.lead.clone().ok_or(Rejection::UnknownLead)
     }
@@ -67,7 +71,7 @@ impl Decision<'_> {
                 .filter(|it| it.has_agent(agent_id))
                 .ok_or(Rejection::UnknownAttempt)?;
             let (number_digest, link) =
-                (call.digest().ok_or(Rejection::UnknownAttempt)?.clone(), index.link(contact_id));
+                (call.digest().ok_or(Rejection::UnknownNumber)?.clone(), index.link(contact_id));
             let settled = link.as_ref().map_or(call.progress.is_over(), |it| it.settled_at.is_some());
             // A caller may have asked for the callback at another number.
             let lead = link
@@ -83,7 +87,19 @@ impl Decision<'_> {
     ///
     /// # Errors
     /// Unless the agent has the call or its wrap-up.
-    pub fn mark_machine(&mut self, agent_id: &AgentId, attempt_id: &AttemptId) -> Result<(), Rejection> {
+    pub fn mark_machine(&mut self, agent_id: &AgentId, contact_id: &ContactId) -> Result<(), Rejection> {
+        let Some(attempt_id) = &AttemptId::of_contact(contact_id) else {
+            let contact = self.desk_contact(agent_id, contact_id)?;
+            let link = self
+                .index()
+                .link(contact_id)
+                .filter(|_| !contact.is_inbound())
+                .ok_or(Rejection::UnknownAttempt)?;
+            if !link.machine {
+                self.link(contact_id, (contact.unsettled_lead()?, link.for_campaign), true);
+            }
+            return Ok(());
+        };
         let AttemptRecord { attempt_id, campaign_id, company_id, machine, settlement, .. } =
             self.index().attempt_of(agent_id, attempt_id)?;
         match (machine, settlement) {
@@ -219,6 +235,9 @@ impl Decision<'_> {
             return refused("its time zone is not known");
         };
         place.write(&mut row);
+        if state.closed == Some(CloseReason::OutOfAttempts) {
+            self.reopen(&lead);
+        }
         let (LeadRecord { lead_id, campaign_id, company_id, .. }, agent_id) = (lead, agent_id.clone());
         self.record(CampaignFact::LeadNumberAdded { lead_id, campaign_id, company_id, agent_id, row });
         Ok(())
@@ -246,10 +265,8 @@ impl Decision<'_> {
         if before != *lead_id {
             let all =
                 contact.call.map(|it| self.index().link_candidates(self.directory, &it)).unwrap_or_default();
-            self.link(
-                contact_id,
-                all.into_iter().find(|it| it.0.lead_id == *lead_id).ok_or(Rejection::UnknownLead)?,
-            );
+            let chosen = all.into_iter().find(|it| it.0.lead_id == *lead_id).ok_or(Rejection::UnknownLead)?;
+            self.link(contact_id, chosen, self.index().link(contact_id).is_some_and(|it| it.machine));
             self.review(&before);
         }
         Ok(())

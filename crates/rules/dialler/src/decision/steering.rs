@@ -138,10 +138,10 @@ impl Decision<'_> {
         Ok(())
     }
 
-    /// Closes a lead as it was closed before, if it was recycled from `since` on and has not been dialled. Returns whether it did.
+    /// Closes a lead as it was closed before, if it was recycled from `since` on and has not been dialled. Returns whether it was waiting.
     pub fn undo_recycling(&mut self, lead: &LeadRecord, since: Timestamp) -> bool {
         let state = lead.state();
         let undone = state.recycled.filter(|(at, _)| *at >= since && !state.calling);
-        undone.inspect(|(_, reason)| self.close(lead, *reason)).is_some()
+        undone.inspect(|(_, reason)| self.close(lead, *reason)).is_some() && state.closed.is_none()
     }
 }

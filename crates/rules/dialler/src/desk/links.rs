@@ -24,6 +24,7 @@ pub(crate) struct CallLink {
     pub linked_at: Timestamp,
     /// Whether the call is for the campaign's queue, or turned out to be about the campaign.
     pub for_campaign: bool,
+    pub machine: bool,
     /// The fields after this one are known from then on.
     pub settled_at: Option<Timestamp>,
     pub inbound: bool,
@@ -32,12 +33,20 @@ pub(crate) struct CallLink {
 }
 
 trunkline_model::saved_records! {
-    CallLink { contact_id, lead_id, campaign_id, linked_at, for_campaign, settled_at, inbound, conversation, wrap_up_code }
+    CallLink { contact_id, lead_id, campaign_id, linked_at, for_campaign, machine, settled_at, inbound, conversation, wrap_up_code }
 }
 
 impl Index<'_> {
     pub(crate) fn link(self, contact_id: &ContactId) -> Option<CallLink> {
         read(self.0, &key::link(contact_id))
+    }
+
+    /// Whether the campaign, or an agent for it, has called a lead.
+    pub(crate) fn was_called(self, lead: &LeadRecord) -> bool {
+        let mut links =
+            lead.digests().flat_map(|it| self.history(it)).filter_map(|it| self.link(&it.contact_id));
+        lead.last_permit_at().is_some()
+            || links.any(|it| it.lead_id == lead.lead_id && it.for_campaign && !it.inbound)
     }
 
     /// The wrap-up codes that leads got for the first time in linked calls that were settled in `from..to`.
@@ -85,7 +94,8 @@ pub(crate) fn fold_link(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFa
         digests_of(Index(&*rows), lead_id).iter().for_each(|it| rows.remove(&key::link_lock(it, contact_id)));
     }
     let link = match (fact.clone(), before) {
-        (CampaignFact::CallLinked { contact_id, lead_id, campaign_id, own_queue, .. }, _) => {
+        (CampaignFact::CallLinked { contact_id, lead_id, campaign_id, own_queue, machine, .. }, before) => {
+            let linked_at = before.filter(|it| it.settled_at.is_none()).map_or(at, |it| it.linked_at);
             write(rows, &key::live_link(&contact_id), &contact_id);
             digests_of(Index(&*rows), &lead_id)
                 .iter()
@@ -95,7 +105,8 @@ pub(crate) fn fold_link(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFa
                 contact_id,
                 lead_id,
                 campaign_id,
-                linked_at: at,
+                linked_at,
+                machine,
                 for_campaign: own_queue,
                 settled_at,
                 inbound,
@@ -131,7 +142,12 @@ pub(crate) fn fold_link(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFa
                     rows,
                     &link.lead_id,
                     at,
-                    LeadEvent::Talked { contact_id, code: wrap_up_code.clone(), retry_at },
+                    LeadEvent::Talked {
+                        contact_id,
+                        linked_at: link.linked_at,
+                        code: wrap_up_code.clone(),
+                        retry_at,
+                    },
                 );
             }
             let for_campaign = link.for_campaign || conversation;

@@ -11,6 +11,7 @@ mod tests;
 use trunkline_model::vocabulary::DialPlan;
 
 pub use columns::{COLUMN_COUNT_MAX, ColumnRole, Columns};
+pub use numbers::typed_number;
 pub use remarks::{RowNotice, RowRefusal, remark_text};
 pub(crate) use row::NUMBER_COUNT_MAX;
 pub use row::{ListedLead, NewRow, Objection, RowRules};

@@ -9,6 +9,7 @@ use crate::spelling::{is_among, letters};
 const DIGIT_COUNT_MIN: usize = 7;
 /// Words with so many digits each are several numbers.
 const WHOLE_DIGIT_COUNT_MIN: usize = 9;
+const TYPED_LEN_MAX: usize = 100;
 
 #[derive(Debug, Default)]
 pub(super) struct RowNumbers {
@@ -56,6 +57,20 @@ impl RowNumbers {
             }
             Err(refusal) => self.refusal = self.refusal.or(Some(refusal)),
         }
+    }
+}
+
+/// The one number that an agent has typed.
+///
+/// # Errors
+/// When a list would not take it, or it is several.
+pub fn typed_number(text: &str, plan: &DialPlan) -> Result<PhoneNumber, RowRefusal> {
+    let mut read = RowNumbers::default();
+    read.read(Some(text).filter(|it| it.len() <= TYPED_LEN_MAX).unwrap_or_default(), plan);
+    match (read.numbers.as_slice(), read.refusal) {
+        ([number], None) => Ok(number.clone()),
+        ([], refusal) => Err(refusal.unwrap_or(RowRefusal::InvalidNumber)),
+        _ => Err(RowRefusal::AmbiguousNumber),
     }
 }
 

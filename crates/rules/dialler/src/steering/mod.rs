@@ -13,11 +13,13 @@ pub(crate) use self::selection::check_selection;
 pub use self::selection::{CellReader, CheckedLead, Quantity, filter_columns, rank_leads};
 pub use self::supply::{LeadSupply, ListSupply, ZoneSupply};
 use crate::index::{Index, key};
-use crate::queue::QueueSlot;
+use crate::queue::{QueueSlot, change_lead};
 use crate::{LeadRecord, ListRecord};
 
 /// It leaves room before and after the lists that were never configured.
 const PRIORITY_DEFAULT: u32 = 5;
+/// So many leads with new values are queued anew in one fact. For more, their lists are sorted again.
+const JOINED_COUNT_MAX: usize = 1_000;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ListSettings {
@@ -161,7 +163,15 @@ pub(crate) fn fold_settings(rows: &mut dyn RowsMut, at: Timestamp, fact: &Campai
 
 /// The merged rows of a list begin or cease to give their leads' values, in any list of its campaign.
 pub(crate) fn sort_again(rows: &mut dyn RowsMut, changed: &ListRecord) {
-    if changed.merged_count == 0 {
+    let joined: Vec<LeadId> =
+        below(&*rows, &key::joined_leads(&changed.list_id), Order::Ascending, JOINED_COUNT_MAX + 1);
+    if joined.len() <= JOINED_COUNT_MAX {
+        for lead_id in joined {
+            let index = Index(&*rows);
+            if index.lead(&lead_id).is_some_and(|it| index.settings(&it.list_id).selection.reads_cells()) {
+                change_lead(rows, &lead_id, LeadRecord::note_new_values);
+            }
+        }
         return;
     }
     for list in Index(&*rows).lists(&changed.campaign_id) {

@@ -142,6 +142,11 @@ fn result_of(
         _ if state.codes.iter().any(|it| campaign.do_not_call_codes.contains(it)) => {
             Err(CloseReason::Suppressed.as_str())
         }
+        (CloseReason::OutOfAttempts, _)
+            if state.last_met_wrong_person() && state.linked_contact_id.is_none() =>
+        {
+            Ok(LeadResult::Outcome(AttemptOutcome::WrongNumber))
+        }
         (CloseReason::Result, _) | (CloseReason::OutOfAttempts, Some(AttemptOutcome::Connected)) => {
             let unknown = state.last_uncoded || campaign.success_codes.is_empty();
             if unknown {

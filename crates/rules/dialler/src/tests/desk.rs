@@ -273,6 +273,8 @@ fn calls_about_a_debt_use_up_its_limits_and_a_ring_back_is_no_attempt() {
         (false, "que_support", Some(""), 7, false),
         (true, "que_sales", None, 7, false),
         (true, "que_sales", Some("refusal"), 1, true),
+        (true, "que_sales", Some("question"), 1, true),
+        (true, "que_support", Some("question"), 1, false),
     ] {
         let (mut world, _) = world(&["us-debt"], debts());
         for nth in 0..call_count {
@@ -294,6 +296,20 @@ fn calls_about_a_debt_use_up_its_limits_and_a_ring_back_is_no_attempt() {
             refused.then_some(Rule::Limit),
             "{inbound} {queue} {code:?}"
         );
+    }
+}
+
+#[test]
+fn a_manual_call_to_a_machine_reaches_no_lead_and_the_ring_back_after_it_does() {
+    let (mut world, lead_id) = world(&["us-debt"], debts());
+    for (name, inbound, expected) in [("one", false, "yes"), ("two", true, "result")] {
+        let contact = OtherContact { inbound, ..ring_back(name, "que_sales", "question") };
+        let contact_id = world.begin_other(&contact);
+        assert_eq!(world.decide(|it| it.mark_machine(&anna(), &contact_id)).is_err(), inbound);
+        world.end_other(&contact);
+        world.take_over();
+        world.check(&lead_id, &[(START, expected)]);
+        assert_eq!(world.state(&lead_id).reached, inbound);
     }
 }
 
@@ -383,4 +399,40 @@ fn an_added_number_is_called_next_in_its_own_hours_also_after_the_last_attempt()
     assert_eq!(world.state(&lead_id).attempts[1].1, PlainKeys.digest(honolulu));
     world.check(&lead_id, &[("2027-01-21T18:00Z", "out_of_attempts")]);
     assert_eq!(world.dialler.index().personal_leads(&PlainKeys.digest(honolulu)).len(), 1);
+}
+
+#[test]
+fn a_lead_without_attempts_waits_again_for_a_number_that_it_gives_when_it_rings_back() {
+    let (mut world, _) = world(&[], Campaign { attempt_count_max: 1, ..debts() });
+    world.call(START, BUSY);
+    let (contact, mobile) = (ring_back("one", "que_support", "question"), "+12125550177");
+    let contact_id = world.begin_other(&contact);
+    world.decide(|it| it.add_number(&anna(), &contact_id, &samples::phone(mobile), &PlainKeys)).unwrap();
+    world.end_other(&contact);
+    world.wait(900);
+    assert_eq!(world.tick(1)[0].sealed_number, mobile);
+}
+
+#[test]
+fn a_lead_whose_last_attempt_met_another_person_can_be_recycled_for_its_next_number() {
+    let (mut world, _) = world(&[], Campaign { attempt_count_max: 1, ..debts() });
+    world.talk("", |it, contact_id| it.mark_wrong_person(&anna(), contact_id).unwrap());
+    assert_eq!(world.recycle(&["wrong_number"], 0).unwrap().recycled_count, 1);
+    assert_eq!(world.tick(1)[0].sealed_number, SECOND_NUMBER);
+}
+
+#[test]
+fn a_linked_conversation_fulfils_a_due_callback_unless_it_was_agreed_in_that_call() {
+    let ((mut world, lead_id), due_at) = (world(&[], debts()), at("2027-01-12T15:02Z"));
+    world.call(START, BUSY);
+    let contact = ring_back("one", "que_sales", "later");
+    let contact_id = world.begin_other(&contact);
+    world.decide(|it| it.agree_callback(&anna(), &contact_id, due_at, false)).unwrap();
+    world.wait(180);
+    world.end_other(&contact);
+    let callbacks = |world: &World, after| world.dialler.index().callbacks("cpg_main", after, 10).len();
+    let (before, own) = ((due_at, "led_0".to_owned()), (due_at, lead_id.to_string()));
+    assert_eq!([None, Some(&before), Some(&own)].map(|it| callbacks(&world, it)), [1, 1, 0]);
+    world.play_other(&ring_back("two", "que_sales", ""));
+    assert_eq!(callbacks(&world, None), 0);
 }

@@ -180,10 +180,10 @@ fn a_day_over_the_limit_passes_its_debt_on_and_machines_earn_no_credit() {
     world.start(&permit, Call::Talks(""));
     let attempt_id = &permit.attempt.attempt_id;
     assert_eq!(
-        world.decide(|it| it.mark_machine(&id("agt_ben"), attempt_id)),
+        world.decide(|it| it.mark_machine(&id("agt_ben"), &attempt_id.contact_id())),
         Err(Rejection::UnknownAttempt)
     );
-    world.decide(|it| it.mark_machine(&anna(), attempt_id)).unwrap();
+    world.decide(|it| it.mark_machine(&anna(), &attempt_id.contact_id())).unwrap();
     world.end(&permit, ContactEndCause::Completed);
     world.wrap_up(&permit, "");
     world.wait(86_400);

@@ -11,7 +11,7 @@ use crate::{
 };
 
 const START: &str = "2027-01-12T10:00Z";
-const CUSTOMERS: &str = "Name,Phone,Tariff,Debt,Ends|A,#01,Plus,90,2027-03-01|B,#02,Basic,1000,2027-02-01|C,#03,MAX,,2027-02-28|D,#04,,200,soon";
+const CUSTOMERS: &str = "Name,Phone,Tariff,Debt,Ends|A,#01,Plus,90,2027-03-01|B,#02,Básic,1000,2027-02-01|C,#03,MAX,,2027-02-28|D,#04,,200,soon";
 const BUSY: Call = Call::Fails(facts::AttemptOutcome::Busy);
 
 fn sales(attempt_count_max: u32) -> Campaign {
@@ -119,7 +119,11 @@ impl World {
     }
 
     /// Recycles the first list for two attempts. The count before it is the same.
-    fn recycle(&mut self, results: &[&str], rest_day_count: u32) -> Result<RecyclingCounts, Rejection> {
+    pub(super) fn recycle(
+        &mut self,
+        results: &[&str],
+        rest_day_count: u32,
+    ) -> Result<RecyclingCounts, Rejection> {
         let result = |it: &&str| {
             AttemptOutcome::parse(it).map_or(LeadResult::WrapUpCode(it.to_string()), LeadResult::Outcome)
         };
@@ -211,7 +215,8 @@ fn a_filter_follows_the_values_of_a_later_list_until_that_is_withdrawn() {
     world.select(filter("Debt", AtLeast, &["200"])).unwrap();
     let (outdated, cells) = (world.dialler.index().sortings().remove(0), world.open_cells(&world.leads(1)));
     import(&mut world, "Name,Phone,Debt|A,#01,500|B,#02,0", 100);
-    assert!(!world.decide(|it| it.queue_sorted(&outdated, &cells, 100)));
+    world.decide(|it| it.queue_sorted(&outdated, &cells, 100).then(|| it.finish_sorting(&outdated)));
+    assert_eq!(world.due(), "D", "only the changed leads wait");
     world.sort();
     assert_eq!(world.due(), "AD");
     world.decide(|it| it.withdraw_list(&aurora(), &id("lst_2"))).unwrap();
@@ -220,6 +225,21 @@ fn a_filter_follows_the_values_of_a_later_list_until_that_is_withdrawn() {
     world.decide(|it| it.withdraw_list(&aurora(), &id("lst_1"))).unwrap();
     world.tick(0);
     assert_eq!(world.dialler.index().open_count(&world.list(1)), 0, "held leads close too");
+}
+
+#[test]
+fn a_list_is_sorted_again_when_more_than_a_thousand_leads_get_new_values() {
+    let file = |debt: u32| {
+        (1_000..=2_000).fold("Phone,Debt".to_owned(), |file, nth| format!("{file}|030 2312{nth},{debt}"))
+    };
+    let mut world = world(3, &[]);
+    import(&mut world, &file(500), usize::MAX);
+    world.select(filter("Debt", AtLeast, &["200"])).unwrap();
+    let outdated = world.dialler.index().sortings().remove(0);
+    import(&mut world, &file(0), usize::MAX);
+    assert!(!world.decide(|it| it.queue_sorted(&outdated, &[], 100)));
+    world.decide(|it| it.finish_sorting(&outdated));
+    assert_eq!(world.supply().lists[0].state(), "sorting");
 }
 
 #[test]
@@ -315,7 +335,7 @@ fn a_recycled_lead_keeps_its_wait_and_gets_its_attempts_unless_that_is_undone() 
     world.recycle(&["busy"], 0).unwrap();
     assert_eq!((&*world.due(), world.supply().lists[0].recycled_count), ("", 3));
     world.wait(900);
-    assert_eq!(world.dial(&[BUSY]), "A");
+    assert_eq!(world.dial(&[BUSY, Call::Fails(facts::AttemptOutcome::Failed)]), "AB");
     let undone = world
         .leads(1)
         .iter()

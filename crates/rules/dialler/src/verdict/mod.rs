@@ -507,6 +507,7 @@ impl<'a> LeadReview<'a> {
                     LimitedEvent::Messages => call.notice,
                     LimitedEvent::Conversations => {
                         matches!(call.outcome, AttemptOutcome::Connected | AttemptOutcome::Answered)
+                            && !link.as_ref().is_some_and(|it| it.machine)
                     }
                     LimitedEvent::Refusals => about.is_some_and(refused),
                 }

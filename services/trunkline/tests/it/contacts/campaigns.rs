@@ -239,6 +239,15 @@ async fn a_list_is_dialled_by_its_filter_and_order_and_again_after_its_recycling
     add(5, "2027-01-01");
     assert!(is_busy(&carrier).await.contains("17139200015"));
     assert_eq!(int(&supply("waiting", 2), "heldCount"), 2);
+    until("the audit log", || {
+        let entries = cluster.get("/v1/audit")?.to_string();
+        hold(
+            ["1 recycled", "1 closed again", "resumed, filter and order"]
+                .iter()
+                .all(|it| entries.contains(it)),
+            &entries,
+        )
+    });
     ends_with(cluster, &[("busy", "5")], 0);
 }
 
@@ -263,6 +272,12 @@ async fn a_lead_that_rings_back_is_recognised_and_its_agent_calls_it_later_at_an
             .map(|()| path)
     });
     let mark = |body: Value| cluster.post(&format!("{lead}/mark"), &body);
+    mark(json!({ "mark": "ATTEMPT_MARK_WRONG_PERSON" })).unwrap();
+    assert!(
+        mark(json!({ "mark": "ATTEMPT_MARK_ADD_NUMBER", "number": "030 555" }))
+            .unwrap_err()
+            .contains("no such telephone number")
+    );
     mark(json!({ "mark": "ATTEMPT_MARK_ADD_NUMBER", "number": "0171 39200077" })).unwrap();
     until("a time that has not passed", || {
         let now_ms = int(&cluster.get(&format!("{CAMPAIGN}/supply"))?, "countedAtMs");
@@ -281,5 +296,15 @@ async fn a_lead_that_rings_back_is_recognised_and_its_agent_calls_it_later_at_an
     agent.answers().await;
     assert!(is_busy(&carrier).await.contains("17139200077"));
     is_hung_up_on(&agent).await;
+    for (address, own) in [("+4917139200010", false), ("+4917139200077", true)] {
+        let exported = until("the export", || {
+            cluster.post("/v1/companies/cmp_alpha/personal-data:export", &json!({ "address": address }))
+        });
+        assert_eq!(
+            ["2027-03-26", "wrongPerson"].map(|it| exported.to_string().contains(it)),
+            [own, !own],
+            "{exported}"
+        );
+    }
     ends_with(cluster, &[("busy", "2")], 1);
 }
