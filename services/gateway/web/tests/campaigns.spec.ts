@@ -372,6 +372,7 @@ test('a lead who is called by hand is corrected, and a stranger can only opt out
   await phones.carrier.connected();
   await cluster.slot(VERA.id, 'TALKING');
   const lead = desk.getByRole('region', { name: 'Lead', exact: true });
+  await expect(button(lead, 'Answering machine')).toBeVisible();
   await button(lead, 'Wrong person').click();
   await submit(desk, 'Wrong person');
   await expect(lead).toContainText(/Wrong number[+\d\s]+111/);

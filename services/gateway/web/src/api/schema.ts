@@ -8233,6 +8233,8 @@ export interface components {
         "trunkline.dialler.v1.GetDeskLeadResponse": {
             /** @description Its attempts, newest first. */
             attempts: components["schemas"]["trunkline.dialler.v1.AttemptView"][];
+            /** @description Whether the person made the call, so that it cannot be marked MACHINE. */
+            inbound: boolean;
             /** @description The lead; absent when no lead has the number. The agent can still mark the call NEVER_AGAIN. */
             lead?: components["schemas"]["trunkline.dialler.v1.LeadView"];
             /** @description Whether no campaign made the call, so that only its number says who the person is. */

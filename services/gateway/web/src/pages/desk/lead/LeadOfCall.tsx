@@ -33,7 +33,7 @@ export function LeadOfCall({ of: { read, attempt }, agentId, contactId, hangUp }
     setMarked(request.mark);
     void read.refetch();
   };
-  const { lead, title, linked, wrongPerson, otherLeads = [], attempts = [] } = read.data ?? {};
+  const { lead, title, linked, inbound, wrongPerson, otherLeads = [], attempts = [] } = read.data ?? {};
   const never = (
     <Action
       title={t('campaign.desk.never')}
@@ -73,7 +73,7 @@ export function LeadOfCall({ of: { read, attempt }, agentId, contactId, hangUp }
         </fieldset>
       )}
       <div className="acts foot">
-        {!linked && (
+        {!inbound && (
           <Command
             title={t('campaign.desk.machine')}
             shortcut="Alt+O"
