@@ -5,6 +5,7 @@ use trunkline_model::facts::campaigns::{AttemptOutcome, CallStage, CampaignFact,
 use trunkline_model::kernel::rows::{Order, RowsMut, below, between, read, write};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Millis, QueueId, Timestamp};
 
+use crate::desk::CallLink;
 use crate::index::{Index, key};
 use crate::records::PastCall;
 use crate::{Answer, LeadRecord, Rule, Verdict};
@@ -87,11 +88,19 @@ impl Index<'_> {
             below(self.0, &key::leaving_calls(digest), Order::Ascending, usize::MAX);
         let recent = leaving.into_iter().filter(|it| at.since(it.1) < LEAVING_MS_MAX);
         let attempt = self.lock(digest).filter(|it| it.node_id.is_some());
+        let talks = |it: &CallLink| {
+            it.for_campaign
+                && self.desk_call(&it.contact_id).is_some_and(|it| it.inbound && it.is_connected())
+        };
+        let ring_backs = self.live_links(digest, at).into_iter().filter(talks);
         recent
             .map(|(contact_id, allowed_at)| call(contact_id, None, allowed_at))
             .chain(attempt.map(|it| {
                 call(it.attempt_id.contact_id(), Some((it.campaign_id, it.lead_id)), it.permitted_at)
             }))
+            .chain(
+                ring_backs.map(|it| PastCall::other(it.contact_id, it.linked_at, AttemptOutcome::Connected)),
+            )
             .filter(|it| it.called_at <= at)
             .collect()
     }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact};
-use trunkline_model::kernel::rows::{Order, RowsMut, between, read, write};
+use trunkline_model::kernel::rows::{Order, RowsMut, below, between, read, write};
 use trunkline_model::vocabulary::{CampaignId, ContactId, LeadId, Millis, Timestamp};
 
 use super::DeskCall;
@@ -39,6 +39,12 @@ trunkline_model::saved_records! {
 impl Index<'_> {
     pub(crate) fn link(self, contact_id: &ContactId) -> Option<CallLink> {
         read(self.0, &key::link(contact_id))
+    }
+
+    /// The linked calls of a person or a number that are not settled, and had begun by an instant.
+    pub(crate) fn live_links(self, digest: &str, at: Timestamp) -> Vec<CallLink> {
+        let ids: Vec<ContactId> = below(self.0, &key::link_locks(digest), Order::Ascending, usize::MAX);
+        ids.iter().filter_map(|it| self.link(it)).filter(|it| it.linked_at <= at).collect()
     }
 
     /// Whether the campaign, or an agent for it, has called a lead.
@@ -99,7 +105,7 @@ pub(crate) fn fold_link(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFa
             write(rows, &key::live_link(&contact_id), &contact_id);
             digests_of(Index(&*rows), &lead_id)
                 .iter()
-                .for_each(|it| write(rows, &key::link_lock(it, &contact_id), &at));
+                .for_each(|it| write(rows, &key::link_lock(it, &contact_id), &contact_id));
             let (settled_at, inbound, conversation, wrap_up_code) = Default::default();
             CallLink {
                 contact_id,

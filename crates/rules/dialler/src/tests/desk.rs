@@ -147,6 +147,20 @@ impl World {
         );
     }
 
+    fn bar_to_manual_call(&mut self) -> Option<Rule> {
+        let next = CallRequest {
+            company_id: aurora(),
+            queue_id: id("que_sales"),
+            contact_id: id("ctc_next"),
+            number_digest: PlainKeys.digest(SECOND_NUMBER),
+            agent_id: None,
+            stage: CallStage::Dial,
+            customer_requested: false,
+            due_at: self.now,
+        };
+        self.decide(|it| it.check_call(next)).err().map(|it| it.rule)
+    }
+
     fn state(&self, lead_id: &LeadId) -> LeadState {
         self.dialler.index().lead(lead_id).unwrap().state()
     }
@@ -281,22 +295,15 @@ fn calls_about_a_debt_use_up_its_limits_and_a_ring_back_is_no_attempt() {
             world.play_other(&OtherContact { inbound, code, ..ring_back(&format!("n{nth}"), queue, "") });
         }
         world.take_over();
-        let next = CallRequest {
-            company_id: aurora(),
-            queue_id: id("que_sales"),
-            contact_id: id("ctc_next"),
-            number_digest: PlainKeys.digest(SECOND_NUMBER),
-            agent_id: None,
-            stage: CallStage::Dial,
-            customer_requested: false,
-            due_at: world.now,
-        };
-        assert_eq!(
-            world.decide(|it| it.check_call(next)).err().map(|it| it.rule),
-            refused.then_some(Rule::Limit),
-            "{inbound} {queue} {code:?}"
-        );
+        assert_eq!(world.bar_to_manual_call(), refused.then_some(Rule::Limit), "{inbound} {queue} {code:?}");
     }
+}
+
+#[test]
+fn a_ring_back_counts_as_a_conversation_before_its_wrap_up_has_ended() {
+    let (mut world, _) = world(&["us-debt"], debts());
+    world.begin_other(&ring_back("one", "que_sales", "question"));
+    assert_eq!(world.bar_to_manual_call(), Some(Rule::Limit));
 }
 
 #[test]

@@ -9,13 +9,12 @@ use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallLimit, CloseReason, DialMode, LeadNumber, LimitScope, LimitedEvent,
     PERMIT_MS, PermitEvidence, RetryDelays, RuleSet,
 };
-use trunkline_model::kernel::rows::{Order, below};
 use trunkline_model::vocabulary::{ContactId, Millis, RuleSetId, Timestamp};
 
 pub(crate) use self::hours::date_in;
 pub use self::place::CampaignAt;
 pub(crate) use self::place::PlaceRules;
-use crate::index::{Index, key};
+use crate::index::Index;
 use crate::lead::{LeadRecord, LeadState};
 use crate::queue::OWN_CALLBACK_KEPT_MS;
 use crate::records::PastCall;
@@ -403,11 +402,7 @@ impl<'a> LeadReview<'a> {
             let waits = last.is_some_and(|it| self.index.notice(it).is_some());
             let text = if waits { "its notice is under way" } else { "the person is being called" };
             self.add(Rule::Lock, Answer::NotNow, text);
-        } else if lead
-            .digests()
-            .flat_map(|it| below::<Timestamp>(self.index.0, &key::link_locks(it), Order::Ascending, 1))
-            .any(|it| it <= at)
-        {
+        } else if lead.digests().any(|it| !self.index.live_links(it, at).is_empty()) {
             self.add(Rule::Lock, Answer::NotNow, "the person is in a call with the company");
         }
         let mut agent_required = false;
