@@ -104,7 +104,7 @@ async fn ask_node(
 }
 
 async fn place_call(port: &Port, permit: Permit, number: String, values: LeadValues) -> Dialled {
-    let Permit { attempt, campaign, stand_by_count_min, .. } = permit;
+    let Permit { attempt, campaign, caller_ids, stand_by_count_min, .. } = permit;
     let mode = match attempt.mode {
         DialMode::Agentless => AttemptMode::Agentless,
         DialMode::Preview => AttemptMode::Preview,
@@ -117,8 +117,8 @@ async fn place_call(port: &Port, permit: Permit, number: String, values: LeadVal
         company_id: attempt.company_id.to_string(),
         queue_id: campaign.queue_id.to_string(),
         mode: mode.into(),
+        caller_id: caller_ids.shown_to(&number).map(|it| it.reveal().to_owned()).unwrap_or_default(),
         number,
-        caller_id: campaign.caller_id.map(|it| it.reveal().to_owned()).unwrap_or_default(),
         trunk_id: campaign.trunk_id.map(|it| it.to_string()).unwrap_or_default(),
         ring_ms: campaign.ring_ms.0,
         stand_by_count_min,

@@ -7,7 +7,8 @@ use std::str::FromStr;
 use trunkline_directory_rules::{PRESETS, preset};
 use trunkline_model::facts::OpeningSpan;
 use trunkline_model::facts::campaigns::{
-    CallLimit, Campaign, CampaignPurpose, DialMode, LimitScope, LimitedEvent, RetryDelays, RuleSet,
+    CallLimit, Campaign, CampaignPurpose, DialMode, LimitScope, LimitedEvent, PooledCallerId, RetryDelays,
+    RuleSet,
 };
 use trunkline_model::vocabulary::Millis;
 
@@ -28,6 +29,8 @@ impl Lower {
         let limit = base.abandon_limit_basis_points;
         let retry =
             node.retry.as_ref().map(|node| self.one(format!("{at}.retry"), node, Self::retry_delays).wanted);
+        let pool = node.caller_id_pool.as_deref().unwrap_or_default();
+        let pool = unplaced(self.all(&format!("{at}.caller_id_pool"), pool, Self::pooled_caller_id));
         Campaign {
             title: self.optional_text(at, "name", node.name.as_ref()),
             mode: self
@@ -36,6 +39,7 @@ impl Lower {
             time_zone: self.optional_text(at, "time_zone", node.time_zone.as_ref()),
             hours: self.hours_or(at, node.hours.as_deref(), Vec::new()),
             caller_id: self.scalar_or(at, "caller_id", node.caller_id.as_ref(), None, caller_id),
+            caller_id_pool: pool.into_iter().flatten().collect(),
             trunk_id: node.trunk.as_ref().map(|node| self.id(at, "trunk", node)),
             ring_ms: self.span_or(at, "ring", node.ring.as_ref(), base.ring_ms),
             attempt_count_max: self.stated_count(
@@ -200,6 +204,16 @@ impl Lower {
             ),
             opt_out_key_required: opt_out_key.unwrap_or(base.opt_out_key_required),
         }
+    }
+
+    fn pooled_caller_id(&mut self, at: &str, node: &schema::PooledCallerId) -> Option<PooledCallerId> {
+        let plan = self.number_plan.clone();
+        let number = |text: &str| numbers::read(plan.as_ref(), text).map(Some);
+        let prefixes: Vec<String> = self.list_or(at, "prefixes", Some(&node.prefixes), Vec::new());
+        Some(PooledCallerId {
+            number: self.scalar_or(at, "number", Some(&node.number), None, number)?,
+            prefixes: prefixes.iter().map(|it| it.replace(' ', "")).collect(),
+        })
     }
 
     fn call_limit(&mut self, at: &str, node: &schema::CallLimit) -> CallLimit {

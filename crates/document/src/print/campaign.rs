@@ -1,7 +1,7 @@
 //! Writes campaigns and rule sets. A rule set is written in full, without its preset.
 
 use trunkline_model::facts::OpeningSpan;
-use trunkline_model::facts::campaigns::{CallLimit, Campaign, RuleSet};
+use trunkline_model::facts::campaigns::{CallLimit, Campaign, PooledCallerId, RuleSet};
 use trunkline_model::vocabulary::{Millis, PhoneNumber};
 
 use super::tree::{Map, span};
@@ -27,6 +27,7 @@ pub(super) fn campaign(it: &Campaign) -> Map {
         .nonempty("time_zone", &it.time_zone)
         .texts("hours", spans(&it.hours))
         .optional("caller_id", it.caller_id.as_ref().map(PhoneNumber::reveal))
+        .parts("caller_id_pool", it.caller_id_pool.iter().map(pooled_caller_id))
         .optional("trunk", it.trunk_id.as_ref())
         .span("ring", it.ring_ms, base.ring_ms.0)
         .count("attempts", it.attempt_count_max, base.attempt_count_max.into())
@@ -47,6 +48,10 @@ pub(super) fn campaign(it: &Campaign) -> Map {
         .optional("inbox", it.inbox_id.as_ref())
         .nonempty("subject", &it.subject)
         .nonempty("text", &it.text)
+}
+
+fn pooled_caller_id(it: &PooledCallerId) -> Map {
+    Map::default().text("number", it.number.reveal()).texts("prefixes", &it.prefixes)
 }
 
 pub(super) fn rule_set(it: &RuleSet) -> Map {

@@ -24,6 +24,8 @@ parts! {
         hours: Option<Vec<Text>> = NOTHING, "list of `mon-fri 09:00-20:00`";
         /// The number that leads see. A campaign that calls needs it.
         caller_id: Option<Text> = NOTHING, "number";
+        /// The numbers that some leads see instead.
+        caller_id_pool: Option<Vec<Spanned<PooledCallerId>>> = NOTHING, "list, at most 500";
         /// The only trunk that it uses.
         trunk: Option<Text> = NOTHING, "`trk_…`";
         /// How long a call rings, from its first ringing.
@@ -64,6 +66,14 @@ parts! {
         subject: Option<Text> = NOTHING, "text";
         /// The notice. `{name}` stands for the lead's value of that column.
         text: Option<Text> = NOTHING, "text";
+    }
+
+    /// A caller id for some leads. The longest matching prefix counts ([Caller ids](configure/campaigns.md#caller-ids)).
+    PooledCallerId at "companies[].campaigns[].caller_id_pool[]" {
+        /// The number.
+        number: Text = NEEDED, "number";
+        /// The beginnings of the numbers to which it is shown.
+        prefixes: Vec<Text> = NEEDED, "list of `\"+4989\"`, 1 to 100";
     }
 
     /// The wait before the next attempt, by the last outcome.

@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 131648
+    checksum 730677
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -35,8 +35,13 @@ crate::canonical! {
         Campaign {
             campaign_id, title, queue_id, purpose, mode, time_zone, hours, caller_id, trunk_id, ring_ms, attempt_count_max, retry,
             closing_codes, success_codes, refusal_codes, abandon_limit_basis_points, abandon_prompt, opt_out_key, opt_out_prompt,
-            keep_free_count, line_count_max, per_second_count_max, waiting_count_max, flow_id, inbox_id, subject, text; do_not_call_codes
-        } + { "do_not_call_codes": (!do_not_call_codes.is_empty()).then_some(do_not_call_codes) }
+            keep_free_count, line_count_max, per_second_count_max, waiting_count_max, flow_id, inbox_id, subject, text;
+            do_not_call_codes, caller_id_pool
+        } + {
+            "do_not_call_codes": (!do_not_call_codes.is_empty()).then_some(do_not_call_codes),
+            "caller_id_pool": (!caller_id_pool.is_empty()).then_some(caller_id_pool)
+        }
+        PooledCallerId { number, prefixes }
         CannedReply { reply_id, company_id, title, shortcut, language, queues, text }
         Certification { company_id, agent_id, exam_version, attempt_number, author, granted_at, expires_at }
         ChannelRule { channel, capacity, interrupted_by }

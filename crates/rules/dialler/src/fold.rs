@@ -393,6 +393,11 @@ fn change_progress(rows: &mut dyn RowsMut, contact_id: &ContactId, change: impl 
 }
 
 pub fn fold_contacts(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<ContactFact>) {
+    if let ContactFact::ContactArrived { contact_id, dialled: Some(caller_id), .. } = fact
+        && let Some(attempt_id) = AttemptId::of_contact(contact_id)
+    {
+        write(rows, &key::caller_id(&attempt_id), &caller_id.reveal().to_owned());
+    }
     change_progress(rows, fact.contact_id(), |it| note_contact_fact(it, meta.occurred_at, fact));
 }
 

@@ -112,6 +112,7 @@ pub(crate) mod key {
         attempt_time(campaign_id: &CampaignId, at_ms: i64, attempt_id: &str) "attempts/{}/{:015}/{}";
         live(attempt_id: &AttemptId) "live/{}";
         progress(attempt_id: &AttemptId) "progress/{}";
+        caller_id(attempt_id: &AttemptId) "caller-id/{}";
         /// The wrap-up codes of all agents of an attempt that is not settled.
         codes(attempt_id: &AttemptId) "codes/{}";
         notice(attempt_id: &AttemptId) "notice/{}";
@@ -275,6 +276,11 @@ impl Index<'_> {
             after.map_or_else(|| key(from, ""), |it| key(it.permitted_at, it.attempt_id.as_str()) + " ");
         let ids: Vec<AttemptId> = between(self.0, &from, &key(to, ""), Order::Ascending, count_max);
         ids.iter().filter_map(|it| self.attempt(it)).collect()
+    }
+
+    /// The caller id of an attempt's call; empty without a call.
+    pub fn caller_id(self, attempt_id: &AttemptId) -> String {
+        read(self.0, &key::caller_id(attempt_id)).unwrap_or_default()
     }
 
     /// The last answers to each script of an attempt's call, sealed.

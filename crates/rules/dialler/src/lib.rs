@@ -72,4 +72,4 @@ pub use steering::{
     Quantity, Recycling, RecyclingCounts, ZoneSupply, filter_columns, rank_leads,
 };
 pub use values::{LeadValues, SealedRow, split_cells};
-pub use verdict::{Answer, CampaignAt, Rule, RuleCheck, Verdict, verdict};
+pub use verdict::{Answer, CallerIds, CampaignAt, Rule, RuleCheck, Verdict, verdict};

@@ -7,11 +7,12 @@ use trunkline_model::facts::calendar::time_zone;
 use trunkline_model::facts::{Calendar, Holiday, Queue};
 use trunkline_model::vocabulary::{Cell, Channel, Clause, Timestamp, level_of};
 
-/// Warns of four things. Queues and plan steps that require skills no agent has: agents may be defined later, and until then
+/// Warns of five things. Queues and plan steps that require skills no agent has: agents may be defined later, and until then
 /// these contacts cannot be served. Guarantees of more agents than exist: each company then gets only part of its guarantee.
-/// Prices for what billing does not measure. Rule sets that follow a law and have no review.
+/// Prices for what billing does not measure. Rule sets that follow a law and have no review. Pooled caller ids that do not
+/// lead back to their company.
 pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
-    let mut notices = Vec::new();
+    let mut notices = unrouted_caller_ids(wanted);
     for placed in &wanted.queues {
         let (path, queue) = (&placed.path, &placed.wanted);
         let channel = queue.plan.channel;
@@ -101,4 +102,27 @@ fn somebody_can(wanted: &DesiredState, queue: &Queue, required: &[Clause]) -> bo
         };
         Some(agent.cell) == cell && served && required.iter().all(holds)
     })
+}
+
+fn unrouted_caller_ids(wanted: &DesiredState) -> Vec<Problem> {
+    let mut notices = Vec::new();
+    for company in &wanted.companies {
+        let company_id = &company.wanted.company_id;
+        let own = || wanted.numbers.iter().map(|it| &it.wanted).filter(|it| it.company_id == *company_id);
+        for (index, campaign) in company.wanted.campaigns.iter().enumerate() {
+            let pool = campaign.caller_id_pool.iter().map(|it| &it.number);
+            let unrouted: Vec<_> =
+                pool.filter(|number| own().all(|it| it.number != **number)).map(|it| it.reveal()).collect();
+            if !unrouted.is_empty() {
+                let reason =
+                    format!("a call back to {} reaches no flow of {company_id}", unrouted.join(", "));
+                notices.push(Problem {
+                    path: format!("{}.campaigns[{index}].caller_id_pool", company.path),
+                    reason,
+                    other: None,
+                });
+            }
+        }
+    }
+    notices
 }

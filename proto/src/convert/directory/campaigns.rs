@@ -1,7 +1,8 @@
 //! Converts campaigns and rule sets.
 
 use trunkline_model::facts::campaigns::{
-    CallLimit, Campaign, CampaignPurpose, DialMode, LimitScope, LimitedEvent, RetryDelays, RuleSet,
+    CallLimit, Campaign, CampaignPurpose, DialMode, LimitScope, LimitedEvent, PooledCallerId, RetryDelays,
+    RuleSet,
 };
 
 use crate::directory::v1 as wire;
@@ -15,6 +16,7 @@ message!(Campaign {
     time_zone,
     hours,
     caller_id,
+    caller_id_pool,
     trunk_id,
     ring_ms,
     attempt_count_max,
@@ -37,6 +39,8 @@ message!(Campaign {
     text
 });
 repeated!(Campaign);
+message!(PooledCallerId { number, prefixes });
+repeated!(PooledCallerId);
 message!(RetryDelays {
     busy_ms,
     unanswered_ms,

@@ -1,7 +1,7 @@
 use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallLimit, CallStage, Campaign, CampaignFact, CampaignPurpose, CloseReason,
     Comparison, DialMode, LeadCondition, LeadNumber, LeadSelection, LimitScope, LimitedEvent, ListRow,
-    PermitEvidence, RowFate, RuleSet, SuppressionSource,
+    PermitEvidence, PooledCallerId, RowFate, RuleSet, SuppressionSource,
 };
 use trunkline_model::facts::{Company, DirectoryFact, OpeningSpan, Operator};
 use trunkline_model::samples;
@@ -457,7 +457,21 @@ pub fn definitions() -> Vec<Sample<DirectoryFact>> {
         (
             "do_not_call_codes",
             DirectoryFact::CompanyDefined(Company {
-                campaigns: vec![Campaign { do_not_call_codes: texts("objects"), ..campaign }],
+                campaigns: vec![Campaign { do_not_call_codes: texts("objects"), ..campaign.clone() }],
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
+            "caller_id_pool",
+            DirectoryFact::CompanyDefined(Company {
+                campaigns: vec![Campaign {
+                    caller_id_pool: vec![PooledCallerId {
+                        number: samples::phone("+4989555000"),
+                        prefixes: texts("+4989"),
+                    }],
+                    ..campaign
+                }],
                 ..samples::company("aurora")
             }),
             "company cmp_aurora defined, answered within 20 s counts",

@@ -25,7 +25,7 @@ const QUARTER: Millis = Millis::from_secs(900);
 /// 366 days, and room for changes of the clocks.
 const PERIOD_MAX: Millis = Millis::from_secs(366 * 86_400 + 7_200);
 
-const COLUMNS: [Column; 27] = [
+const COLUMNS: [Column; 28] = [
     Column::new("permitted_at", Kind::Time),
     Column::new("attempt_id", Kind::Text),
     Column::new("lead_id", Kind::Text),
@@ -53,6 +53,7 @@ const COLUMNS: [Column; 27] = [
     Column::new("zone_sources", Kind::Text),
     Column::new("delivery", Kind::Text),
     Column::new("delivery_reason", Kind::Text),
+    Column::new("caller_id", Kind::Text),
 ];
 
 /// The attempts of one campaign in one period. Its methods block.
@@ -179,8 +180,9 @@ impl Attempts {
         Download::start(path, (&name, format), table, move |file| {
             self.each(|attempt, settlement| {
                 let AttemptRecord { attempt_id, lead_id, evidence, .. } = attempt;
-                let (lead, notice) =
-                    self.port.read(|index| (index.lead(lead_id), index.notice(attempt_id)))?;
+                let (lead, notice, caller_id) = self.port.read(|index| {
+                    (index.lead(lead_id), index.notice(attempt_id), index.caller_id(attempt_id))
+                })?;
                 let called =
                     lead.iter().flat_map(|it| &it.numbers).find(|it| it.digest == attempt.number_digest);
                 let number = runtime.block_on(self.port.open(called.map_or("", |it| it.sealed.as_str())))?;
@@ -221,6 +223,7 @@ impl Attempts {
                     Value::text(sources.join(" ")),
                     Value::text(notice.as_ref().map_or("", |it| it.status.as_str())),
                     Value::text(notice.map(|it| it.reason).unwrap_or_default()),
+                    Value::text(caller_id),
                 ])
             })
         })

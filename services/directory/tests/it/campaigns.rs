@@ -21,6 +21,8 @@ fn a_fault_in_a_campaign_or_a_rule_set_is_told_with_its_cause() {
         ("abandon_prompt: sorry, ", "", "a predictive campaign needs `abandon_prompt`"),
         ("abandoned_max: 1.5 %", "abandoned_max: 15 %", "at most 10 %"),
         ("successes: [sold]", "successes: [sale]", "has no wrap-up code `sale`"),
+        ("\"+1 786\"", "\"786\"", "each a plus and digits"),
+        ("pool: [", "pool: [{ number: \"+13055550100\", prefixes: [\"+1\"] }, ", "in the pool twice"),
         ("busy: 5m", "busy: 0s", "expected a wait, or `never`"),
         ("flow: flw_survey, caller_id", "caller_id", "needs either `flow` or `inbox`"),
         ("inbox: inb_mail, subject", "inbox: inb_site, subject", "has no SMS or e-mail inbox inb_site"),
@@ -44,4 +46,14 @@ fn every_preset_is_valid_and_needs_a_review_which_an_extension_does_not_inherit(
     let rule_sets = &wanted.operator.wanted.rule_sets;
     let [us, kentucky, ..] = rule_sets.as_slice() else { panic!("two rule sets are defined") };
     assert_eq!((&kentucky.registry, kentucky.hours[0].from_minute), (&us.registry, 600));
+}
+
+#[test]
+fn a_pooled_caller_id_that_cannot_be_called_back_gets_a_notice() {
+    let mut wanted = Document::read(GOOD).unwrap().wanted;
+    let count = |it: &_| notices(it).iter().filter(|it| it.path.ends_with("caller_id_pool")).count();
+    assert_eq!(count(&wanted), 1);
+    wanted.numbers[0].wanted.number = trunkline_model::samples::phone("+13055550100");
+    wanted.numbers[0].wanted.company_id = "cmp_delphi".parse().unwrap();
+    assert_eq!(count(&wanted), 0);
 }

@@ -18,6 +18,7 @@ pub struct Campaign {
     pub time_zone: String,
     pub hours: Vec<OpeningSpan>,
     pub caller_id: Option<PhoneNumber>,
+    pub caller_id_pool: Vec<PooledCallerId>,
     pub trunk_id: Option<TrunkId>,
     pub ring_ms: Millis,
     pub attempt_count_max: u32,
@@ -51,6 +52,7 @@ impl Campaign {
             time_zone: String::new(),
             hours: Vec::new(),
             caller_id: None,
+            caller_id_pool: Vec::new(),
             trunk_id: None,
             ring_ms: Millis::from_secs(25),
             attempt_count_max: 6,
@@ -74,11 +76,23 @@ impl Campaign {
         }
     }
 
+    /// Its own caller id, and those of its pool.
+    pub fn caller_ids(&self) -> impl Iterator<Item = &PhoneNumber> {
+        self.caller_id.iter().chain(self.caller_id_pool.iter().map(|it| &it.number))
+    }
+
     /// Whether a conversation with this wrap-up code closes the lead. Without `closing_codes`, every one does.
     pub fn closes_on(&self, code: &str) -> bool {
         let mut codes = self.closing_codes.iter().chain(&self.success_codes);
         self.closing_codes.is_empty() || codes.any(|it| it == code)
     }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PooledCallerId {
+    pub number: PhoneNumber,
+    /// The beginnings of the numbers to which it is shown, as `+4989`.
+    pub prefixes: Vec<String>,
 }
 
 /// The wait before the next attempt, by the last outcome; zero for no further attempt.

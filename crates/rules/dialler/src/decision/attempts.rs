@@ -12,7 +12,7 @@ use super::{Decision, Effect};
 use crate::lead::reaches;
 use crate::records::CallProgress;
 use crate::verdict::LOST_CALL_RETRY_MIN;
-use crate::{AttemptRecord, CampaignAt, LeadRecord, SealedRow, Verdict};
+use crate::{AttemptRecord, CallerIds, CampaignAt, LeadRecord, SealedRow, Verdict};
 
 /// How often a node is asked about an expired permit without a call.
 const INQUIRY_EVERY: Millis = Millis::from_secs(2);
@@ -26,6 +26,7 @@ const RETRY_AFTER_MAX: Millis = Millis::from_secs(7 * 86_400);
 pub struct Permit {
     pub attempt: AttemptRecord,
     pub campaign: Campaign,
+    pub caller_ids: CallerIds,
     /// The number or e-mail address, sealed.
     pub sealed_number: String,
     /// The rows that give the lead's values, oldest first.
@@ -89,6 +90,7 @@ impl Decision<'_> {
         Some(Permit {
             attempt: index.attempt(&attempt_id)?,
             campaign: subject.campaign.clone(),
+            caller_ids: subject.rules_of(&lead.place).caller_ids(),
             sealed_number: number.sealed,
             rows,
             stand_by_count_min,

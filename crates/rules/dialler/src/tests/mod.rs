@@ -1,5 +1,6 @@
 //! A campaign in memory, with a media node that the tests play.
 
+mod caller_ids;
 mod desk;
 mod dialling;
 mod examples;

@@ -1,6 +1,7 @@
 //! Why called, why not: one function of a lead, its history, the rules and an instant. Every permit and every explanation comes
 //! from [`verdict`]. It reads only what was known at that instant, so it also answers for the past.
 
+mod caller_ids;
 mod hours;
 mod place;
 
@@ -11,6 +12,7 @@ use trunkline_model::facts::campaigns::{
 };
 use trunkline_model::vocabulary::{ContactId, Millis, RuleSetId, Timestamp};
 
+pub use self::caller_ids::CallerIds;
 pub(crate) use self::hours::date_in;
 pub use self::place::CampaignAt;
 pub(crate) use self::place::PlaceRules;
@@ -73,7 +75,7 @@ rules! {
     Coverage "coverage" "A rule set covers the lead's place.",
     Mode "mode" "The campaign's mode is allowed.",
     Ring "ring" "Calls ring long enough.",
-    CallerId "caller_id" "The caller id is of an allowed range.",
+    CallerId "caller_id" "A caller id is of an allowed range.",
     OptOutKey "opt_out_key" "The campaign has an opt-out key.",
     RegistryAge "registry_age" "The copy of the registry is recent.",
 }

@@ -213,6 +213,7 @@ impl PlaceRules<'_> {
         }
         let calls = campaign.inbox_id.is_none();
         let caller_id = campaign.caller_id.as_ref().map_or("", |it| it.reveal());
+        let has_caller_id = campaign.caller_ids().any(|it| self.allows_caller_id(it));
         let plays = matches!(campaign.mode, DialMode::Agentless | DialMode::Predictive);
         for rules in &self.rule_sets {
             let mut demand = |broken: bool, rule: Rule, text: String| {
@@ -230,7 +231,11 @@ impl PlaceRules<'_> {
             );
             let foreign =
                 !rules.prefixes.is_empty() && !rules.prefixes.iter().any(|it| caller_id.starts_with(it));
-            demand(foreign, Rule::CallerId, "the caller id is outside the allowed ranges".to_owned());
+            demand(
+                foreign && !has_caller_id,
+                Rule::CallerId,
+                "the caller id is outside the allowed ranges".to_owned(),
+            );
             let keyless = rules.opt_out_key_required && plays && campaign.opt_out_key.is_empty();
             demand(keyless, Rule::OptOutKey, "the campaign needs an opt-out key".to_owned());
             if rules.registry.is_empty() {

@@ -63,6 +63,14 @@ pub(crate) fn campaign_text(it: &Campaign) -> String {
         ("time_zone", it.time_zone.clone()),
         ("hours", hours_text(&it.hours)),
         ("caller_id", joined(it.caller_id.iter().map(|it| it.reveal()))),
+        (
+            "caller_id_pool",
+            joined(
+                it.caller_id_pool
+                    .iter()
+                    .map(|it| format!("{} for {}", it.number.reveal(), it.prefixes.join("/"))),
+            ),
+        ),
         ("trunk", joined(&it.trunk_id)),
         ("ring", span_text(it.ring_ms)),
         ("attempts", it.attempt_count_max.to_string()),

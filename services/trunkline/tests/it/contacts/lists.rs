@@ -12,6 +12,7 @@ use crate::support::operator::{ALPHA, ALPHA_KEY, BETA_KEY, DOCUMENT};
 use crate::support::{hold, until};
 
 const CAMPAIGN: &str = "/v1/companies/cmp_alpha/campaigns/cpg_alpha";
+const POOLED: &str = "+493023125777";
 /// A title, and four rows: two people, one of them again, and a number that a spreadsheet has rounded.
 const RUSSIAN: &str = "Клиенты\r\nИмя;Телефон\r\nАнна;8 (912) 345-67-89\r\nАННА;9123456789\r\nБорис;7,91235E+10\r\n\
                        =Вера;89123456780, 89123456781\r\n";
@@ -23,7 +24,7 @@ fn cluster(dir: &Path, trunk: &str) -> Cluster {
     );
     let campaign = format!(
         "    campaigns: [{{ id: cpg_alpha, queue: que_alpha, purpose: notice, mode: agentless, flow: flw_alpha, lines: 1, \
-         caller_id: '{ALPHA}' }}]\n    flows:\n"
+         caller_id: '{ALPHA}', caller_id_pool: [{{ number: '{POOLED}', prefixes: ['+491713920002'] }}] }}]\n    flows:\n"
     );
     let prices = "    contracts:\n      - { id: ctr_calls, version: 1, prices: [{ name: attempts, measure: attempts, price: 0.04 EUR each }] }\n";
     let document = std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator);
@@ -125,7 +126,7 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     assert!(again.starts_with(&format!("{list_id} was imported before")), "{again}");
     assert_eq!(results(&cluster, dir, list_id), rows);
     assert_eq!(std::fs::read_dir(data.join("dialler/scratch")).unwrap().count(), 0);
-    let cluster = cluster.restart_from_copy("dialler", "leads-0.v5.redb");
+    let cluster = cluster.restart_from_copy("dialler", "leads-0.v6.redb");
     assert_eq!(results(&cluster, dir, list_id), rows);
     cluster.stop();
     verify(&data);
@@ -187,6 +188,7 @@ async fn the_funnel_and_the_charges_follow_the_attempts_and_our_failure_is_free(
     cluster.post(&format!("{CAMPAIGN}/switch"), &json!({ "running": true })).unwrap();
     for status in [486, 404, 488] {
         let called = carrier.ua.request(Method::Invite).await;
+        assert_eq!(called.value("from").unwrap().contains(POOLED), status == 404);
         carrier.ua.respond(&called, status, false).await;
         carrier.ua.request(Method::Ack).await;
     }
@@ -212,6 +214,10 @@ async fn the_funnel_and_the_charges_follow_the_attempts_and_our_failure_is_free(
     let (_, attempts) = rest.ask("GET", &format!("{CAMPAIGN}/attempts"), None).await.unwrap();
     assert!(
         attempts.lines().count() == 4 && attempts.contains(",+491713920001,agentless,new_lead,1,busy,486,"),
+        "{attempts}"
+    );
+    assert!(
+        attempts.lines().map(|it| it.rsplit(',').next().unwrap()).eq(["caller_id", ALPHA, POOLED, ALPHA]),
         "{attempts}"
     );
     cluster.stop_and_verify();

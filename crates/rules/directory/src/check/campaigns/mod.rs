@@ -13,6 +13,8 @@ use trunkline_model::facts::Holiday;
 
 const CAMPAIGN_COUNT_MAX: usize = 200;
 const RULE_SET_COUNT_MAX: usize = 200;
+const POOL_LEN_MAX: usize = 500;
+const PREFIX_COUNT_MAX: usize = 100;
 const DAY_MS: i64 = 86_400_000;
 const YEAR: Millis = Millis(366 * DAY_MS);
 const TEXT_LEN_MAX: usize = 10_000;
@@ -23,6 +25,10 @@ pub fn is_region(text: &str) -> bool {
     let upper = |it: u8| it.is_ascii_uppercase();
     let part_fits = (1..=3).contains(&part.len()) && part.bytes().all(|it| upper(it) || it.is_ascii_digit());
     country.len() == 2 && country.bytes().all(upper) && country != "UK" && part_fits
+}
+
+fn is_prefix(text: &str) -> bool {
+    text.strip_prefix('+').is_some_and(|it| it.parse::<u64>().is_ok())
 }
 
 impl Check<'_> {
@@ -62,6 +68,7 @@ impl Check<'_> {
                 }
                 self.campaign(&at, &company.wanted, it);
                 self.campaign_means(&at, &company.wanted, it);
+                self.caller_id_pool(&format!("{at}.caller_id_pool"), it);
             }
         }
     }
@@ -122,6 +129,25 @@ impl Check<'_> {
         }
         if !matches!(it.opt_out_key.as_bytes(), [] | [b'0'..=b'9' | b'*' | b'#']) {
             self.problem(format!("{at}.opt_out_key"), "expected one of 0 to 9, * and #");
+        }
+    }
+
+    fn caller_id_pool(&mut self, at: &str, campaign: &Campaign) {
+        let (pool, mut seen) = (&campaign.caller_id_pool, BTreeSet::new());
+        if pool.len() > POOL_LEN_MAX {
+            return self.problem(at, format!("a pool has at most {POOL_LEN_MAX} numbers"));
+        }
+        for (index, it) in pool.iter().enumerate() {
+            if !seen.insert(it.number.reveal()) {
+                self.problem(format!("{at}[{index}].number"), "the number is in the pool twice");
+            }
+            if !(1..=PREFIX_COUNT_MAX).contains(&it.prefixes.len())
+                || !it.prefixes.iter().all(|it| is_prefix(it))
+            {
+                let reason =
+                    format!("expected 1 to {PREFIX_COUNT_MAX} prefixes, each a plus and digits, as +4989");
+                self.problem(format!("{at}[{index}].prefixes"), reason);
+            }
         }
     }
 
@@ -216,8 +242,7 @@ impl Check<'_> {
         {
             self.problem(format!("{at}.registry"), "expected at most 40 of a-z, 0-9 and `-`");
         }
-        let digits = |it: &str| it.strip_prefix('+').is_some_and(|it| it.parse::<u64>().is_ok());
-        if !it.prefixes.iter().all(|it| digits(it)) {
+        if !it.prefixes.iter().all(|it| is_prefix(it)) {
             self.problem(format!("{at}.caller_id_prefixes"), "expected a plus and digits, as +33162");
         }
     }
