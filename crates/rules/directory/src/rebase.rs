@@ -1,5 +1,6 @@
 //! Rebases a scheduled definition onto changes that were made after it but take effect before it.
 
+use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, CannedReply, Company, Flow, Inbox, Number, Operator, Person,
     Prompt, Queue, Rostering, Script, Skill, Team,
@@ -26,6 +27,17 @@ fn each<T: Clone + PartialEq, K: PartialEq>(
     after: &[T],
     key: impl Fn(&T) -> K,
 ) {
+    each_by(planned, before, after, key, whole);
+}
+
+/// As [`each`], with `carry` for an item that all three lists have.
+fn each_by<T: Clone + PartialEq, K: PartialEq>(
+    planned: &mut Vec<T>,
+    before: &[T],
+    after: &[T],
+    key: impl Fn(&T) -> K,
+    carry: fn(&mut T, &T, &T),
+) {
     if planned.as_slice() == before {
         *planned = after.to_vec();
         return;
@@ -35,7 +47,7 @@ fn each<T: Clone + PartialEq, K: PartialEq>(
     for it in after {
         match (find(before, it), find(planned, it)) {
             (None, None) => planned.push(it.clone()),
-            (Some(old), Some(own)) => whole(&mut planned[own], &before[old], it),
+            (Some(old), Some(own)) => carry(&mut planned[own], &before[old], it),
             _ => {}
         }
     }
@@ -54,6 +66,7 @@ macro_rules! carry {
     (@ $planned:expr, $before:expr, $after:expr) => { whole($planned, $before, $after) };
     (@ $planned:expr, $before:expr, $after:expr, parts) => { $planned.carry($before, $after) };
     (@ $planned:expr, $before:expr, $after:expr, each, $key:expr) => { each($planned, $before, $after, $key) };
+    (@ $planned:expr, $before:expr, $after:expr, parts, $key:expr) => { each_by($planned, $before, $after, $key, Rebase::carry) };
 }
 
 carry! {
@@ -80,8 +93,14 @@ carry! {
         contact_reasons(each, |it| it.topic.clone()),
         terms(each, |it| it.name.clone()),
         wrap_up_codes(each, |it| it.code.clone()),
-        campaigns(each, |it| it.campaign_id.clone()),
+        campaigns(parts, |it| it.campaign_id.clone()),
         webhooks(each, |it| it.webhook_id.clone()),
+    }
+    Campaign {
+        campaign_id, title, queue_id, purpose, mode, time_zone, hours, caller_id, trunk_id, ring_ms, attempt_count_max, retry,
+        closing_codes, success_codes, refusal_codes, do_not_call_codes, abandon_limit_basis_points, abandon_prompt, opt_out_key,
+        opt_out_prompt, keep_free_count, line_count_max, per_second_count_max, waiting_count_max, flow_id, inbox_id, subject, text,
+        caller_id_pool(each, |it| it.number.clone()),
     }
     Rostering { work_rules(each, |it| it.work_rule_id.clone()), shift_templates, adherence }
     Skill { skill_id, name }
