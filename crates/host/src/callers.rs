@@ -133,6 +133,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &["ListCertifications", "GrantCertification", "RevokeCertification"]),
         (&[Quality], &["RecordExamPass"]),
     ]),
+    ("trunkline.directory.v1.CampaignSettingsService", &[(&[Gateway], &["GetCampaignSettings", "ChangeCampaignSettings"])]),
     ("trunkline.directory.v1.ConfigurationService", &[
         (&[Gateway], &[
             "GetDocument", "ListDefinitions", "PlanChangeSet", "ApplyChangeSet", "ListRevisions", "GetRevision", "PlanRestore",

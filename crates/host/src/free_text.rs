@@ -130,7 +130,7 @@ mod tests {
         (
             "the operator's or the company's own data",
             "AddPersonRequest AdmitPersonRequest ChangePersonRequest Edit ValuesEntry ListColumn SheetCell AddApiKeyRequest.name \
-             RevokeApiKeyRequest.name RotateApiKeyRequest.name document file_name",
+             RevokeApiKeyRequest.name RotateApiKeyRequest.name ChangeCampaignSettingsRequest document file_name",
         ),
         (
             "a date, or the name of something that is defined",

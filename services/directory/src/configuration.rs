@@ -1,5 +1,6 @@
 //! `ConfigurationService`: reads the configuration and its history, and changes parts of it without a document.
 
+mod campaign;
 mod change_set;
 pub(crate) mod history;
 mod import;
@@ -88,6 +89,10 @@ impl Snapshot {
 
 fn invalid(reason: impl std::fmt::Display) -> Status {
     status_of(RejectionKind::InvalidArgument, "INVALID_ARGUMENT", reason.to_string())
+}
+
+fn is_stale(status: &Status) -> bool {
+    reason_of(status).is_some_and(|it| it == "STALE_BASE")
 }
 
 fn no_revision(revision: u64) -> Status {
@@ -201,7 +206,7 @@ impl ConfigurationService for Api {
         let request = request.into_inner();
         let mut result = self.apply_once(&request, &traceparent).await;
         for _ in 1..ATTEMPT_COUNT {
-            if !result.as_ref().is_err_and(|status| reason_of(status).is_some_and(|it| it == "STALE_BASE")) {
+            if !result.as_ref().is_err_and(is_stale) {
                 break;
             }
             result = self.apply_once(&request, &traceparent).await;

@@ -10,6 +10,7 @@ use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::access_service_server::AccessServiceServer;
 use trunkline_directory_api::v1::alert_service_server::AlertServiceServer;
 use trunkline_directory_api::v1::approval_service_server::ApprovalServiceServer;
+use trunkline_directory_api::v1::campaign_settings_service_server::CampaignSettingsServiceServer;
 use trunkline_directory_api::v1::certification_service_server::CertificationServiceServer;
 use trunkline_directory_api::v1::configuration_service_server::ConfigurationServiceServer;
 use trunkline_directory_api::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
@@ -100,6 +101,7 @@ pub fn run(
         let stores = StoreIdentityApi { gate: gate.clone(), log: platform.log.clone() };
         let mut routes = Routes::builder();
         routes
+            .add_service(CampaignSettingsServiceServer::new(api.clone()))
             .add_service(
                 ConfigurationServiceServer::new(api.clone())
                     .max_decoding_message_size(grpc::MESSAGE_BYTES_MAX),

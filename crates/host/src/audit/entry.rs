@@ -119,6 +119,7 @@ fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option
             let fields = ["kind", "subject_kind", "subject_key"];
             describe_changes(changes.into_iter().map(|it| fields.map(|field| shown(it, field))))
         }
+        "ChangeCampaignSettings" => shown(response, "summary"),
         "SwitchCampaign" => (if flag(request, "running") { "started" } else { "paused" }).to_owned(),
         "ConfigureList" => {
             let changes = [

@@ -37,7 +37,7 @@ pub use approvals::{
     CERTIFICATION_WARNING, CertificationChange, CertificationRejection, DecideProposal, ProposalRejection,
     company_of,
 };
-pub use campaigns::{PRESETS, days_text, limit_text, preset};
+pub use campaigns::{PRESETS, SUPERVISED_CAMPAIGN_KEYS, days_text, limit_text, preset};
 pub use check::campaigns::is_region;
 pub use check::problems;
 pub use describe::{percent_text, span_text};

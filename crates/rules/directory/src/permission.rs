@@ -72,6 +72,8 @@ permissions! {
     CampaignsRead = "campaigns.read",
     /// Start and pause campaigns.
     CampaignsControl = "campaigns.control",
+    /// Change the daily settings of a campaign.
+    CampaignsConfigure = "campaigns.configure",
     /// Read leads and do-not-call lists, and ask why a number was called or not.
     LeadsRead = "leads.read",
     /// Add and withdraw leads, and record consents and do-not-call entries.
@@ -222,6 +224,7 @@ impl Grant {
                     RecordingsListen,
                     VoicemailsListen,
                     CampaignsRead,
+                    CampaignsConfigure,
                     CampaignsControl,
                     LeadsRead,
                     LeadsWrite,

@@ -60,7 +60,7 @@ fn field_problem(problem: &Problem) -> pb::FieldProblem {
     pb::FieldProblem { kind, key, field, reason: problem.reason.clone() }
 }
 
-fn object(json: &str) -> Result<Map<String, Value>, String> {
+pub(super) fn object(json: &str) -> Result<Map<String, Value>, String> {
     if json.is_empty() {
         Ok(Map::new())
     } else {

@@ -1,9 +1,14 @@
-//! Campaigns and rule sets in a document.
+//! Campaigns and rule sets in a document, and a supervisor's changes of a campaign.
 
+use serde_json::{Value, json};
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::campaign_settings_service_client::CampaignSettingsServiceClient;
 use trunkline_directory_document::Document;
 use trunkline_directory_rules::{PRESETS, notices, preset};
+use trunkline_runtime::grpc;
 
 use crate::common::told;
+use crate::common::world::{Process, World};
 
 const GOOD: &str = include_str!("every_key.yaml");
 
@@ -56,4 +61,75 @@ fn a_pooled_caller_id_that_cannot_be_called_back_gets_a_notice() {
     wanted.numbers[0].wanted.number = trunkline_model::samples::phone("+13055550100");
     wanted.numbers[0].wanted.company_id = "cmp_delphi".parse().unwrap();
     assert_eq!(count(&wanted), 0);
+}
+
+const SMALL: &str = "operator: { id: opr_test, name: Test, time_zone: UTC, rule_sets: [{ id: rul_any }], trunks: [{ id: trk_main, address: 192.0.2.1 }] }
+companies:
+  - id: cmp_alpha
+    name: Alpha
+    service_level_threshold: 20s
+    queues: [{ id: que_alpha, name: Alpha, offer_timeout: 30s }]
+    campaigns:
+      - { id: cpg_first, queue: que_alpha, purpose: survey, caller_id: '+498999998100' }
+      - { id: cpg_second, queue: que_alpha, purpose: sales, caller_id: '+493023125100', attempts: 3, ring: 20s }
+";
+
+fn settings(process: &Process) -> CampaignSettingsServiceClient<tonic::transport::Channel> {
+    CampaignSettingsServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX))
+}
+
+/// The summary of the change, or why it is refused.
+async fn change(process: &Process, keys: &Value, seen: &Value) -> String {
+    let [company_id, campaign_id, author] = ["cmp_alpha", "cpg_second", "sven"].map(String::from);
+    let request = pb::ChangeCampaignSettingsRequest {
+        company_id,
+        campaign_id,
+        json: keys.to_string(),
+        previous_json: seen.to_string(),
+        author,
+    };
+    match settings(process).change_campaign_settings(request).await.map(tonic::Response::into_inner) {
+        Ok(answer) => {
+            answer.problems.first().map_or(answer.summary, |it| format!("{}: {}", it.field, it.reason))
+        }
+        Err(status) => status.message().to_owned(),
+    }
+}
+
+#[tokio::test]
+async fn a_supervisor_changes_only_daily_settings_and_a_document_keeps_them_beside_its_own_changes() {
+    let world = World::new();
+    let process = world.start().await;
+    process.apply(SMALL, 0).await.unwrap();
+    let pool = |number| json!([{ "number": number, "prefixes": ["+4989"] }]);
+    for (keys, seen, expected) in [
+        (json!({"purpose": "survey"}), json!({}), "`purpose` cannot be changed here"),
+        (json!({"keep_free": 1, "lines": 0}), json!({}), "lines: 0 is outside"),
+        (json!({"retry": {"busy": "soon"}}), json!({}), "retry.busy: "),
+        (json!({"caller_id": "+493023125999"}), json!({}), "caller_id: the company has no such number"),
+        (
+            json!({"caller_id_pool": pool("+493023125999")}),
+            json!({}),
+            "caller_id_pool[0].number: the company has no",
+        ),
+        (json!({"caller_id_pool": pool("+49 89 99998100")}), json!({}), "cpg_second: caller_id_pool"),
+        (
+            json!({"lines": 20, "ring": null}),
+            json!({"lines": null, "ring": "20s"}),
+            "cpg_second: lines, ring",
+        ),
+        (json!({"lines": 30}), json!({"lines": null}), "`lines` was changed meanwhile"),
+    ] {
+        let said = change(&process, &keys, &seen).await;
+        assert!(said.starts_with(expected), "{keys}: {said}");
+    }
+    process.apply(&SMALL.replace("attempts: 3", "attempts: 4"), 3).await.unwrap();
+    let [company_id, campaign_id] = ["cmp_alpha", "cpg_second"].map(String::from);
+    let now = settings(&process)
+        .get_campaign_settings(pb::GetCampaignSettingsRequest { company_id, campaign_id })
+        .await
+        .unwrap();
+    let keys: Value = serde_json::from_str(&now.get_ref().json).unwrap();
+    let values = ["attempts", "lines", "ring", "keep_free", "caller_id_pool"].map(|it| &keys[it]);
+    assert_eq!(json!(values), json!([4, 20, null, null, pool("+498999998100")]));
 }

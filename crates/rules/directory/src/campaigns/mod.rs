@@ -2,6 +2,8 @@
 
 mod presets;
 
+use std::collections::BTreeSet;
+
 use trunkline_model::facts::campaigns::{CallLimit, Campaign, RuleSet};
 use trunkline_model::facts::{Company, OpeningSpan};
 use trunkline_model::vocabulary::{CampaignId, CompanyId, Millis, Timestamp};
@@ -12,9 +14,23 @@ use crate::{Directory, percent_text, span_text};
 
 const DAY_MS: i64 = 86_400_000;
 
+/// The keys of a campaign that a supervisor may change. The others select its rule sets and prices, feed legal limits, or name other
+/// definitions.
+#[rustfmt::skip]
+pub const SUPERVISED_CAMPAIGN_KEYS: [&str; 18] = [
+    "name", "mode", "hours", "caller_id", "caller_id_pool", "ring", "attempts", "retry", "closes_on", "successes", "do_not_call_on",
+    "abandoned_max", "keep_free", "lines", "per_second", "waiting_max", "subject", "text",
+];
+
 impl Directory {
     pub fn campaign(&self, company_id: &CompanyId, id: &CampaignId, at: Timestamp) -> Option<&Campaign> {
         self.company(company_id, at)?.campaigns.iter().find(|it| it.campaign_id == *id)
+    }
+
+    /// The caller ids from which a supervisor may choose: those that an administrator has given the company.
+    pub fn caller_ids<'a>(&'a self, company: &'a Company, at: Timestamp) -> BTreeSet<&'a str> {
+        let own = self.numbers(at).filter(|it| it.company_id == company.company_id).map(|it| &it.number);
+        own.chain(company.campaigns.iter().flat_map(Campaign::caller_ids)).map(|it| it.reveal()).collect()
     }
 
     pub fn campaigns(&self, at: Timestamp) -> impl Iterator<Item = (&Company, &Campaign)> {
