@@ -35,15 +35,15 @@ pub enum Input {
     Workforce(Cell, Delivered<WorkforceFact>),
 }
 
-/// Evaluates `$body` with the name and the record of an [`Input`].
+/// Evaluates `$body` with the partition and the record of an [`Input`].
 macro_rules! with_record {
-    ($input:expr, |$name:pat_param, $record:ident| $body:expr) => {
-        with_record!($input, $name, $record, $body, Directory Contacts Routing Agents Billing Reports Audit Threads Campaigns Quality Workforce)
+    ($input:expr, |$partition:pat_param, $record:ident| $body:expr) => {
+        with_record!($input, $partition, $record, $body, Directory Contacts Routing Agents Billing Reports Audit Threads Campaigns Quality Workforce)
     };
-    ($input:expr, $name:pat_param, $record:ident, $body:expr, $($log:ident)*) => {
+    ($input:expr, $partition:pat_param, $record:ident, $body:expr, $($log:ident)*) => {
         match $input {
-            $(Input::$log(_, $record) => {
-                let $name = LogName::$log;
+            $(Input::$log(cell, $record) => {
+                let $partition = (LogName::$log, *cell);
                 $body
             })*
         }
@@ -53,7 +53,11 @@ macro_rules! with_record {
 impl Input {
     /// The record's log, lane and position.
     pub(crate) fn origin(&self) -> (LogName, &str, Position) {
-        with_record!(self, |name, record| (name, record.lane.as_str(), record.position))
+        with_record!(self, |(name, _), record| (name, record.lane.as_str(), record.position))
+    }
+
+    pub(crate) fn cell(&self) -> Cell {
+        with_record!(self, |(_, cell), _record| cell)
     }
 }
 

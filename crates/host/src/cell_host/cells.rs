@@ -228,7 +228,8 @@ impl<S: CellService> Cells<S> {
         let stand_by = || {
             Box::pin(async {
                 let follower =
-                    Follower::begin(&platform.log, &S::SPEC, cell, rows.session(), S::fold).await?;
+                    Follower::begin(&platform.log, &S::SPEC, cell, rows.session(), S::fold, S::FOLD_SHARED)
+                        .await?;
                 // The logs have given back all that the files of earlier versions held. Most starts find none.
                 (1..version).for_each(|older| drop(std::fs::remove_file(path_of(older))));
                 // An owner with a part of the configuration would apply old rules.

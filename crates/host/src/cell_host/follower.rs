@@ -4,13 +4,13 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_model::kernel::rows::{RowsMut, read, write};
+use trunkline_model::kernel::rows::{read, write};
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_runtime_log::history::{RECOVERY_LANE, Recovery, recoveries};
 use trunkline_runtime_log::{LogError, Pace, SharedLog};
 
 use super::rows::{MARKS, RowDatabase, RowWrite};
-use super::{CellError, ServiceSpec};
+use super::{CellError, Fold, ServiceSpec};
 use crate::owner::Standby;
 use crate::sources::{Input, InputBatch, Sources};
 
@@ -24,7 +24,9 @@ pub(super) struct Follower {
     log: SharedLog,
     partitions: Vec<(LogName, Cell)>,
     sources: Sources,
-    fold: fn(&mut dyn RowsMut, &Input),
+    cell: Cell,
+    fold: Fold,
+    fold_shared: Option<Fold>,
     /// Records that were read and are not folded yet.
     pending: InputBatch,
     /// The lane's last record in each log that an owner folded when it decided it, ahead of the readers.
@@ -39,17 +41,22 @@ impl Follower {
         spec: &ServiceSpec,
         cell: Cell,
         store: RowDatabase,
-        fold: fn(&mut dyn RowsMut, &Input),
+        fold: Fold,
+        fold_shared: Option<Fold>,
     ) -> Result<Self, CellError> {
-        let partitions: Vec<_> = spec.writes.iter().chain(spec.reads).map(|name| (*name, cell)).collect();
+        let mut partitions: Vec<_> = spec.writes.iter().chain(spec.reads).map(|name| (*name, cell)).collect();
+        partitions.extend((fold_shared.is_some() && cell != Cell(0)).then_some((spec.writes[0], Cell(0))));
         let marks = store.marks()?;
         let decided: BTreeMap<LogName, Position> =
             store.read(|rows| read(rows, DECIDED))?.unwrap_or_default();
         let recoveries = recoveries(log).await?;
         let mut lost = recoveries.iter().any(|recovery| {
-            marks.0.iter().any(|((name, cell), mark)| {
-                let reached = decided.get(name).map_or(mark.position, |it| mark.position.max(*it));
-                recovery.outdates(*name, *cell, reached, &mark.fence)
+            marks.0.iter().any(|((name, of), mark)| {
+                let reached = decided
+                    .get(name)
+                    .filter(|_| *of == cell)
+                    .map_or(mark.position, |it| mark.position.max(*it));
+                recovery.outdates(*name, *of, reached, &mark.fence)
             })
         });
         for (name, position) in &decided {
@@ -65,7 +72,19 @@ impl Follower {
         };
         sources.pace(Pace::Background);
         let (lane, log, pending) = (format!("{}/{cell}", spec.name), log.clone(), InputBatch::default());
-        let mut follower = Self { store, lane, log, partitions, sources, fold, pending, decided, recoveries };
+        let mut follower = Self {
+            store,
+            lane,
+            log,
+            partitions,
+            sources,
+            cell,
+            fold,
+            fold_shared,
+            pending,
+            decided,
+            recoveries,
+        };
         follower.catch_up(&mut |_| {}).await?;
         Ok(follower)
     }
@@ -104,10 +123,14 @@ impl Follower {
 
     async fn commit(&mut self, folded: &mut (dyn FnMut(&Input) + Send)) -> Result<(), CellError> {
         let mut write = self.store.write().await?;
-        let mut inputs = self.pending.take();
+        let (mut inputs, shared): (Vec<_>, Vec<_>) =
+            self.pending.take().into_iter().partition(|it| it.cell() == self.cell);
         inputs.retain(|input| !self.has(input));
         write.change(|rows| {
             inputs.iter().for_each(|input| (self.fold)(rows, input));
+            if let Some(fold) = self.fold_shared {
+                shared.iter().for_each(|input| fold(rows, input));
+            }
             rows.put(MARKS, self.sources.marks().to_bytes());
         })?;
         write.commit()?;

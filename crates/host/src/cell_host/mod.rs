@@ -49,9 +49,13 @@ use self::rows::RowSchema;
 use crate::database::DatabaseError;
 use crate::sources::Input;
 
+pub type Fold = fn(&mut dyn RowsMut, &Input);
+
 /// The rules and the effects of a service. The value holds what the cells of a process share.
 pub trait CellService: Deref<Target = ServiceContext> + Send + Sync + Sized + 'static {
     const SPEC: ServiceSpec;
+    /// With this, every other cell also reads the service's own log of cell 0, and folds what holds for the whole cluster.
+    const FOLD_SHARED: Option<Fold> = None;
 
     /// What an owner knows besides the rows. It lasts for one tenure.
     type State: Send;
