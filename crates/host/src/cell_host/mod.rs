@@ -16,6 +16,7 @@
 //! | what the request handlers of the services share | `request.rs` |
 //! | run a service in its own tests | `testing.rs` |
 
+mod buffer;
 mod cells;
 mod check;
 mod context;

@@ -14,6 +14,7 @@ use tokio::sync::{Mutex, OwnedMutexGuard, watch};
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut};
 use trunkline_runtime::health::Component;
 
+use super::buffer::BufferedRows;
 use crate::database::host::DatabaseService;
 use crate::database::{DatabaseError, DatabaseFile, Schema, check_pages, is_downloading};
 use crate::sources::Marks;
@@ -200,7 +201,7 @@ impl RowWrite {
     pub fn change<T>(&mut self, change: impl FnOnce(&mut dyn RowsMut) -> T) -> Result<T> {
         self.store.access(|| {
             let mut rows = RowTable::new(guarded(|| self.write.open_table(ROWS))?, self.store.seed);
-            let result = change(&mut rows);
+            let result = BufferedRows::change(&mut rows, change);
             self.changed |= rows.changed;
             rows.error.take().map_or(Ok(result), Err)
         })
