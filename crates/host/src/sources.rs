@@ -75,6 +75,12 @@ impl InputBatch {
 
     pub fn push(&mut self, input: Input) {
         self.fact_count += with_record!(&input, |_, record| record.outcome.facts.len());
+        if let Input::Campaigns(_, record) = &input {
+            // A row of a call list is as large as a fact.
+            let row_count =
+                |fact: &_| if let CampaignFact::LeadsAdded { rows, .. } = fact { rows.len() } else { 0 };
+            self.fact_count += record.outcome.facts.iter().map(|it| row_count(&it.fact)).sum::<usize>();
+        }
         self.inputs.push(input);
     }
 
