@@ -101,6 +101,9 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.dialler.v1.CampaignService", &[
         (&[Gateway], &["ListAllCampaigns", "ListCampaigns", "GetCampaignStatus", "SwitchCampaign", "ListRuleSets"]),
     ]),
+    ("trunkline.dialler.v1.DoNotCallService", &[
+        (&[Gateway], &["GetDoNotCallSummary", "UploadDoNotCallPart", "ImportDoNotCallFile", "UndoDoNotCallFile"]),
+    ]),
     ("trunkline.dialler.v1.GateService", &[
         (&[Channels, Media], &["CheckPermit"]),
         (&[Media], &["CheckCall"]),
@@ -116,6 +119,12 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.dialler.v1.LeadListService", &[
         (&[Gateway], &["UploadListPart", "PreviewList", "ImportList", "AddLeads", "ListLeadLists", "ListRows", "DownloadListResults"]),
+    ]),
+    ("trunkline.dialler.v1.OperatorListService", &[
+        (&[Gateway], &[
+            "GetOperatorListSummary", "UploadOperatorListPart", "ImportOperatorListFile", "UndoOperatorListFile", "AddOperatorEntries",
+            "GetOperatorEntry", "LiftOperatorEntry",
+        ]),
     ]),
     ("trunkline.dialler.v1.SteeringService", &[
         (&[Gateway], &["GetLeadSupply", "ConfigureList", "PreviewRecycling", "RecycleLeads", "UndoRecycling", "ListLeadCallbacks"]),

@@ -399,11 +399,20 @@ impl KeyStore {
     /// # Errors
     /// Also once the store is known to be replaced: a digest under the lost key would match nothing after the restart.
     pub async fn digest_key(&self, company_id: &CompanyId) -> Result<DigestKey, KeyStoreError> {
+        self.digest_key_of(company_id.as_str()).await
+    }
+
+    /// As [`KeyStore::digest_key`], for what the operator records for all companies.
+    pub async fn operator_digest_key(&self) -> Result<DigestKey, KeyStoreError> {
+        self.digest_key_of(NO_COMPANY).await
+    }
+
+    async fn digest_key_of(&self, company: &str) -> Result<DigestKey, KeyStoreError> {
         let inner = self.inner()?;
         if inner.objects.checked.as_ref().is_some_and(|it| it.is_replaced()) {
             return Err(KeyStoreError::Replaced);
         }
-        Ok(inner.company(company_id.as_str()).key(&inner.objects).await?.digest_key())
+        Ok(inner.company(company).key(&inner.objects).await?.digest_key())
     }
 
     /// Reads the store's marker, so that the next [`KeyStore::digest_key`] knows of a replacement before the periodic check does.

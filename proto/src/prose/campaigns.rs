@@ -1,6 +1,6 @@
 //! The sentences of the campaigns log.
 
-use trunkline_model::facts::campaigns::CampaignFact as Fact;
+use trunkline_model::facts::campaigns::{CampaignFact as Fact, SuppressionScope};
 
 use super::short;
 
@@ -24,8 +24,20 @@ pub(super) fn campaign(fact: &Fact) -> String {
         Fact::ConsentRecorded { granted, given_at, .. } => {
             format!("consent {} at {given_at}", if *granted { "given" } else { "withdrawn" })
         }
-        Fact::NumberSuppressed { source, .. } => format!("a number suppressed: {}", source.as_str()),
-        Fact::SuppressionLifted { .. } => "a suppression lifted".to_owned(),
+        Fact::NumberSuppressed { source, scope, .. } => {
+            format!("a number suppressed{}: {}", of_scope(scope), source.as_str())
+        }
+        Fact::SuppressionLifted { scope, .. } => format!("a suppression lifted{}", of_scope(scope)),
+        Fact::DoNotCallFileChanged { scope, file, .. } => {
+            format!(
+                "do-not-call file {}{} {}, {} added",
+                file.file_id,
+                of_scope(scope),
+                file.state.as_str(),
+                file.added_count
+            )
+        }
+        Fact::OperatorListRestored { .. } => "the operator's do-not-call list restored".to_owned(),
         Fact::RegistryNumbersAdded { registry, number_digests, .. } => {
             format!("{} numbers added to the registry {registry}", number_digests.len())
         }
@@ -85,4 +97,8 @@ pub(super) fn campaign(fact: &Fact) -> String {
             format!("{} counts towards the limits of its number", short(contact_id))
         }
     }
+}
+
+fn of_scope(scope: &SuppressionScope) -> String {
+    if *scope == SuppressionScope::Company { String::new() } else { format!(" ({})", scope.as_str()) }
 }

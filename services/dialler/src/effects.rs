@@ -16,6 +16,7 @@ use trunkline_routing_api::v1 as routing;
 use trunkline_routing_api::v1::stand_by_service_client::StandByServiceClient;
 
 use crate::port::Port;
+use crate::scrubbing::scrub_lead;
 
 /// The next demand follows within a second.
 const DEMAND_TIME_MAX: Duration = Duration::from_millis(900);
@@ -63,6 +64,10 @@ async fn open_and_send(port: &Port, permit: Permit) -> Result<Dialled, Status> {
     }
     if adopt_legacy_objections(port, &permit.attempt.company_id, &number).await? {
         let why = "an objection is recorded under another form of the number";
+        return Ok(Dialled::Answered(DialAnswer::NotPlaced, why.to_owned()));
+    }
+    if scrub_lead(port, &permit.attempt.lead_id).await? {
+        let why = "a number of the lead is on the operator's do-not-call list";
         return Ok(Dialled::Answered(DialAnswer::NotPlaced, why.to_owned()));
     }
     let values = port.values(&permit.rows).await?;

@@ -8,8 +8,8 @@ use parking_lot::Mutex;
 use tonic::Status;
 use trunkline_dialler_rules::list::Columns;
 use trunkline_dialler_rules::{
-    CampaignAt, CampaignStatus, Decision, Index, LeadKeys, LeadValues, ListRecord, NewRow, Rejection,
-    RowMatcher, RowRecord, SealedRow, hex, split_cells,
+    CampaignAt, CampaignStatus, Decision, DigestPair, DoNotCallList, Index, LeadKeys, LeadValues, ListRecord,
+    NewRow, Rejection, RowMatcher, RowRecord, SealedRow, hex, split_cells,
 };
 use trunkline_model::facts::campaigns::LeadNumber;
 use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, ListId, Timestamp};
@@ -20,8 +20,8 @@ use trunkline_runtime_keys::{DigestKey, KeyStore};
 
 use crate::context::Context;
 
-/// The most rows and bytes of cells in one record. Ticks run between records.
-const RECORD_ROW_COUNT_MAX: usize = 100;
+/// The most rows and about the most bytes in one record. Ticks run between records.
+const RECORD_ROW_COUNT_MAX: usize = 500;
 const RECORD_BYTES_MAX: usize = 256 * 1024;
 
 pub(crate) fn refused(rejection: Rejection) -> Status {
@@ -29,6 +29,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
     let kind = match &rejection {
         R::UnknownCampaign
         | R::UnknownList
+        | R::UnknownFile
         | R::UnknownLead
         | R::UnknownAttempt
         | R::UnknownCallback
@@ -68,6 +69,21 @@ impl LeadKeys for CompanyKeys {
         self.store.seal(Some(&self.company_id), &lead_id.key_id(), at, text)
     }
 }
+
+/// Seals nothing: no company's erasure or retention would reach a number on the operator's list.
+struct OperatorKeys(DigestKey);
+
+impl LeadKeys for OperatorKeys {
+    fn digest(&self, text: &str) -> String {
+        hex(&self.0.digest("do not call", text.as_bytes()), 12)
+    }
+
+    fn seal(&self, _: &LeadId, _: Timestamp, _: &str) -> String {
+        String::new()
+    }
+}
+
+pub(crate) type ListKeys = Arc<dyn LeadKeys + Send + Sync>;
 
 #[derive(Clone)]
 pub(crate) struct Port {
@@ -157,6 +173,50 @@ impl Port {
         Ok(keys)
     }
 
+    /// The keys of a do-not-call list, for a request.
+    pub async fn list_keys(&self, list: &DoNotCallList) -> Result<ListKeys, Status> {
+        if let Some(company_id) = &list.company_id {
+            return Ok(Arc::new(self.sealing_keys(company_id).await?));
+        }
+        self.context().platform.keys.read_marker().await;
+        Ok(Arc::new(self.operator_keys().await?))
+    }
+
+    async fn operator_keys(&self) -> Result<OperatorKeys, Status> {
+        Ok(OperatorKeys(Box::pin(self.context().platform.keys.operator_digest_key()).await?))
+    }
+
+    /// What compares a company's addresses with the operator's do-not-call list; nothing without such a list.
+    pub async fn digest_pairs(
+        &self,
+        company_id: &CompanyId,
+        addresses: &[String],
+    ) -> Result<Vec<DigestPair>, Status> {
+        if !self.read(|index| index.has_operator_list(company_id))? {
+            return Ok(Vec::new());
+        }
+        let (own, operator) = (self.cached_keys(company_id).await?, self.operator_keys().await?);
+        let pair = |it: &String| DigestPair {
+            company_id: company_id.clone(),
+            of_company: own.digest(it),
+            of_operator: operator.digest(it),
+        };
+        Ok(addresses.iter().map(pair).collect())
+    }
+
+    /// Brings the copies of the operator's entries up to date. Returns whether its list has any of the addresses.
+    pub async fn follow_operator_list(&self, mut pairs: Vec<DigestPair>) -> Result<bool, Status> {
+        let listed = self.read(|index| {
+            let listed = pairs.iter().any(|it| index.is_on_operator_list(it));
+            pairs.retain(|it| index.is_copy_outdated(it));
+            listed
+        })?;
+        if !pairs.is_empty() {
+            self.without_journal_wait().run(move |it| it.follow_operator_list(&pairs)).await?;
+        }
+        Ok(listed)
+    }
+
     /// Adds rows to a list, a record at a time. Returns those that the list did not have.
     pub async fn add_rows(
         &self,
@@ -174,12 +234,14 @@ impl Port {
                 && byte_count < RECORD_BYTES_MAX
                 && let Some(row) = rows.next()
             {
-                byte_count += row.cells.iter().map(String::len).sum::<usize>();
+                byte_count += row.recorded_byte_count();
                 part.push(row);
             }
             if part.is_empty() {
                 return Ok(added);
             }
+            let addresses: Vec<String> = part.iter().flat_map(|it| it.addresses.clone()).collect();
+            self.follow_operator_list(self.digest_pairs(company_id, &addresses).await?).await?;
             let _matching = self.matching.lock().await;
             let mut matcher = RowMatcher::new(list_id.clone(), columns.clone());
             self.open_candidates(&mut matcher, campaign_id, &part, &keys).await?;

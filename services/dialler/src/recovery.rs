@@ -7,8 +7,8 @@ use tonic::{Code, Status};
 use trunkline_channels_api::v1::ReleaseNoticesRequest;
 use trunkline_channels_api::v1::notice_service_client::NoticeServiceClient;
 use trunkline_dialler_rules::{AttemptRecord, SuppressionCause, SuppressionChange};
-use trunkline_model::facts::campaigns::{Campaign, SuppressionSource};
-use trunkline_model::vocabulary::{InboxId, Millis, Timestamp};
+use trunkline_model::facts::campaigns::{Campaign, SuppressionScope, SuppressionSource};
+use trunkline_model::vocabulary::{Cell, InboxId, Millis, Timestamp};
 
 use crate::port::Port;
 
@@ -16,6 +16,7 @@ use crate::port::Port;
 const ENTRY_NUMBER_COUNT: usize = 20_000;
 /// How many suppressions one command restores. Ticks run between commands.
 const RESTORED_COUNT_MAX: usize = 20;
+const LOOK_EVERY: Duration = Duration::from_millis(500);
 const RELEASED_COUNT_MAX: usize = 500;
 const RELEASE_TIME_MAX: Duration = Duration::from_secs(4);
 /// How long before its notice an attempt may have been permitted, with the difference of two clocks.
@@ -29,6 +30,7 @@ struct JournalEntry {
 
 #[derive(Serialize, Deserialize)]
 struct JournaledSuppression {
+    /// Empty for the operator's list.
     company_id: String,
     recorded_at_ms: i64,
     cause: JournaledCause,
@@ -38,17 +40,27 @@ struct JournaledSuppression {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum JournaledCause {
-    DoNotCall { source: String },
-    ConsentWithdrawn { given_at_ms: i64 },
-    Registered { registry: String, dated_at_ms: i64 },
+    DoNotCall {
+        source: String,
+        #[serde(default, skip_serializing_if = "String::is_empty")]
+        scope: String,
+    },
+    ConsentWithdrawn {
+        given_at_ms: i64,
+    },
+    Registered {
+        registry: String,
+        dated_at_ms: i64,
+    },
 }
 
 impl From<SuppressionChange> for JournaledSuppression {
     fn from(SuppressionChange { company_id, recorded_at, cause, number_digests }: SuppressionChange) -> Self {
         let cause = match cause {
-            SuppressionCause::DoNotCall { source } => {
-                JournaledCause::DoNotCall { source: source.as_str().to_owned() }
-            }
+            SuppressionCause::DoNotCall { source, scope } => JournaledCause::DoNotCall {
+                source: source.as_str().to_owned(),
+                scope: scope.as_str().to_owned(),
+            },
             SuppressionCause::ConsentWithdrawn { given_at } => {
                 JournaledCause::ConsentWithdrawn { given_at_ms: given_at.0 }
             }
@@ -56,7 +68,12 @@ impl From<SuppressionChange> for JournaledSuppression {
                 JournaledCause::Registered { registry, dated_at_ms: dated_at.0 }
             }
         };
-        Self { company_id: company_id.to_string(), recorded_at_ms: recorded_at.0, cause, number_digests }
+        Self {
+            company_id: company_id.map(|it| it.to_string()).unwrap_or_default(),
+            recorded_at_ms: recorded_at.0,
+            cause,
+            number_digests,
+        }
     }
 }
 
@@ -65,9 +82,11 @@ impl TryFrom<JournaledSuppression> for SuppressionChange {
 
     fn try_from(it: JournaledSuppression) -> Result<Self, Status> {
         let cause = match it.cause {
-            JournaledCause::DoNotCall { source } => SuppressionCause::DoNotCall {
+            JournaledCause::DoNotCall { source, scope } => SuppressionCause::DoNotCall {
                 // A source of a later release bars the number all the same.
                 source: SuppressionSource::parse(&source).unwrap_or(SuppressionSource::Client),
+                scope: SuppressionScope::parse(&scope)
+                    .map_err(|it| Status::invalid_argument(it.to_string()))?,
             },
             JournaledCause::ConsentWithdrawn { given_at_ms } => {
                 SuppressionCause::ConsentWithdrawn { given_at: Timestamp(given_at_ms) }
@@ -76,7 +95,10 @@ impl TryFrom<JournaledSuppression> for SuppressionChange {
                 SuppressionCause::Registered { registry, dated_at: Timestamp(dated_at_ms) }
             }
         };
-        let (company_id, recorded_at) = (crate::api::id(&it.company_id)?, Timestamp(it.recorded_at_ms));
+        let of_operator =
+            matches!(cause, SuppressionCause::DoNotCall { scope: SuppressionScope::Operator, .. });
+        let company_id = (!of_operator).then(|| crate::api::id(&it.company_id)).transpose()?;
+        let recorded_at = Timestamp(it.recorded_at_ms);
         Ok(Self { company_id, recorded_at, cause, number_digests: it.number_digests })
     }
 }
@@ -100,9 +122,21 @@ async fn write_entry(port: Port) -> Result<bool, Status> {
 
 /// No campaign starts before the journal is applied, so a start since the recovery proves that it was.
 pub(crate) async fn apply_journal(port: Port) {
-    let started = |at_ms| port.read(|index| index.any_started_since(Timestamp(at_ms))).unwrap_or(false);
-    let done = port.lossy_recovery().is_some_and(|it| started(it.at_ms));
+    let Some(recovered_at) = port.lossy_recovery().map(|it| Timestamp(it.at_ms)) else { return };
+    let done = port.read(|index| index.any_started_since(recovered_at)).unwrap_or(false);
+    // The operator's list is in the journal of cell 0.
+    let restored = || port.read(|index| index.is_operator_list_restored(recovered_at)).unwrap_or(false);
+    while port.cell() != Cell(0) && !done && !restored() {
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
     port.apply_journal(done, |entry| apply_entry(port.clone(), entry)).await;
+    while port.cell() == Cell(0) && !restored() {
+        // A cell may be added later.
+        if port.context().platform.log.cell_count() > 1 {
+            port.run(move |it| it.confirm_operator_list(recovered_at)).await.ok();
+        }
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
 }
 
 async fn apply_entry(port: Port, entry: JournalEntry) -> Result<(), Status> {

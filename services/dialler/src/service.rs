@@ -3,21 +3,21 @@
 use tokio::task::JoinSet;
 use trunkline_dialler_rules::{
     Decision, DiallerState, Effect, Outputs, fold_agents, fold_campaigns, fold_contacts, fold_desk_agents,
-    fold_desk_contacts, fold_other_calls, fold_threads,
+    fold_desk_contacts, fold_operator_list, fold_other_calls, fold_threads,
 };
 use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::kernel::rows::RowsMut;
 use trunkline_model::vocabulary::{LogName, Timestamp};
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::cell_host::{
-    CellPort, CellService, Command, Records, RequestError, ServiceSpec, Turn,
+    CellPort, CellService, Command, Fold, Records, RequestError, ServiceSpec, Turn,
 };
 use trunkline_runtime_host::sources::Input;
 use trunkline_runtime_log::Pace;
 
 use crate::context::Context;
 use crate::port::Port;
-use crate::{effects, erasures, other_calls, recovery, sorting, ticks};
+use crate::{effects, erasures, other_calls, recovery, scrubbing, sorting, ticks};
 
 impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
@@ -32,6 +32,11 @@ impl CellService for Context {
         waiting_count_max: 1_024,
         unavailable: "LEADS_UNAVAILABLE",
     };
+    const FOLD_SHARED: Option<Fold> = Some(|rows, input| {
+        if let Input::Campaigns(_, record) = input {
+            record.outcome.facts.iter().for_each(|it| fold_operator_list(rows, it));
+        }
+    });
 
     type State = DiallerState;
     type Port = Port;
@@ -101,6 +106,8 @@ impl CellService for Context {
         workers.spawn(Box::pin(ticks::run(port.clone())));
         workers.spawn(Box::pin(other_calls::run(port.clone())));
         workers.spawn(Box::pin(sorting::run(port.clone())));
+        workers.spawn(Box::pin(scrubbing::run(port.clone())));
+        workers.spawn(Box::pin(scrubbing::undo_files(port.clone())));
     }
 
     fn pace(state: &DiallerState) -> Pace {

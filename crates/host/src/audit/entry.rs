@@ -134,6 +134,9 @@ fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option
                 .collect::<Vec<_>>()
                 .join(", ")
         }
+        "ImportDoNotCallFile" | "ImportOperatorListFile" => format!("file {}", shown(response, "file_id")),
+        "UndoDoNotCallFile" | "UndoOperatorListFile" => format!("file {}", shown(request, "file_id")),
+        "AddOperatorEntries" => format!("{} added", shown(response, "added_count")),
         "RecycleLeads" => format!("{} recycled", shown(&nested(response, "counts")?, "recycled_count")),
         "UndoRecycling" => format!("{} closed again", shown(response, "closed_count")),
         "LinkCustomer" => text(request, "unlink_customer_id").map_or("linked", |_| "unlinked").to_owned(),

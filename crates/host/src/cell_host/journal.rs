@@ -95,6 +95,11 @@ impl<S: CellService> CellPort<S> {
     /// # Errors
     /// When the journal is away or slow. The worker goes on trying.
     pub async fn journaled(&self) -> Result<(), RequestError> {
+        timeout(WAIT_TIME_MAX, self.journaled_eventually()).await.unwrap_or(Err(RequestError::NotJournaled))
+    }
+
+    /// As [`CellPort::journaled`], however long the writing takes: for work that no request waits for.
+    pub async fn journaled_eventually(&self) -> Result<(), RequestError> {
         if !self.context().platform.journal.is_configured() {
             return Ok(());
         }
@@ -104,8 +109,11 @@ impl<S: CellService> CellPort<S> {
             nth = *count;
         });
         let mut rounds = progress.rounds.subscribe();
-        let round = timeout(WAIT_TIME_MAX, rounds.wait_for(|it| it.tried_count >= nth)).await;
-        let written = matches!(round, Ok(Ok(it)) if it.written_count >= nth);
+        let written = tokio::select! {
+            biased;
+            round = rounds.wait_for(|it| it.tried_count >= nth) => round.is_ok_and(|it| it.written_count >= nth),
+            () = self.closed() => false,
+        };
         if written { Ok(()) } else { Err(RequestError::NotJournaled) }
     }
 

@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallStage, CampaignFact, CloseReason, DialMode, ListRow, PermitEvidence,
-    RowFate, RuleSet, SuppressionSource,
+    RowFate, RuleSet, SuppressionScope, SuppressionSource,
 };
 use trunkline_model::facts::{AbandonCause, AttemptMode, ContactFact, DirectoryFact, OpeningSpan, Operator};
 use trunkline_model::samples::{self, Call, id};
@@ -132,8 +132,14 @@ fn lead_closed() -> CampaignFact {
 }
 
 fn suppressed() -> CampaignFact {
+    suppressed_for("")
+}
+
+fn suppressed_for(scope: &str) -> CampaignFact {
     CampaignFact::NumberSuppressed {
-        company_id: id("cmp_aurora"),
+        company_id: Some(id("cmp_aurora")),
+        scope: SuppressionScope::parse(scope).unwrap(),
+        file_id: String::new(),
         number_digest: "number".to_owned(),
         sealed_number: String::new(),
         source: SuppressionSource::OptOut,
@@ -309,6 +315,9 @@ fn a_call_that_the_rules_forbid_is_found() {
                 pen.permit_after(vec![lead_closed(), recycled]);
             }),
             ("do-not-call list", |pen| pen.permit_after(vec![suppressed()])),
+            ("do-not-call list", |pen| pen.permit_after(vec![suppressed_for("operator")])),
+            ("do-not-call list", |pen| pen.permit_after(vec![suppressed_for("cpg_x")])),
+            ("", |pen| pen.permit_after(vec![suppressed_for("cpg_other")])),
             ("", |pen| pen.renew_after(1, switched(true))),
             ("outside the calling hours", |pen| pen.renew_after(9, switched(true))),
             ("paused", |pen| pen.renew_after(1, switched(false))),

@@ -16,6 +16,7 @@ use trunkline_model::vocabulary::{
 
 use crate::Place;
 use crate::desk::fold_link;
+use crate::do_not_call::{fold_entry, fold_file};
 use crate::gate::{fold_call_check, fold_renewal};
 use crate::index::{Index, key};
 use crate::journal::note_suppression;
@@ -23,7 +24,7 @@ use crate::lead::{LeadEvent, LeadRecord};
 use crate::queue::{add_event, change_lead, store_lead};
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, ListRecord, MergedRow, PastCall,
-    RefusedRow, RemarkTally, RowRecord, Settlement, Suppression,
+    RefusedRow, RemarkTally, RowRecord, Settlement,
 };
 use crate::steering::{fold_settings, sort_again};
 
@@ -62,8 +63,10 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
     let at = meta.occurred_at;
     write(rows, key::LATEST, &at);
     note_suppression(rows, meta, fact);
-    let company_key = key::company(fact.company_id());
-    if !matches!(fact, CampaignFact::CampaignSwitched { .. }) && rows.get(&company_key).is_none() {
+    if let Some(company_key) = fact.company_id().map(key::company)
+        && !matches!(fact, CampaignFact::CampaignSwitched { .. })
+        && rows.get(&company_key).is_none()
+    {
         write(rows, &company_key, &true);
     }
     match fact {
@@ -155,23 +158,12 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
             });
             write(rows, &key::number(number_digest), &number);
         }
-        CampaignFact::NumberSuppressed { company_id, number_digest, sealed_number, source } => {
-            let mut number = Index(&*rows).number(number_digest);
-            number.suppressions.push((at, Some(*source)));
-            write(rows, &key::number(number_digest), &number);
-            let entry = Suppression {
-                number_digest: number_digest.clone(),
-                sealed_number: sealed_number.clone(),
-                source: *source,
-                suppressed_at: at,
-            };
-            write(rows, &key::suppression(company_id, number_digest), &entry);
+        CampaignFact::NumberSuppressed { .. } | CampaignFact::SuppressionLifted { .. } => {
+            fold_entry(rows, at, fact)
         }
-        CampaignFact::SuppressionLifted { company_id, number_digest } => {
-            let mut number = Index(&*rows).number(number_digest);
-            number.suppressions.push((at, None));
-            write(rows, &key::number(number_digest), &number);
-            rows.remove(&key::suppression(company_id, number_digest));
+        CampaignFact::DoNotCallFileChanged { .. } => fold_file(rows, fact),
+        CampaignFact::OperatorListRestored { recovered_at } => {
+            write(rows, key::OPERATOR_RESTORED, recovered_at)
         }
         CampaignFact::RegistryNumbersAdded { company_id, registry, dated_at, number_digests } => {
             let present = Index(&*rows).registry_date(company_id, registry, at);

@@ -3,9 +3,10 @@
 use trunkline_model::facts::Meta;
 use trunkline_model::facts::campaigns::{AttemptOutcome, CallStage, CampaignFact, PERMIT_MS};
 use trunkline_model::kernel::rows::{Order, RowsMut, below, between, read, write};
-use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Millis, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CampaignId, CompanyId, ContactId, Millis, QueueId, Timestamp};
 
 use crate::desk::CallLink;
+use crate::do_not_call::list_name;
 use crate::index::{Index, key};
 use crate::records::PastCall;
 use crate::{Answer, LeadRecord, Rule, Verdict};
@@ -66,7 +67,7 @@ trunkline_model::saved_records! {
 }
 
 impl Index<'_> {
-    /// Whether a company has ever had a list, a do-not-call entry, a consent or a registry. Otherwise nothing forbids a call.
+    /// Whether a company has ever had a list, a do-not-call entry, a consent or a registry. Otherwise only the operator's list forbids a call.
     pub fn has_numbers(self, company_id: &CompanyId) -> bool {
         self.0.get(&key::company(company_id)).is_some()
     }
@@ -105,17 +106,22 @@ impl Index<'_> {
             .collect()
     }
 
-    /// What a person has said against all calls and notices of a company: ever, or `after` an instant.
+    /// What a person has said against all calls and notices of a company, or of one of these campaigns: ever, or `after` an instant.
     pub fn objection(
         self,
         company_id: &CompanyId,
+        campaign_ids: &[&CampaignId],
         digest: &str,
         after: Option<Timestamp>,
     ) -> Option<GateRefusal> {
-        if self.suppression(company_id, digest).map(|it| it.suppressed_at) > after {
+        let mut entries =
+            self.entries_of(company_id, digest).into_iter().filter(|it| Some(it.suppressed_at) > after);
+        if let Some(entry) =
+            entries.find(|it| it.scope.campaign_id().is_none_or(|it| campaign_ids.contains(&it)))
+        {
             return Some(GateRefusal::new(
                 Rule::Suppression,
-                "the number is on the company's do-not-call list",
+                &format!("the number is on {}", list_name(&entry.scope)),
             ));
         }
         let withdrawn_at = match self.consents(digest).into_iter().max_by_key(|it| it.given_at) {

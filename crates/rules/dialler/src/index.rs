@@ -7,7 +7,7 @@ use trunkline_model::vocabulary::{
 
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, LeadGroup, ListRecord, MergedRow,
-    NumberRecord, PastCall, RefusedRow, RowRecord, Suppression,
+    NumberRecord, PastCall, RefusedRow, RowRecord,
 };
 use crate::{LeadRecord, LeadTally, Rejection, SealedRow};
 
@@ -21,6 +21,7 @@ const HISTORY_LEN_MAX: usize = 2_000;
 /// The keys. Numbers and times have leading zeros, so that keys sort as they do.
 pub(crate) mod key {
     use super::{AttemptId, CampaignId, CompanyId, ContactId, LeadId, ListId, ThreadId};
+    use crate::DoNotCallList;
 
     macro_rules! keys {
         ($($(#[$doc:meta])* $name:ident($($part:ident: $type:ty),*) $format:literal;)*) => {$(
@@ -50,6 +51,10 @@ pub(crate) mod key {
     pub(crate) const STARTED: &str = "started";
     pub(crate) const SWITCHED: &str = "switched/";
     pub(crate) const UNJOURNALED: &str = "unjournaled/";
+    pub(crate) const LEADS: &str = "lead/";
+    /// The fact of the operator's list with which all leads were compared.
+    pub(crate) const SCRUBBED: &str = "scrubbed";
+    pub(crate) const OPERATOR_RESTORED: &str = "operator-restored";
 
     keys! {
         /// The number of a stream's last fact.
@@ -134,11 +139,18 @@ pub(crate) mod key {
         call_check(digest: &str, at_ms: i64, sequence: u64) "checked/{}/{:015}/{:020}";
         number(digest: &str) "number/{}";
         registered(registry: &str, digest: &str) "registered/{}/{}";
-        suppressions(company_id: &CompanyId) "suppression/{}/";
-        suppression(company_id: &CompanyId, digest: &str) "suppression/{}/{}";
+        suppression(list: &DoNotCallList, digest: &str) "suppression/{}/{}";
+        lifted_entries(digest: &str) "lifted/{}/";
+        lifted_entry(digest: &str, at_ms: i64) "lifted/{}/{:015}";
+        entry_count(list: &DoNotCallList) "entries/{}";
+        file(list: &DoNotCallList, file_id: &str) "file/{}/{}";
+        /// An entry whose only cause is a file.
+        file_entry(file_id: &str, digest: &str) "file-entry/{}/{}";
+        undoing(file_id: &str) "undoing/{}";
         copies(company_id: &CompanyId, registry: &str) "copies/{}/{}";
-        unjournaled_consents(company_id: &CompanyId) "unjournaled/{}/consents/";
-        unjournaled_numbers(company_id: &CompanyId) "unjournaled/{}/numbers/";
+        /// `stream` is that of the facts: a company's id, or the operator's stream.
+        unjournaled_consents(stream: &str) "unjournaled/{}/consents/";
+        unjournaled_numbers(stream: &str) "unjournaled/{}/numbers/";
     }
 }
 
@@ -317,17 +329,6 @@ impl Index<'_> {
     /// A number's consents, in the order in which they were recorded.
     pub fn consents(self, digest: &str) -> Vec<crate::Consent> {
         self.number(digest).consents
-    }
-
-    /// A number's entry in its company's do-not-call list.
-    pub fn suppression(self, company_id: &CompanyId, digest: &str) -> Option<Suppression> {
-        read(self.0, &key::suppression(company_id, digest))
-    }
-
-    /// A company's do-not-call list, by digest, from the one after `after` on.
-    pub fn suppressions(self, company_id: &CompanyId, after: &str, count_max: usize) -> Vec<Suppression> {
-        let (from, to) = (key::suppression(company_id, after) + " ", end_of(&key::suppressions(company_id)));
-        between(self.0, &from, &to, Order::Ascending, count_max)
     }
 
     /// The date of the copy of a registry that a company had at an instant.

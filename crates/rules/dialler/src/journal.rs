@@ -1,7 +1,7 @@
 //! The suppressions that the journal does not have yet. The fold notes them, so no command can record one that is left out.
 
 use trunkline_model::facts::Meta;
-use trunkline_model::facts::campaigns::{CampaignFact, SuppressionSource};
+use trunkline_model::facts::campaigns::{CampaignFact, SuppressionScope, SuppressionSource};
 use trunkline_model::kernel::rows::{Order, RowsMut, between, end_of, write};
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_model::{saved_choices, saved_records};
@@ -14,7 +14,8 @@ const PAGE_LEN: usize = 32;
 /// A fact that bars numbers, without anything personal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SuppressionChange {
-    pub company_id: CompanyId,
+    /// `None` for the operator's list.
+    pub company_id: Option<CompanyId>,
     pub recorded_at: Timestamp,
     pub cause: SuppressionCause,
     pub number_digests: Vec<String>,
@@ -22,7 +23,7 @@ pub struct SuppressionChange {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SuppressionCause {
-    DoNotCall { source: SuppressionSource },
+    DoNotCall { source: SuppressionSource, scope: SuppressionScope },
     ConsentWithdrawn { given_at: Timestamp },
     Registered { registry: String, dated_at: Timestamp },
 }
@@ -32,9 +33,14 @@ impl SuppressionChange {
     pub(crate) fn of(fact: &CampaignFact, recorded_at: Timestamp) -> Option<Self> {
         use CampaignFact as F;
         let (cause, number_digests) = match fact {
-            F::NumberSuppressed { number_digest, source, .. } => {
-                (SuppressionCause::DoNotCall { source: *source }, vec![number_digest.clone()])
+            // A copy of the operator's entry is made again from that.
+            F::NumberSuppressed { company_id: Some(_), scope: SuppressionScope::Operator, .. } => {
+                return None;
             }
+            F::NumberSuppressed { number_digest, source, scope, .. } => (
+                SuppressionCause::DoNotCall { source: *source, scope: scope.clone() },
+                vec![number_digest.clone()],
+            ),
             F::ConsentRecorded { number_digest, granted: false, given_at, .. } => {
                 (SuppressionCause::ConsentWithdrawn { given_at: *given_at }, vec![number_digest.clone()])
             }
@@ -44,6 +50,8 @@ impl SuppressionChange {
             }
             F::ConsentRecorded { granted: true, .. }
             | F::SuppressionLifted { .. }
+            | F::DoNotCallFileChanged { .. }
+            | F::OperatorListRestored { .. }
             | F::RegistryLoaded { .. }
             | F::CampaignSwitched { .. }
             | F::LeadsAdded { .. }
@@ -68,15 +76,15 @@ impl SuppressionChange {
             | F::LeadNumberAdded { .. }
             | F::OtherCallCounted { .. } => return None,
         };
-        Some(Self { company_id: fact.company_id().clone(), recorded_at, cause, number_digests })
+        Some(Self { company_id: fact.company_id().cloned(), recorded_at, cause, number_digests })
     }
 }
 
 pub(crate) fn note_suppression(rows: &mut dyn RowsMut, meta: &Meta, fact: &CampaignFact) {
     let Some(change) = SuppressionChange::of(fact, meta.occurred_at) else { return };
     let prefix = match change.cause {
-        SuppressionCause::ConsentWithdrawn { .. } => key::unjournaled_consents(&change.company_id),
-        _ => key::unjournaled_numbers(&change.company_id),
+        SuppressionCause::ConsentWithdrawn { .. } => key::unjournaled_consents(&meta.stream),
+        _ => key::unjournaled_numbers(&meta.stream),
     };
     let key = format!("{prefix}{:020}", meta.sequence);
     write(rows, &key, &(key.clone(), change));
@@ -106,7 +114,7 @@ saved_records! {
 
 saved_choices! {
     SuppressionCause {
-        DoNotCall { source },
+        DoNotCall { source, scope },
         ConsentWithdrawn { given_at },
         Registered { registry, dated_at }
     }

@@ -8,7 +8,8 @@
 //! | why a lead may be called or not | `verdict/` |
 //! | a lead's regions and zones | `place/` |
 //! | the rows, their keys and queries, and their folds | `records.rs`, `lead.rs`, `index.rs`, `fold.rs`, `queue.rs` |
-//! | rows of lists, do-not-call lists, consent, erasure | `list/`, `matching.rs`, `preview.rs`; `decision/leads.rs`, `decision/numbers.rs` |
+//! | rows of lists, consent, erasure | `list/`, `matching.rs`, `preview.rs`; `decision/leads.rs`, `decision/numbers.rs` |
+//! | do-not-call lists and their files | `do_not_call/`, `decision/do_not_call.rs` |
 //! | whose turn it is; how many calls ring; permits | `decision/queue.rs`; `decision/pace.rs`; `decision/attempts.rs` |
 //! | the check just before a call or a notice leaves | `gate.rs`, `decision/gate.rs` |
 //! | the delivery of notices | `notices.rs`, `decision/notices.rs` |
@@ -21,6 +22,7 @@
 pub mod compliance;
 mod decision;
 mod desk;
+mod do_not_call;
 mod engine;
 mod fold;
 mod gate;
@@ -49,6 +51,9 @@ pub use decision::{
     stored_digests, suppression_key_id,
 };
 pub use desk::{DeskCall, fold_desk_agents, fold_desk_contacts};
+pub use do_not_call::{
+    DigestPair, DoNotCallList, DoNotCallPreview, DoNotCallRow, Suppression, fold_operator_list,
+};
 pub use engine::{Dialler, Input, Output};
 pub use fold::{fold_agents, fold_campaigns, fold_contacts, hex};
 pub use gate::{CallCheck, CallRequest, GateRefusal};
@@ -64,7 +69,6 @@ pub use preview::ListPreview;
 pub use queue::OWN_CALLBACK_KEPT_MS;
 pub use records::{
     AttemptRecord, CampaignSwitch, Consent, ListRecord, RefusedRow, RemarkTally, RowRecord, Settlement,
-    Suppression,
 };
 pub use rejection::Rejection;
 pub use steering::{

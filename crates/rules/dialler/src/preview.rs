@@ -6,7 +6,7 @@ use trunkline_model::facts::campaigns::{CloseReason, ListRow, RowFate};
 use trunkline_model::vocabulary::{LeadId, Timestamp};
 
 use crate::list::NewRow;
-use crate::{CampaignAt, Index, LeadKeys, RemarkTally, RowMatcher};
+use crate::{CampaignAt, DigestPair, Index, LeadKeys, RemarkTally, RowMatcher};
 
 #[derive(Debug)]
 pub struct ListPreview {
@@ -38,6 +38,12 @@ impl ListPreview {
     pub fn new(matcher: RowMatcher) -> Self {
         let (fates, remarks, leads, suppressed, denied) = Default::default();
         Self { matcher, fates, remarks, leads, suppressed, denied }
+    }
+
+    /// Counts the leads with these addresses as closed, if the operator's list has them.
+    pub fn follow_operator_list(&mut self, index: Index<'_>, pairs: Vec<DigestPair>) {
+        self.suppressed
+            .extend(pairs.into_iter().filter(|it| index.is_on_operator_list(it)).map(|it| it.of_company));
     }
 
     /// Counts the next row.

@@ -1,8 +1,6 @@
 //! The values of the rows: lists, attempts, and what a company knows about a number.
 
-use trunkline_model::facts::campaigns::{
-    AttemptOutcome, DialMode, ListRow, PermitEvidence, RowFate, SuppressionSource,
-};
+use trunkline_model::facts::campaigns::{AttemptOutcome, DialMode, ListRow, PermitEvidence, RowFate};
 use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{
     AgentId, AttemptId, CampaignId, CompanyId, ContactId, Epoch, LeadId, ListId, Millis, NodeId, OfferId,
@@ -10,6 +8,7 @@ use trunkline_model::vocabulary::{
 };
 
 use crate::Place;
+use crate::do_not_call::EntryHistories;
 
 /// One upload, or the leads that a client adds by API.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -191,8 +190,7 @@ impl PastCall {
 /// A company's suppressions and consents of one number, oldest first.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct NumberRecord {
-    /// Without a source, the suppression was lifted.
-    pub suppressions: Vec<(Timestamp, Option<SuppressionSource>)>,
+    pub suppressions: EntryHistories,
     pub consents: Vec<Consent>,
 }
 
@@ -203,15 +201,6 @@ pub struct Consent {
     pub given_at: Timestamp,
     pub granted: bool,
     pub proof: String,
-}
-
-/// An entry of a company's do-not-call list.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Suppression {
-    pub number_digest: String,
-    pub sealed_number: String,
-    pub source: SuppressionSource,
-    pub suppressed_at: Timestamp,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -258,7 +247,6 @@ saved_records! {
     PastCall { contact_id, lead, called_at, ended_at, outcome, wrap_up_code, notice, retry_at }
     NumberRecord { suppressions, consents }
     Consent { recorded_at, given_at, granted, proof }
-    Suppression { number_digest, sealed_number, source, suppressed_at }
     CampaignSwitch { switched_at, running, alarm }
     BudgetRecord { period, connected_count, abandoned_count }
     LeadGroup { name, list_id, place }

@@ -31,6 +31,8 @@ pub enum Rejection {
     BadCallbackTime,
     #[error("the lead's time is then {local_time}: {finding}")]
     CallbackOutsideHours { local_time: String, finding: String },
+    #[error("the do-not-call list has no such file")]
+    UnknownFile,
     #[error("the date is in the future")]
     FutureDate,
     #[error("a newer copy of this registry is loaded")]
@@ -52,6 +54,7 @@ impl Rejection {
         match self {
             Self::UnknownCampaign => "UNKNOWN_CAMPAIGN",
             Self::UnknownList => "UNKNOWN_LIST",
+            Self::UnknownFile => "UNKNOWN_FILE",
             Self::UnknownLead => "UNKNOWN_LEAD",
             Self::UnknownAttempt | Self::UnknownNumber => "UNKNOWN_ATTEMPT",
             Self::ListWithdrawn => "LIST_WITHDRAWN",

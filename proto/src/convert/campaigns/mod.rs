@@ -2,13 +2,14 @@
 
 use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallStage, Campaign, CampaignFact, CloseReason, Comparison, DialMode,
-    LeadCondition, LeadNumber, LeadSelection, ListRow, PermitEvidence, RowFate, RuleSet, SuppressionSource,
+    DoNotCallFile, DoNotCallFileState, LeadCondition, LeadNumber, LeadSelection, ListRow, PermitEvidence,
+    RowFate, RuleSet, SuppressionScope, SuppressionSource, UnreadableRow,
 };
 
 use crate::campaigns::v1 as wire;
 
 facts! {
-    CampaignFact as campaign_fact, body Campaigns, schema version 4 by version_of;
+    CampaignFact as campaign_fact, body Campaigns, schema version 5 by version_of;
     CampaignSwitched { campaign_id, company_id, running, alarm }
     LeadsAdded { list_id, campaign_id, company_id, rows }
     ListImported { list_id, campaign_id, company_id, title, columns, taken_count, merged_count, refused_count }
@@ -18,8 +19,10 @@ facts! {
     LeadErased { lead_id, campaign_id, company_id }
     CallbackAgreed { lead_id, campaign_id, company_id, agent_id, personal | due_at as due_at_ms }
     ConsentRecorded { company_id, number_digest, granted, proof | given_at as given_at_ms }
-    NumberSuppressed { company_id, number_digest, sealed_number, source }
-    SuppressionLifted { company_id, number_digest }
+    NumberSuppressed { company_id, number_digest, sealed_number, source, scope, file_id }
+    SuppressionLifted { company_id, number_digest, scope }
+    DoNotCallFileChanged { company_id, scope, file }
+    OperatorListRestored { | recovered_at as recovered_at_ms }
     RegistryNumbersAdded { company_id, registry, number_digests | dated_at as dated_at_ms }
     RegistryLoaded { company_id, registry | dated_at as dated_at_ms }
     AttemptPermitted {
@@ -53,8 +56,16 @@ facts! {
 /// Version 2: notices are undelivered. A reader before it knows neither the fact nor the values.
 /// Version 3 has the decisions of the gate.
 /// Version 4 has the settings of lists, recycling, linked calls, and agents' corrections and own callbacks.
+/// Version 5 has do-not-call files, and the lists of campaigns and of the operator.
 fn version_of(fact: &CampaignFact) -> u32 {
     match fact {
+        CampaignFact::DoNotCallFileChanged { .. } | CampaignFact::OperatorListRestored { .. } => 5,
+        CampaignFact::NumberSuppressed { file_id, .. } if !file_id.is_empty() => 5,
+        CampaignFact::NumberSuppressed { scope, .. } | CampaignFact::SuppressionLifted { scope, .. }
+            if *scope != SuppressionScope::Company =>
+        {
+            5
+        }
         CampaignFact::ListConfigured { .. }
         | CampaignFact::LeadsRecycled { .. }
         | CampaignFact::CallLinked { .. }
@@ -83,6 +94,12 @@ repeated!(LeadNumber);
 message!(LeadSelection { conditions, order_column, descending });
 message!(LeadCondition { column, comparison, values });
 repeated!(LeadCondition);
+message!(DoNotCallFile {
+    file_id, title, state, row_count, read_count, added_count, stopped_count, unreadable_count, unreadable_rows
+    | begun_at as begun_at_ms
+});
+message!(UnreadableRow { line_number, remark });
+repeated!(UnreadableRow);
 message!(PermitEvidence {
     cause, attempt_number, directory_revision, rule_sets, local_times, agent_required, period, limit_basis_points,
     connected_count, abandoned_count, uncovered_count, zone_sources
@@ -102,7 +119,22 @@ values!(CloseReason as wire::CloseReason [
     Result, Delivered, OutOfAttempts, WrongNumber, Suppressed, Registered, NoConsent, Withdrawn, Erased,
     Undelivered
 ]);
-values!(SuppressionSource as wire::SuppressionSource [Client, Agent, OptOut, Network]);
+values!(SuppressionSource as wire::SuppressionSource [Client, Agent, OptOut, Network, Operator]);
+values!(DoNotCallFileState as wire::DoNotCallFileState [Importing, Imported, Undoing, Undone]);
+
+impl super::Field for SuppressionScope {
+    type Wire = String;
+    fn to_wire(&self) -> String {
+        self.as_str().to_owned()
+    }
+    fn from_wire(wire: String, field: &'static str) -> Result<Self, super::DecodeError> {
+        Self::parse(&wire).map_err(|source| super::DecodeError::BadId { field, source })
+    }
+}
+
+pub fn do_not_call_file(it: &DoNotCallFile) -> Option<wire::DoNotCallFile> {
+    super::Field::to_wire(it)
+}
 
 pub fn permit_evidence(evidence: &PermitEvidence) -> Option<wire::PermitEvidence> {
     super::Field::to_wire(evidence)

@@ -1,7 +1,8 @@
 use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallLimit, CallStage, Campaign, CampaignFact, CampaignPurpose, CloseReason,
-    Comparison, DialMode, LeadCondition, LeadNumber, LeadSelection, LimitScope, LimitedEvent, ListRow,
-    PermitEvidence, PooledCallerId, RowFate, RuleSet, SuppressionSource,
+    Comparison, DialMode, DoNotCallFile, DoNotCallFileState, LeadCondition, LeadNumber, LeadSelection,
+    LimitScope, LimitedEvent, ListRow, PermitEvidence, PooledCallerId, RowFate, RuleSet, SuppressionScope,
+    SuppressionSource, UnreadableRow,
 };
 use trunkline_model::facts::{Company, DirectoryFact, OpeningSpan, Operator};
 use trunkline_model::samples;
@@ -175,7 +176,9 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
         (
             "",
             CampaignFact::NumberSuppressed {
-                company_id: id("cmp_aurora"),
+                company_id: Some(id("cmp_aurora")),
+                scope: SuppressionScope::Company,
+                file_id: String::new(),
                 number_digest: text("5d1c"),
                 sealed_number: text("sealed"),
                 source: SuppressionSource::OptOut,
@@ -184,7 +187,11 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
         ),
         (
             "",
-            CampaignFact::SuppressionLifted { company_id: id("cmp_aurora"), number_digest: text("5d1c") },
+            CampaignFact::SuppressionLifted {
+                company_id: Some(id("cmp_aurora")),
+                scope: SuppressionScope::Company,
+                number_digest: text("5d1c"),
+            },
             "a suppression lifted",
         ),
         (
@@ -404,6 +411,52 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
                 },
             },
             "a number added to led_one by agt_anna",
+        ),
+        (
+            "operator",
+            CampaignFact::NumberSuppressed {
+                company_id: None,
+                scope: SuppressionScope::Operator,
+                number_digest: text("5d1c"),
+                sealed_number: String::new(),
+                source: SuppressionSource::Operator,
+                file_id: text("9e4f"),
+            },
+            "a number suppressed (operator): operator",
+        ),
+        (
+            "campaign",
+            CampaignFact::SuppressionLifted {
+                company_id: Some(id("cmp_aurora")),
+                scope: SuppressionScope::Campaign(id("cpg_winter")),
+                number_digest: text("5d1c"),
+            },
+            "a suppression lifted (cpg_winter)",
+        ),
+        (
+            "",
+            CampaignFact::DoNotCallFileChanged {
+                company_id: Some(id("cmp_aurora")),
+                scope: SuppressionScope::Campaign(id("cpg_winter")),
+                file: DoNotCallFile {
+                    file_id: text("9e4f"),
+                    title: text("january.csv"),
+                    state: DoNotCallFileState::Imported,
+                    begun_at: DAY,
+                    row_count: 9,
+                    read_count: 9,
+                    added_count: 7,
+                    stopped_count: 2,
+                    unreadable_count: 1,
+                    unreadable_rows: vec![UnreadableRow { line_number: 4, remark: text("digits_lost") }],
+                },
+            },
+            "do-not-call file 9e4f (cpg_winter) imported, 7 added",
+        ),
+        (
+            "",
+            CampaignFact::OperatorListRestored { recovered_at: DAY },
+            "the operator's do-not-call list restored",
         ),
     ]
 }

@@ -61,6 +61,8 @@ async fn add_number(
     let number =
         typed_number(typed, &plan).map_err(|it| invalid("MALFORMED_NUMBER", remark_text(it.as_str())))?;
     let keys = port.sealing_keys(&lead.company_id).await?;
+    port.follow_operator_list(port.digest_pairs(&lead.company_id, &[number.reveal().to_owned()]).await?)
+        .await?;
     port.decide(move |it| it.add_number(&agent_id, &contact_id, &number, &keys)).await
 }
 

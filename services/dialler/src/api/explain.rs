@@ -63,7 +63,13 @@ pub(super) fn attempt_view(it: AttemptRecord, notice: Option<NoticeDelivery>) ->
 
 pub(super) async fn suppression_view(port: &Port, it: Suppression) -> Result<api::SuppressedNumber, Status> {
     let (source, suppressed_at_ms) = (convert::suppression_source_number(it.source), it.suppressed_at.0);
-    Ok(api::SuppressedNumber { number: port.open(&it.sealed_number).await?, source, suppressed_at_ms })
+    let campaign_id = it.scope.campaign_id().map(ToString::to_string).unwrap_or_default();
+    Ok(api::SuppressedNumber {
+        number: port.open(&it.sealed_number).await?,
+        campaign_id,
+        source,
+        suppressed_at_ms,
+    })
 }
 
 pub(super) fn call_check_view(it: CallCheck) -> api::CallCheck {

@@ -12,6 +12,7 @@ use super::leads::address;
 use super::{DiallerApi, id, invalid};
 use crate::effects::adopt_legacy_objections;
 use crate::port::Port;
+use crate::scrubbing::scrub_lead;
 
 fn refusal_view(GateRefusal { rule, text, retry_at }: GateRefusal) -> api::GateRefusal {
     api::GateRefusal { rule: rule.as_str().to_owned(), text, retry_at_ms: retry_at.map_or(0, |it| it.0) }
@@ -22,7 +23,9 @@ async fn digest(port: &Port, company_id: &CompanyId, typed: &str) -> Result<Stri
     // No list takes what the parser refuses, such as a number that an earlier release has scheduled.
     let address = address("number", typed).unwrap_or_else(|_| typed.to_owned());
     Box::pin(adopt_legacy_objections(port, company_id, &address)).await?;
-    Ok(port.cached_keys(company_id).await?.digest(&address))
+    let digest = port.cached_keys(company_id).await?.digest(&address);
+    port.follow_operator_list(port.digest_pairs(company_id, &[address]).await?).await?;
+    Ok(digest)
 }
 
 #[tonic::async_trait]
@@ -36,9 +39,12 @@ impl GateService for DiallerApi {
         port.journal_applied().await?;
         let refusal = if it.attempt_id.is_empty() {
             let digest = digest(&port, &company_id, &it.address).await?;
-            port.run(move |it| it.index().objection(&company_id, &digest, None)).await?
+            port.run(move |it| it.index().objection(&company_id, &[], &digest, None)).await?
         } else {
             let attempt_id: AttemptId = id(&it.attempt_id)?;
+            if let Some(attempt) = port.read(|index| index.attempt(&attempt_id))? {
+                scrub_lead(&port, &attempt.lead_id).await?;
+            }
             // A refusal has a fact too, so it is no rejection.
             port.run(move |it| it.check_permit(&company_id, &attempt_id).err()).await?
         };
@@ -58,7 +64,10 @@ impl GateService for DiallerApi {
         port.journal_applied().await?;
         // The calls of a company without lists and entries do not depend on the key store.
         let company = company_id.clone();
-        if !port.run(move |it| it.index().has_numbers(&company)).await? {
+        if !port
+            .run(move |it| it.index().has_numbers(&company) || it.index().has_operator_list(&company))
+            .await?
+        {
             return allowed;
         }
         let stage = CallStage::ALL.iter().copied().find(|stage| call_stage_number(*stage) == it.stage);

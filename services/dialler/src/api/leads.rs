@@ -3,13 +3,16 @@
 use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_api::v1::lead_service_server::LeadService;
-use trunkline_dialler_rules::{LeadKeys as _, LeadRecord, Rejection, stored_digests};
+use trunkline_dialler_rules::{
+    DoNotCallList, LeadKeys as _, LeadRecord, Rejection, Suppression, stored_digests,
+};
 use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, PhoneNumber, PhoneNumberError, Timestamp};
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 
 use super::explain::{call_check_view, explain, suppression_view};
 use super::{DiallerApi, id, invalid};
 use crate::port::{Port, refused};
+use crate::scrubbing::scrub_lead;
 
 const EXPLAINED_COUNT_MAX: usize = 20;
 const CALL_CHECK_COUNT_MAX: usize = 50;
@@ -23,7 +26,7 @@ const TEXT_LEN_MAX: usize = 200;
 const TIME_MS_MAX: i64 = 32_503_680_000_000;
 
 /// A number in E.164 form, or an e-mail address in lower case.
-pub(super) fn address(place: &str, typed: &str) -> Result<String, Status> {
+pub(crate) fn address(place: &str, typed: &str) -> Result<String, Status> {
     let typed = typed.trim();
     if typed.contains('@') && typed.len() <= 320 && !typed.contains(char::is_whitespace) {
         return Ok(typed.to_lowercase());
@@ -72,6 +75,44 @@ async fn find(
     Ok((port.read(|index| index.holders(&digests[0]))?, digests))
 }
 
+/// Returns how many numbers are new on the list, and those that no call list would take.
+pub(crate) async fn add_entries(
+    (port, list): (Port, DoNotCallList),
+    typed: Vec<String>,
+) -> Result<(u32, Vec<String>), Status> {
+    let numbers = addresses(&typed, SUPPRESSED_COUNT_MAX)?;
+    let (keys, mut added_count) = (port.list_keys(&list).await?, 0);
+    // All parts take effect, also while the journal is away.
+    let owner = port.without_journal_wait();
+    for part in numbers.chunks(COMMAND_LEN_MAX) {
+        let (part, list, keys) = (part.to_vec(), list.clone(), keys.clone());
+        let added = owner.run(move |it| {
+            part.iter().map(|number| u32::from(it.add_entry(&list, number, &*keys))).sum::<u32>()
+        });
+        added_count += added.await?;
+    }
+    port.journaled().await?;
+    let doubtful = |text: &String| PhoneNumber::parse(text).is_ok_and(|it| it.check().is_err());
+    Ok((added_count, typed.into_iter().filter(doubtful).collect()))
+}
+
+/// A number's entries in the lists of a company's campaigns, and in the operator's.
+async fn other_entries(
+    port: &Port,
+    company_id: &CompanyId,
+    number: String,
+) -> Result<Vec<Suppression>, Status> {
+    let digest = port.cached_keys(company_id).await?.digest(&number);
+    let pair = port.digest_pairs(company_id, &[number]).await?.pop();
+    port.read(|index| {
+        let of_campaigns =
+            index.entries_of(company_id, &digest).into_iter().filter(|it| it.scope.campaign_id().is_some());
+        of_campaigns
+            .chain(pair.and_then(|it| index.entry(&DoNotCallList::OPERATOR, &it.of_operator)))
+            .collect()
+    })
+}
+
 #[tonic::async_trait]
 impl LeadService for DiallerApi {
     async fn explain_lead(
@@ -81,17 +122,27 @@ impl LeadService for DiallerApi {
         let it = request.into_inner();
         let ((port, company_id), asked_at) = (self.company(&it.company_id)?, time("at_ms", it.at_ms)?);
         let (mut found, digests) = find(&port, &company_id, &it.number, &it.key, &it.lead_id).await?;
-        let at = asked_at.unwrap_or_else(|| self.context.platform.clock.now());
         found.retain(|lead| it.campaign_id.is_empty() || lead.campaign_id.as_str() == it.campaign_id);
         found.sort_by_key(|lead| std::cmp::Reverse(lead.added_at));
+        found.truncate(EXPLAINED_COUNT_MAX);
+        for lead in &mut found {
+            scrub_lead(&port, &lead.lead_id).await?;
+            *lead = port.read(|index| index.lead_of(&company_id, &lead.lead_id))?.map_err(refused)?;
+        }
+        let at = asked_at.unwrap_or_else(|| self.context.platform.clock.now());
         let mut answer = api::ExplainLeadResponse { at_ms: at.0, ..Default::default() };
-        for lead in found.iter().take(EXPLAINED_COUNT_MAX) {
+        for lead in &found {
             answer.leads.push(explain(&port, lead, at, asked_at.is_none()).await?);
         }
         if let Some(entry) =
             port.read(|index| digests.iter().find_map(|it| index.suppression(&company_id, it)))?
         {
             answer.suppression = Some(suppression_view(&port, entry).await?);
+        }
+        if !it.number.is_empty() {
+            for entry in other_entries(&port, &company_id, address("number", &it.number)?).await? {
+                answer.other_suppressions.push(suppression_view(&port, entry).await?);
+            }
         }
         if let Some(digest) = digests.first() {
             let checks = port.read(|index| index.call_checks(digest, at, CALL_CHECK_COUNT_MAX))?;
@@ -139,21 +190,8 @@ impl LeadService for DiallerApi {
         request: Request<api::SuppressNumbersRequest>,
     ) -> Result<Response<api::SuppressNumbersResponse>, Status> {
         let it = request.into_inner();
-        let ((port, company_id), numbers) =
-            (self.company(&it.company_id)?, addresses(&it.numbers, SUPPRESSED_COUNT_MAX)?);
-        let (keys, mut added_count) = (port.sealing_keys(&company_id).await?, 0);
-        // All parts take effect, also while the journal is away.
-        let owner = port.without_journal_wait();
-        for part in numbers.chunks(COMMAND_LEN_MAX) {
-            let (part, company_id, keys) = (part.to_vec(), company_id.clone(), keys.clone());
-            let added = owner.run(move |it| {
-                part.iter().map(|number| u32::from(it.suppress(&company_id, number, &keys))).sum::<u32>()
-            });
-            added_count += added.await?;
-        }
-        port.journaled().await?;
-        let doubtful = |text: &str| PhoneNumber::parse(text).is_ok_and(|it| it.check().is_err());
-        let doubtful_numbers = it.numbers.into_iter().filter(|it| doubtful(it)).collect();
+        let (added_count, doubtful_numbers) =
+            add_entries(self.do_not_call_list(&it.company_id, &it.campaign_id)?, it.numbers).await?;
         Ok(Response::new(api::SuppressNumbersResponse { added_count, doubtful_numbers }))
     }
 
@@ -162,10 +200,10 @@ impl LeadService for DiallerApi {
         request: Request<api::ListSuppressionsRequest>,
     ) -> Result<Response<api::ListSuppressionsResponse>, Status> {
         let it = request.into_inner();
-        let (port, company_id) = self.company(&it.company_id)?;
+        let (port, list) = self.do_not_call_list(&it.company_id, &it.campaign_id)?;
         let pager = Pager::<NumberDigest>::new(it.page_size, &it.page_token, PAGE_SIZES)?;
         let after = pager.after().map_or("", |it| &it.0);
-        let rest = port.read(|index| index.suppressions(&company_id, after, pager.read_count()))?;
+        let rest = port.read(|index| index.entries(&list, after, pager.read_count()))?;
         let (page, next_page_token) = pager.cut(rest, |it| NumberDigest(it.number_digest.clone()));
         let mut suppressions = Vec::new();
         for entry in page {
@@ -179,10 +217,11 @@ impl LeadService for DiallerApi {
         request: Request<api::LiftSuppressionRequest>,
     ) -> Result<Response<api::LiftSuppressionResponse>, Status> {
         let it = request.into_inner();
-        let ((port, company_id), number) = (self.company(&it.company_id)?, address("number", &it.number)?);
-        let digests = stored_digests(&number, &port.keys(&company_id).await?);
-        let lifting = port
-            .run(move |it| digests.iter().filter(|digest| it.lift_suppression(&company_id, digest)).count());
+        let ((port, list), number) =
+            (self.do_not_call_list(&it.company_id, &it.campaign_id)?, address("number", &it.number)?);
+        let digests = stored_digests(&number, &port.keys(&id(&it.company_id)?).await?);
+        let lifting =
+            port.run(move |it| digests.iter().filter(|digest| it.lift_entry(&list, digest)).count());
         let lifted = lifting.await? > 0;
         Ok(Response::new(api::LiftSuppressionResponse { lifted }))
     }

@@ -21,13 +21,14 @@ use trunkline_dialler_api::v1::gate_service_server::GateServiceServer;
 use trunkline_dialler_api::v1::lead_data_service_server::LeadDataServiceServer;
 use trunkline_dialler_api::v1::lead_service_server::LeadServiceServer;
 use trunkline_dialler_api::v1::steering_service_server::SteeringServiceServer;
-use trunkline_dialler_rules::Rejection;
-use trunkline_model::facts::campaigns::Campaign;
-use trunkline_model::vocabulary::{AgentId, CompanyId};
+use trunkline_dialler_rules::{DoNotCallList, Rejection};
+use trunkline_model::facts::campaigns::{Campaign, SuppressionScope};
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::cell_host::Cells;
 pub(crate) use trunkline_runtime_host::cell_host::request::{id, invalid};
 
+pub(crate) use self::leads::{add_entries, address};
 use crate::context::Context;
 use crate::port::{Port, refused};
 
@@ -66,6 +67,23 @@ impl DiallerApi {
         let campaign =
             self.context.with_directory(|it, now| it.campaign(&company_id, &campaign_id, now).cloned());
         Ok((port, company_id, campaign.ok_or_else(|| refused(Rejection::UnknownCampaign))?))
+    }
+
+    /// The do-not-call list of a campaign, or else of its company.
+    pub fn do_not_call_list(
+        &self,
+        company_id: &str,
+        campaign_id: &str,
+    ) -> Result<(Port, DoNotCallList), Status> {
+        if campaign_id.is_empty() {
+            return self.company(company_id).map(|(port, it)| (port, DoNotCallList::of_company(&it)));
+        }
+        let (port, company_id, campaign) = self.campaign(company_id, campaign_id)?;
+        Ok((port, DoNotCallList::new(&company_id, SuppressionScope::Campaign(campaign.campaign_id))))
+    }
+
+    pub fn operator_list(&self) -> Result<(Port, DoNotCallList), Status> {
+        Ok((self.cells.port(Cell(0))?, DoNotCallList::OPERATOR))
     }
 
     fn agent(&self, agent_id: &str) -> Result<(Port, AgentId), Status> {

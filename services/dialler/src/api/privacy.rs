@@ -7,6 +7,7 @@ use trunkline_dialler_api::v1::lead_data_service_server::LeadDataService;
 use trunkline_dialler_rules::{
     Consent, LeadRecord, LeadValues, RefusedRow, Suppression, stored_digests, suppression_key_id,
 };
+use trunkline_model::facts::campaigns::SuppressionScope;
 use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, Timestamp};
 
 use super::explain::attempts;
@@ -24,6 +25,7 @@ struct PersonalRecords {
     refused_rows: Vec<RefusedRow>,
     consents: Vec<Consent>,
     suppressions: Vec<Suppression>,
+    lifted: Vec<Suppression>,
 }
 
 /// What is stored under a number, an e-mail address or a client's key.
@@ -35,9 +37,10 @@ async fn find(port: &Port, company_id: &CompanyId, typed: &str) -> Result<Person
     let digests = stored_digests(&sign, &port.keys(company_id).await?);
     port.read(|index| PersonalRecords {
         leads: digests.iter().flat_map(|it| index.personal_leads(it)).collect(),
+        lifted: digests.iter().flat_map(|it| index.lifted_entries(it)).collect(),
         refused_rows: index.refused_rows(&digests[0]),
         consents: digests.iter().flat_map(|it| index.consents(it)).collect(),
-        suppressions: digests.iter().filter_map(|it| index.suppression(company_id, it)).collect(),
+        suppressions: digests.iter().flat_map(|it| index.entries_of(company_id, it)).collect(),
     })
 }
 
@@ -146,7 +149,7 @@ impl LeadDataService for DiallerApi {
     ) -> Result<Response<api::ExportLeadsResponse>, Status> {
         let it = request.into_inner();
         let (port, company_id) = self.company(&it.company_id)?;
-        let PersonalRecords { leads, refused_rows, consents, suppressions } =
+        let PersonalRecords { leads, refused_rows, consents, suppressions, lifted } =
             find(&port, &company_id, &it.address).await?;
         let (mut answer, mut exported) = (api::ExportLeadsResponse::default(), Vec::new());
         let wanted = address("address", &it.address).unwrap_or_else(|_| it.address.trim().to_owned());
@@ -163,19 +166,32 @@ impl LeadDataService for DiallerApi {
             }
         }
         answer.lead_count = u32::try_from(answer.sealed.len()).unwrap_or(u32::MAX);
-        let mut do_not_call = Value::Null;
+        for it in suppressions.iter().chain(&lifted) {
+            // An entry whose number is erased already is nothing to erase.
+            if !port.open(&it.sealed_number).await?.is_empty() {
+                answer.sealed.push(sealed(
+                    &suppression_key_id(&it.number_digest),
+                    it.suppressed_at,
+                    it.suppressed_at,
+                ));
+            }
+        }
+        let (mut do_not_call, mut others) = (Value::Null, Vec::new());
         for it in suppressions {
             let (number, at) = (port.open(&it.sealed_number).await?, it.suppressed_at);
-            // An entry whose number is erased already is nothing to erase.
-            if !number.is_empty() {
-                answer.sealed.push(sealed(&suppression_key_id(&it.number_digest), at, at));
+            let mut entry = json!({"number": number, "at": at.to_string(), "source": it.source.as_str()});
+            if it.scope == SuppressionScope::Company {
+                do_not_call = entry;
+            } else {
+                entry["list"] = it.scope.as_str().into();
+                others.push(entry);
             }
-            do_not_call = json!({"number": number, "at": at.to_string(), "source": it.source.as_str()});
         }
-        if !consents.is_empty() || !do_not_call.is_null() {
+        if !consents.is_empty() || !do_not_call.is_null() || !others.is_empty() {
             let consent = |it: &Consent| json!({"givenAt": it.given_at.to_string(), "granted": it.granted, "proof": it.proof});
             let consents: Vec<Value> = consents.iter().map(consent).collect();
-            answer.number_json = json!({"consents": consents, "doNotCall": do_not_call}).to_string();
+            answer.number_json =
+                json!({"consents": consents, "doNotCall": do_not_call, "otherDoNotCall": others}).to_string();
         }
         if !it.without_content {
             answer.json = Value::Array(exported).to_string();

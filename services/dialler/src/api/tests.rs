@@ -3,11 +3,13 @@
 use tonic::{Request, Status};
 use trunkline_dialler_api::v1::campaign_service_server::CampaignService as _;
 use trunkline_dialler_api::v1::gate_service_server::GateService as _;
+use trunkline_dialler_api::v1::lead_data_service_server::LeadDataService as _;
 use trunkline_dialler_api::v1::lead_service_server::LeadService as _;
 use trunkline_dialler_api::v1::{
-    CheckCallRequest, CheckPermitRequest, GetCampaignStatusRequest, LiftSuppressionRequest,
-    ListSuppressionsRequest, SuppressNumbersRequest, SwitchCampaignRequest,
+    CheckCallRequest, CheckPermitRequest, ExportLeadsRequest, GetCampaignStatusRequest,
+    LiftSuppressionRequest, ListSuppressionsRequest, SuppressNumbersRequest, SwitchCampaignRequest,
 };
+use trunkline_dialler_rules::DoNotCallList;
 use trunkline_dialler_rules::list::{Columns, ListedLead, NewRow};
 use trunkline_model::facts::campaigns::{Campaign, CampaignPurpose, CloseReason, DialMode, RuleSet};
 use trunkline_model::facts::{Company, DirectoryFact, Operator};
@@ -23,7 +25,7 @@ async fn a_number_stays_on_the_do_not_call_list_on_an_empty_disk() {
     let mut cluster = TestCluster::new([DirectoryFact::CompanyDefined(samples::company("aurora"))]);
     let (company_id, numbers) = ("cmp_aurora".to_owned(), vec!["+4930555001".to_owned()]);
     let list = ListSuppressionsRequest { company_id: company_id.clone(), ..Default::default() };
-    let suppress = SuppressNumbersRequest { company_id, numbers };
+    let suppress = SuppressNumbersRequest { company_id, numbers, ..Default::default() };
     for added_count in [1, 0] {
         let api = DiallerApi::new(cluster.start(Context::new).await);
         let added = api.suppress_numbers(Request::new(suppress.clone())).await.unwrap().into_inner();
@@ -44,13 +46,14 @@ fn cluster_with_a_campaign() -> TestCluster {
 /// Suppresses 250 numbers, which takes two commands.
 async fn suppress(api: &DiallerApi) -> Result<(), Status> {
     let numbers = (100..350).map(|it| format!("+4930555{it}")).collect();
-    let request = SuppressNumbersRequest { company_id: "cmp_aurora".to_owned(), numbers };
+    let request =
+        SuppressNumbersRequest { company_id: "cmp_aurora".to_owned(), numbers, ..Default::default() };
     api.suppress_numbers(Request::new(request)).await.map(drop)
 }
 
 fn suppressed_count(api: &DiallerApi) -> usize {
-    let (port, company_id) = api.company("cmp_aurora").unwrap();
-    port.read(|index| index.suppressions(&company_id, "", usize::MAX).len()).unwrap()
+    let (port, list) = api.do_not_call_list("cmp_aurora", "").unwrap();
+    port.read(|index| index.entries(&list, "", usize::MAX).len()).unwrap()
 }
 
 async fn start(api: &DiallerApi) -> Result<(), Status> {
@@ -182,7 +185,11 @@ async fn an_entry_under_a_misread_number_is_lifted_by_any_form_of_the_number() {
     for typed in ["+4903023125100", "+49 30 23125100"] {
         let (port, company_id) = api.company("cmp_aurora").unwrap();
         let keys = port.sealing_keys(&company_id).await.unwrap();
-        let lift = LiftSuppressionRequest { company_id: company_id.to_string(), number: typed.to_owned() };
+        let lift = LiftSuppressionRequest {
+            company_id: company_id.to_string(),
+            number: typed.to_owned(),
+            ..Default::default()
+        };
         port.run(move |it| it.suppress(&company_id, "+4903023125100", &keys)).await.unwrap();
         assert!(api.lift_suppression(Request::new(lift)).await.unwrap().into_inner().lifted);
         assert_eq!(suppressed_count(&api), 0);
@@ -191,6 +198,15 @@ async fn an_entry_under_a_misread_number_is_lifted_by_any_form_of_the_number() {
 
 #[tokio::test]
 async fn an_entry_under_a_misread_number_stops_a_permit_before_it_is_sent() {
+    stops_a_permit(DoNotCallList::of_company(&id("cmp_aurora")), "+4903023125100").await;
+}
+
+#[tokio::test]
+async fn an_entry_of_the_operator_stops_a_permit_before_it_is_sent() {
+    stops_a_permit(DoNotCallList::OPERATOR, "+493023125100").await;
+}
+
+async fn stops_a_permit(list: DoNotCallList, entry: &'static str) {
     let campaigns = vec![Campaign {
         mode: DialMode::Agentless,
         inbox_id: Some(id("inb_sms")),
@@ -208,9 +224,11 @@ async fn an_entry_under_a_misread_number_stops_a_permit_before_it_is_sent() {
     let lead = ListedLead { numbers: vec![samples::phone("+493023125100")], ..ListedLead::default() };
     let (columns, rows) = (Columns::new(&[], &[]), vec![NewRow::of(1, Ok(lead))]);
     let added = port.add_rows(&company_id, &campaign_id, &list_id, &columns, rows).await.unwrap();
-    let keys = port.sealing_keys(&company_id).await.unwrap();
+    let keys = port.list_keys(&list).await.unwrap();
     let prepared = port.decide(move |it| {
-        it.suppress(&company_id, "+4903023125100", &keys);
+        it.add_entry(&list, entry, &*keys);
+        // Otherwise the worker might close the lead first.
+        it.mark_scrubbed(it.index().unscrubbed_sequence().unwrap_or(0));
         it.finish_list(&company_id, &campaign_id, &list_id, String::new(), Vec::new())
     });
     prepared.await.unwrap();
@@ -239,4 +257,26 @@ async fn an_entry_under_a_misread_number_stops_a_manual_call_and_a_notice_of_an_
             api.check_permit(Request::new(CheckPermitRequest { company_id, attempt_id, address })).await;
         assert_eq!(answer.unwrap().into_inner().refusal.is_some(), refused);
     }
+}
+
+#[tokio::test]
+async fn an_erasure_reaches_the_number_of_a_campaigns_entry_also_after_its_lift() {
+    let mut cluster = cluster_with_a_campaign();
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    let [company_id, campaign_id, number] = ["cmp_aurora", "cpg_main", "+493023125100"].map(String::from);
+    super::add_entries(api.do_not_call_list(&company_id, &campaign_id).unwrap(), vec![number.clone()])
+        .await
+        .unwrap();
+    let export = ExportLeadsRequest {
+        company_id: company_id.clone(),
+        address: number.clone(),
+        without_content: false,
+    };
+    let listed = api.export_leads(Request::new(export.clone())).await.unwrap().into_inner();
+    assert!(listed.sealed.len() == 1 && listed.number_json.contains("cpg_main"), "{listed:?}");
+    api.lift_suppression(Request::new(LiftSuppressionRequest { company_id, campaign_id, number }))
+        .await
+        .unwrap();
+    let lifted = api.export_leads(Request::new(export)).await.unwrap().into_inner();
+    assert_eq!((lifted.sealed, lifted.number_json.as_str()), (listed.sealed, ""));
 }

@@ -1,12 +1,15 @@
-//! An uploaded file as a table: its separator, its header and its rows. Everything here blocks.
+//! An uploaded file as a table: its separator, its header and its rows. Everything but [`Batches`] blocks.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use sha2::{Digest as _, Sha256};
+use tokio::sync::mpsc;
+use tokio::task::JoinHandle;
 use tonic::Status;
-use trunkline_dialler_api::v1::ListFormat;
+use trunkline_dialler_api::v1::{ListColumn, ListFormat};
 use trunkline_dialler_rules::list::{COLUMN_COUNT_MAX, ColumnRole, Columns, ROW_COUNT_MAX, TableStart};
+use trunkline_model::vocabulary::DialPlan;
 use trunkline_tables::stream::{NumberedRow, StreamError, StreamOptions, read_rows};
 use trunkline_tables::text::{Text, encoding};
 
@@ -72,6 +75,34 @@ impl ListFile {
         read.map(drop)
     }
 
+    /// Converts the rows on a thread of its own, ahead of the caller.
+    pub fn batches<T: Send + 'static>(
+        self,
+        len: usize,
+        convert: impl Fn(NumberedRow) -> Option<T> + Send + 'static,
+    ) -> Batches<T> {
+        let (sender, full) = mpsc::channel(1);
+        let last = tokio::task::spawn_blocking(move || {
+            let mut batch = Vec::new();
+            self.rows(|row| {
+                batch.extend(convert(row));
+                let closed = batch.len() == len && sender.blocking_send(std::mem::take(&mut batch)).is_err();
+                if closed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            })?;
+            Ok(batch)
+        });
+        Batches { full, last: Some(last) }
+    }
+
+    /// How it is read, with every column.
+    pub fn format(&self) -> ListFormat {
+        let named = self.columns.names.iter().zip(&self.columns.roles);
+        let columns = named
+            .map(|(name, role)| ListColumn { name: name.clone(), role: role.as_str().to_owned() })
+            .collect();
+        ListFormat { columns, ..self.format.clone() }
+    }
+
     /// Reads the whole file, so that a damaged or overlong one is refused before any row is stored. Gives the number of rows, and
     /// a hash of their lines, cells, columns and country, which encoding and separator do not change.
     pub fn survey(&self) -> Result<(u64, Vec<u8>), Status> {
@@ -105,6 +136,34 @@ impl ListFile {
             StreamError::Encoding { .. } => invalid("WRONG_ENCODING", error.to_string()),
             StreamError::Format(reason) => invalid("UNREADABLE_LIST", reason),
         })
+    }
+}
+
+pub(super) struct Batches<T> {
+    full: mpsc::Receiver<Vec<T>>,
+    last: Option<JoinHandle<Result<Vec<T>, Status>>>,
+}
+
+impl<T> Batches<T> {
+    pub async fn next(&mut self) -> Result<Option<Vec<T>>, Status> {
+        if let Some(batch) = self.full.recv().await {
+            return Ok(Some(batch));
+        }
+        let Some(last) = self.last.take() else { return Ok(None) };
+        last.await.map_err(|error| Status::internal(error.to_string()))?.map(Some)
+    }
+}
+
+/// A request's format with its own country, or else with `usual`.
+pub(super) fn with_country(format: Option<ListFormat>, usual: Option<&str>) -> Result<ListFormat, Status> {
+    let format = format.unwrap_or_default();
+    match format.country.to_uppercase() {
+        code if code.is_empty() => Ok(ListFormat { country: usual.unwrap_or_default().to_owned(), ..format }),
+        country if DialPlan::of_country(&country).is_some() => Ok(ListFormat { country, ..format }),
+        code => Err(invalid(
+            "UNKNOWN_COUNTRY",
+            format!("`{code:.20}` is no country: expected a code such as DE or GB"),
+        )),
     }
 }
 

@@ -4,21 +4,19 @@
 //! resumes an import that broke off. Its leads are called only after its last row.
 
 use std::collections::BTreeMap;
-use std::ops::ControlFlow;
 
 use parking_lot::Mutex;
-use tokio::sync::mpsc;
 use tonic::Status;
 use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_rules::list::{Columns, RowRefusal, RowRules};
 use trunkline_dialler_rules::{ListRecord, NewRow, hex};
 use trunkline_model::facts::InboxKind;
 use trunkline_model::facts::campaigns::Campaign;
-use trunkline_model::vocabulary::{CampaignId, CompanyId, DialPlan, ListId, PhoneNumber, Timestamp};
+use trunkline_model::vocabulary::{CampaignId, CompanyId, ListId, PhoneNumber, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_tables::stream::NumberedRow;
 
-use super::file::{ListFile, chosen_roles, obstacle};
+use super::file::{ListFile, chosen_roles, obstacle, with_country};
 use super::results::{shown_remark, shown_row};
 use super::{ListApi, blocking, invalid};
 use crate::port::Port;
@@ -67,10 +65,7 @@ impl Imports {
             return Ok(false);
         }
         files.retain(|_, (of, it)| it.error.is_empty() || of != campaign_id);
-        if files.values().filter(|(_, it)| it.error.is_empty()).count() >= RUNNING_COUNT_MAX {
-            let message = format!("{RUNNING_COUNT_MAX} imports are running: try again when one has ended");
-            return Err(status_of(RejectionKind::ResourceExhausted, "TOO_MANY_IMPORTS", message));
-        }
+        check_room(files.values().filter(|(_, it)| it.error.is_empty()).count())?;
         files.insert(list_id.clone(), (campaign_id.clone(), list.clone()));
         Ok(true)
     }
@@ -85,6 +80,21 @@ impl Imports {
             _ => drop(files.remove(list_id)),
         }
     }
+}
+
+pub(super) fn check_room(running_count: usize) -> Result<(), Status> {
+    if running_count >= RUNNING_COUNT_MAX {
+        let message = format!("{RUNNING_COUNT_MAX} imports are running: try again when one has ended");
+        return Err(status_of(RejectionKind::ResourceExhausted, "TOO_MANY_IMPORTS", message));
+    }
+    Ok(())
+}
+
+pub(super) fn check_title(title: &str) -> Result<(), Status> {
+    if title.chars().count() > TITLE_LEN_MAX {
+        return Err(invalid("TITLE_TOO_LONG", format!("a title has at most {TITLE_LEN_MAX} characters")));
+    }
+    Ok(())
 }
 
 fn broke_off(cause: &str) -> String {
@@ -129,17 +139,7 @@ impl Destination {
         (port, company_id, campaign): (Port, CompanyId, Campaign),
         format: Option<pb::ListFormat>,
     ) -> Result<Self, Status> {
-        let mut format = format.unwrap_or_default();
-        format.country = match format.country.to_uppercase().as_str() {
-            "" => campaign.caller_id.as_ref().and_then(PhoneNumber::country).unwrap_or_default().to_owned(),
-            code if DialPlan::of_country(code).is_some() => code.to_owned(),
-            code => {
-                return Err(invalid(
-                    "UNKNOWN_COUNTRY",
-                    format!("`{code:.20}` is no country: expected a code such as DE or GB"),
-                ));
-            }
-        };
+        let format = with_country(format, campaign.caller_id.as_ref().and_then(PhoneNumber::country))?;
         let by_email = port.context().with_directory(|directory, now| {
             let inbox = campaign.inbox_id.as_ref().and_then(|it| directory.inbox(it, now));
             inbox.is_some_and(|it| it.kind() == InboxKind::Email)
@@ -194,24 +194,11 @@ impl Destination {
         stored: u64,
     ) -> Result<(), Status> {
         let (rules, columns) = (self.rules(file.columns.clone()), file.columns.clone());
-        let (batches, mut read) = mpsc::channel(1);
-        let reading = tokio::task::spawn_blocking(move || {
-            let mut batch = Vec::new();
-            file.rows(|row| {
-                if row.0 as u64 > stored {
-                    batch.push(new_row(&rules, row));
-                }
-                let full = batch.len() == BATCH_ROW_COUNT;
-                let closed = full && batches.blocking_send(std::mem::take(&mut batch)).is_err();
-                if closed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-            })?;
-            Ok::<_, Status>(batch)
-        });
-        while let Some(rows) = read.recv().await {
+        let mut batches =
+            file.batches(BATCH_ROW_COUNT, move |row| (row.0 as u64 > stored).then(|| new_row(&rules, row)));
+        while let Some(rows) = batches.next().await? {
             self.port.add_rows(&self.company_id, &self.campaign_id, list_id, &columns, rows).await?;
         }
-        let rest = reading.await.map_err(|error| Status::internal(error.to_string()))??;
-        self.port.add_rows(&self.company_id, &self.campaign_id, list_id, &columns, rest).await?;
         self.finish(list_id, title, columns.names).await.map(drop)
     }
 }
@@ -224,22 +211,14 @@ pub(super) fn new_row(rules: &RowRules, (line, cells): NumberedRow) -> NewRow {
 }
 
 impl ListApi {
-    pub(super) async fn open(&self, to: &Destination, upload_id: &str) -> Result<ListFile, Status> {
-        let file = self.uploads.file(&to.company_id, upload_id, self.api.context.platform.clock.now())?;
-        let format = to.format.clone();
-        blocking(move || ListFile::open(file, &format)).await
-    }
-
     pub(super) async fn import(
         &self,
         request: pb::ImportListRequest,
     ) -> Result<pb::ImportListResponse, Status> {
         let to =
             Destination::new(self.api.campaign(&request.company_id, &request.campaign_id)?, request.format)?;
-        if request.title.chars().count() > TITLE_LEN_MAX {
-            return Err(invalid("TITLE_TOO_LONG", format!("a title has at most {TITLE_LEN_MAX} characters")));
-        }
-        let file = self.open(&to, &request.upload_id).await?;
+        check_title(&request.title)?;
+        let file = self.open(Some(&to.company_id), &request.upload_id, &to.format).await?;
         to.check(&file.columns)?;
         let ((row_count, hash), file) = blocking(move || Ok((file.survey()?, file))).await?;
         let (list_id, stored) = to.list(&hash).await?;

@@ -1,5 +1,6 @@
-//! Call lists: their upload, their import, and their rows with the results.
+//! Call lists: their upload, their import, and their rows with the results. Do-not-call files are read in the same way.
 
+mod do_not_call;
 pub(crate) mod download;
 mod file;
 mod import;
@@ -19,9 +20,12 @@ use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_api::v1::lead_list_service_server::LeadListService;
 use trunkline_model::facts::campaigns::Campaign;
+use trunkline_model::vocabulary::CompanyId;
 use trunkline_runtime::paging::{PageSizes, Pager};
 pub(crate) use trunkline_runtime_host::cell_host::request::blocking;
 
+use self::do_not_call::FileImports;
+use self::file::ListFile;
 use self::import::Imports;
 use self::uploads::Uploads;
 use crate::api::{DiallerApi, invalid};
@@ -36,6 +40,7 @@ pub(crate) struct ListApi {
     api: DiallerApi,
     uploads: Arc<Uploads>,
     imports: Arc<Imports>,
+    do_not_call_imports: Arc<FileImports>,
 }
 
 impl ListApi {
@@ -48,7 +53,28 @@ impl ListApi {
                 tokio::time::sleep(EXPIRE_EVERY).await;
             }
         });
-        Self { api, uploads, imports: Arc::default() }
+        Self { api, uploads, imports: Arc::default(), do_not_call_imports: Arc::default() }
+    }
+
+    async fn store_part(
+        &self,
+        company_id: Option<CompanyId>,
+        part: pb::UploadListPartRequest,
+    ) -> Result<pb::UploadListPartResponse, Status> {
+        let (uploads, platform) = (self.uploads.clone(), &self.api.context.platform);
+        let (new_id, now) = (platform.mint.name(), platform.clock.now());
+        blocking(move || uploads.store(company_id.as_ref(), &part, new_id, now)).await
+    }
+
+    async fn open(
+        &self,
+        company_id: Option<&CompanyId>,
+        upload_id: &str,
+        format: &pb::ListFormat,
+    ) -> Result<ListFile, Status> {
+        let file = self.uploads.file(company_id, upload_id, self.api.context.platform.clock.now())?;
+        let format = format.clone();
+        blocking(move || ListFile::open(file, &format)).await
     }
 }
 
@@ -83,10 +109,9 @@ impl LeadListService for ListApi {
         &self,
         request: Request<pb::UploadListPartRequest>,
     ) -> Result<Response<pb::UploadListPartResponse>, Status> {
-        let (part, platform) = (request.into_inner(), &self.api.context.platform);
+        let part = request.into_inner();
         let (_, company_id, _) = self.api.campaign(&part.company_id, &part.campaign_id)?;
-        let (uploads, new_id, now) = (self.uploads.clone(), platform.mint.name(), platform.clock.now());
-        blocking(move || uploads.store(&company_id, &part, new_id, now)).await.map(Response::new)
+        self.store_part(Some(company_id), part).await.map(Response::new)
     }
 
     async fn preview_list(

@@ -16,9 +16,9 @@ use super::{ListApi, blocking};
 use crate::api::id;
 use crate::port::CompanyKeys;
 
-const SHOWN_ROW_COUNT: usize = 20;
+pub(super) const SHOWN_ROW_COUNT: usize = 20;
 /// Their leads stay in memory, and the portal asks again after each choice of a role.
-const COUNTED_ROW_COUNT: usize = 10_000;
+pub(super) const COUNTED_ROW_COUNT: usize = 10_000;
 /// The rows for which the directory stays locked.
 const PART_LEN: usize = 100;
 
@@ -29,14 +29,14 @@ impl ListApi {
     ) -> Result<pb::PreviewListResponse, Status> {
         let to =
             Destination::new(self.api.campaign(&request.company_id, &request.campaign_id)?, request.format)?;
-        let file = self.open(&to, &request.upload_id).await?;
+        let file = self.open(Some(&to.company_id), &request.upload_id, &to.format).await?;
         let (keys, runtime) = (to.port.keys(&to.company_id).await?, Handle::current());
-        blocking(move || preview(to, file, &keys, &runtime)).await
+        blocking(move || preview(&to, file, &keys, &runtime)).await
     }
 }
 
 fn preview(
-    to: Destination,
+    to: &Destination,
     file: ListFile,
     keys: &CompanyKeys,
     runtime: &Handle,
@@ -52,6 +52,9 @@ fn preview(
     })?;
     let mut preview = ListPreview::new(RowMatcher::new(id("lst_preview")?, file.columns.clone()));
     let mut rows = Vec::new();
+    let addresses: Vec<String> = read.iter().flat_map(|it| it.addresses.clone()).collect();
+    let pairs = runtime.block_on(to.port.digest_pairs(&to.company_id, &addresses))?;
+    to.port.read(|index| preview.follow_operator_list(index, pairs))?;
     for part in read.chunks(PART_LEN) {
         runtime.block_on(to.port.open_candidates(&mut preview.matcher, &to.campaign_id, part, keys))?;
         let placed: Vec<ListRow> =
@@ -66,10 +69,8 @@ fn preview(
     let count = |fate| preview.fates.get(&fate).copied().unwrap_or(0);
     let closed = preview.closed_leads().into_iter();
     let obstacle = obstacle(&file.columns, &to.format, to.by_email).unwrap_or_default();
-    let named = file.columns.names.into_iter().zip(file.columns.roles);
-    let columns = named.map(|(name, role)| pb::ListColumn { name, role: role.as_str().to_owned() }).collect();
     Ok(pb::PreviewListResponse {
-        format: Some(pb::ListFormat { columns, ..to.format }),
+        format: Some(file.format()),
         sheets: file.sheets,
         rows,
         obstacle,

@@ -167,7 +167,11 @@ fn result(
         return (values, Vec::new(), Default::default());
     };
     let state = lead.state();
-    let suppression = lead.numbers.iter().find_map(|it| index.suppression(&list.company_id, &it.digest));
+    let suppression = lead
+        .numbers
+        .iter()
+        .flat_map(|it| index.entries_of(&list.company_id, &it.digest))
+        .find(|it| it.scope.covers(&lead.campaign_id));
     let open = state.closed.is_none() && list.withdrawn_at.is_none();
     let last = state.last_attempt_id.as_ref().and_then(|it| index.attempt(it));
     let called = last.as_ref().filter(|it| it.node_id.is_some()).map(|it| it.attempt_id.contact_id());

@@ -35,7 +35,8 @@ impl Drop for UploadedFile {
 }
 
 struct Upload {
-    company_id: CompanyId,
+    /// `None` for the operator's.
+    company_id: Option<CompanyId>,
     file: Arc<UploadedFile>,
     byte_count: u64,
     received_byte_count: u64,
@@ -61,7 +62,7 @@ impl Uploads {
     /// Stores a part. A first part gets the id `new_id`. Blocks.
     pub fn store(
         &self,
-        company_id: &CompanyId,
+        company_id: Option<&CompanyId>,
         part: &UploadListPartRequest,
         new_id: String,
         now: Timestamp,
@@ -81,13 +82,13 @@ impl Uploads {
         let mut open = self.open.lock();
         let upload_id = if part.upload_id.is_empty() { new_id } else { part.upload_id.clone() };
         if part.upload_id.is_empty() {
-            let own: Vec<_> = open.iter().filter(|(_, it)| it.company_id == *company_id).collect();
+            let own: Vec<_> = open.iter().filter(|(_, it)| it.company_id.as_ref() == company_id).collect();
             let oldest = own.iter().min_by_key(|(_, it)| it.used_at).map(|(id, _)| (*id).clone());
             if let Some(oldest) = oldest.filter(|_| own.len() >= UPLOAD_COUNT_MAX) {
                 open.remove(&oldest);
             }
             let (company_id, file) =
-                (company_id.clone(), Arc::new(UploadedFile(self.folder.join(&upload_id))));
+                (company_id.cloned(), Arc::new(UploadedFile(self.folder.join(&upload_id))));
             let upload = Upload {
                 company_id,
                 file,
@@ -99,7 +100,7 @@ impl Uploads {
             open.insert(upload_id.clone(), upload);
         }
         let upload =
-            open.get_mut(&upload_id).filter(|it| it.company_id == *company_id).ok_or_else(unknown)?;
+            open.get_mut(&upload_id).filter(|it| it.company_id.as_ref() == company_id).ok_or_else(unknown)?;
         let end = part.offset.saturating_add(part.content.len() as u64);
         if part.offset > upload.received_byte_count || end > upload.byte_count {
             let (received, all) = (upload.received_byte_count, upload.byte_count);
@@ -129,12 +130,13 @@ impl Uploads {
 
     pub fn file(
         &self,
-        company_id: &CompanyId,
+        company_id: Option<&CompanyId>,
         upload_id: &str,
         now: Timestamp,
     ) -> Result<Arc<UploadedFile>, Status> {
         let mut open = self.open.lock();
-        let upload = open.get_mut(upload_id).filter(|it| it.company_id == *company_id).ok_or_else(unknown)?;
+        let upload =
+            open.get_mut(upload_id).filter(|it| it.company_id.as_ref() == company_id).ok_or_else(unknown)?;
         if upload.received_byte_count < upload.byte_count {
             let message =
                 format!("only {} of {} bytes have arrived", upload.received_byte_count, upload.byte_count);

@@ -168,8 +168,8 @@ impl Upstreams {
         if exports::reach(route) == Reach::Keeper {
             return owners.ask_until_found(time_max, attempt).await;
         }
-        if route.service == Service::Workforce {
-            // One process owns all staff groups.
+        if route.service == Service::Workforce || route.rpc.parent_service().name() == "OperatorListService" {
+            // Cell 0 has all staff groups, and the operator's do-not-call list.
             return owners.ask(Some(Cell(0)), time_max, attempt).await;
         }
         let cell = self.cell_of(&text(message, "company_id"), &text(message, "agent_id"));

@@ -78,8 +78,14 @@ impl GateClient {
     async fn ask(&self, platform: &Platform, query: &GateQuery<'_>) -> Result<Option<GateRefusal>, Status> {
         let GateQuery { call, cell, contact_id, .. } = query;
         if !self.cells.lock().contains(cell) {
-            let has_run =
-                deadline::timeout(ASK_TIME_MAX, ever_owned(&platform.log, LogName::Campaigns, *cell));
+            let owned = |cell| ever_owned(&platform.log, LogName::Campaigns, cell);
+            let has_run = deadline::timeout(ASK_TIME_MAX, async {
+                match owned(*cell).await {
+                    // The operator's do-not-call list is in cell 0, and also holds for a cell that is new.
+                    Ok(false) if *cell != Cell(0) => owned(Cell(0)).await,
+                    found => found,
+                }
+            });
             match has_run.await {
                 // Only a dialler can have recorded an objection.
                 Ok(Ok(false)) => return Ok(None),

@@ -21,7 +21,10 @@ const REQUEST_TIME_MAX: Duration = Duration::from_secs(20);
 /// How many consents the export has, and whether it has a do-not-call entry.
 pub(super) fn number_records(held: &ExportLeadsResponse) -> (u32, bool) {
     let number: Value = serde_json::from_str(&held.number_json).unwrap_or_default();
-    (number["consents"].as_array().map_or(0, Vec::len) as u32, number["doNotCall"].is_object())
+    (
+        number["consents"].as_array().map_or(0, Vec::len) as u32,
+        number["doNotCall"].is_object() || number["otherDoNotCall"][0].is_object(),
+    )
 }
 
 /// The owners of the dialler's cells. A cluster without campaigns need not run any.

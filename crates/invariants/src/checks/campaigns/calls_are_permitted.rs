@@ -1,13 +1,14 @@
 //! Every campaign call has a permit, and every permit respects the switch, the lists and the calling hours as the logs had them.
 //! So does every renewal of a permit, and the gate lets no other call go to a do-not-call number unless the customer asked for it.
 //!
-//! Otherwise a person is called at night, or after asking not to be. Attempt limits and consent are not recounted here.
+//! Otherwise a person is called at night, or after asking not to be. Attempt limits and consent are not recounted here. An entry of
+//! the operator counts from its copy on: without keys, its digest cannot be compared with a company's.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use trunkline_model::facts::campaigns::{
-    AttemptOutcome, CallStage, CampaignFact, PermitEvidence, RowFate, RuleSet,
+    AttemptOutcome, CallStage, CampaignFact, PermitEvidence, RowFate, RuleSet, SuppressionScope,
 };
 use trunkline_model::facts::{ContactFact, DirectoryFact};
 use trunkline_model::vocabulary::{CampaignId, CompanyId, ContactId, LeadId, ListId, NodeId, Timestamp};
@@ -70,12 +71,13 @@ enum Row {
         permit: Permit,
         number: u64,
     },
-    Suppressed(bool),
+    Suppressed((SuppressionScope, bool)),
     /// A registry and the date of its copy.
     Registered((String, Timestamp)),
     /// `copies` are those that forbid the call.
     NumberPermitted {
         permit: Permit,
+        campaign_id: Option<CampaignId>,
         copies: Vec<(String, Timestamp)>,
     },
     Permitted {
@@ -94,7 +96,8 @@ enum Row {
 
 trunkline_model::saved_choices! {
     Row {
-        Listed(it), Closed(it), LeadPermitted { permit, number }, Suppressed(it), Registered(it), NumberPermitted { permit, copies },
+        Listed(it), Closed(it), LeadPermitted { permit, number }, Suppressed(it), Registered(it),
+        NumberPermitted { permit, campaign_id, copies },
         Permitted { lead_id, node_id, expires_at }, NotPlaced, Begun { place, lead_id, node_id, at }
     }
 }
@@ -104,7 +107,7 @@ trunkline_model::saved_choices! {
 struct KeyState {
     list_id: Option<ListId>,
     closed: bool,
-    suppressed: bool,
+    suppressed: BTreeSet<SuppressionScope>,
     registered: BTreeSet<(String, Timestamp)>,
     permitted: Option<(LeadId, Option<NodeId>, Timestamp)>,
     not_placed: bool,
@@ -166,7 +169,11 @@ impl Permits<'_> {
             ))
         });
         let copies = copies.collect();
-        self.push_number(company_id, number_digest, Row::NumberPermitted { permit: permit.clone(), copies });
+        self.push_number(
+            company_id,
+            number_digest,
+            Row::NumberPermitted { permit: permit.clone(), campaign_id: Some(campaign_id.clone()), copies },
+        );
         // A notice that its provider has dropped is renewed after its lead has closed.
         let CampaignFact::AttemptPermitted { lead_id, node_id, expires_at, .. } = fact else { return };
         self.push(lead_id, Row::LeadPermitted { permit, number: self.permit_count });
@@ -202,11 +209,11 @@ impl Check for Permits<'_> {
             CampaignFact::ListConfigured { list_id, paused, .. } => {
                 self.lists.entry(list_id.clone()).or_default().paused.push((self.permit_count, *paused));
             }
-            CampaignFact::NumberSuppressed { company_id, number_digest, .. } => {
-                self.push_number(company_id, number_digest, Row::Suppressed(true));
+            CampaignFact::NumberSuppressed { company_id: Some(company_id), scope, number_digest, .. } => {
+                self.push_number(company_id, number_digest, Row::Suppressed((scope.clone(), true)));
             }
-            CampaignFact::SuppressionLifted { company_id, number_digest } => {
-                self.push_number(company_id, number_digest, Row::Suppressed(false));
+            CampaignFact::SuppressionLifted { company_id: Some(company_id), scope, number_digest } => {
+                self.push_number(company_id, number_digest, Row::Suppressed((scope.clone(), false)));
             }
             CampaignFact::RegistryNumbersAdded { company_id, registry, dated_at, number_digests } => {
                 for number_digest in number_digests {
@@ -236,7 +243,7 @@ impl Check for Permits<'_> {
                 self.push_number(
                     company_id,
                     number_digest,
-                    Row::NumberPermitted { permit, copies: Vec::new() },
+                    Row::NumberPermitted { permit, campaign_id: None, copies: Vec::new() },
                 );
             }
             CampaignFact::AttemptSettled { attempt_id, outcome: AttemptOutcome::NotPlaced, .. } => {
@@ -310,12 +317,18 @@ impl KeyState {
                 }
                 return self.closed.then_some((permit, PermitFault::Closed));
             }
-            Row::Suppressed(suppressed) => self.suppressed = suppressed,
+            Row::Suppressed((scope, true)) => _ = self.suppressed.insert(scope),
+            Row::Suppressed((scope, false)) => _ = self.suppressed.remove(&scope),
             Row::Registered(copy) => _ = self.registered.insert(copy),
-            Row::NumberPermitted { permit, .. } if self.suppressed => {
+            Row::NumberPermitted { permit, campaign_id, .. }
+                if self
+                    .suppressed
+                    .iter()
+                    .any(|it| it.campaign_id().is_none_or(|it| Some(it) == campaign_id.as_ref())) =>
+            {
                 return Some((permit, PermitFault::Suppressed));
             }
-            Row::NumberPermitted { permit, copies } => {
+            Row::NumberPermitted { permit, copies, .. } => {
                 return copies
                     .iter()
                     .any(|it| self.registered.contains(it))

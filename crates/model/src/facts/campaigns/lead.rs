@@ -98,7 +98,7 @@ pub enum CloseReason {
 /// What put a number on the do-not-call list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SuppressionSource {
-    /// The client or the operator.
+    /// A request, a file or the row of a list.
     Client,
     /// An agent, at the person's request.
     Agent,
@@ -106,6 +106,8 @@ pub enum SuppressionSource {
     OptOut,
     /// The person's phone, with SIP status 607.
     Network,
+    /// The operator's list for all companies.
+    Operator,
 }
 
 words! {
@@ -119,7 +121,7 @@ words! {
         Undelivered "undelivered"
     }
     SuppressionSource {
-        Client "client", Agent "agent", OptOut "opt_out", Network "network"
+        Client "client", Agent "agent", OptOut "opt_out", Network "network", Operator "operator"
     }
 }
 

@@ -24,11 +24,13 @@ macro_rules! words {
 
 mod attempt;
 mod definition;
+mod do_not_call;
 mod lead;
 mod selection;
 
 pub use attempt::*;
 pub use definition::*;
+pub use do_not_call::*;
 pub use lead::*;
 pub use selection::*;
 
@@ -38,8 +40,11 @@ use crate::vocabulary::{
     QueueId, Timestamp,
 };
 
+/// The stream of the facts without a company. They are in cell 0.
+pub const OPERATOR_STREAM: &str = "operator";
+
 facts! {
-    /// A fact about a campaign, its leads, or a company's do-not-call lists.
+    /// A fact about a campaign, its leads, or a do-not-call list.
     #[derive(Debug, Clone, PartialEq, Eq)]
     #[allow(clippy::large_enum_variant, reason = "most facts are permits")]
     pub enum CampaignFact {
@@ -82,15 +87,21 @@ facts! {
             given_at: Timestamp,
             proof: String,
         },
-        /// A number was put on the company's do-not-call list.
+        /// A number was put on a do-not-call list. With a company, the scope `Operator` is its copy of the operator's entry.
         NumberSuppressed {
-            company_id: CompanyId,
+            company_id: Option<CompanyId>,
+            scope: SuppressionScope,
             number_digest: String,
             sealed_number: String,
             source: SuppressionSource,
+            /// The file whose undoing lifts the entry; may be empty.
+            file_id: String,
         },
         /// A number was taken off that list.
-        SuppressionLifted { company_id: CompanyId, number_digest: String },
+        SuppressionLifted { company_id: Option<CompanyId>, scope: SuppressionScope, number_digest: String },
+        DoNotCallFileChanged { company_id: Option<CompanyId>, scope: SuppressionScope, file: DoNotCallFile },
+        /// The operator's do-not-call list has the entries again that a recovery lost.
+        OperatorListRestored { recovered_at: Timestamp },
         /// A part of a copy of a do-not-call registry.
         RegistryNumbersAdded {
             company_id: CompanyId,
@@ -232,7 +243,7 @@ facts! {
         LeadNumberAdded { lead_id: LeadId, campaign_id: CampaignId, company_id: CompanyId, agent_id: AgentId, row: ListRow },
     }
 
-    each company_id: CompanyId;
+    some company_id: CompanyId;
     some campaign_id: CampaignId;
     some contact_id: ContactId;
 }
@@ -245,7 +256,8 @@ impl LogFact for CampaignFact {
     }
 
     fn stream(&self) -> String {
-        self.campaign_id().map_or_else(|| self.company_id().to_string(), CampaignId::to_string)
+        let owner = self.company_id().map_or(OPERATOR_STREAM, CompanyId::as_str);
+        self.campaign_id().map_or(owner, CampaignId::as_str).to_owned()
     }
 
     fn contact(&self) -> Option<&ContactId> {

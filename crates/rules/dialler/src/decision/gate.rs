@@ -110,7 +110,14 @@ impl Decision<'_> {
         } else {
             read(&*self.rows, &key::requested(&call.contact_id))
         };
-        let mut refusal = self.index().objection(&call.company_id, &call.number_digest, requested_at);
+        let campaigns =
+            self.directory.company(&call.company_id, self.now).into_iter().flat_map(|it| &it.campaigns);
+        let of_queue: Vec<_> = campaigns
+            .filter(|it| it.queue_id == call.queue_id && it.inbox_id.is_none())
+            .map(|it| &it.campaign_id)
+            .collect();
+        let mut refusal =
+            self.index().objection(&call.company_id, &of_queue, &call.number_digest, requested_at);
         if refusal.is_none() && requested_at.is_none() {
             let leads = self.index().holders(&call.number_digest);
             let verdicts = leads.iter().filter_map(|lead| self.verdict_on_call(&call, lead));

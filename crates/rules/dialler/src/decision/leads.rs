@@ -120,8 +120,8 @@ impl Decision<'_> {
         // The objections of its rows did not wait for the journal.
         let bars =
             list.iter().flat_map(|it| &it.remarks).any(|it| it.remark == RowNotice::DoNotCall.as_str());
-        self.suppresses |= self.index().has_rows(&key::unjournaled_consents(company_id))
-            || bars && self.index().has_rows(&key::unjournaled_numbers(company_id));
+        self.suppresses |= self.index().has_rows(&key::unjournaled_consents(company_id.as_str()))
+            || bars && self.index().has_rows(&key::unjournaled_numbers(company_id.as_str()));
         self.record(CampaignFact::ListImported {
             list_id: list_id.clone(),
             campaign_id: campaign_id.clone(),

@@ -29,9 +29,9 @@ impl Index<'_> {
         let mut found = Vec::new();
         for digest in digests.iter().skip(1) {
             let entry = self.suppression(company_id, digest);
-            found.extend(
-                entry.map(|it| (it.suppressed_at, SuppressionCause::DoNotCall { source: it.source })),
-            );
+            found.extend(entry.map(|it| {
+                (it.suppressed_at, SuppressionCause::DoNotCall { source: it.source, scope: it.scope })
+            }));
             let withdrawal =
                 self.consents(digest).into_iter().max_by_key(|it| it.given_at).filter(|it| !it.granted);
             found
@@ -44,7 +44,7 @@ impl Index<'_> {
             }));
         }
         let change = |(recorded_at, cause)| SuppressionChange {
-            company_id: company_id.clone(),
+            company_id: Some(company_id.clone()),
             recorded_at,
             cause,
             number_digests: digests[..1].to_vec(),

@@ -221,7 +221,9 @@ impl Decision<'_> {
             return refused(&format!("the lead has {NUMBER_COUNT_MAX} numbers already"));
         } else if self.directory.call_rule(number, self.now) == Some(false) {
             return refused("the operator bars calls to it");
-        } else if let Some(objection) = self.index().objection(&lead.company_id, &digest, None) {
+        } else if let Some(objection) =
+            self.index().objection(&lead.company_id, &[&lead.campaign_id], &digest, None)
+        {
             return refused(&objection.text);
         }
         let mut row = ListRow::new(0, RowFate::Merged, lead.lead_id.clone());

@@ -2,6 +2,7 @@
 
 mod attempts;
 mod desk;
+mod do_not_call;
 mod gate;
 mod leads;
 mod legacy;
@@ -26,9 +27,9 @@ use trunkline_model::vocabulary::{
 };
 
 pub use self::attempts::{DialAnswer, Permit};
+pub use self::do_not_call::suppression_key_id;
 pub use self::legacy::stored_digests;
 pub use self::marks::DeskContact;
-pub use self::numbers::suppression_key_id;
 use self::pace::CampaignPace;
 pub use self::pace::{CampaignStatus, Constraint, NodeReport, POLL_MS, PoolReport, StandByDemand};
 pub use self::recovery::RECOVERY_ALARM;
@@ -36,6 +37,8 @@ pub use self::steering::ListChange;
 use crate::fold::{fold_campaigns, short_name};
 use crate::index::{Index, key};
 use crate::{CampaignAt, Rejection, SuppressionChange};
+
+const LONG_RECORD_LEN: usize = 500;
 
 /// A company's keys, with which a decision keeps personal data out of the log.
 pub trait LeadKeys {
@@ -219,6 +222,13 @@ impl<'a> Decision<'a> {
         let recorded = Recorded { meta, fact };
         fold_campaigns(self.rows, &recorded);
         self.record.push(recorded);
+    }
+
+    /// Any of many numbers may have hundreds of leads, and the log limits the size of a record.
+    fn end_long_record(&mut self) {
+        if self.record.len() >= LONG_RECORD_LEN {
+            self.end_record();
+        }
     }
 
     /// Keeps records small: what follows does not depend on what came before.

@@ -1,58 +1,15 @@
-//! What a company records about numbers: its do-not-call list, consents, and copies of registries.
+//! What a company records about numbers: consents, copies of registries, and calls outside of campaigns.
 
-use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, SuppressionSource};
+use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact};
 use trunkline_model::kernel::rows::read;
-use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Timestamp};
 
-use super::{Decision, LeadKeys};
+use super::Decision;
 use crate::index::key;
 use crate::records::PastCall;
 use crate::{OtherCall, Rejection};
 
-/// The name under which the number of a do-not-call entry is sealed and erased.
-pub fn suppression_key_id(digest: &str) -> LeadId {
-    LeadId::from_name(&format!("dnc-{}", crate::fold::short_name(digest))).expect("a word and hex are an id")
-}
-
 impl Decision<'_> {
-    /// Puts a number on the company's do-not-call list, and closes its leads. Returns whether it is new there.
-    pub fn suppress(&mut self, company_id: &CompanyId, number: &str, keys: &dyn LeadKeys) -> bool {
-        let digest = keys.digest(number);
-        let sealed = keys.seal(&suppression_key_id(&digest), self.now, number);
-        self.suppress_digest(company_id, &digest, sealed, SuppressionSource::Client)
-    }
-
-    pub(super) fn suppress_digest(
-        &mut self,
-        company_id: &CompanyId,
-        digest: &str,
-        sealed_number: String,
-        source: SuppressionSource,
-    ) -> bool {
-        // An earlier request may have left the entry for the journal.
-        self.suppresses = true;
-        let new = self.index().suppression(company_id, digest).is_none();
-        if new {
-            let (company_id, number_digest) = (company_id.clone(), digest.to_owned());
-            self.record(CampaignFact::NumberSuppressed { company_id, number_digest, sealed_number, source });
-            self.review_holders(digest);
-        }
-        new
-    }
-
-    /// Takes a number off that list, and reopens its leads. Returns whether it was there.
-    pub fn lift_suppression(&mut self, company_id: &CompanyId, digest: &str) -> bool {
-        let listed = self.index().suppression(company_id, digest).is_some();
-        if listed {
-            self.record(CampaignFact::SuppressionLifted {
-                company_id: company_id.clone(),
-                number_digest: digest.to_owned(),
-            });
-            self.review_holders(digest);
-        }
-        listed
-    }
-
     /// Records that a consent was given or withdrawn. The latest by `given_at` holds.
     ///
     /// # Errors

@@ -1,6 +1,6 @@
 //! Objections that are made during a call: the opt-out key, and the wrap-up codes of `do_not_call_on`.
 
-use trunkline_model::facts::campaigns::SuppressionSource;
+use trunkline_model::facts::campaigns::{SuppressionScope, SuppressionSource};
 use trunkline_model::vocabulary::LeadId;
 
 use super::Decision;
@@ -42,7 +42,12 @@ impl Decision<'_> {
         let campaigns =
             self.directory.company(&call.company_id, began_at).into_iter().flat_map(|it| &it.campaigns);
         let bars = campaigns.flat_map(|it| &it.do_not_call_codes).any(|it| call.codes.contains(it));
-        if bars && self.index().number(digest).suppressions.iter().all(|it| it.0 < began_at) {
+        let unchanged = || {
+            self.index().entry_history(&SuppressionScope::Company, digest).iter().all(|it| it.0 < began_at)
+        };
+        let undoable =
+            || self.index().suppression(&call.company_id, digest).is_some_and(|it| !it.file_id.is_empty());
+        if bars && (unchanged() || undoable()) {
             self.suppress_party(call);
             self.end_record();
         }

@@ -8,7 +8,7 @@ use trunkline_model::vocabulary::{CampaignId, CompanyId, Timestamp};
 
 use super::Decision;
 use crate::index::{Index, key};
-use crate::{CampaignSwitch, SuppressionCause, SuppressionChange};
+use crate::{CampaignSwitch, DoNotCallList, SuppressionCause, SuppressionChange};
 
 /// The alarm of a campaign that may have reached people of whom the log knows nothing.
 pub const RECOVERY_ALARM: &str = "recovery";
@@ -66,20 +66,21 @@ impl Decision<'_> {
     /// Records a suppression, unless the log has it or something later that ends it.
     pub(super) fn record_missing(&mut self, change: SuppressionChange, proof: &str) {
         let SuppressionChange { company_id, recorded_at, cause, mut number_digests } = change;
-        match cause {
-            SuppressionCause::DoNotCall { source } => {
+        match (cause, company_id) {
+            (SuppressionCause::DoNotCall { source, scope }, company_id) => {
+                let list = DoNotCallList { company_id, scope };
                 for digest in &number_digests {
-                    let known = self.index().number(digest).suppressions;
+                    let known = self.index().entry_history(&list.scope, digest);
                     let logged = known.iter().any(|(at, it)| *at == recorded_at && it.is_some());
                     if !logged && !known.iter().any(|(at, it)| *at > recorded_at && it.is_none()) {
                         let mut numbers = self.index().holders(digest).into_iter().flat_map(|it| it.numbers);
                         let sealed = numbers.find(|it| it.digest == *digest).map(|it| it.sealed);
-                        self.suppress_digest(&company_id, digest, sealed.unwrap_or_default(), source);
+                        self.record_entry(&list, digest, sealed.unwrap_or_default(), source, "");
                     }
                 }
             }
             // It keeps its date, so a later consent still wins.
-            SuppressionCause::ConsentWithdrawn { given_at } => {
+            (SuppressionCause::ConsentWithdrawn { given_at }, Some(company_id)) => {
                 for digest in &number_digests {
                     if !self
                         .index()
@@ -99,7 +100,9 @@ impl Decision<'_> {
                     }
                 }
             }
-            SuppressionCause::Registered { registry, dated_at } => {
+            // The operator records neither consents nor registries.
+            (_, None) => {}
+            (SuppressionCause::Registered { registry, dated_at }, Some(company_id)) => {
                 number_digests.retain(|digest| {
                     let entry =
                         read::<(Timestamp, Timestamp)>(&*self.rows, &key::registered(&registry, digest));

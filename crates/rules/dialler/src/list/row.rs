@@ -9,6 +9,7 @@ use super::answers::{denies_consent, is_blank, is_do_not_call_status, is_key, is
 use super::columns::{ColumnRole, Columns};
 use super::numbers::{RowNumbers, digit_count};
 use super::remarks::{RowNotice, RowRefusal};
+use crate::DoNotCallRow;
 use crate::place::{Place, StatedPlace, ZoneRemark, lacks_zones, read_region};
 use crate::spelling::{is_among, letters};
 
@@ -86,6 +87,13 @@ pub struct NewRow {
 }
 
 impl NewRow {
+    /// About what it adds to a record: its cells, its sealed addresses, and the facts of its "no".
+    pub fn recorded_byte_count(&self) -> usize {
+        self.cells.iter().map(String::len).sum::<usize>()
+            + 150 * self.addresses.len()
+            + 2_500 * usize::from(self.objection.is_made())
+    }
+
     /// A row without cells.
     pub fn of(line_number: u64, lead: Result<ListedLead, RowRefusal>) -> Self {
         Self { line_number, cells: Vec::new(), lead, objection: Objection::default(), addresses: Vec::new() }
@@ -133,7 +141,7 @@ impl RowRules {
         let addresses: Vec<String> =
             numbers.chain([self.email(&cells)]).filter(|it| !it.is_empty()).collect();
         // Its cells may stand under the wrong headings, so they say nothing.
-        let shifted = cells.iter().skip(self.columns.names.len()).any(|it| !it.is_empty());
+        let shifted = self.is_shifted(&cells);
         let objection = if shifted { Objection::default() } else { self.objection(&cells, &addresses) };
         let lead = match (shifted, too_long) {
             (true, _) => Err(RowRefusal::TooManyCells),
@@ -141,6 +149,38 @@ impl RowRules {
             _ => self.lead(&cells, &objection, read, country_notice),
         };
         NewRow { line_number, cells: if too_long { Vec::new() } else { cells }, lead, objection, addresses }
+    }
+
+    /// Reads a row of a do-not-call file. In doubt a number is barred, so its other cells say nothing against it.
+    pub fn read_do_not_call(&self, line_number: u64, cells: &[String]) -> DoNotCallRow {
+        if cells.iter().map(String::len).sum::<usize>() > ROW_BYTES_MAX {
+            return DoNotCallRow { line_number, addresses: Vec::new(), refusal: Some(RowRefusal::TooLong) };
+        }
+        // One column may have both numbers and addresses.
+        let (mut cells, mut emails) = (cells.to_vec(), Vec::new());
+        for (cell, role) in cells.iter_mut().zip(&self.columns.roles) {
+            if matches!(role, ColumnRole::Number | ColumnRole::Email) && is_email(cell) {
+                emails.push(std::mem::take(cell).to_lowercase());
+            }
+        }
+        let (read, _) = self.numbers(&cells);
+        let addresses: Vec<String> =
+            read.numbers.iter().map(|it| it.reveal().to_owned()).chain(emails).collect();
+        let refusals = [
+            self.is_shifted(&cells).then_some(RowRefusal::TooManyCells),
+            cells.iter().any(|it| has_rows(it)).then_some(RowRefusal::OpenQuote),
+            read.refusal,
+            self.columns
+                .cells(&cells, ColumnRole::Email)
+                .any(|it| !is_blank(it))
+                .then_some(RowRefusal::NoEmail),
+            addresses.is_empty().then_some(RowRefusal::NoNumber),
+        ];
+        DoNotCallRow { line_number, addresses, refusal: refusals.into_iter().flatten().next() }
+    }
+
+    fn is_shifted(&self, cells: &[String]) -> bool {
+        cells.iter().skip(self.columns.names.len()).any(|it| !it.is_empty())
     }
 
     /// The row's numbers, and a notice if the row's country had a part in them.

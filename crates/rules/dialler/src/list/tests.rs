@@ -209,3 +209,26 @@ fn a_whole_row_is_never_taken_for_a_column_of_numbers() {
         assert_eq!(found.iter().map(|it| it.as_str()).collect::<Vec<_>>().join(" "), roles, "{file}");
     }
 }
+
+#[test]
+fn a_do_not_call_row_bars_what_is_readable_and_reports_the_rest() {
+    for (header, row, expected) in [
+        ("Phone\tDNC\tState", "+49 (0)30 23125100\tno\tNowhere", "+493023125100"),
+        ("Phone\tMobile", "030 23125100\t4,91714E+11", "+493023125100 digits_lost"),
+        ("Phone\tE-mail", "030 23125100\tLea@Example.org", "+493023125100 lea@example.org"),
+        ("Phone", "lea1234567@example.org", "lea1234567@example.org"),
+        ("E-mail", "lea at example.org", "no_email"),
+        ("DNC", "030 23125100", "+493023125100"),
+        ("phone_code\tphone_number", "44\t2079460001", "+442079460001"),
+        ("Phone", "030 23125100\t030 23125101", "+493023125100 too_many_cells"),
+        ("Name\tPhone", "Lea\t", "no_number"),
+    ] {
+        let mut columns = Columns::new(&cells(header), &[]);
+        columns.keep_address_roles();
+        let read = RowRules { columns, country: "DE".to_owned(), by_email: false, now: NOW }
+            .read_do_not_call(1, &cells(row));
+        let words: Vec<_> =
+            read.addresses.iter().map(String::as_str).chain(read.refusal.map(|it| it.as_str())).collect();
+        assert_eq!(words.join(" "), expected, "{row}");
+    }
+}

@@ -268,8 +268,8 @@ fn an_objection_counts_in_any_call_and_a_new_owner_does_not_undo_a_lift() {
             let contact_id = world.begin_other(&contact);
             (code == "key").then(|| world.decide(|it| it.never_again(&anna(), &contact_id)).unwrap());
             world.end_other(&contact);
-            assert_eq!(world.dialler.index().suppressions(&aurora(), "", 10).len(), suppressed_count);
-            world.decide(|it| it.lift_suppression(&aurora(), &digest));
+            assert_eq!(world.dialler.index().entries(&aurora_list(), "", 10).len(), suppressed_count);
+            world.decide(|it| it.lift_entry(&aurora_list(), &digest));
             world.take_over_with(&contact);
             world.open_numbers();
             world.tick(0);

@@ -131,7 +131,7 @@ fn no_permit_follows_an_opt_out_even_from_a_newer_list_until_it_is_lifted() {
     assert!(world.tick(1).is_empty());
     world.check(&newer, &[("2027-01-04T11:00Z", "suppressed")]);
     world.wait(60);
-    assert!(world.decide(|it| it.lift_suppression(&aurora(), &PlainKeys.digest("+493023125100"))));
+    assert!(world.decide(|it| it.lift_entry(&aurora_list(), &PlainKeys.digest("+493023125100"))));
     world.check(&newer, &[("2027-01-04T11:00Z", "suppressed"), ("2027-01-04T11:01Z", "yes")]);
 }
 

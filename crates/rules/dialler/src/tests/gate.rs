@@ -65,7 +65,7 @@ fn with_do_not_call_code() -> World {
     world
 }
 
-fn call(stage: CallStage) -> CallRequest {
+pub(super) fn call(stage: CallStage) -> CallRequest {
     CallRequest {
         company_id: aurora(),
         queue_id: id("que_sales"),
@@ -83,7 +83,7 @@ impl World {
         said(self.decide(|it| it.check_permit(&aurora(), &permit.attempt.attempt_id)))
     }
 
-    fn ask_call(&mut self, call: CallRequest) -> String {
+    pub(super) fn ask_call(&mut self, call: CallRequest) -> String {
         said(self.decide(|it| it.check_call(call)))
     }
 }
@@ -261,7 +261,7 @@ fn a_do_not_call_code_of_any_agent_of_the_call_bars_all_numbers_of_the_lead() {
         codes.iter().for_each(|code| world.wrap_up(&permit, code));
         world.tick(0);
         assert_eq!(
-            world.dialler.index().suppressions(&aurora(), "", 10).len(),
+            world.dialler.index().entries(&aurora_list(), "", 10).len(),
             suppressed_count,
             "{codes:?}"
         );

@@ -3,6 +3,7 @@
 mod caller_ids;
 mod desk;
 mod dialling;
+mod do_not_call;
 mod examples;
 mod gate;
 mod legacy;
@@ -32,8 +33,8 @@ use crate::fold::{group_name, short_name};
 use crate::list::{Columns, ListedLead};
 use crate::place::Place;
 use crate::{
-    Answer, CampaignAt, CampaignStatus, Decision, Dialler, Effect, Input, LeadKeys, NewRow, NodeReport,
-    Output, Permit, PoolReport, RowMatcher, Verdict, verdict,
+    Answer, CampaignAt, CampaignStatus, Decision, Dialler, DoNotCallList, Effect, Input, LeadKeys, NewRow,
+    NodeReport, Output, Permit, PoolReport, RowMatcher, Verdict, verdict,
 };
 
 /// Seals nothing.
@@ -55,6 +56,10 @@ fn at(text: &str) -> Timestamp {
 
 fn aurora() -> CompanyId {
     id("cmp_aurora")
+}
+
+fn aurora_list() -> DoNotCallList {
+    DoNotCallList::of_company(&aurora())
 }
 
 fn main_id() -> CampaignId {

@@ -17,7 +17,7 @@ fn digest() -> String {
 }
 
 impl World {
-    fn journal(&mut self) -> Vec<SuppressionChange> {
+    pub(super) fn journal(&mut self) -> Vec<SuppressionChange> {
         let (keys, changes): (Vec<_>, Vec<_>) =
             self.dialler.index().unjournaled(usize::MAX).into_iter().unzip();
         self.decide(|it| it.mark_journaled(&keys));
@@ -25,7 +25,7 @@ impl World {
     }
 
     /// Keeps so many facts, and applies the journal. Returns how many facts that adds.
-    fn restore(&mut self, kept_count: usize, journal: &[SuppressionChange]) -> usize {
+    pub(super) fn restore(&mut self, kept_count: usize, journal: &[SuppressionChange]) -> usize {
         self.log.truncate(kept_count);
         self.wait(60);
         self.take_over();
@@ -57,7 +57,7 @@ fn registry(world: &mut World, digests: Vec<String>) {
 }
 
 fn lift(world: &mut World) {
-    assert!(world.decide(|it| it.lift_suppression(&aurora(), &digest())));
+    assert!(world.decide(|it| it.lift_entry(&aurora_list(), &digest())));
 }
 
 fn agent_marks(world: &mut World) {

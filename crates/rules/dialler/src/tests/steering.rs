@@ -294,7 +294,7 @@ fn recycling_never_reopens_a_sale_an_opt_out_or_a_lead_that_was_taken_back() {
     world.dial(&[BUSY]);
     let withdrawn = world.leads(1)[7].lead_id.clone();
     world.decide(|it| {
-        it.lift_suppression(&aurora(), &PlainKeys.digest("+493023125102"));
+        it.lift_entry(&aurora_list(), &PlainKeys.digest("+493023125102"));
         it.suppress(&aurora(), "+493023125107", &PlainKeys);
         assert_eq!(it.withdraw_lead(&aurora(), &withdrawn), Ok(false));
     });

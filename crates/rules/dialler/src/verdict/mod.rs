@@ -8,7 +8,7 @@ mod place;
 use trunkline_directory_rules::limit_text;
 use trunkline_model::facts::campaigns::{
     AttemptCause, AttemptOutcome, CallLimit, CloseReason, DialMode, LeadNumber, LimitScope, LimitedEvent,
-    PERMIT_MS, PermitEvidence, RetryDelays, RuleSet,
+    PERMIT_MS, PermitEvidence, RetryDelays, RuleSet, SuppressionScope,
 };
 use trunkline_model::vocabulary::{ContactId, Millis, RuleSetId, Timestamp};
 
@@ -16,6 +16,7 @@ pub use self::caller_ids::CallerIds;
 pub(crate) use self::hours::date_in;
 pub use self::place::CampaignAt;
 pub(crate) use self::place::PlaceRules;
+use crate::do_not_call::list_name;
 use crate::index::Index;
 use crate::lead::{LeadRecord, LeadState};
 use crate::queue::OWN_CALLBACK_KEPT_MS;
@@ -61,7 +62,7 @@ rules! {
     Campaign "campaign" "The campaign runs.",
     List "list" "The lead's list is not paused.",
     Filter "filter" "The list's filter lets the lead pass.",
-    Suppression "do_not_call" "No number of the lead is on the company's do-not-call list.",
+    Suppression "do_not_call" "No number of the lead is on the do-not-call list of its campaign, its company or the operator.",
     Registry "registry" "A number is in no do-not-call registry.",
     Number "number" "A number exists.",
     Consent "consent" "The person has consented, or need not.",
@@ -255,18 +256,18 @@ impl<'a> LeadReview<'a> {
         } else if at < lead.added_at || imported_at.is_none_or(|it| it > at) {
             self.add(Rule::Lead, Answer::NotNow, "its list is not imported yet");
         }
-        let suppressed = lead.numbers.iter().find_map(|number| {
-            let (since, source) =
-                self.index.number(&number.digest).suppressions.into_iter().rfind(|it| it.0 <= at)?;
-            Some((since, source?))
-        });
+        let suppressed = lead
+            .numbers
+            .iter()
+            .find_map(|it| self.index.number(&it.digest).suppression_at(&lead.campaign_id, at));
         self.checks.push(match suppressed {
-            Some((since, source)) => {
-                let text = format!(
-                    "on the do-not-call list since {} ({})",
-                    self.rules.clock(since),
-                    source.as_str()
-                );
+            Some((scope, since, source)) => {
+                let list = if scope == SuppressionScope::Company {
+                    "the do-not-call list"
+                } else {
+                    list_name(&scope)
+                };
+                let text = format!("on {list} since {} ({})", self.rules.clock(since), source.as_str());
                 RuleCheck::new(Rule::Suppression, Answer::Never(CloseReason::Suppressed), text).at(since)
             }
             None => RuleCheck::new(Rule::Suppression, Answer::Yes, "not on the do-not-call list".to_owned()),

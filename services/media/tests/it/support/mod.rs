@@ -169,7 +169,8 @@ impl World {
     pub async fn mark_dialler_run(&self) {
         let (mut writer, _) = FactWriter::open(&self.log, Cell(0), "dialler/0", Epoch(1)).await.unwrap();
         let fact = campaigns::CampaignFact::SuppressionLifted {
-            company_id: id("cmp_acme"),
+            company_id: Some(id("cmp_acme")),
+            scope: campaigns::SuppressionScope::Company,
             number_digest: "5d1c".to_owned(),
         };
         writer.append(&samples::record(1, 1, [fact])).unwrap().await.unwrap();

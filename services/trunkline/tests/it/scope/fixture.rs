@@ -140,6 +140,9 @@ pub fn objects(cluster: &Cluster, name: &str, digit: u8, findings: &mut Vec<Stri
     let leads = json!({"leads": [{"values": {"phone": format!("+491713920001{digit}"), "name": name}}]});
     let list_id = make("list", "listId", &format!("{campaign}/leads"), Some(leads));
     make("lead", "leadId", &format!("{campaign}/lists/{list_id}/rows"), None);
+    let upload = Some(json!({"byteCount": "21", "content": "cGhvbmUKKzQ5MTcxMzkyMDAwOTYK"}));
+    let upload_id = make("upload", "uploadId", "do-not-call/uploads", upload);
+    make("file", "fileId", "do-not-call/files", Some(json!({"uploadId": upload_id})));
     make(
         "upload",
         "uploadId",
