@@ -1,4 +1,6 @@
 //! The commands of campaigns.
 
+mod client;
+mod do_not_call;
 pub(crate) mod leads;
 mod numbers;

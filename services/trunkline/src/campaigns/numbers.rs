@@ -5,21 +5,14 @@ use std::io::{BufRead, BufReader};
 use std::path::PathBuf;
 
 use clap::Args;
-use tonic::service::interceptor::InterceptedService;
 use trunkline_dialler_api::v1::lead_service_client::LeadServiceClient;
 use trunkline_dialler_api::v1::{
     AttemptView, CallCheck, ExplainLeadRequest, LeadExplanation, LoadRegistryRequest, RuleFinding,
 };
 use trunkline_model::facts::calendar::day_start;
 use trunkline_model::vocabulary::{DialPlan, PhoneNumber, PhoneNumberError, Timestamp};
-use trunkline_runtime::grpc::REQUEST_TIME_MAX;
-use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owner_client::OwnerChannel;
 
-use super::leads::refused;
-use crate::billing::invoice::LoginName;
-use crate::endpoints::{DATA_DIR, Target};
-use crate::key::KeyArgs;
+use super::client::{DiallerArgs, DiallerChannel, refused};
 use crate::{Failure, table};
 
 /// The numbers of one request.
@@ -29,21 +22,13 @@ const PART_LEN: usize = 5_000;
 struct CompanyArgs {
     /// The company, `cmp_…`.
     company: String,
-    /// The data directory of the running cluster.
-    #[arg(long, default_value = DATA_DIR, env = "TRUNKLINE_DATA_DIR")]
-    data: PathBuf,
-    /// Address of the dialler's gRPC or of a gateway, instead of looking into the data directory.
-    #[arg(long)]
-    server: Option<String>,
     #[command(flatten)]
-    key: KeyArgs,
+    dialler: DiallerArgs,
 }
 
 impl CompanyArgs {
-    fn client(&self) -> Result<LeadServiceClient<InterceptedService<OwnerChannel, LoginName>>, Failure> {
-        let dialler =
-            Target::of(Identity::Dialler, self.server.as_ref(), (&self.data, None), REQUEST_TIME_MAX)?;
-        Ok(LeadServiceClient::with_interceptor(dialler.channel(), LoginName(self.key.read()?)))
+    fn client(&self) -> Result<LeadServiceClient<DiallerChannel>, Failure> {
+        self.dialler.channel().map(LeadServiceClient::new)
     }
 }
 
@@ -102,6 +87,11 @@ impl ExplainArgs {
         let answer = self.of.client()?.explain_lead(request).await.map_err(refused)?.into_inner();
         if let Some(entry) = &answer.suppression {
             println!("on the do-not-call list since {}", Timestamp(entry.suppressed_at_ms));
+        }
+        for entry in &answer.other_suppressions {
+            let owner =
+                if entry.campaign_id.is_empty() { "the operator" } else { entry.campaign_id.as_str() };
+            println!("on the do-not-call list of {owner} since {}", Timestamp(entry.suppressed_at_ms));
         }
         match (answer.leads.is_empty(), by_key) {
             (true, true) => {

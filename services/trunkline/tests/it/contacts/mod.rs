@@ -3,6 +3,7 @@
 mod callback;
 mod campaigns;
 mod digital;
+mod do_not_call;
 mod inbound;
 mod lists;
 mod load;
