@@ -90,6 +90,7 @@ bench() {
         need_asterisk
         set -- --root "$asterisk" "$@" ;;
     backup) need_command rsync rsync ;;
+    leads) need_command sqlite3 sqlite3 ;;
     raft) need_etcd ;;
     start) need_kafka ;;
     rtp)

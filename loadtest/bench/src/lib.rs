@@ -8,6 +8,7 @@ mod call;
 mod campaign;
 mod chat;
 mod history;
+mod leads;
 mod log;
 mod pacing;
 mod raft;
@@ -90,6 +91,8 @@ enum Bench {
     Chat(chat::Options),
     /// A predictive campaign against sipp: report and invoice beside a recount of sipp's logs, and answer to audio.
     Campaign(campaign::Options),
+    /// The import of a call list and of a do-not-call file, and its memory; beside SQLite.
+    Leads(leads::Options),
     /// Reporting with a long history: memory, start, a month's report and a filtered page.
     Reports(reports::Options),
     /// The facts a second that reporting folds into an empty store.
@@ -140,6 +143,7 @@ fn run(name: &str, bench: Bench, paths: &Paths) -> Result<ExitCode, AnyError> {
         Bench::Webrtc(options) => interruptible(webrtc::run(&options, paths, verdict))?,
         Bench::Chat(options) => interruptible(chat::run(&options, paths, verdict))?,
         Bench::Campaign(options) => interruptible(campaign::run(&options, paths, verdict))?,
+        Bench::Leads(options) => interruptible(leads::run(&options, paths, verdict))?,
         Bench::Reports(options) => runtime()?.block_on(reports::run(&options, dir, verdict))?,
         Bench::Fold(options) => runtime()?.block_on(reports::fold::run(&options, dir, verdict))?,
         Bench::Rate(options) => runtime()?.block_on(rate::run(&options, dir, verdict))?,
