@@ -2037,6 +2037,30 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the settings, and what they may be changed to.
+         * @description Returns the settings, and what they may be changed to.
+         */
+        get: operations["GetCampaignSettings"];
+        put?: never;
+        /**
+         * Changes some settings as one revision that counts at once, completely or not at all.
+         * @description Changes some settings as one revision that counts at once, completely or not at all.
+         */
+        post: operations["ChangeCampaignSettings"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/campaigns/{campaign_id}/status": {
         parameters: {
             query?: never;
@@ -2726,10 +2750,50 @@ export interface paths {
         get: operations["ListSuppressions"];
         put?: never;
         /**
-         * Puts numbers on the company's do-not-call list. No permit follows the response.
-         * @description Puts numbers on the company's do-not-call list. No permit follows the response.
+         * Puts numbers on the do-not-call list of the company or of a campaign. No permit follows the response.
+         * @description Puts numbers on the do-not-call list of the company or of a campaign. No permit follows the response.
          */
         post: operations["SuppressNumbers"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/do-not-call/files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Begins to add the numbers of an uploaded file; the summary shows the progress.
+         * @description Begins to add the numbers of an uploaded file; the summary shows the progress.
+         */
+        post: operations["ImportDoNotCallFile"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/do-not-call/files/{file_id}/undo": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends the import of a file, and begins to lift the numbers that nothing else has put on the list.
+         * @description Ends the import of a file, and begins to lift the numbers that nothing else has put on the list.
+         */
+        post: operations["UndoDoNotCallFile"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2750,6 +2814,46 @@ export interface paths {
          * @description Takes a number off it.
          */
         post: operations["LiftSuppression"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/do-not-call/summary": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the size of the list, and its latest files.
+         * @description Returns the size of the list, and its latest files.
+         */
+        get: operations["GetDoNotCallSummary"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/do-not-call/uploads": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stores the next part of a file, as for a call list.
+         * @description Stores the next part of a file, as for a call list.
+         */
+        post: operations["UploadDoNotCallPart"];
         delete?: never;
         options?: never;
         head?: never;
@@ -4898,6 +5002,146 @@ export interface paths {
         get: operations["PlanRestore"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/do-not-call": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Puts numbers on the list.
+         * @description Puts numbers on the list.
+         */
+        post: operations["AddOperatorEntries"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/do-not-call/files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Begins to add the numbers of an uploaded file; the summary shows the progress.
+         * @description Begins to add the numbers of an uploaded file; the summary shows the progress.
+         */
+        post: operations["ImportOperatorListFile"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/do-not-call/files/{file_id}/undo": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends the import of a file, and begins to lift the numbers that nothing else has put on the list.
+         * @description Ends the import of a file, and begins to lift the numbers that nothing else has put on the list.
+         */
+        post: operations["UndoOperatorListFile"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/do-not-call/find": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Says whether the list has a number.
+         * @description Says whether the list has a number.
+         */
+        post: operations["GetOperatorEntry"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/do-not-call/lift": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes a number off it. The entries of companies and campaigns stay.
+         * @description Takes a number off it. The entries of companies and campaigns stay.
+         */
+        post: operations["LiftOperatorEntry"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/do-not-call/summary": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the size of the list, and its latest files.
+         * @description Returns the size of the list, and its latest files.
+         */
+        get: operations["GetOperatorListSummary"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/do-not-call/uploads": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stores the next part of a file, as for a call list.
+         * @description Stores the next part of a file, as for a call list.
+         */
+        post: operations["UploadOperatorListPart"];
         delete?: never;
         options?: never;
         head?: never;
@@ -7198,6 +7442,25 @@ export interface components {
             /** Format: uint64 */
             workCount: string;
         };
+        "trunkline.campaigns.v1.DoNotCallFile": {
+            /** Format: uint64 */
+            addedCount: string;
+            /** Format: int64 */
+            begunAtMs: string;
+            fileId: string;
+            /** Format: uint64 */
+            readCount: string;
+            /** Format: uint64 */
+            rowCount: string;
+            /** @enum {string} */
+            state: "DO_NOT_CALL_FILE_STATE_UNSPECIFIED" | "DO_NOT_CALL_FILE_STATE_IMPORTING" | "DO_NOT_CALL_FILE_STATE_IMPORTED" | "DO_NOT_CALL_FILE_STATE_UNDOING" | "DO_NOT_CALL_FILE_STATE_UNDONE";
+            /** Format: uint64 */
+            stoppedCount: string;
+            title: string;
+            /** Format: uint64 */
+            unreadableCount: string;
+            unreadableRows: components["schemas"]["trunkline.campaigns.v1.UnreadableRow"][];
+        };
         "trunkline.campaigns.v1.LeadCondition": {
             column: string;
             /** @enum {string} */
@@ -7231,6 +7494,11 @@ export interface components {
             /** Format: uint64 */
             uncoveredCount: string;
             zoneSources: string[];
+        };
+        "trunkline.campaigns.v1.UnreadableRow": {
+            /** Format: uint64 */
+            lineNumber: string;
+            remark: string;
         };
         /** @description An internal note. */
         "trunkline.channels.v1.AddNoteRequest": {
@@ -7898,6 +8166,18 @@ export interface components {
             /** @description One for each lead of the request, in its order. */
             rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
         };
+        /** @description Numbers that no company may call. */
+        "trunkline.dialler.v1.AddOperatorEntriesRequest": {
+            /** @description At most 1,000, with `+` and the country code, or e-mail addresses. One that is malformed refuses all. */
+            numbers?: string[];
+        };
+        /** @description The numbers are on the list. */
+        "trunkline.dialler.v1.AddOperatorEntriesResponse": {
+            /** @description How many were not before. */
+            addedCount: number;
+            /** @description Those of `numbers` that no call list would take, such as one that lacks a digit. */
+            doubtfulNumbers: string[];
+        };
         /** @description An attempt with the evidence of its permit. */
         "trunkline.dialler.v1.AttemptView": {
             /** @description The attempt, `att_…`. */
@@ -8154,6 +8434,38 @@ export interface components {
             /** @description The contact of the attempt, `ctc_…`. */
             contactId: string;
         };
+        /** @description A file of a list. */
+        "trunkline.dialler.v1.DoNotCallImport": {
+            /** @description Why a file that is still importing has broken off; otherwise empty. Importing it again goes on. */
+            error: string;
+            /** @description Its progress and its counts. */
+            file?: components["schemas"]["trunkline.campaigns.v1.DoNotCallFile"];
+        };
+        /** @description What the first 10,000 rows of a file would do. */
+        "trunkline.dialler.v1.DoNotCallPreview": {
+            /** @description The counts, without id and title. */
+            counts?: components["schemas"]["trunkline.campaigns.v1.DoNotCallFile"];
+            /** @description How it is read, with every column. Only the roles `number`, `email`, `area_code`, `phone_code` and `country` count. */
+            format?: components["schemas"]["trunkline.dialler.v1.ListFormat"];
+            /** @description Whether the file has more rows than were counted. */
+            more: boolean;
+            /** @description Why it cannot be imported like this; empty when it can. */
+            obstacle: string;
+            /** @description The first 20 readable rows as `taken`, and the first 100 unreadable ones as `refused`, by line. */
+            rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
+            /** @description The sheets of a workbook. */
+            sheets: string[];
+        };
+        /** @description A do-not-call list. */
+        "trunkline.dialler.v1.DoNotCallSummary": {
+            /**
+             * Format: uint64
+             * @description Its numbers and e-mail addresses.
+             */
+            entryCount: string;
+            /** @description The 20 latest, newest first. */
+            imports: components["schemas"]["trunkline.dialler.v1.DoNotCallImport"][];
+        };
         /** @description Names a person by exactly one of `number`, `key` and `lead_id`. */
         "trunkline.dialler.v1.ExplainLeadRequest": {
             /**
@@ -8183,7 +8495,9 @@ export interface components {
             callChecks: components["schemas"]["trunkline.dialler.v1.CallCheck"][];
             /** @description The person's leads, newest first, at most 20; none when no list has the person. */
             leads: components["schemas"]["trunkline.dialler.v1.LeadExplanation"][];
-            /** @description The number's present entry in the do-not-call list, if it has one. */
+            /** @description The number's present entries in the lists of campaigns, and in the operator's. */
+            otherSuppressions: components["schemas"]["trunkline.dialler.v1.SuppressedNumber"][];
+            /** @description The number's present entry in the company's do-not-call list, if it has one. */
             suppression?: components["schemas"]["trunkline.dialler.v1.SuppressedNumber"];
         };
         /** @description A step of a funnel. */
@@ -8246,6 +8560,11 @@ export interface components {
             /** @description Whether the call is marked WRONG_PERSON. */
             wrongPerson: boolean;
         };
+        /** @description The summary. */
+        "trunkline.dialler.v1.GetDoNotCallSummaryResponse": {
+            /** @description Of this list alone. */
+            summary?: components["schemas"]["trunkline.dialler.v1.DoNotCallSummary"];
+        };
         /** @description The steps from rows to results. Each step is the one before, less its losses. */
         "trunkline.dialler.v1.GetFunnelResponse": {
             /** @description The reached leads by their last wrap-up code, most frequent first; the name is empty without a code. */
@@ -8285,6 +8604,46 @@ export interface components {
             /** @description The waiting leads of the lists that are not paused, open zones first. Held leads are left out. */
             zones: components["schemas"]["trunkline.dialler.v1.ZoneSupply"][];
         };
+        /** @description Names a number. */
+        "trunkline.dialler.v1.GetOperatorEntryRequest": {
+            /** @description The number with `+` and its country code, or an e-mail address. */
+            number?: string;
+        };
+        /** @description Its entry. */
+        "trunkline.dialler.v1.GetOperatorEntryResponse": {
+            /**
+             * Format: int64
+             * @description Unix time since which the list has it; 0 if it does not.
+             */
+            suppressedAtMs: string;
+        };
+        /** @description The summary. */
+        "trunkline.dialler.v1.GetOperatorListSummaryResponse": {
+            /** @description Of this list alone. */
+            summary?: components["schemas"]["trunkline.dialler.v1.DoNotCallSummary"];
+        };
+        /** @description Asks for an import. */
+        "trunkline.dialler.v1.ImportDoNotCallFileRequest": {
+            /** @description A campaign, `cpg_…`, for its own list; empty for the company's. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description Changes nothing, and returns a preview. */
+            dryRun?: boolean;
+            /** @description How to read it. Without a country, that of the caller ids of the list's campaigns counts, if they have only one. */
+            format?: components["schemas"]["trunkline.dialler.v1.ListFormat"];
+            /** @description What the file is called: at most 200 characters, and no personal data. */
+            title?: string;
+            /** @description The upload. */
+            uploadId?: string;
+        };
+        /** @description The import has begun, or was only tried. */
+        "trunkline.dialler.v1.ImportDoNotCallFileResponse": {
+            /** @description The file; empty in a dry run. */
+            fileId: string;
+            /** @description Only in a dry run. */
+            preview?: components["schemas"]["trunkline.dialler.v1.DoNotCallPreview"];
+        };
         /** @description Asks for an import. */
         "trunkline.dialler.v1.ImportListRequest": {
             /** @description The campaign, `cpg_…`. */
@@ -8304,6 +8663,24 @@ export interface components {
             list?: components["schemas"]["trunkline.dialler.v1.LeadList"];
             /** @description Whether the campaign had this list already. */
             repeatedImport: boolean;
+        };
+        /** @description Asks for an import. */
+        "trunkline.dialler.v1.ImportOperatorListFileRequest": {
+            /** @description Changes nothing, and returns a preview. */
+            dryRun?: boolean;
+            /** @description How to read it. Without a country, that of the caller ids of the list's campaigns counts, if they have only one. */
+            format?: components["schemas"]["trunkline.dialler.v1.ListFormat"];
+            /** @description What the file is called: at most 200 characters, and no personal data. */
+            title?: string;
+            /** @description The upload. */
+            uploadId?: string;
+        };
+        /** @description The import has begun, or was only tried. */
+        "trunkline.dialler.v1.ImportOperatorListFileResponse": {
+            /** @description The file; empty in a dry run. */
+            fileId: string;
+            /** @description Only in a dry run. */
+            preview?: components["schemas"]["trunkline.dialler.v1.DoNotCallPreview"];
         };
         /** @description An agreed call that is still to be made. */
         "trunkline.dialler.v1.LeadCallback": {
@@ -8467,8 +8844,20 @@ export interface components {
             /** @description Those of `numbers` that do not exist, or are another person's. */
             wrongNumbers: string[];
         };
+        /** @description Names a number. */
+        "trunkline.dialler.v1.LiftOperatorEntryRequest": {
+            /** @description The number with `+` and its country code, or an e-mail address. */
+            number?: string;
+        };
+        /** @description The number is not on the list. */
+        "trunkline.dialler.v1.LiftOperatorEntryResponse": {
+            /** @description Whether it was before. */
+            lifted: boolean;
+        };
         /** @description Takes a number off the do-not-call list. */
         "trunkline.dialler.v1.LiftSuppressionRequest": {
+            /** @description A campaign, `cpg_…`, for its own list; empty for the company's. */
+            campaignId?: string;
             /** @description The company, `cmp_…`. */
             companyId?: string;
             /** @description The number with `+` and its country code, or an e-mail address. */
@@ -8899,13 +9288,15 @@ export interface components {
         };
         /** @description An entry of a do-not-call list. */
         "trunkline.dialler.v1.SuppressedNumber": {
+            /** @description The campaign whose own list has it, `cpg_…`; otherwise empty. */
+            campaignId: string;
             /** @description The number; empty after its erasure or retention. The entry still holds. */
             number: string;
             /**
              * @description What put it there.
              * @enum {string}
              */
-            source: "SUPPRESSION_SOURCE_UNSPECIFIED" | "SUPPRESSION_SOURCE_CLIENT" | "SUPPRESSION_SOURCE_AGENT" | "SUPPRESSION_SOURCE_OPT_OUT" | "SUPPRESSION_SOURCE_NETWORK";
+            source: "SUPPRESSION_SOURCE_UNSPECIFIED" | "SUPPRESSION_SOURCE_CLIENT" | "SUPPRESSION_SOURCE_AGENT" | "SUPPRESSION_SOURCE_OPT_OUT" | "SUPPRESSION_SOURCE_NETWORK" | "SUPPRESSION_SOURCE_OPERATOR";
             /**
              * Format: int64
              * @description Unix time of that.
@@ -8914,6 +9305,8 @@ export interface components {
         };
         /** @description Numbers that the company must not call. */
         "trunkline.dialler.v1.SuppressNumbersRequest": {
+            /** @description A campaign, `cpg_…`, for its own list; empty for the company's. */
+            campaignId?: string;
             /** @description The company, `cmp_…`. */
             companyId?: string;
             /** @description At most 1,000, with `+` and the country code, or e-mail addresses. One that is malformed refuses all. */
@@ -8956,6 +9349,24 @@ export interface components {
             /** @description Absent when no lead may be called now. */
             lead?: components["schemas"]["trunkline.dialler.v1.LeadView"];
         };
+        /** @description Names a file. */
+        "trunkline.dialler.v1.UndoDoNotCallFileRequest": {
+            /** @description A campaign, `cpg_…`, for its own list; empty for the company's. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The file. */
+            fileId?: string;
+        };
+        /** @description The file is being undone. */
+        "trunkline.dialler.v1.UndoDoNotCallFileResponse": Record<string, never>;
+        /** @description Names a file. */
+        "trunkline.dialler.v1.UndoOperatorListFileRequest": {
+            /** @description The file. */
+            fileId?: string;
+        };
+        /** @description The file is being undone. */
+        "trunkline.dialler.v1.UndoOperatorListFileResponse": Record<string, never>;
         /** @description Takes recycling back. */
         "trunkline.dialler.v1.UndoRecyclingRequest": {
             /** @description The campaign, `cpg_…`. */
@@ -8988,6 +9399,35 @@ export interface components {
             rowCount: string;
         };
         /** @description A part of a file. */
+        "trunkline.dialler.v1.UploadDoNotCallPartRequest": {
+            /**
+             * Format: uint64
+             * @description The size of the whole file: at most 500,000,000 bytes.
+             */
+            byteCount?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description At most 524,288 bytes. */
+            content?: string;
+            /**
+             * Format: uint64
+             * @description Where this part begins. A part may be sent again.
+             */
+            offset?: string;
+            /** @description Empty for the first part; then as its answer says. */
+            uploadId?: string;
+        };
+        /** @description The state of an upload. */
+        "trunkline.dialler.v1.UploadDoNotCallPartResponse": {
+            /**
+             * Format: uint64
+             * @description The offset of the next part.
+             */
+            receivedByteCount: string;
+            /** @description Its id. */
+            uploadId: string;
+        };
+        /** @description A part of a file. */
         "trunkline.dialler.v1.UploadListPartRequest": {
             /**
              * Format: uint64
@@ -9010,6 +9450,33 @@ export interface components {
         };
         /** @description The state of an upload. */
         "trunkline.dialler.v1.UploadListPartResponse": {
+            /**
+             * Format: uint64
+             * @description The offset of the next part.
+             */
+            receivedByteCount: string;
+            /** @description Its id. */
+            uploadId: string;
+        };
+        /** @description A part of a file. */
+        "trunkline.dialler.v1.UploadOperatorListPartRequest": {
+            /**
+             * Format: uint64
+             * @description The size of the whole file: at most 500,000,000 bytes.
+             */
+            byteCount?: string;
+            /** @description At most 524,288 bytes. */
+            content?: string;
+            /**
+             * Format: uint64
+             * @description Where this part begins. A part may be sent again.
+             */
+            offset?: string;
+            /** @description Empty for the first part; then as its answer says. */
+            uploadId?: string;
+        };
+        /** @description The state of an upload. */
+        "trunkline.dialler.v1.UploadOperatorListPartResponse": {
             /**
              * Format: uint64
              * @description The offset of the next part.
@@ -9352,6 +9819,7 @@ export interface components {
             abandonPrompt: string;
             attemptCountMax: number;
             callerId: string;
+            callerIdPool: components["schemas"]["trunkline.directory.v1.PooledCallerId"][];
             campaignId: string;
             closingCodes: string[];
             doNotCallCodes: string[];
@@ -9443,6 +9911,31 @@ export interface components {
              * @description The new revision; zero when nothing changed.
              */
             revision: string;
+        };
+        /** @description A change of some keys. */
+        "trunkline.directory.v1.ChangeCampaignSettingsRequest": {
+            /** @description The author of the change; the signed-in person, or the name of the key, when empty. */
+            author?: string;
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The keys to set; null resets a key. Other keys keep their values. */
+            json?: string;
+            /** @description The values that the author saw, null for a default. If one has changed since, the request is refused with `SETTINGS_CHANGED`. */
+            previousJson?: string;
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.ChangeCampaignSettingsResponse": {
+            /** @description Why nothing was applied. A `field` is a place in the campaign, as `retry.busy`. */
+            problems: components["schemas"]["trunkline.directory.v1.FieldProblem"][];
+            /**
+             * Format: uint64
+             * @description The new revision; zero when nothing was applied.
+             */
+            revision: string;
+            /** @description The campaign and the keys that were changed, in words. */
+            summary: string;
         };
         /** @description What a person is to be. */
         "trunkline.directory.v1.ChangePersonRequest": {
@@ -9640,6 +10133,17 @@ export interface components {
         "trunkline.directory.v1.GetAudioResponse": {
             /** @description As in StoreAudioRequest. */
             samples: string;
+        };
+        /** @description The settings in force. */
+        "trunkline.directory.v1.GetCampaignSettingsResponse": {
+            /** @description The keys that ChangeCampaignSettings takes. The others need a change set or a document. */
+            changeableKeys: string[];
+            /** @description All keys of the campaign. Those with their default value are left out. */
+            json: string;
+            /** @description The caller ids that it takes, E.164: the company's numbers, and those that its campaigns show already. */
+            numbers: string[];
+            /** @description The company's wrap-up codes; empty if it allows any. */
+            wrapUpCodes: string[];
         };
         /** @description The document. */
         "trunkline.directory.v1.GetDocumentResponse": {
@@ -9975,6 +10479,10 @@ export interface components {
         "trunkline.directory.v1.PlanRestoreResponse": {
             /** @description The change set. It leaves people, API keys and passwords alone, and gives a contract its old prices as a new version. */
             edits: components["schemas"]["trunkline.directory.v1.Edit"][];
+        };
+        "trunkline.directory.v1.PooledCallerId": {
+            number: string;
+            prefixes: string[];
         };
         "trunkline.directory.v1.Price": {
             activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_OVERFLOW")[];
@@ -19316,6 +19824,78 @@ export interface operations {
             };
         };
     };
+    GetCampaignSettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The settings in force. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetCampaignSettingsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangeCampaignSettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ChangeCampaignSettingsRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ChangeCampaignSettingsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetCampaignStatus: {
         parameters: {
             query?: never;
@@ -20693,6 +21273,8 @@ export interface operations {
     ListSuppressions: {
         parameters: {
             query?: {
+                /** @description A campaign, `cpg_…`, for its own list; empty for the company's. */
+                campaignId?: string;
                 /** @description How many numbers, at most 1,000; zero for 200. */
                 pageSize?: number;
                 /** @description `next_page_token` of the previous page; empty for the first. */
@@ -20763,6 +21345,80 @@ export interface operations {
             };
         };
     };
+    ImportDoNotCallFile: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.ImportDoNotCallFileRequest"];
+            };
+        };
+        responses: {
+            /** @description The import has begun, or was only tried. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ImportDoNotCallFileResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    UndoDoNotCallFile: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The file. */
+                file_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.UndoDoNotCallFileRequest"];
+            };
+        };
+        responses: {
+            /** @description The file is being undone. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.UndoDoNotCallFileResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     LiftSuppression: {
         parameters: {
             query?: never;
@@ -20786,6 +21442,77 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.dialler.v1.LiftSuppressionResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetDoNotCallSummary: {
+        parameters: {
+            query?: {
+                /** @description A campaign, `cpg_…`, for its own list; empty for the company's. */
+                campaignId?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The summary. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.GetDoNotCallSummaryResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    UploadDoNotCallPart: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.UploadDoNotCallPartRequest"];
+            };
+        };
+        responses: {
+            /** @description The state of an upload. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.UploadDoNotCallPartResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -24737,6 +25464,236 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.directory.v1.PlanRestoreResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AddOperatorEntries: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.AddOperatorEntriesRequest"];
+            };
+        };
+        responses: {
+            /** @description The numbers are on the list. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.AddOperatorEntriesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ImportOperatorListFile: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.ImportOperatorListFileRequest"];
+            };
+        };
+        responses: {
+            /** @description The import has begun, or was only tried. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ImportOperatorListFileResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    UndoOperatorListFile: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The file. */
+                file_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.UndoOperatorListFileRequest"];
+            };
+        };
+        responses: {
+            /** @description The file is being undone. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.UndoOperatorListFileResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetOperatorEntry: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.GetOperatorEntryRequest"];
+            };
+        };
+        responses: {
+            /** @description Its entry. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.GetOperatorEntryResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    LiftOperatorEntry: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.LiftOperatorEntryRequest"];
+            };
+        };
+        responses: {
+            /** @description The number is not on the list. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.LiftOperatorEntryResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetOperatorListSummary: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The summary. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.GetOperatorListSummaryResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    UploadOperatorListPart: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.UploadOperatorListPartRequest"];
+            };
+        };
+        responses: {
+            /** @description The state of an upload. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.UploadOperatorListPartResponse"];
                 };
             };
             /** @description What went wrong. */
