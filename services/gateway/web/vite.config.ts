@@ -22,10 +22,13 @@ const WITH_VISITORS = /\/src\/api\/(attachments|eventText|problem)\./;
 
 /** What all lists and forms of the set-up have. In one piece it packs better than in ten. A module that these import, and that imports them, belongs here too. */
 const SETUP =
-  /\/src\/(pages\/admin\/(changes\/(Differences|Review)|fields\/(Fields|Groups|scope|Skills)|lists\/(address|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))|parts\/LazyDateField)\./;
+  /\/src\/(pages\/admin\/(changes\/(Differences|Review)|fields\/(Fields|fields|Groups|scope|Skills)|lists\/(address|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))|parts\/LazyDateField)\./;
 
 /** Small controls that the desk's panes share. In one piece they pack better. */
 const DESK_CONTROLS = /\/src\/pages\/desk\/(Command|CustomerRequested|Icon)\./;
+
+/** The queries that the overview shares with other pages. In one piece they pack better. */
+const OVERVIEW_QUERIES = /\/src\/api\/(queries|reports\/(intraday|live|reporting))\./;
 
 /** The portal's entry has loaded these. Naming them among the preloads of every page would only lengthen the first script. */
 const LOADED = /^assets\/(rolldown-runtime|packages|parts|api|frame)-[\w-]{8}\.js$/;
@@ -64,6 +67,7 @@ export default defineConfig({
             { name: 'parts', test: SHARED, minShareCount: 3, priority: 1 },
             { name: 'setup', test: SETUP, includeDependenciesRecursively: false },
             { name: 'controls', test: DESK_CONTROLS, includeDependenciesRecursively: false },
+            { name: 'queries', test: OVERVIEW_QUERIES, includeDependenciesRecursively: false },
             { name: 'frame', test: FRAME, minShareCount: 2, priority: 1 },
           ],
         },
