@@ -1,5 +1,4 @@
 import '../staff/staff.css';
-import './fields/fields.css';
 import './flows/flows.css';
 import './setup.css';
 

@@ -1,6 +1,6 @@
 import '../../client/reports/reports.css';
 
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 
 import { useTitle } from '../../../app/title';
 import { useText } from '../../../i18n/text';
@@ -8,38 +8,24 @@ import { useSetup } from '../changes/context';
 import { partsOf, slug, textOf, titleOf, unused, type Fields } from '../changes/edits';
 import { ReviewButton } from '../changes/Review';
 import {
-  CountField,
-  LongText,
   Options,
-  PercentField,
+  Problems,
   ReferenceField,
   SelectField,
-  SpanField,
   TextField,
   useChoices,
   WordField,
   ZoneField,
   type Option,
 } from '../fields/Fields';
-import { ChipsField, More, Rows } from '../fields/Groups';
-import { WeekField } from '../fields/Hours';
-import { Form, Part, usePlace } from '../fields/scope';
+import { ChipsField, More, OwnProblems } from '../fields/Groups';
+import { Form, Part, useBound, usePlace } from '../fields/scope';
 import { useAddress } from '../lists/address';
 import { Editable } from '../lists/ItemParts';
 import { PromptField } from '../prompts/PromptField';
+import { CampaignFields } from './CampaignFields';
 
-/** Each outcome with its usual wait. */
-const RETRIES = {
-  busy: '15m',
-  unanswered: '3h',
-  machine: '1d',
-  declined: '1d',
-  abandoned: '1d',
-  connected: '1d',
-  failed: '5m',
-};
-
-/** The definitions of a client's campaigns. */
+/** The definitions of a client's campaigns, one at a time. */
 export function CampaignSetup(): ReactNode {
   const t = useText();
   const [{ client }, go] = useAddress();
@@ -76,20 +62,55 @@ export function CampaignSetup(): ReactNode {
 function Campaigns(): ReactNode {
   const t = useText();
   const { item } = usePlace();
-  const all = useSetup()
-    .items('company')
-    .flatMap((it) => partsOf(it.value.campaigns));
+  const { items, problems } = useSetup();
+  const [address, go] = useAddress();
+  const bound = useBound('campaigns');
+  const own = partsOf(bound.value);
+  // The position keeps a campaign open while its id is edited.
+  const [position, setPosition] = useState(0);
+  const named = own[position]?.id === address.id ? position : own.findIndex((it) => it.id === address.id);
+  if (named >= 0 && named !== position) setPosition(named);
+  const index = Math.min(position, own.length - 1);
+  const open = (next: Fields[], at: number) => {
+    if (next !== own) bound.set(next.length > 0 ? next : undefined);
+    setPosition(at);
+    go({ client: item.key, id: textOf(next[at]?.id) });
+  };
+  const all = items('company').flatMap((it) => partsOf(it.value.campaigns));
   const id = unused(`cpg_${slug(titleOf(item)) || 'campaign'}`, (key) => all.some((it) => it.id === key));
   const blank = { id, queue: useChoices('queue')[0]?.key, purpose: 'sales', caller_id: useChoices('number')[0]?.key };
   return (
-    <Rows k="campaigns" note={t('campaign.setup.note')} add={t('campaign.setup.add')} blank={blank}>
-      {(campaign) => <Campaign of={campaign} />}
-    </Rows>
+    <div className="campaign-form">
+      <div className="acts">
+        {own.map((it, at) => (
+          // oxlint-disable-next-line react/no-array-index-key -- ids can be edited
+          <button key={at} type="button" aria-pressed={at === index} onClick={() => open(own, at)}>
+            {textOf(it.name) || textOf(it.id) || '–'}{' '}
+            {problems(item).some(({ field }) => field.startsWith(`campaigns[${at}]`)) && (
+              <span className="pending faulty">{t('setup.tag.faulty')}</span>
+            )}
+          </button>
+        ))}
+        <button type="button" className="link" onClick={() => open([...own, blank], own.length)}>
+          {t('campaign.setup.add')}
+        </button>
+      </div>
+      <p className="said small quiet">{t('campaign.setup.note')}</p>
+      <Problems of={bound.own} />
+      {own[index] && (
+        <Part key={index} at={['campaigns', index]}>
+          <OwnProblems />
+          <Campaign of={own[index]} />
+          <button type="button" className="foot" onClick={() => open(own.toSpliced(index, 1), 0)}>
+            {t('campaign.setup.remove')}
+          </button>
+        </Part>
+      )}
+    </div>
   );
 }
 
 function Campaign({ of }: { of: Fields }): ReactNode {
-  const t = useText();
   const codes = partsOf(usePlace().item.value.wrap_up_codes).map((it): Option => [
     textOf(it.code),
     textOf(it.meaning ?? it.code),
@@ -101,42 +122,20 @@ function Campaign({ of }: { of: Fields }): ReactNode {
   const agentless = of.mode === 'agentless';
   return (
     <>
-      <TextField k="name" />
-      <ReferenceField k="queue" to="queue" />
-      <WordField k="purpose" of="sales survey notice debt" required />
-      <WordField k="mode" of="progressive preview predictive agentless" />
-      <TextField k="caller_id" type="tel" />
-      <CountField k="attempts" fallback={6} />
-      {(agentless || of.flow) && <ReferenceField k="flow" to="flow" none="–" />}
-      {(agentless || of.inbox) && <ReferenceField k="inbox" to="inbox" none="–" />}
-      {(of.inbox || of.subject) && <TextField k="subject" wide />}
-      {(of.inbox || of.text) && <LongText k="text" rows={4} hint={t('campaign.setup.variables')} />}
-      {!of.inbox && <PercentField k="abandoned_max" fallback={2} />}
-      {!agentless && (
-        <>
-          <PromptField k="abandon_prompt" />
-          <ChipsField k="successes" options={codes} />
-          <ChipsField k="closes_on" options={codes} empty={t('campaign.setup.anyResult')} />
-        </>
-      )}
-      <More keys="id hours time_zone retry trunk ring refusals do_not_call_on opt_out_key opt_out_prompt keep_free lines per_second waiting_max">
+      <CampaignFields codes={codes}>
+        <ReferenceField k="queue" to="queue" />
+        <WordField k="purpose" of="sales survey notice debt" required />
+        {(agentless || of.flow) && <ReferenceField k="flow" to="flow" none="–" />}
+        {(agentless || of.inbox) && <ReferenceField k="inbox" to="inbox" none="–" />}
+        {!agentless && <PromptField k="abandon_prompt" />}
+      </CampaignFields>
+      <More keys="id time_zone trunk refusals opt_out_key opt_out_prompt">
         <TextField k="id" required />
         <ZoneField k="time_zone" />
-        <WeekField k="hours" />
         <SelectField k="trunk" options={[['', '–'], ...trunks]} />
-        <SpanField k="ring" fallback={25} />
         <TextField k="opt_out_key" inputMode="numeric" />
         <PromptField k="opt_out_prompt" />
         <ChipsField k="refusals" options={codes} />
-        <ChipsField k="do_not_call_on" options={codes} />
-        <CountField k="lines" fallback={60} />
-        <CountField k="per_second" fallback={10} />
-        {agentless ? <CountField k="waiting_max" fallback={5} /> : <CountField k="keep_free" fallback={0} />}
-        <Part at="retry">
-          {Object.entries(RETRIES).map(([outcome, usual]) => (
-            <TextField key={outcome} k={outcome} label={t('campaign.setup.retry', { outcome })} placeholder={usual} />
-          ))}
-        </Part>
       </More>
     </>
   );

@@ -4,7 +4,7 @@ import { useState, type ReactNode } from 'react';
 import type { Difference, FieldProblem } from '../../../api/admin/configuration';
 import { phone } from '../../../format/names';
 import { useText } from '../../../i18n/text';
-import { useSetup } from './context';
+import { useFieldSource, useSetup } from './context';
 import { changeOf, idOf, same, titleOf, type Edit, type Fields, type Json, type Kind } from './edits';
 import { SECTIONS, useWords } from './words';
 
@@ -116,7 +116,7 @@ function differing(before: Json | undefined, after: Json | undefined): (Json | u
 
 /** A sentence of the server, with names in the place of ids. */
 export function Reason({ of }: { of: string }): ReactNode {
-  const { name } = useSetup();
+  const { name } = useFieldSource();
   return (
     <span lang="en">{(of.charAt(0).toUpperCase() + of.slice(1)).replaceAll(/(?<!`)\b[a-z]{3}_[a-z0-9-]+/g, name)}</span>
   );

@@ -60,6 +60,18 @@ export function useSetup(): Setup {
   return setup;
 }
 
+/** What the fields of a form need. A page outside the set-up provides its own. */
+type FieldSource = Pick<Setup, 'name' | 'update' | 'problems'>;
+
+export const FieldSourceContext = createContext<FieldSource | null>(null);
+
+export function useFieldSource(): FieldSource {
+  const [own, setup] = [useContext(FieldSourceContext), useContext(Context)];
+  const source = own ?? setup;
+  if (!source) throw new Error('no SetupProvider is above');
+  return source;
+}
+
 export const msOf = (local: string): string => (local ? String(new Date(local).getTime()) : '0');
 
 /** A value that follows another one after a pause. */

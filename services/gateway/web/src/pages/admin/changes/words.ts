@@ -7,7 +7,7 @@ import { phone } from '../../../format/names';
 import type { MessageId } from '../../../i18n/languages';
 import { useFormats, useText } from '../../../i18n/text';
 import { msOfSpan } from '../fields/spans';
-import { useSetup } from './context';
+import { useFieldSource } from './context';
 import { isFields, type Json, type Kind } from './edits';
 
 /** The section of the set-up that shows each kind. */
@@ -65,7 +65,7 @@ export function useWords(): Words {
   const t = useText();
   const { messages } = useIntl();
   const { exactNumber, calendarDay } = useFormats();
-  const { name } = useSetup();
+  const { name } = useFieldSource();
   return useMemo(() => {
     const known = (group: string) => (word: string) => {
       const id = `setup.${group}.${word}`;

@@ -1,5 +1,7 @@
 /** The plain fields of forms. Each edits the key `k` of the document, and has that key's label unless it is given another. */
 
+import './fields.css';
+
 import { useId, useState, type InputHTMLAttributes, type ReactNode } from 'react';
 
 import { useFormats, useText } from '../../../i18n/text';

@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
-import { useSetup } from '../changes/context';
+import { useFieldSource } from '../changes/context';
 import { partsOf, textsOf, type Fields } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { Labelled, Options, Problems, type FieldProps, type Option } from './Fields';
@@ -41,7 +41,7 @@ export function Section({
 /** Rarely needed fields. They unfold when the server finds a problem with one of `keys`. */
 export function More({ title, keys, children }: { title?: string; keys: string; children: ReactNode }): ReactNode {
   const t = useText();
-  const { problems } = useSetup();
+  const { problems } = useFieldSource();
   const names = keys.split(' ');
   const faulty = problems(usePlace().item).some((it) => it.field.split(/[.[]/).some((key) => names.includes(key)));
   const unfold = (details: HTMLDetailsElement | null) => {

@@ -2,7 +2,7 @@
 
 import { createContext, useContext, type ReactNode } from 'react';
 
-import { useSetup } from '../changes/context';
+import { useFieldSource } from '../changes/context';
 import { isFields, same, type Fields, type Item, type Json } from '../changes/edits';
 
 export type Step = string | number;
@@ -20,6 +20,7 @@ const OPTIONAL_PARTS = new Set<Step>([
   'retention',
   'speech',
   'ring',
+  'retry',
   'ageing',
   'last_agent',
   'contact',
@@ -76,7 +77,7 @@ export interface Bound {
 /** The value of a key at the present place; without a key, of the place itself. */
 export function useBound(key?: Step): Bound {
   const { item, path: around, write } = usePlace();
-  const { update, problems } = useSetup();
+  const { update, problems } = useFieldSource();
   const path = key === undefined ? around : [...around, key];
   const place = path
     .map((it) => (typeof it === 'number' ? `[${it}]` : `.${it}`))
