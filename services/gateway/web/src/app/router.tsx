@@ -416,6 +416,7 @@ const dispute = createRoute({
 const campaigns = createRoute({
   getParentRoute: () => company,
   path: '/campaigns',
+  validateSearch: values('list'),
   component: lazyRouteComponent(() => import('../pages/campaigns/Campaigns'), 'Campaigns'),
 });
 const campaign = createRoute({
@@ -440,6 +441,11 @@ const compliance = createRoute({
   validateSearch: values('from', 'to'),
   component: lazyRouteComponent(() => import('../pages/campaigns/Compliance'), 'Compliance'),
 });
+const campaignSettings = createRoute({
+  getParentRoute: () => company,
+  path: '/campaigns/$campaign/settings',
+  component: lazyRouteComponent(() => import('../pages/campaigns/Settings'), 'Settings'),
+});
 
 const ofClient = [
   campaigns,
@@ -447,6 +453,7 @@ const ofClient = [
   leadLists,
   leadCallbacks,
   compliance,
+  campaignSettings,
   overview,
   live,
   wall,

@@ -52,6 +52,7 @@ const PERMISSIONS = {
   threads: 'threads.read',
   campaigns: 'campaigns.read',
   dial: 'campaigns.control',
+  configureCampaign: 'campaigns.configure',
   leads: 'leads.read',
   changeLeads: 'leads.write',
 } as const;

@@ -1,4 +1,4 @@
-/** Campaigns as they run, single leads, the do-not-call list, and an agent's work on them. */
+/** Campaigns as they run, single leads, and an agent's work on them. */
 
 import { queryOptions } from '@tanstack/react-query';
 
@@ -14,7 +14,6 @@ export type LeadExplanation = Schemas['trunkline.dialler.v1.LeadExplanation'];
 export type CallCheck = Schemas['trunkline.dialler.v1.CallCheck'];
 export type Lead = Schemas['trunkline.dialler.v1.LeadView'];
 export type Attempt = Schemas['trunkline.dialler.v1.AttemptView'];
-export type Suppressed = Schemas['trunkline.dialler.v1.SuppressedNumber'];
 export type MarkRequest = Schemas['trunkline.dialler.v1.MarkAttemptRequest'];
 
 const COMPANY = '/v1/companies/{company_id}';
@@ -73,15 +72,6 @@ export const explainQuery = (company: string, campaignId: string, person: string
     enabled: person !== '',
   });
 
-export const suppressionsPage = (company: string, pageToken: string) =>
-  body(api.GET(`${COMPANY}/do-not-call`, { params: { ...ofCompany(company), query: { pageToken } } }));
-
-export const suppress = (company: string, numbers: string[]) =>
-  body(api.POST(`${COMPANY}/do-not-call`, { params: ofCompany(company), body: { numbers } }));
-
-export const liftSuppression = (company: string, number: string) =>
-  body(api.POST(`${COMPANY}/do-not-call/lift`, { params: ofCompany(company), body: { number } }));
-
 const AGENT = '/v1/agents/{agent_id}';
 
 /** `leadId` names one of the agent's own callbacks; without it, the dialler picks the lead. */
@@ -92,6 +82,20 @@ export const dialPreview = (agent: string, lead: string) =>
   body(
     api.POST(`${AGENT}/previews/{lead_id}/dial`, { params: { path: { agent_id: agent, lead_id: lead } }, body: {} }),
   );
+
+/** How an agent's attempt has ended; null while it is under way. */
+export const attemptOutcomeQuery = (agent: string, contact: string) =>
+  queryOptions({
+    queryKey: ['attempt-outcome', agent, contact],
+    queryFn: async ({ signal }) => {
+      const params = { path: { agent_id: agent, contact_id: contact } };
+      const { attempts } = await body(api.GET(`${AGENT}/contacts/{contact_id}/lead`, { params, signal }));
+      const outcome = attempts.find((it) => it.contactId === contact)?.outcome;
+      return outcome && outcome !== 'ATTEMPT_OUTCOME_UNSPECIFIED' ? outcome : null;
+    },
+    enabled: contact !== '',
+    refetchInterval: ({ state }) => !state.data && LIVE_MS,
+  });
 
 export const markAttempt = (agent: string, contact: string, request: MarkRequest) =>
   body(

@@ -12,6 +12,7 @@ export type LeadRow = Schemas['trunkline.dialler.v1.LeadRow'];
 export type RemarkCount = Schemas['trunkline.dialler.v1.RemarkCount'];
 export type ListPreview = Schemas['trunkline.dialler.v1.PreviewListResponse'];
 export type ListFormat = NonNullable<Schemas['trunkline.dialler.v1.PreviewListRequest']['format']>;
+export type FilePart = Record<'uploadId' | 'byteCount' | 'offset' | 'content', string>;
 export type Funnel = Schemas['trunkline.dialler.v1.GetFunnelResponse'];
 export type CampaignDay = Schemas['trunkline.dialler.v1.GetCampaignDayResponse'];
 export type Compliance = Schemas['trunkline.dialler.v1.ComplianceFigures'];
@@ -53,13 +54,20 @@ function base64(part: Blob): Promise<string> {
   });
 }
 
+export const sendListPart = (path: CampaignPath, part: FilePart) =>
+  body(api.POST(`${BASE}/uploads`, { params: { path }, body: part }));
+
 /** Sends a file in parts, and gives the id of its upload. `progress` gets the share that has arrived. */
-export async function upload(path: CampaignPath, file: File, progress: (share: number) => void): Promise<string> {
+export async function upload(
+  file: File,
+  send: (part: FilePart) => ReturnType<typeof sendListPart>,
+  progress: (share: number) => void,
+): Promise<string> {
   let [uploadId, offset] = ['', 0];
   do {
     const content = await base64(file.slice(offset, offset + PART_BYTES));
     const part = { uploadId, byteCount: String(file.size), offset: String(offset), content };
-    const answer = await body(api.POST(`${BASE}/uploads`, { params: { path }, body: part }));
+    const answer = await send(part);
     [uploadId, offset] = [answer.uploadId, Number(answer.receivedByteCount)];
     progress(offset / file.size);
   } while (offset < file.size);

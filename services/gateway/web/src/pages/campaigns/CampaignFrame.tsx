@@ -13,6 +13,7 @@ const TABS = [
   ['/$company/campaigns/$campaign/lists', 'campaign.lists.title', 'campaigns'],
   ['/$company/campaigns/$campaign/callbacks', 'campaign.callbacks.title', 'leads'],
   ['/$company/campaigns/$campaign/compliance', 'campaign.compliance.title', 'campaigns'],
+  ['/$company/campaigns/$campaign/settings', 'campaign.settings', 'configureCampaign'],
 ] as const;
 
 export function useCampaignPath(): CampaignPath {
@@ -31,11 +32,6 @@ export function CampaignTabs(): ReactNode {
           {t(name)}
         </Link>
       ))}
-      {may(who, 'configure') && (
-        <Link to="/setup/campaigns" search={{ client: company }}>
-          {t('campaign.settings')}
-        </Link>
-      )}
     </nav>
   );
 }

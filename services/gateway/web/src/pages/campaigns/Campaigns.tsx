@@ -11,18 +11,18 @@ import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
-import { DoNotCall } from './DoNotCall';
+import { DoNotCall } from './doNotCall/DoNotCall';
 import { FindNumber } from './FindNumber';
 import { constraintOf, needsAttention, useCampaignWords, wordOf } from './words';
 
-/** The campaigns of one client, with its do-not-call list; or those of all clients. */
+/** The campaigns and the do-not-call lists of one client, or of all clients. */
 export function Campaigns(): ReactNode {
   const t = useText();
   const word = useCampaignWords();
   const { number } = useFormats();
   const { company = '' } = useParams({ strict: false });
   const name = useNames(company);
-  const [leads, configures] = [useMay('leads') && company !== '', useMay('configure')];
+  const [leads, configures] = [useMay('leads'), useMay('configure')];
   const read = useQuery(campaignsQuery(company));
   useTitle(t('nav.campaigns'));
   const count = (id: string, of: (status: CampaignStatus) => string): Column<CampaignView> => ({
@@ -86,7 +86,7 @@ export function Campaigns(): ReactNode {
       {leads && <DoNotCall company={company} />}
     </main>
   );
-  if (!leads) return page;
+  if (!leads || !company) return page;
   return (
     <div className="split">
       {page}

@@ -2,7 +2,8 @@ import { parseDateTime } from '@internationalized/date';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState, type FormEvent, type ReactNode } from 'react';
 
-import { explainQuery, suppress, withdrawLead, type LeadExplanation } from '../../api/campaigns/campaigns';
+import { campaignsQuery, explainQuery, withdrawLead, type LeadExplanation } from '../../api/campaigns/campaigns';
+import { suppress, type Suppressed } from '../../api/campaigns/doNotCall';
 import { useMay } from '../../app/session';
 import { phone } from '../../format/names';
 import { useFormats, useText } from '../../i18n/text';
@@ -53,6 +54,9 @@ export function FindNumber({ company, campaign }: { company: string; campaign: s
             {t('campaign.find.suppressed', { date: date(read.data.suppression.suppressedAtMs) })}
           </p>
         )}
+        {read.data?.otherSuppressions.map((it) => (
+          <OtherSuppression key={it.campaignId} company={company} of={it} />
+        ))}
         {read.data?.leads.length === 0 && <p className="said quiet">{t('campaign.find.none')}</p>}
       </div>
       {read.data?.leads.map((it) => (
@@ -61,6 +65,16 @@ export function FindNumber({ company, campaign }: { company: string; campaign: s
       <CallChecks company={company} of={read.data?.callChecks ?? []} />
     </section>
   );
+}
+
+/** An entry in the list of a campaign or of the operator. */
+function OtherSuppression({ company, of }: { company: string; of: Suppressed }): ReactNode {
+  const t = useText();
+  const { date } = useFormats();
+  const all = useQuery({ ...campaignsQuery(company), refetchInterval: false }).data?.campaigns;
+  const name = all?.find((it) => it.campaign?.campaignId === of.campaignId)?.campaign?.title || of.campaignId;
+  const values = { scope: of.campaignId || 'operator', name, date: date(of.suppressedAtMs) };
+  return <p className="said outcome lost">{t('campaign.find.suppressedIn', values)}</p>;
 }
 
 function Verdict({ of }: { of: LeadExplanation }): ReactNode {
@@ -104,9 +118,9 @@ function Verdict({ of }: { of: LeadExplanation }): ReactNode {
             <Action
               title={t('campaign.doNotCall.add')}
               about={about}
-              effect={t('campaign.doNotCall.effect')}
+              effect={t('campaign.doNotCall.effect', { scope: 'client' })}
               signed={false}
-              act={() => suppress(lead.companyId, lead.numbers).then(refresh)}
+              act={() => suppress({ company: lead.companyId }, lead.numbers).then(refresh)}
             />
           )}
           {answer !== 'never' && (

@@ -13,6 +13,7 @@ import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { CampaignFrame, useCampaignPath } from './CampaignFrame';
 import { CampaignSwitch } from './CampaignSwitch';
+import { DoNotCallSummary } from './doNotCall/DoNotCallSummary';
 import { Imports } from './Imports';
 import { NextCallbacks } from './steering/Callbacks';
 import { FilterPanel } from './steering/FilterPanel';
@@ -65,6 +66,7 @@ export function Lists(): ReactNode {
             </div>
           </>
         )}
+        {reads && <DoNotCallSummary key={path.campaign_id} />}
         {lists && <Imports lists={lists} />}
       </CampaignFrame>
       {open && filter && <FilterPanel key={filter} list={open} columns={file?.columns ?? open.filterColumns} />}
