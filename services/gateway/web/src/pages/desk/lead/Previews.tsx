@@ -1,7 +1,7 @@
-import { useMutation } from '@tanstack/react-query';
+import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
-import { dialPreview, takePreview } from '../../../api/campaigns/campaigns';
+import { attemptOutcomeQuery, dialPreview, takePreview } from '../../../api/campaigns/campaigns';
 import type { LeadCallback } from '../../../api/campaigns/steering';
 import { useNames } from '../../../api/names';
 import { useNow } from '../../../app/now';
@@ -9,6 +9,7 @@ import { phone } from '../../../format/names';
 import { useFormats, useText } from '../../../i18n/text';
 import { Failed } from '../../../parts/Why';
 import { usePhone } from '../../../phone';
+import { useCampaignWords, wordOf } from '../../campaigns/words';
 import { Command } from '../Command';
 import { LeadRow } from './LeadRow';
 
@@ -23,18 +24,10 @@ interface Props {
 /** The preview campaigns and the own callbacks of an idle agent: the lead first, then its call. */
 export function Previews({ agentId, campaigns, callbacks }: Props): ReactNode {
   const t = useText();
-  const { prepareCall } = usePhone();
   const now = useNow(1000);
   const taking = useMutation({ mutationFn: (wanted: Wanted) => takePreview(agentId, wanted) });
   const take = (wanted: Wanted) => taking.isPending || taking.mutate(wanted);
   const lead = taking.data?.lead;
-  // While the agent stands by, the call can wait behind one that rings already.
-  const [requested, setRequested] = useState<typeof lead>();
-  const call = async (leadId: string) => {
-    await prepareCall();
-    await dialPreview(agentId, leadId);
-    setRequested(lead);
-  };
   const due = callbacks.filter((it) => Number(it.dueAtMs) <= now);
   const later = callbacks.filter((it) => Number(it.dueAtMs) > now);
   return (
@@ -63,23 +56,39 @@ export function Previews({ agentId, campaigns, callbacks }: Props): ReactNode {
         {taking.data && !lead && t(taking.variables.leadId ? 'campaign.desk.notNow' : 'campaign.desk.noLead')}
       </p>
       {lead && (
-        <div key={lead.leadId}>
+        <div key={taking.submittedAt}>
           <h3>{lead.name || phone(lead.numbers[0] ?? '')}</h3>
           <LeadRow of={lead} />
-          <div className="acts foot">
-            <Command
-              title={t('transfer.call')}
-              className="main"
-              act={() => call(lead.leadId)}
-              disabled={requested === lead}
-            />
-            <p role="status">{requested === lead && t('campaign.desk.requested')}</p>
-          </div>
+          <CallLead agentId={agentId} leadId={lead.leadId} />
         </div>
       )}
       {later.length > 0 && <h3 className="foot">{t('campaign.desk.callbacksLater')}</h3>}
       <OwnCallbacks of={later} />
     </section>
+  );
+}
+
+/** While the agent stands by, the call can wait behind one that rings already. It can also end before it reaches the desk. */
+function CallLead({ agentId, leadId }: { agentId: string; leadId: string }): ReactNode {
+  const t = useText();
+  const word = useCampaignWords();
+  const { prepareCall } = usePhone();
+  const [contactId, setContactId] = useState('');
+  const { data: outcome, isError } = useQuery(attemptOutcomeQuery(agentId, contactId));
+  const waiting = contactId !== '' && !outcome && !isError;
+  const call = async () => {
+    setContactId('');
+    await prepareCall();
+    setContactId((await dialPreview(agentId, leadId)).contactId);
+  };
+  return (
+    <div className="acts foot">
+      <Command title={t('transfer.call')} className="main" act={call} disabled={waiting} />
+      <p role="status">
+        {waiting && t('campaign.desk.requested')}
+        {outcome && t('campaign.desk.ended', { outcome: word('outcome', wordOf(outcome)) })}
+      </p>
+    </div>
   );
 }
 
