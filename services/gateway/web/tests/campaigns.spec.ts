@@ -1,42 +1,16 @@
 // A campaign from its list to its result: the manager uploads and starts it, and an agent previews and calls a lead.
 import { fromAbsolute, toTimeZone } from '@internationalized/date';
-import type { Locator, Page } from '@playwright/test';
 
 import { expectAccessible } from './support/axe';
-import type { Cluster } from './support/cluster';
+import { button, startWithList, supply, withCampaign } from './support/campaign';
 import { submit } from './support/dialog';
-import { expect, test, type SignIn } from './support/fixtures';
+import { expect, test } from './support/fixtures';
 import { HELIO, MARKUP, REFUNDS, SUPPORT, VERA, ZONE } from './support/scene';
 import { until } from './support/until';
 
 const LIST = `Kunden\r\nName;Rückruf;Tarif\r\nJürgen Beck;3023125111;${MARKUP}\r\nJ. Beck;030 23125111;\r\nOhne;4,93E+11;Flex\r\n`;
 
 const STATUS = '**/campaigns/cpg_helio/status';
-
-const button = (page: Page | Locator, name: string | RegExp) => page.getByRole('button', { name, exact: true });
-const supply = (page: Page) => page.getByRole('table', { name: 'Lists of the campaign' });
-
-function withCampaign(cluster: Cluster, ruleSets = '{ id: rul_any }'): string {
-  const campaign = `{ id: cpg_helio, name: Renewals, queue: ${SUPPORT.id}, purpose: sales, mode: preview, caller_id: '${SUPPORT.number}', successes: [sold] }`;
-  return cluster.document
-    .replace('  agents_may_call:', `  rule_sets: [${ruleSets}]\n  agents_may_call:`)
-    .replace('    wrap_up_codes:', `    campaigns: [${campaign}]\n    wrap_up_codes:`);
-}
-
-/** Imports a list and starts the campaign. Returns the manager's page *Lists*. */
-async function startWithList(signIn: SignIn, csv: string): Promise<Page> {
-  const page = await signIn('manager', `/${HELIO}/campaigns`);
-  await page.getByRole('link', { name: 'Renewals' }).click();
-  await page.getByRole('link', { name: 'Lists' }).click();
-  await page
-    .getByLabel('Add a list')
-    .setInputFiles({ name: 'leads.csv', mimeType: 'text/csv', buffer: Buffer.from(csv) });
-  await button(page, 'Import').click();
-  await expect(supply(page)).toContainText('Ready');
-  await button(page, 'Start dialling').click();
-  await expect(supply(page)).toContainText('Dialling');
-  return page;
-}
 
 test('a list is previewed and imported, its lead is called, and the portal says why not again @short', async ({
   cluster,
@@ -302,7 +276,7 @@ test('a list is paused, filtered and sorted, and its closed lead is recycled and
   await expect(viewer.getByRole('complementary').or(viewer.getByRole('link', { name: 'Callbacks' }))).toHaveCount(0);
 });
 
-test('a lead who rings back is recognised, and the agent makes the agreed callback', async ({
+test('a lead’s return call is recognised, and the agent makes the agreed callback', async ({
   cluster,
   signIn,
   phones,
@@ -358,11 +332,7 @@ test('a lead who rings back is recognised, and the agent makes the agreed callba
   await expect(button(lead, 'Answering machine')).toBeVisible();
 });
 
-test('a lead who is called by hand is corrected, and a stranger can only opt out', async ({
-  cluster,
-  signIn,
-  phones,
-}) => {
+test('a lead is corrected in a manual call, and a stranger can only opt out', async ({ cluster, signIn, phones }) => {
   await cluster.apply(withCampaign(cluster));
   await startWithList(signIn, 'Name,Phone\nEva Lorenz,+493023125111\n');
   await phones.seat(VERA);
@@ -395,4 +365,27 @@ test('a lead who is called by hand is corrected, and a stranger can only opt out
   await submit(desk, 'Do not call');
   await expect(desk.getByText('The number is on the do-not-call list.')).toBeVisible();
   await expect(lead).toBeHidden();
+});
+
+test('Call is enabled again after a preview call that fails before it reaches the desk', async ({
+  cluster,
+  signIn,
+  phones,
+}) => {
+  await cluster.apply(withCampaign(cluster));
+  await startWithList(signIn, 'Name,Phone\nEva Lorenz,+493023125111\n');
+  await phones.seat(VERA);
+  const desk = await signIn('agent', '/desk');
+  // Whether the desk sees a real call before its failure depends on timing.
+  const attempt = { contactId: 'ctc_att-1', outcome: 'ATTEMPT_OUTCOME_UNSPECIFIED' };
+  await desk.route('**/previews/*/dial', (route) => route.fulfill({ json: attempt }), { times: 1 });
+  await desk.route('**/ctc_att-1/lead', (route) => route.fulfill({ json: { attempts: [attempt] } }));
+  await button(desk, 'Next lead: Renewals').click();
+  await button(desk, 'Call').click();
+  await expect(desk.getByText('The call begins as soon as')).toBeVisible();
+  await expect(button(desk, 'Call')).toBeDisabled();
+  attempt.outcome = 'ATTEMPT_OUTCOME_NOT_PLACED';
+  await expect(desk.getByText('The call has ended: not placed.')).toBeVisible();
+  await button(desk, 'Call').click();
+  await phones.carrier.connected();
 });

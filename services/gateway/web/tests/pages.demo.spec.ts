@@ -47,6 +47,7 @@ const STAFF_PAGES: View[] = [
   '/cmp_cygnus/campaigns/cpg_cygnus-renewals',
   '/cmp_cygnus/campaigns/cpg_cygnus-renewals/callbacks',
   '/cmp_cygnus/campaigns/cpg_cygnus-renewals/compliance',
+  '/cmp_cygnus/campaigns/cpg_cygnus-renewals/settings',
   '/setup/campaigns?client=cmp_cygnus',
   '/setup/rules',
   '/queues/que_aurora-bookings',
