@@ -54,6 +54,17 @@ impl CampaignChange {
         let DefinedCampaign { company, all, index } =
             DefinedCampaign::find(snapshot, &request.company_id, &request.campaign_id)?;
         let changed = changed_keys(&all[index], request)?;
+        let mut waiting = snapshot
+            .directory
+            .proposals()
+            .filter(|it| it.decision.is_none())
+            .flat_map(|it| &it.proposal.facts);
+        if waiting
+            .any(|it| matches!(it, DirectoryFact::CompanyDefined(it) if it.company_id == company.company_id))
+        {
+            let reason = "this would supersede a change of the company that waits for the client's approval: ask an administrator";
+            return Err(status_of(RejectionKind::FailedPrecondition, "PROPOSAL_WAITING", reason));
+        }
         let names: Vec<&str> = changed.keys().map(String::as_str).collect();
         let summary = format!("{}: {}", request.campaign_id, names.join(", "));
         let mut wanted = all.clone();

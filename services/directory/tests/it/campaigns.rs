@@ -133,3 +133,17 @@ async fn a_supervisor_changes_only_daily_settings_and_a_document_keeps_them_besi
     let values = ["attempts", "lines", "ring", "keep_free", "caller_id_pool"].map(|it| &keys[it]);
     assert_eq!(json!(values), json!([4, 20, null, null, pool("+498999998100")]));
 }
+
+#[tokio::test]
+async fn a_supervisor_supersedes_no_proposal() {
+    let world = World::new();
+    let (process, with) = (world.start().await, |keys| {
+        SMALL.replace("    queues:", &format!("    approvals: [{keys}]\n    queues:"))
+    });
+    process.apply(&with("hours, prices"), 0).await.unwrap();
+    assert_eq!(change(&process, &json!({"lines": 20}), &json!({})).await, "cpg_second: lines");
+    process.apply(&with("hours"), 2).await.unwrap();
+    assert!(
+        change(&process, &json!({"lines": 30}), &json!({})).await.contains("waits for the client's approval")
+    );
+}

@@ -25,6 +25,7 @@ const FORWARDED_FOR: &str = "x-forwarded-for";
 /// The service whose changes a key signs with its name.
 const ACCESS: &str = "AccessService";
 const CONFIGURATION: &str = "ConfigurationService";
+const CAMPAIGN_SETTINGS: &str = "CampaignSettingsService";
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Peer(pub(crate) SocketAddr);
@@ -111,7 +112,7 @@ impl Gateway {
             agent_masking::uncover(message, &keys);
         }
         let Caller::Person(person) = &visitor.caller else {
-            if [ACCESS, CONFIGURATION].contains(&route.rpc.parent_service().name()) {
+            if [ACCESS, CONFIGURATION, CAMPAIGN_SETTINGS].contains(&route.rpc.parent_service().name()) {
                 number_masking::sign_unsigned(message, &visitor.actor.name);
             }
             return Ok(());
