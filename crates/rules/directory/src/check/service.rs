@@ -131,6 +131,15 @@ impl Check<'_> {
                     format!("a company with inboxes cannot move: their threads are in cell {}", known.cell);
                 self.problem(format!("{}.cell", placed.path), reason);
             }
+            if let Some(known) =
+                moved.filter(|_| self.directory.has_had_campaign(&company.company_id, self.effective_at))
+            {
+                let reason = format!(
+                    "a company with campaigns cannot move: its leads and opt-outs are in cell {}",
+                    known.cell
+                );
+                self.problem(format!("{}.cell", placed.path), reason);
+            }
         }
     }
 

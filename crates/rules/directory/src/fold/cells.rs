@@ -17,6 +17,10 @@ impl Directory {
         self.companies.until(company_id.as_str(), at).map(|company| company.cell).collect()
     }
 
+    pub(crate) fn has_had_campaign(&self, company_id: &CompanyId, at: Timestamp) -> bool {
+        self.companies.until(company_id.as_str(), at).any(|company| !company.campaigns.is_empty())
+    }
+
     /// Whether a revision has ever defined an inbox of the company.
     pub(crate) fn has_had_inbox(&self, company_id: &CompanyId) -> bool {
         let mut inboxes = self.inboxes.versions().flat_map(|(key, _)| self.inboxes.stated(key));
