@@ -60,6 +60,13 @@ export function FilePreview(props: Props): ReactNode {
   useEffect(() => {
     if (read.isSuccess) section.current?.scrollIntoView({ block: 'nearest' });
   }, [read.isSuccess]);
+  // Where the server asks for a choice, the default must be selectable too.
+  const sheet = format.sheet || (obstacle ? '' : sheets[0]);
+  const asksForRoles = rows.some((it) => it.remark === 'number_elsewhere');
+  const shown = columns.map(({ name, role }) => ({
+    name,
+    role: asksForRoles && role === 'other' && !format.columns.some((it) => it.name === name) ? '' : role,
+  }));
   const choose = (name: string, role: string) => {
     // A column that is sent as `other` counts as checked, and loses its remark.
     const kept = columns.filter((it) => it.role !== 'other' || format.columns.some((own) => own.name === it.name));
@@ -95,7 +102,8 @@ export function FilePreview(props: Props): ReactNode {
         {sheets.length > 1 && (
           <label>
             {t('campaign.upload.sheet')}
-            <select onChange={({ target }) => setFormat({ ...format, sheet: target.value, columns: [] })}>
+            <select value={sheet} onChange={({ target }) => setFormat({ ...format, sheet: target.value, columns: [] })}>
+              {!sheet && <option value="">–</option>}
               {sheets.map((it) => (
                 <option key={it}>{it}</option>
               ))}
@@ -104,10 +112,11 @@ export function FilePreview(props: Props): ReactNode {
         )}
       </div>
       <div className="controls" role="group" aria-label={t('campaign.upload.roles')}>
-        {columns.map(({ name, role }) => (
+        {shown.map(({ name, role }) => (
           <label key={name}>
             {name}
             <select value={role} onChange={({ target }) => choose(name, target.value)}>
+              {!role && <option value="">–</option>}
               {roles.map((it) => (
                 <option key={it} value={it}>
                   {word('role', it)}
