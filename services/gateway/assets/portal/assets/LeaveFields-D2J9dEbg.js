@@ -1,1 +1,0 @@
-import{dt as e}from"./parts-BYUHINBG.js";import{Z as t}from"./setup-Cfh12AVn.js";import{R as n}from"./packages-z8UtA1sG.js";var r=n();function i(){let n=e();return r.jsxs(r.Fragment,{children:[r.jsx(t,{name:`first`,label:n(`roster.firstDay`),isRequired:!0}),r.jsx(t,{name:`last`,label:n(`roster.lastDay`)})]})}export{i as t};

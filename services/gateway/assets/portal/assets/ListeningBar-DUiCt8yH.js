@@ -1,0 +1,1 @@
+export{t as ListeningBar}from"./ListeningBar-BZUJlssL.js";

@@ -1,1 +1,0 @@
-import{dt as e}from"./parts-BYUHINBG.js";import{i as t}from"./exportText-DwBwXwYs.js";import{R as n}from"./packages-z8UtA1sG.js";var r=n();function i(n){let i=e();return r.jsxs(`label`,{children:[n.title,r.jsx(`select`,{name:n.name,onChange:e=>n.pick?.(e.target.value),children:n.of.map(e=>r.jsx(`option`,{value:e,children:t(i,e)},e))})]})}export{i as t};

@@ -1,0 +1,1 @@
+import"./store-X4JaZJ6d.js";export{n as PhoneDock}from"./phone-CD5eQmKc.js";

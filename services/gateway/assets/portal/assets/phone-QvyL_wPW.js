@@ -1,1 +1,0 @@
-import"./store-CYTUwi7h.js";export{n as PhoneDock}from"./phone-DBtdWU0W.js";

@@ -1,1 +1,0 @@
-export{n as signIn}from"./signIn-B0994wE-.js";

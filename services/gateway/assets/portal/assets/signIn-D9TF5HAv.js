@@ -1,0 +1,1 @@
+export{n as signIn}from"./signIn-DoxI6piK.js";
