@@ -8,7 +8,9 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tonic::Status;
 use trunkline_dialler_api::v1::{ListColumn, ListFormat};
-use trunkline_dialler_rules::list::{COLUMN_COUNT_MAX, ColumnRole, Columns, ROW_COUNT_MAX, TableStart};
+use trunkline_dialler_rules::list::{
+    COLUMN_COUNT_MAX, ColumnRole, Columns, ROW_COUNT_MAX, TableStart, may_have_address,
+};
 use trunkline_model::vocabulary::DialPlan;
 use trunkline_tables::stream::{NumberedRow, StreamError, StreamOptions, read_rows};
 use trunkline_tables::text::{Text, encoding};
@@ -19,9 +21,16 @@ use super::{disk_failed, invalid};
 /// The header is among this many first rows.
 const HEAD_ROW_COUNT: usize = 50;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum FileKind {
+    CallList,
+    DoNotCall,
+}
+
 /// A file whose table was found.
 pub(super) struct ListFile {
     file: Arc<UploadedFile>,
+    kind: FileKind,
     format: ListFormat,
     separator: char,
     header_line: usize,
@@ -31,14 +40,16 @@ pub(super) struct ListFile {
 
 impl ListFile {
     /// Finds separator and header. `format` has its country already.
-    pub fn open(file: Arc<UploadedFile>, format: &ListFormat) -> Result<Self, Status> {
+    pub fn open(file: Arc<UploadedFile>, kind: FileKind, format: &ListFormat) -> Result<Self, Status> {
         let chosen = chosen_roles(format)?;
         if !format.encoding.is_empty() && encoding(&format.encoding).is_none() {
             let message = format!("`{}` is no code page: expected one such as windows-1252", format.encoding);
             return Err(invalid("UNKNOWN_ENCODING", message));
         }
         let (format, columns) = (format.clone(), Columns::new(&[], &[]));
-        let mut this = Self { file, format, separator: ',', header_line: 0, columns, sheets: Vec::new() };
+        let mut this =
+            Self { file, kind, format, separator: ',', header_line: 0, columns, sheets: Vec::new() };
+        let find = if kind == FileKind::DoNotCall { TableStart::of_do_not_call } else { TableStart::find };
         let mut best: Option<(_, char, TableStart)> = None;
         for separator in Text::SEPARATORS {
             this.separator = separator;
@@ -47,7 +58,7 @@ impl ListFile {
                 head.extend(cells.map(|cells| (line, cells)));
                 if head.len() < HEAD_ROW_COUNT { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             })?;
-            let Some(start) = TableStart::find(&head, &this.format.country, &chosen) else { continue };
+            let Some(start) = find(&head, &this.format.country, &chosen) else { continue };
             let rank = start.rank(&head);
             if best.as_ref().is_none_or(|(best, ..)| *best < rank) {
                 best = Some((rank, separator, start));
@@ -61,12 +72,18 @@ impl ListFile {
     }
 
     /// Gives the rows below the header to `each`. Headers of further files that were joined to the first are left out.
+    /// Of a do-not-call file, it also gives the rows above the header that are more than titles.
     pub fn rows(&self, mut each: impl FnMut(NumberedRow) -> ControlFlow<()>) -> Result<(), Status> {
         let mut header = None;
         let read = self.read(&mut |(line, cells)| {
+            let is_no_title = || {
+                self.kind == FileKind::DoNotCall
+                    && cells.as_ref().map_or(true, |it| may_have_address(it, &self.format.country))
+            };
             if line == self.header_line {
                 header = cells.ok();
-            } else if line > self.header_line && (header.is_none() || cells.as_ref().ok() != header.as_ref())
+            } else if (line > self.header_line || is_no_title())
+                && (header.is_none() || cells.as_ref().ok() != header.as_ref())
             {
                 return each((line, cells));
             }
@@ -92,6 +109,26 @@ impl ListFile {
             Ok(batch)
         });
         Batches { full, last: Some(last) }
+    }
+
+    /// The sheets with rows that would be left out because the request names none.
+    pub fn unnamed_sheets(&self) -> Vec<&str> {
+        let has_rows = |sheet: &&str| {
+            let (options, mut found) =
+                (StreamOptions { encoding: None, separator: self.separator, sheet }, false);
+            let read = read_rows(&self.file.0, options, &mut |_| {
+                found = true;
+                ControlFlow::Break(())
+            });
+            found || read.is_err()
+        };
+        self.sheets
+            .iter()
+            .skip(1)
+            .map(String::as_str)
+            .filter(|_| self.format.sheet.is_empty())
+            .filter(has_rows)
+            .collect()
     }
 
     /// How it is read, with every column.

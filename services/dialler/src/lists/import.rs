@@ -16,7 +16,7 @@ use trunkline_model::vocabulary::{CampaignId, CompanyId, ListId, PhoneNumber, Ti
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_tables::stream::NumberedRow;
 
-use super::file::{ListFile, chosen_roles, obstacle, with_country};
+use super::file::{FileKind, ListFile, chosen_roles, obstacle, with_country};
 use super::results::{shown_remark, shown_row};
 use super::{ListApi, blocking, invalid};
 use crate::port::Port;
@@ -218,7 +218,8 @@ impl ListApi {
         let to =
             Destination::new(self.api.campaign(&request.company_id, &request.campaign_id)?, request.format)?;
         check_title(&request.title)?;
-        let file = self.open(Some(&to.company_id), &request.upload_id, &to.format).await?;
+        let file =
+            self.open(Some(&to.company_id), &request.upload_id, FileKind::CallList, &to.format).await?;
         to.check(&file.columns)?;
         let ((row_count, hash), file) = blocking(move || Ok((file.survey()?, file))).await?;
         let (list_id, stored) = to.list(&hash).await?;

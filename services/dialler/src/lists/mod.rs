@@ -25,7 +25,7 @@ use trunkline_runtime::paging::{PageSizes, Pager};
 pub(crate) use trunkline_runtime_host::cell_host::request::blocking;
 
 use self::do_not_call::FileImports;
-use self::file::ListFile;
+use self::file::{FileKind, ListFile};
 use self::import::Imports;
 use self::uploads::Uploads;
 use crate::api::{DiallerApi, invalid};
@@ -70,11 +70,12 @@ impl ListApi {
         &self,
         company_id: Option<&CompanyId>,
         upload_id: &str,
+        kind: FileKind,
         format: &pb::ListFormat,
     ) -> Result<ListFile, Status> {
         let file = self.uploads.file(company_id, upload_id, self.api.context.platform.clock.now())?;
         let format = format.clone();
-        blocking(move || ListFile::open(file, &format)).await
+        blocking(move || ListFile::open(file, kind, &format)).await
     }
 }
 

@@ -9,7 +9,7 @@ use trunkline_dialler_rules::list::NewRow;
 use trunkline_dialler_rules::{ListPreview, RowMatcher, RowRecord};
 use trunkline_model::facts::campaigns::{ListRow, RowFate};
 
-use super::file::{ListFile, obstacle};
+use super::file::{FileKind, ListFile, obstacle};
 use super::import::{Destination, new_row};
 use super::results::{shown_remark, shown_row};
 use super::{ListApi, blocking};
@@ -29,7 +29,8 @@ impl ListApi {
     ) -> Result<pb::PreviewListResponse, Status> {
         let to =
             Destination::new(self.api.campaign(&request.company_id, &request.campaign_id)?, request.format)?;
-        let file = self.open(Some(&to.company_id), &request.upload_id, &to.format).await?;
+        let file =
+            self.open(Some(&to.company_id), &request.upload_id, FileKind::CallList, &to.format).await?;
         let (keys, runtime) = (to.port.keys(&to.company_id).await?, Handle::current());
         blocking(move || preview(&to, file, &keys, &runtime)).await
     }

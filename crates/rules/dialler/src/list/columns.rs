@@ -229,19 +229,6 @@ impl Columns {
         Self::new(&names, &[chosen, found.as_slice()].concat())
     }
 
-    /// Drops the roles that a do-not-call file does not have. A column named `DNC` may hold its numbers.
-    pub fn keep_address_roles(&mut self) {
-        use ColumnRole::{AreaCode, Country, DoNotCall, Email, Number, Other, PhoneCode};
-        let reaches = self.reaches();
-        for role in &mut self.roles {
-            *role = match *role {
-                Number | Email | AreaCode | PhoneCode | Country => *role,
-                DoNotCall if !reaches => Number,
-                _ => Other,
-            };
-        }
-    }
-
     pub fn has(&self, role: ColumnRole) -> bool {
         self.roles.contains(&role)
     }

@@ -2,6 +2,7 @@
 
 mod answers;
 mod columns;
+mod do_not_call;
 mod numbers;
 mod remarks;
 mod row;
@@ -11,6 +12,7 @@ mod tests;
 use trunkline_model::vocabulary::DialPlan;
 
 pub use columns::{COLUMN_COUNT_MAX, ColumnRole, Columns};
+pub use do_not_call::may_have_address;
 pub use numbers::typed_number;
 pub use remarks::{RowNotice, RowRefusal, remark_text};
 pub(crate) use row::NUMBER_COUNT_MAX;

@@ -6,7 +6,7 @@ use super::{RowNotice, RowRefusal};
 use crate::spelling::{is_among, letters};
 
 /// A part with fewer digits is an area code or an extension, never a number of its own.
-const DIGIT_COUNT_MIN: usize = 7;
+pub(super) const DIGIT_COUNT_MIN: usize = 7;
 /// Words with so many digits each are several numbers.
 const WHOLE_DIGIT_COUNT_MIN: usize = 9;
 const TYPED_LEN_MAX: usize = 100;
@@ -38,7 +38,13 @@ impl RowNumbers {
                 && number(first, plan).is_ok()
                 && (!first.contains('+') && !first.trim().starts_with("00") || number(part, plan).is_err());
             if several {
-                part.split('/').for_each(|it| self.add(number(it, plan)));
+                for text in part.split('/') {
+                    let read = number(text, plan);
+                    // No spreadsheet took this zero: the second number may share the area code of the first.
+                    let local = first.trim().starts_with(['0', '+', '('])
+                        && matches!(read, Ok((_, Some(RowNotice::ZeroRestored))));
+                    self.add(if local { Err(RowRefusal::AmbiguousNumber) } else { read });
+                }
             } else if words().count() > 1 && words().all(|it| digit_count(it) >= WHOLE_DIGIT_COUNT_MIN) {
                 words().for_each(|it| self.add(number(it, plan)));
             } else {
@@ -100,7 +106,10 @@ fn number(text: &str, plan: &DialPlan) -> Result<(PhoneNumber, Option<RowNotice>
         || text.ends_with(char::is_numeric) && !remark.is_empty() && !remark.starts_with(['x', 'e']);
     // In `030 555019 9-17 Uhr`, the hours would become digits of the number.
     let hours = is_among("uhr h am pm ч", &letters(remark)) && digit_count(remark) == 0;
-    if touches || hours || digit_count(text) < DIGIT_COUNT_MIN || text.contains(['*', '?', '#']) {
+    let masked =
+        remark.split_whitespace().next().is_some_and(|it| it.chars().all(|it| matches!(it, 'x' | 'X')))
+            && digit_count(remark) == 0;
+    if touches || hours || masked || digit_count(text) < DIGIT_COUNT_MIN || text.contains(['*', '?', '#']) {
         return Err(RowRefusal::InvalidNumber);
     }
     let read =

@@ -46,6 +46,7 @@ remarks! {
         NumberOverused "number_overused" "20 other people in the campaign have this number: give the rows a key if that is right.",
         TooManyCells "too_many_cells" "The row has more cells than the header: a value may contain the separator.",
         TooLong "too_long" "The row has more than 8,000 bytes or more than 10 numbers.",
+        NumberElsewhere "number_elsewhere" "A column without a role seems to hold a number or a part of one: give it a role, or the role other.",
         OpenQuote "open_quote" "A quotation mark is opened and never closed.",
     }
     /// What was assumed or left out in a row that is used.

@@ -9,12 +9,11 @@ use super::answers::{denies_consent, is_blank, is_do_not_call_status, is_key, is
 use super::columns::{ColumnRole, Columns};
 use super::numbers::{RowNumbers, digit_count};
 use super::remarks::{RowNotice, RowRefusal};
-use crate::DoNotCallRow;
 use crate::place::{Place, StatedPlace, ZoneRemark, lacks_zones, read_region};
 use crate::spelling::{is_among, letters};
 
 pub(crate) const NUMBER_COUNT_MAX: usize = 10;
-const ROW_BYTES_MAX: usize = 8_000;
+pub(super) const ROW_BYTES_MAX: usize = 8_000;
 /// RFC 5321 §4.5.3.1.
 const EMAIL_LEN_MAX: usize = 320;
 /// A number with more digits may have its area code already.
@@ -151,40 +150,12 @@ impl RowRules {
         NewRow { line_number, cells: if too_long { Vec::new() } else { cells }, lead, objection, addresses }
     }
 
-    /// Reads a row of a do-not-call file. In doubt a number is barred, so its other cells say nothing against it.
-    pub fn read_do_not_call(&self, line_number: u64, cells: &[String]) -> DoNotCallRow {
-        if cells.iter().map(String::len).sum::<usize>() > ROW_BYTES_MAX {
-            return DoNotCallRow { line_number, addresses: Vec::new(), refusal: Some(RowRefusal::TooLong) };
-        }
-        // One column may have both numbers and addresses.
-        let (mut cells, mut emails) = (cells.to_vec(), Vec::new());
-        for (cell, role) in cells.iter_mut().zip(&self.columns.roles) {
-            if matches!(role, ColumnRole::Number | ColumnRole::Email) && is_email(cell) {
-                emails.push(std::mem::take(cell).to_lowercase());
-            }
-        }
-        let (read, _) = self.numbers(&cells);
-        let addresses: Vec<String> =
-            read.numbers.iter().map(|it| it.reveal().to_owned()).chain(emails).collect();
-        let refusals = [
-            self.is_shifted(&cells).then_some(RowRefusal::TooManyCells),
-            cells.iter().any(|it| has_rows(it)).then_some(RowRefusal::OpenQuote),
-            read.refusal,
-            self.columns
-                .cells(&cells, ColumnRole::Email)
-                .any(|it| !is_blank(it))
-                .then_some(RowRefusal::NoEmail),
-            addresses.is_empty().then_some(RowRefusal::NoNumber),
-        ];
-        DoNotCallRow { line_number, addresses, refusal: refusals.into_iter().flatten().next() }
-    }
-
-    fn is_shifted(&self, cells: &[String]) -> bool {
+    pub(super) fn is_shifted(&self, cells: &[String]) -> bool {
         cells.iter().skip(self.columns.names.len()).any(|it| !it.is_empty())
     }
 
     /// The row's numbers, and a notice if the row's country had a part in them.
-    fn numbers(&self, row: &[String]) -> (RowNumbers, Option<RowNotice>) {
+    pub(super) fn numbers(&self, row: &[String]) -> (RowNumbers, Option<RowNotice>) {
         let filled = |role| self.columns.cells(row, role).filter(|it| !is_blank(it));
         let area_code = filled(ColumnRole::AreaCode).next();
         let read = |plan: &DialPlan| {
@@ -329,7 +300,7 @@ fn lacks_area_code(cell: &str, area_code: &str, plan: &DialPlan) -> bool {
 }
 
 /// Whether a cell has further lines that look like rows, as between two stray quotation marks.
-fn has_rows(cell: &str) -> bool {
+pub(super) fn has_rows(cell: &str) -> bool {
     cell.lines()
         .skip(1)
         .any(|line| line.contains([',', ';', '|', '\t']) && digit_count(line) > LOCAL_DIGIT_COUNT_MAX)
@@ -355,7 +326,7 @@ pub(super) fn date_in(cell: &str, country: &str) -> Option<Date> {
     Date::new(year, i8::try_from(month).ok()?, i8::try_from(day).ok()?).ok()
 }
 
-fn is_email(text: &str) -> bool {
+pub(super) fn is_email(text: &str) -> bool {
     let parts = text.split_once('@').filter(|_| text.len() <= EMAIL_LEN_MAX);
     parts.is_some_and(|(local, domain)| !local.is_empty() && domain.contains('.') && !domain.contains('@'))
         && !text.contains([' ', ',', ';', '<', '>'])

@@ -211,24 +211,39 @@ fn a_whole_row_is_never_taken_for_a_column_of_numbers() {
 }
 
 #[test]
-fn a_do_not_call_row_bars_what_is_readable_and_reports_the_rest() {
-    for (header, row, expected) in [
-        ("Phone\tDNC\tState", "+49 (0)30 23125100\tno\tNowhere", "+493023125100"),
-        ("Phone\tMobile", "030 23125100\t4,91714E+11", "+493023125100 digits_lost"),
-        ("Phone\tE-mail", "030 23125100\tLea@Example.org", "+493023125100 lea@example.org"),
-        ("Phone", "lea1234567@example.org", "lea1234567@example.org"),
-        ("E-mail", "lea at example.org", "no_email"),
-        ("DNC", "030 23125100", "+493023125100"),
-        ("phone_code\tphone_number", "44\t2079460001", "+442079460001"),
-        ("Phone", "030 23125100\t030 23125101", "+493023125100 too_many_cells"),
-        ("Name\tPhone", "Lea\t", "no_number"),
+fn each_number_of_a_do_not_call_file_is_barred_or_reported() {
+    for (country, file, expected) in [
+        ("DE", "Phone\tDNC\tState\n+49 (0)30 23125100\tno\tNowhere", "+493023125100"),
+        ("DE", "Phone\tMobile\n030 23125100\t4,91714E+11", "+493023125100 digits_lost"),
+        ("DE", "Phone\tE-mail\n030 23125100\tLea@Example.org", "+493023125100 lea@example.org"),
+        ("DE", "lea1234567@example.org\n030 23125100", "lea1234567@example.org +493023125100"),
+        ("DE", "E-mail\nlea at example.org", "no_email"),
+        ("DE", "DNC\n030 23125100", "+493023125100"),
+        ("DE", "phone_code\tphone_number\n44\t2079460001", "+442079460001"),
+        ("DE", "Name\tPhone\nBeck\tUte\t030 23125101", "+493023125101 too_many_cells"),
+        ("DE", "Name\tPhone\nLea\t", "no_number"),
+        ("DE", "Sperrliste\nStand 31.12.2026 10:30\nTel. 030 23125100", "+493023125100"),
+        ("DE", "4,93055E+11\n030 23125100", "digits_lost +493023125100"),
+        (
+            "DE",
+            "030 23125100\tkeine\n030 23125101\t0171 3920001",
+            "+493023125100 +493023125101 +491713920001",
+        ),
+        ("US", "212\t5550100\t2026-12-01\n305\t5550101\t2026-12-01", "+12125550100 +13055550101"),
+        ("DE", "Ortsnetz\tRufnummer\n030\t23125100", "+493023125100"),
+        ("DE", "44\t2079460001", "+492079460001 number_elsewhere"),
+        ("DE", "Phone\tNote\n030 23125100\talso 0171 3920001", "+493023125100 number_elsewhere"),
+        ("DE", "ID\tPhone\tOrder\tSince\n00471100\t030 23125100\t4711000\t01.03.2026", "+493023125100"),
+        ("DE", "Phone\tCountry\n020 79460001\tGrossbrit.", "+492079460001 unknown_phone_code"),
+        ("DE", "030 231251xx\n030 23125100 / 23125101", "invalid_number +493023125100 ambiguous_number"),
     ] {
-        let mut columns = Columns::new(&cells(header), &[]);
-        columns.keep_address_roles();
-        let read = RowRules { columns, country: "DE".to_owned(), by_email: false, now: NOW }
-            .read_do_not_call(1, &cells(row));
-        let words: Vec<_> =
-            read.addresses.iter().map(String::as_str).chain(read.refusal.map(|it| it.as_str())).collect();
-        assert_eq!(words.join(" "), expected, "{row}");
+        let rows: Vec<_> = (1..).zip(file.split('\n').map(cells)).collect();
+        let TableStart { columns, header_line } = TableStart::of_do_not_call(&rows, country, &[]).unwrap();
+        let rules = RowRules { columns, country: country.to_owned(), by_email: false, now: NOW };
+        let read = rows[header_line..].iter().map(|(_, cells)| rules.read_do_not_call(1, cells));
+        let words: Vec<_> = read
+            .flat_map(|it| it.addresses.into_iter().chain(it.refusal.map(|it| it.as_str().to_owned())))
+            .collect();
+        assert_eq!(words.join(" "), expected, "{file}");
     }
 }

@@ -15,7 +15,7 @@ use trunkline_proto::convert::campaigns::do_not_call_file;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_tables::stream::NumberedRow;
 
-use super::file::{ListFile, obstacle, with_country};
+use super::file::{FileKind, ListFile, obstacle, with_country};
 use super::import::{check_room, check_title};
 use super::preview::{COUNTED_ROW_COUNT, SHOWN_ROW_COUNT};
 use super::{ListApi, blocking, invalid};
@@ -58,9 +58,13 @@ impl ListApi {
     ) -> Result<pb::ImportDoNotCallFileResponse, Status> {
         check_title(&request.title)?;
         let format = with_country(request.format, usual_country(&port, &list))?;
-        let mut file = self.open(list.company_id.as_ref(), &request.upload_id, &format).await?;
-        file.columns.keep_address_roles();
-        let obstacle = obstacle(&file.columns, &format, file.columns.has(ColumnRole::Email));
+        let file =
+            self.open(list.company_id.as_ref(), &request.upload_id, FileKind::DoNotCall, &format).await?;
+        let (others, file) = blocking(move || Ok((file.unnamed_sheets().join(", "), file))).await?;
+        let several =
+            format!("further sheets have rows ({others:.200}): name a sheet, and import each in turn");
+        let obstacle = obstacle(&file.columns, &format, file.columns.has(ColumnRole::Email))
+            .or((!others.is_empty()).then_some(several));
         let (now, keys) = (port.context().platform.clock.now(), port.list_keys(&list).await?);
         let rules = RowRules { columns: file.columns.clone(), country: format.country, by_email: false, now };
         if request.dry_run {

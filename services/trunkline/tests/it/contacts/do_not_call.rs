@@ -105,7 +105,7 @@ fn the_operators_list_holds_in_every_cell_for_later_leads_and_after_a_restore() 
     leads(&cluster, &["import", "cmp_beta", "cpg_beta"], LEADS);
     succeed(&["backup"]);
     let (code, said) =
-        leads(&cluster, &["do-not-call", "operator"], "0171 3920001\n0171 3920002\n0171 3920009\n");
+        leads(&cluster, &["do-not-call", "operator"], "0171 3920001\n0171 3920002\nMobile\n0171 3920009\n");
     assert!(code == 0 && said.contains("3 rows: 3 added, 0 unreadable"), "{said}");
     has_callable(&cluster, [0, 1]);
     let call_back = |cluster: &Cluster, of: &str| {
