@@ -3,8 +3,6 @@
 //! A file of an earlier release may be ahead of its readers' positions, so a fact counts only if it is later than
 //! its stream's last one. The logs may be folded in any order.
 
-use std::fmt::Write as _;
-
 use sha2::{Digest as _, Sha256};
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, DialMode, ListRow, RowFate};
 use trunkline_model::facts::{self, AgentFact, ContactFact, Recorded};
@@ -29,10 +27,8 @@ use crate::records::{
 use crate::steering::{fold_settings, sort_again};
 
 pub fn hex(digest: &[u8], byte_count: usize) -> String {
-    digest.iter().take(byte_count).fold(String::new(), |mut hex, byte| {
-        let _ = write!(hex, "{byte:02x}");
-        hex
-    })
+    let digit = |nibble: u8| char::from(b"0123456789abcdef"[usize::from(nibble)]);
+    digest.iter().take(byte_count).flat_map(|it| [digit(it >> 4), digit(it & 15)]).collect()
 }
 
 /// A short name that stands for a text in ids and keys.

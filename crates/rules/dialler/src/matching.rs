@@ -6,8 +6,7 @@ use trunkline_model::facts::InboxKind;
 use trunkline_model::facts::campaigns::{CampaignPurpose, CloseReason, LeadNumber, ListRow, RowFate};
 use trunkline_model::vocabulary::{LeadId, ListId};
 
-use crate::fold::short_name;
-use crate::list::{Columns, ListedLead, NewRow, RowNotice, RowRefusal};
+use crate::list::{Columns, ListedLead, NewRow, PreparedKeys, RowNotice, RowRefusal};
 use crate::values::{SealedRow, abbreviates, join_cells};
 use crate::verdict::{close_reason, is_reversible};
 use crate::{CampaignAt, Index, LeadKeys, LeadRecord, LeadValues};
@@ -56,7 +55,8 @@ impl RowMatcher {
         keys: &dyn LeadKeys,
     ) -> Vec<(LeadId, Vec<SealedRow>)> {
         let mut digests = BTreeSet::new();
-        for lead in rows.iter().filter_map(|it| it.lead.as_ref().ok()) {
+        for row in rows {
+            let (Ok(lead), keys) = (&row.lead, &PreparedKeys(&row.prepared, keys)) else { continue };
             match key_digest(lead, keys) {
                 Some(digest) => _ = digests.insert(digest),
                 None => {
@@ -85,8 +85,7 @@ impl RowMatcher {
         new: &NewRow,
         keys: &dyn LeadKeys,
     ) -> ListRow {
-        let own_id = format!("{}-{:07}", short_name(self.list_id.as_str()), new.line_number);
-        let own_id = LeadId::from_name(&own_id).expect("hex and a number are an id");
+        let (own_id, keys) = (new.own_id(&self.list_id), &PreparedKeys(&new.prepared, keys));
         let mut row = ListRow::new(new.line_number, RowFate::Refused, own_id);
         let used = self.use_row(index, subject, new, keys, &mut row);
         if used.is_err() {
@@ -261,7 +260,7 @@ impl RowMatcher {
 }
 
 fn key_digest(lead: &ListedLead, keys: &dyn LeadKeys) -> Option<String> {
-    (!lead.key.is_empty()).then(|| keys.digest(&format!("key:{}", lead.key)))
+    lead.key_text().map(|it| keys.digest(&it))
 }
 
 fn without_barred_numbers(subject: CampaignAt<'_>, mut lead: ListedLead) -> Result<ListedLead, RowRefusal> {

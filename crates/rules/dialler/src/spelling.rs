@@ -1,7 +1,7 @@
 //! Compares what people write with lists of known words.
 
 pub(crate) fn is_among(words: &str, word: &str) -> bool {
-    words.split_whitespace().any(|it| it == word)
+    words.contains(word) && words.split_whitespace().any(|it| it == word)
 }
 
 /// In lower case, without digits, blanks and punctuation.

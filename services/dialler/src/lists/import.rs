@@ -194,8 +194,12 @@ impl Destination {
         stored: u64,
     ) -> Result<(), Status> {
         let (rules, columns) = (self.rules(file.columns.clone()), file.columns.clone());
-        let mut batches =
-            file.batches(BATCH_ROW_COUNT, move |row| (row.0 as u64 > stored).then(|| new_row(&rules, row)));
+        let (keys, own_id) = (self.port.sealing_keys(&self.company_id).await?, list_id.clone());
+        let clock = self.port.context().platform.clock.clone();
+        // Should the keys be replaced or a new day's be made meanwhile, `add_rows` refuses or stores them before any record.
+        let mut batches = file.batches(BATCH_ROW_COUNT, move |row| {
+            (row.0 as u64 > stored).then(|| new_row(&rules, row).prepare(&own_id, clock.now(), &keys))
+        });
         while let Some(rows) = batches.next().await? {
             self.port.add_rows(&self.company_id, &self.campaign_id, list_id, &columns, rows).await?;
         }

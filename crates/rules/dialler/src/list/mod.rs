@@ -4,6 +4,7 @@ mod answers;
 mod columns;
 mod do_not_call;
 mod numbers;
+mod prepared;
 mod remarks;
 mod row;
 #[cfg(test)]
@@ -14,6 +15,8 @@ use trunkline_model::vocabulary::DialPlan;
 pub use columns::{COLUMN_COUNT_MAX, ColumnRole, Columns};
 pub use do_not_call::may_have_address;
 pub use numbers::typed_number;
+pub(crate) use prepared::PreparedKeys;
+pub use prepared::PreparedTexts;
 pub use remarks::{RowNotice, RowRefusal, remark_text};
 pub(crate) use row::NUMBER_COUNT_MAX;
 pub use row::{ListedLead, NewRow, Objection, RowRules};

@@ -8,6 +8,7 @@ use trunkline_model::vocabulary::{DialPlan, PhoneNumber, Timestamp};
 use super::answers::{denies_consent, is_blank, is_do_not_call_status, is_key, is_no, is_yes};
 use super::columns::{ColumnRole, Columns};
 use super::numbers::{RowNumbers, digit_count};
+use super::prepared::PreparedTexts;
 use super::remarks::{RowNotice, RowRefusal};
 use crate::place::{Place, StatedPlace, ZoneRemark, lacks_zones, read_region};
 use crate::spelling::{is_among, letters};
@@ -54,6 +55,11 @@ pub struct ListedLead {
 }
 
 impl ListedLead {
+    /// The text whose digest stands for the client's key.
+    pub(crate) fn key_text(&self) -> Option<String> {
+        (!self.key.is_empty()).then(|| format!("key:{}", self.key))
+    }
+
     /// The lead's place, and what the client should know about it.
     pub(crate) fn locate(
         &self,
@@ -83,6 +89,7 @@ pub struct NewRow {
     pub objection: Objection,
     /// Its readable numbers and its e-mail address, by which an erasure finds it also when it is refused.
     pub addresses: Vec<String>,
+    pub prepared: PreparedTexts,
 }
 
 impl NewRow {
@@ -95,7 +102,8 @@ impl NewRow {
 
     /// A row without cells.
     pub fn of(line_number: u64, lead: Result<ListedLead, RowRefusal>) -> Self {
-        Self { line_number, cells: Vec::new(), lead, objection: Objection::default(), addresses: Vec::new() }
+        let (cells, objection, addresses, prepared) = Default::default();
+        Self { line_number, cells, lead, objection, addresses, prepared }
     }
 }
 
@@ -147,7 +155,8 @@ impl RowRules {
             (_, true) => Err(RowRefusal::TooLong),
             _ => self.lead(&cells, &objection, read, country_notice),
         };
-        NewRow { line_number, cells: if too_long { Vec::new() } else { cells }, lead, objection, addresses }
+        let cells = if too_long { Vec::new() } else { cells };
+        NewRow { cells, objection, addresses, ..NewRow::of(line_number, lead) }
     }
 
     pub(super) fn is_shifted(&self, cells: &[String]) -> bool {
