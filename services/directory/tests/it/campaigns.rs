@@ -140,7 +140,7 @@ async fn a_supervisor_supersedes_no_proposal() {
     let (process, with) = (world.start().await, |keys| {
         SMALL.replace("    queues:", &format!("    approvals: [{keys}]\n    queues:"))
     });
-    process.apply(&with("hours, prices"), 0).await.unwrap();
+    process.apply(&with("hours, scripts"), 0).await.unwrap();
     assert_eq!(change(&process, &json!({"lines": 20}), &json!({})).await, "cpg_second: lines");
     process.apply(&with("hours"), 2).await.unwrap();
     assert!(
