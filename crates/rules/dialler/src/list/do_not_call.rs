@@ -104,8 +104,10 @@ impl RowRules {
                 emails.push(std::mem::take(cell).trim_start_matches("mailto:").to_lowercase());
             }
         }
-        let ((mut read, notice), plan) =
-            (self.numbers(&cells), DialPlan::of_country(&self.country).unwrap_or_default());
+        let (mut read, notice) = self.numbers(&cells);
+        // The row may be of another country than the file.
+        let country = read.numbers.first().and_then(|it| it.country()).filter(|_| notice.is_some());
+        let plan = DialPlan::of_country(country.unwrap_or(&self.country)).unwrap_or_default();
         cells
             .iter()
             .skip(roles.len())

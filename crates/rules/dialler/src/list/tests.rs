@@ -221,6 +221,7 @@ fn each_number_of_a_do_not_call_file_is_barred_or_reported() {
         ("DE", "DNC\n030 23125100", "+493023125100"),
         ("DE", "phone_code\tphone_number\n44\t2079460001", "+442079460001"),
         ("DE", "Name\tPhone\nBeck\tUte\t030 23125101", "+493023125101 too_many_cells"),
+        ("DE", "phone_code\tphone\taddress3\n1\t2125550100\t2125550101", "+12125550100 number_elsewhere"),
         ("DE", "Name\tPhone\nLea\t", "no_number"),
         ("DE", "Sperrliste\nStand 31.12.2026 10:30\nTel. 030 23125100", "+493023125100"),
         ("DE", "4,93055E+11\n030 23125100", "digits_lost +493023125100"),
