@@ -4,10 +4,14 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use trunkline_dialler_api::v1::CheckCallRequest;
+use trunkline_dialler_api::v1::gate_service_client::GateServiceClient;
+use trunkline_proto::campaigns::v1::CallStage;
+use trunkline_runtime::grpc;
 
 use crate::support::cluster::{Cluster, ask, int, list, text, told, trunkline};
 use crate::support::operator::{ALPHA, ALPHA_KEY, DOCUMENT};
-use crate::support::{hold, until};
+use crate::support::{hold, now, until};
 
 const LEADS: &str = "phone\n0171 3920001\n0171 3920002\n0171 3920003\n";
 
@@ -63,6 +67,24 @@ fn has_callable(cluster: &Cluster, expected: [i64; 2]) {
     }
 }
 
+/// The rule in the gate's first answer about a call to a number that no lead has; empty if it is allowed.
+fn gate_rule(cluster: &Cluster, of: &str) -> String {
+    let request = CheckCallRequest {
+        company_id: format!("cmp_{of}"),
+        queue_id: format!("que_{of}"),
+        contact_id: "ctc_manual".to_owned(),
+        number: "+491713920009".to_owned(),
+        stage: CallStage::Request.into(),
+        ..Default::default()
+    };
+    let address = cluster.addresses["grpc"]["dialler"].as_str().unwrap();
+    let answer = until("an answer of the gate", || {
+        now(async || GateServiceClient::new(grpc::channel(address)).check_call(request.clone()).await)
+            .map_err(|it| it.to_string())
+    });
+    answer.into_inner().refusal.map(|it| it.rule).unwrap_or_default()
+}
+
 #[test]
 fn a_file_stops_leads_names_its_bad_rows_and_is_undone() {
     let dir = TempDir::new().unwrap();
@@ -108,12 +130,7 @@ fn the_operators_list_holds_in_every_cell_for_later_leads_and_after_a_restore() 
         leads(&cluster, &["do-not-call", "operator"], "0171 3920001\n0171 3920002\nMobile\n0171 3920009\n");
     assert!(code == 0 && said.contains("3 rows: 3 added, 0 unreadable"), "{said}");
     has_callable(&cluster, [0, 1]);
-    let call_back = |cluster: &Cluster, of: &str| {
-        let body = json!({ "number": "+491713920009", "queueId": format!("que_{of}"), "author": "test" });
-        let refusal = cluster.post(&format!("/v1/companies/cmp_{of}/callbacks"), &body).unwrap_err();
-        hold(refusal.contains("DO_NOT_CALL"), refusal)
-    };
-    until("the refusal for a company that has never had a list", || call_back(&cluster, "alpha"));
+    assert_eq!(gate_rule(&cluster, "alpha"), "do_not_call", "also for a company that has never had a list");
     let (_, preview) = leads(&cluster, &["import", "--preview", "cmp_alpha", "cpg_alpha"], LEADS);
     assert!(preview.ends_with("2 of the leads would not be called: suppressed\n"), "{preview}");
     leads(&cluster, &["import", "cmp_alpha", "cpg_alpha"], LEADS);
@@ -130,7 +147,7 @@ fn the_operators_list_holds_in_every_cell_for_later_leads_and_after_a_restore() 
     std::fs::remove_dir_all(&data).unwrap();
     succeed(&["recover", "--no-later-invoices"]);
     let cluster = start(dir);
-    until("the refusal after the restore", || call_back(&cluster, "beta"));
+    assert_eq!(gate_rule(&cluster, "beta"), "do_not_call");
     has_callable(&cluster, [0, 1]);
     assert!(int(&cluster.post("/v1/do-not-call/find", &number).unwrap(), "suppressed_at_ms") > 0);
     cluster.stop_and_verify();
