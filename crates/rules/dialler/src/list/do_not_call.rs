@@ -125,6 +125,17 @@ impl RowRules {
                 || !own.numbers.is_empty() && !lacks_zero(&own)
                 || is_code(cell) && roles.get(nth + 1) == Some(&Number) && lacks_zero(&read)
         };
+        // After a word, a second number is taken for an extension.
+        let hides_number = |cell: &str| {
+            let parts = cell
+                .split(char::is_alphabetic)
+                .filter(|it| may_have_address(&[(*it).to_owned()], &self.country));
+            let (count, mut own) = (parts.count(), RowNumbers::default());
+            if count > 1 {
+                own.read(cell, &plan);
+            }
+            count > own.numbers.len().max(1)
+        };
         let bad_email = self.columns.cells(&cells, Email).any(|it| !is_blank(it))
             || self.columns.cells(&cells, Number).any(|it| it.contains('@'));
         let addresses: Vec<String> =
@@ -135,6 +146,7 @@ impl RowRules {
             read.refusal,
             (notice == Some(RowNotice::CountryUnread)).then_some(RowRefusal::UnknownPhoneCode),
             bad_email.then_some(RowRefusal::NoEmail),
+            self.columns.cells(&cells, Number).any(hides_number).then_some(RowRefusal::AmbiguousNumber),
             self.columns.doubtful.iter().any(is_suspect).then_some(RowRefusal::NumberElsewhere),
             addresses.is_empty().then_some(RowRefusal::NoNumber),
         ];
