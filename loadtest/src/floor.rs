@@ -134,6 +134,7 @@ impl Floor {
             outcome: api::ReservationOutcome::CallerGone.into(),
             node_id: NODE.to_owned(),
             epoch: self.media_epoch,
+            wrap_up_skipped: false,
         }
     }
 

@@ -292,6 +292,7 @@ impl Client {
                     outcome: outcome(ending).into(),
                     node_id: NODE.to_owned(),
                     epoch: if rescinded { routing } else { media },
+                    wrap_up_skipped: false,
                 };
                 match via.release_reservation(request).await {
                     Ok(it) => Ok((Reply::Released(it.released), None)),

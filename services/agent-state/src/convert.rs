@@ -245,6 +245,7 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
                 outcome,
                 node_id: id(&it.node_id, "node_id")?,
                 epoch: Epoch(it.epoch),
+                wrap_up_skipped: it.wrap_up_skipped,
             };
             (it.command_id, action)
         }

@@ -77,6 +77,7 @@ async fn release(port: &Port, reservation: &Reservation, outcome: ReleaseOutcome
         outcome: release_outcome_number(outcome),
         node_id: NodeId::of_channels(port.cell()).to_string(),
         epoch: port.epoch().0,
+        wrap_up_skipped: false,
     };
     let client = &port.context().agent_state;
     let attempt = || client.release_reservation(request.clone());

@@ -215,6 +215,7 @@ impl Effects {
             outcome: agent_state::ReservationOutcome::Rescinded.into(),
             node_id: self.node_id.clone(),
             epoch: self.epoch.0,
+            wrap_up_skipped: false,
         };
         let client = self.client.with_traceparent(&traceparent);
         self.spawn(async move {

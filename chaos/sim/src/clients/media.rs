@@ -198,6 +198,7 @@ impl Media {
             outcome,
             node_id: self.node_id.clone(),
             epoch: held,
+            wrap_up_skipped: false,
         };
         self.asks.ask(release, None, turn);
     }

@@ -161,6 +161,7 @@ impl Owner {
                 outcome: ReleaseOutcome::Rescinded,
                 node_id: self.node_id.clone(),
                 epoch,
+                wrap_up_skipped: false,
             };
             self.asks.ask(release, Some(PATIENCE), turn);
         }

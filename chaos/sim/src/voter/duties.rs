@@ -248,11 +248,25 @@ impl Voter {
                 let media_epoch = current(format!("media/{node_id}"), media_epoch);
                 Action::AcceptReservation { agent_id, offer_id, token, node_id, media_epoch }
             }
-            Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch }
-                if outcome != ReleaseOutcome::Rescinded =>
-            {
+            Action::ReleaseReservation {
+                agent_id,
+                offer_id,
+                token,
+                outcome,
+                node_id,
+                epoch,
+                wrap_up_skipped,
+            } if outcome != ReleaseOutcome::Rescinded => {
                 let epoch = current(format!("media/{node_id}"), epoch);
-                Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch }
+                Action::ReleaseReservation {
+                    agent_id,
+                    offer_id,
+                    token,
+                    outcome,
+                    node_id,
+                    epoch,
+                    wrap_up_skipped,
+                }
             }
             other => other,
         }

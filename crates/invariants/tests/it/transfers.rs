@@ -122,6 +122,7 @@ impl Centre {
                         outcome,
                         node_id,
                         epoch,
+                        wrap_up_skipped: false,
                     });
                 }
                 _ => {}

@@ -218,6 +218,7 @@ impl World {
                 },
                 node_id: held.wish.node_id,
                 epoch: MEDIA,
+                wrap_up_skipped: false,
             },
             _ => Action::Expire,
         }
@@ -266,6 +267,7 @@ fn a_contact_that_is_passed_on_gives_each_agent_the_time_it_had_it() {
                 outcome: ReleaseOutcome::Completed,
                 node_id: node_id.clone(),
                 epoch: MEDIA,
+                wrap_up_skipped: false,
             },
         );
         for (now, action) in [(answers_at, accept), (ends_at, release)] {

@@ -310,3 +310,6 @@ pub const UNCONFIRMED_GRACE: Millis = Millis::from_secs(10);
 /// From this feature level of agent-state on, outages are facts, in the contacts log too. The voters are upgraded last, so every
 /// reader knows those facts by then.
 pub const FEATURE_LEVEL_OUTAGES: u32 = 10;
+
+/// From this level on, a release can skip the wrap-up, and the contacts log has facts about answering machines.
+pub const FEATURE_LEVEL_ANSWERING_MACHINES: u32 = 14;

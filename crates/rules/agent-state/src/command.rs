@@ -200,6 +200,8 @@ pub enum Action {
         node_id: NodeId,
         /// The epoch of its lease: `routing/<cell>` for [`ReleaseOutcome::Rescinded`], else `media/<node>`.
         epoch: Epoch,
+        /// The result of the conversation is known, so the agent needs no wrap-up.
+        wrap_up_skipped: bool,
     },
     AcquireLease {
         resource: String,
@@ -313,6 +315,9 @@ impl Action {
             Self::ReportInternalCall { .. } => super::FEATURE_LEVEL_INTERNAL_CALLS,
             Self::ReserveStandBys { .. } | Self::ConnectStandBy { .. } => super::FEATURE_LEVEL_STAND_BY,
             Self::TakeOverReservation { .. } => FEATURE_LEVEL_TAKE_OVER,
+            Self::ReleaseReservation { wrap_up_skipped: true, .. } => {
+                trunkline_model::facts::FEATURE_LEVEL_ANSWERING_MACHINES
+            }
             Self::ReleaseReservation { outcome: ReleaseOutcome::SessionLost, .. } => FEATURE_LEVEL_GIVE_BACK,
             Self::DefineRoster(roster) => roster.feature_level(),
             Self::ReserveAgents { wishes, .. } => wishes.iter().map(Wish::feature_level).max().unwrap_or(0),

@@ -155,6 +155,7 @@ impl Reservations {
                         outcome: release_outcome_number(outcome),
                         node_id: node_id.clone(),
                         epoch: epoch.0,
+                        wrap_up_skipped: false,
                     };
                     let attempt = |command_id, epoch| client.release_reservation(request(command_id, epoch));
                     return retry("release", &offer_id, &mint, &mut epoch, attempt).await;

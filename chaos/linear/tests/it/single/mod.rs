@@ -177,7 +177,15 @@ impl SerialMachine {
                 let rescinded = ending == ReservationEnd::Rescinded;
                 let epoch = if rescinded { self.routing_epoch } else { self.media_epoch };
                 let offer_id = named("ofr_", offer).parse().unwrap();
-                Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch }
+                Action::ReleaseReservation {
+                    agent_id,
+                    offer_id,
+                    token,
+                    outcome,
+                    node_id,
+                    epoch,
+                    wrap_up_skipped: false,
+                }
             }
             AgentCall::Read => panic!("a read is no command"),
         }

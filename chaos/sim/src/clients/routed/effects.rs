@@ -154,6 +154,14 @@ impl Tenant<'_> {
         outcome: ReleaseOutcome,
     ) -> Action {
         let (node_id, epoch) = (self.node_id.clone(), self.epoch);
-        Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch }
+        Action::ReleaseReservation {
+            agent_id,
+            offer_id,
+            token,
+            outcome,
+            node_id,
+            epoch,
+            wrap_up_skipped: false,
+        }
     }
 }

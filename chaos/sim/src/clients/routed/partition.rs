@@ -356,5 +356,5 @@ fn wish(request: trunkline_routing_rules::ReservationRequest) -> Wish {
 fn rescind(command: ReleaseCommand, node_id: NodeId, epoch: Epoch) -> Action {
     let ReleaseCommand { agent_id, offer_id, token } = command;
     let outcome = ReleaseOutcome::Rescinded;
-    Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch }
+    Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch, wrap_up_skipped: false }
 }

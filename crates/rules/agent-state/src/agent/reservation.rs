@@ -122,6 +122,17 @@ impl Agent {
         outcome: ReleaseOutcome,
         moment: &mut DecisionContext<'_>,
     ) {
+        self.release_with(offer_id, outcome, false, moment);
+    }
+
+    /// With `wrap_up_skipped`, only a wrap-up that the agent has requested follows.
+    pub(crate) fn release_with(
+        &mut self,
+        offer_id: &OfferId,
+        outcome: ReleaseOutcome,
+        wrap_up_skipped: bool,
+        moment: &mut DecisionContext<'_>,
+    ) {
         let at = self.slots.iter().position(|it| it.held().is_some() && it.offer_id() == offer_id);
         let Some(place) = at else { return };
         let Slot::Held(held) = self.slots[place].clone() else { return };
@@ -143,7 +154,9 @@ impl Agent {
         let works = talked || (asked && moment.feature_level >= FEATURE_LEVEL_NOT_REACHED);
         let sent_away = matches!(self.next, Some(NextPresence::SignedOut { .. }));
         let lost = self.lost();
-        let wrap_up = policy.wrap_up_after(moment.at, held.wrap_up_requested);
+        let wrap_up = policy
+            .wrap_up_after(moment.at, held.wrap_up_requested)
+            .filter(|_| held.wrap_up_requested || !wrap_up_skipped);
         // With the desktop lost, the agent could not end an open-ended wrap-up.
         let begins = |ends_at: &Option<Timestamp>| works && !sent_away && !(lost && ends_at.is_none());
         if let Some(ends_at) = wrap_up.filter(begins) {

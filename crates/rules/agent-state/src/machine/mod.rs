@@ -267,9 +267,15 @@ impl Machine {
             Action::TakeOverReservation { agent_id, offer_id, token, from_node_id, node_id, media_epoch } => {
                 self.take_over(turn, &agent_id, &offer_id, token, &from_node_id, &node_id, media_epoch)
             }
-            Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch } => {
-                self.release(turn, &agent_id, &offer_id, token, outcome, &node_id, epoch)
-            }
+            Action::ReleaseReservation {
+                agent_id,
+                offer_id,
+                token,
+                outcome,
+                node_id,
+                epoch,
+                wrap_up_skipped,
+            } => self.release(turn, &agent_id, &offer_id, token, (outcome, wrap_up_skipped), &node_id, epoch),
             Action::AcquireLease { resource, holder, ttl, address } => {
                 self.acquire_lease(turn, resource, holder, ttl, address)
             }

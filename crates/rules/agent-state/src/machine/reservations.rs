@@ -200,7 +200,7 @@ impl Machine {
         agent_id: &AgentId,
         offer_id: &OfferId,
         token: u64,
-        outcome: ReleaseOutcome,
+        (outcome, wrap_up_skipped): (ReleaseOutcome, bool),
         node_id: &NodeId,
         epoch: Epoch,
     ) -> Reply {
@@ -227,7 +227,9 @@ impl Machine {
             _ => {}
         }
         self.continue_trace(turn, agent_id, offer_id);
-        self.change(turn, agent_id, now, |agent, moment| agent.release(offer_id, outcome, moment));
+        self.change(turn, agent_id, now, |agent, moment| {
+            agent.release_with(offer_id, outcome, wrap_up_skipped, moment)
+        });
         Ok(CommandResult::Released { released: true })
     }
 

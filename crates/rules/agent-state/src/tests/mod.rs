@@ -344,6 +344,7 @@ fn release(name: &str, contact: &str, token: u64, outcome: ReleaseOutcome) -> Ac
         outcome,
         node_id: node(if rescinded { "nod_r" } else { "nod_m" }),
         epoch: Epoch(if rescinded { 2 } else { 3 }),
+        wrap_up_skipped: false,
     }
 }
 

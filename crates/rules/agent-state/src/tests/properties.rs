@@ -96,6 +96,7 @@ fn action(machine: &Machine, now: i64, it: &Move) -> Action {
                     ReleaseOutcome::Rescinded => epoch_of("routing/0"),
                     _ => epoch_of(&format!("media/{}", held.node_id())),
                 },
+                wrap_up_skipped: false,
             },
             None => Action::Expire,
         },

@@ -409,5 +409,6 @@ pub fn release(
         outcome: outcome.into(),
         node_id: "nod_m".to_owned(),
         epoch,
+        wrap_up_skipped: false,
     }
 }

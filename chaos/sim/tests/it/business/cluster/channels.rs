@@ -105,8 +105,15 @@ impl Cluster {
             match effect {
                 Effect::Release(Reservation { agent_id, offer_id, token, .. }, outcome) => {
                     let node_id = NodeId::of_channels(Cell(0));
-                    let release =
-                        Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch };
+                    let release = Action::ReleaseReservation {
+                        agent_id,
+                        offer_id,
+                        token,
+                        outcome,
+                        node_id,
+                        epoch,
+                        wrap_up_skipped: false,
+                    };
                     self.send(Event::Request(release));
                 }
                 Effect::Confirm(it, lost_at) => {

@@ -344,6 +344,7 @@ impl Cluster {
             outcome,
             node_id,
             epoch,
+            wrap_up_skipped: false,
         }));
     }
 

@@ -194,6 +194,7 @@ fn a_media_node_that_acquires_again_leaves_its_reservations_unconfirmed() {
         outcome: ReleaseOutcome::MediaLost,
         node_id: node("nod_m"),
         epoch: Epoch(8),
+        wrap_up_skipped: false,
     };
     check(
         &back,

@@ -389,6 +389,7 @@ fn who_may_end_a_reservation_and_how() {
         outcome: ReleaseOutcome::Declined,
         node_id: node("nod_m"),
         epoch: Epoch(2),
+        wrap_up_skipped: false,
     };
     check(
         &offered(),

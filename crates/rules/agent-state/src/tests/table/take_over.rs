@@ -30,6 +30,7 @@ fn take_over(from: &str, by: &str, media_epoch: u64) -> Action {
 
 fn completed(by: &str, epoch: u64) -> Action {
     Action::ReleaseReservation {
+        wrap_up_skipped: false,
         agent_id: agent("anna"),
         offer_id: "ofr_c-anna".parse().unwrap(),
         token: 6144,
