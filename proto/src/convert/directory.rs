@@ -26,7 +26,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 21 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 22 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -88,6 +88,7 @@ facts! {
 /// calendar's may recur; an older reader would open on them.
 /// Version 20: wrap-up codes put numbers on the do-not-call list; an older reader would call them again.
 /// Version 21: campaigns have a pool of caller ids; an older directory would drop it with its next revision.
+/// Version 22: campaigns have settings for answering machines; an older directory would drop them likewise.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -97,6 +98,11 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::CompanyDefined(it)
+            if it.campaigns.iter().any(|it| it.machine_detection_off || !it.machine_prompt.is_empty()) =>
+        {
+            22
+        }
         DirectoryFact::CompanyDefined(it) if it.campaigns.iter().any(|it| !it.caller_id_pool.is_empty()) => {
             21
         }

@@ -63,6 +63,12 @@ impl Lower {
             abandon_prompt: self.optional_text(at, "abandon_prompt", node.abandon_prompt.as_ref()),
             opt_out_key: self.optional_text(at, "opt_out_key", node.opt_out_key.as_ref()),
             opt_out_prompt: self.optional_text(at, "opt_out_prompt", node.opt_out_prompt.as_ref()),
+            machine_prompt: self.optional_text(at, "machine_prompt", node.machine_prompt.as_ref()),
+            machine_detection_off: self
+                .one_of(at, "machine_detection", node.machine_detection.as_ref(), &[false, true], |off| {
+                    if off { "disabled" } else { "enabled" }
+                })
+                .unwrap_or_default(),
             keep_free_count: self.stated_count(at, "keep_free", node.keep_free.as_ref(), 0),
             line_count_max: self.stated_count(at, "lines", node.lines.as_ref(), base.line_count_max),
             per_second_count_max: self.stated_count(

@@ -40,6 +40,8 @@ pub(super) fn campaign(it: &Campaign) -> Map {
         .nonempty("abandon_prompt", &it.abandon_prompt)
         .nonempty("opt_out_key", &it.opt_out_key)
         .nonempty("opt_out_prompt", &it.opt_out_prompt)
+        .nonempty("machine_prompt", &it.machine_prompt)
+        .when("machine_detection", it.machine_detection_off, "disabled")
         .count("keep_free", it.keep_free_count, 0)
         .count("lines", it.line_count_max, base.line_count_max.into())
         .count("per_second", it.per_second_count_max, base.per_second_count_max.into())

@@ -50,6 +50,10 @@ parts! {
         opt_out_key: Option<Text> = NOTHING, "`\"9\"`";
         /// What confirms the opt-out.
         opt_out_prompt: Option<Text> = NOTHING, "prompt";
+        /// The message for [answering machines](configure/answering-machines.md). Agents leave it; in an agentless call it replaces the flow.
+        machine_prompt: Option<Text> = NOTHING, "prompt";
+        /// Whether an agentless call waits for the end of the greeting, and agents get a hint.
+        machine_detection: Option<Text> = "enabled", "`enabled` or `disabled`";
         /// How many agents of the queue stay ready for inbound contacts.
         keep_free: Option<DocumentSchema> = "0", "count";
         /// The most attempts at once.

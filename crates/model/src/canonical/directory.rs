@@ -36,10 +36,12 @@ crate::canonical! {
             campaign_id, title, queue_id, purpose, mode, time_zone, hours, caller_id, trunk_id, ring_ms, attempt_count_max, retry,
             closing_codes, success_codes, refusal_codes, abandon_limit_basis_points, abandon_prompt, opt_out_key, opt_out_prompt,
             keep_free_count, line_count_max, per_second_count_max, waiting_count_max, flow_id, inbox_id, subject, text;
-            do_not_call_codes, caller_id_pool
+            do_not_call_codes, caller_id_pool, machine_prompt, machine_detection_off
         } + {
             "do_not_call_codes": (!do_not_call_codes.is_empty()).then_some(do_not_call_codes),
-            "caller_id_pool": (!caller_id_pool.is_empty()).then_some(caller_id_pool)
+            "caller_id_pool": (!caller_id_pool.is_empty()).then_some(caller_id_pool),
+            "machine_prompt": (!machine_prompt.is_empty()).then_some(machine_prompt),
+            "machine_detection_off": machine_detection_off.then_some(machine_detection_off)
         }
         PooledCallerId { number, prefixes }
         CannedReply { reply_id, company_id, title, shortcut, language, queues, text }

@@ -100,7 +100,7 @@ carry! {
         campaign_id, title, queue_id, purpose, mode, time_zone, hours, caller_id, trunk_id, ring_ms, attempt_count_max, retry,
         closing_codes, success_codes, refusal_codes, do_not_call_codes, abandon_limit_basis_points, abandon_prompt, opt_out_key,
         opt_out_prompt, keep_free_count, line_count_max, per_second_count_max, waiting_count_max, flow_id, inbox_id, subject, text,
-        caller_id_pool(each, |it| it.number.clone()),
+        machine_prompt, machine_detection_off, caller_id_pool(each, |it| it.number.clone()),
     }
     Rostering { work_rules(each, |it| it.work_rule_id.clone()), shift_templates, adherence }
     Skill { skill_id, name }

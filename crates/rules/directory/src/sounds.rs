@@ -37,6 +37,7 @@ pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
         for (index, it) in placed.wanted.campaigns.iter().enumerate() {
             prompt(format!("{}.campaigns[{index}].abandon_prompt", placed.path), &it.abandon_prompt);
             prompt(format!("{}.campaigns[{index}].opt_out_prompt", placed.path), &it.opt_out_prompt);
+            prompt(format!("{}.campaigns[{index}].machine_prompt", placed.path), &it.machine_prompt);
         }
     }
     for placed in &wanted.flows {

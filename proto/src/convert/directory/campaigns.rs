@@ -29,6 +29,8 @@ message!(Campaign {
     abandon_prompt,
     opt_out_key,
     opt_out_prompt,
+    machine_prompt,
+    machine_detection_off,
     keep_free_count,
     line_count_max,
     per_second_count_max,

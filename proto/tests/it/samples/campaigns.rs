@@ -516,6 +516,18 @@ pub fn definitions() -> Vec<Sample<DirectoryFact>> {
             "company cmp_aurora defined, answered within 20 s counts",
         ),
         (
+            "machines",
+            DirectoryFact::CompanyDefined(Company {
+                campaigns: vec![Campaign {
+                    machine_prompt: "call-us".to_owned(),
+                    machine_detection_off: true,
+                    ..campaign.clone()
+                }],
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
             "caller_id_pool",
             DirectoryFact::CompanyDefined(Company {
                 campaigns: vec![Campaign {

@@ -28,6 +28,12 @@ fn a_fault_in_a_campaign_or_a_rule_set_is_told_with_its_cause() {
         ("successes: [sold]", "successes: [sale]", "has no wrap-up code `sale`"),
         ("\"+1 786\"", "\"786\"", "each a plus and digits"),
         ("pool: [", "pool: [{ number: \"+13055550100\", prefixes: [\"+1\"] }, ", "in the pool twice"),
+        ("detection: disabled", "detection: no", "not one of enabled, disabled"),
+        (
+            "inbox: inb_mail, subject",
+            "machine_prompt: thanks, inbox: inb_mail, subject",
+            "plays it only with `flow`",
+        ),
         ("busy: 5m", "busy: 0s", "expected a wait, or `never`"),
         ("flow: flw_survey, caller_id", "caller_id", "needs either `flow` or `inbox`"),
         ("inbox: inb_mail, subject", "inbox: inb_site, subject", "has no SMS or e-mail inbox inb_site"),

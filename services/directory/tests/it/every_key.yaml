@@ -119,6 +119,7 @@ companies:
           hours: [mon-fri 09:00-17:00], caller_id: "+12125550100", trunk: trk_main, ring: 20s, attempts: 4, closes_on: [other],
           retry: { busy: 5m, unanswered: 2h, machine: 2d, declined: never, abandoned: 3d, connected: 7d, failed: 1m },
           successes: [sold], refusals: [other], do_not_call_on: [other], abandoned_max: 1.5 %, abandon_prompt: sorry, opt_out_key: "9",
+          machine_prompt: thanks, machine_detection: disabled,
           opt_out_prompt: thanks, keep_free: 2, lines: 30, per_second: 3, caller_id_pool: [{ number: "+13055550100", prefixes: ["+1305", "+1 786"] }] }
       - { id: cpg_due, queue: que_rest, purpose: debt, mode: agentless, flow: flw_survey, caller_id: "+12125550100", waiting_max: 2 }
       - { id: cpg_card, queue: que_mail, purpose: notice, mode: agentless, inbox: inb_mail, subject: Your card, text: "Hello {name}" }

@@ -44,7 +44,7 @@ pub enum AttemptOutcome {
     Answered,
     /// The provider has accepted a notice.
     Sent,
-    /// The agent met an answering machine.
+    /// The agent met an answering machine, or one took an agentless call and did not get its flow.
     Machine,
     /// The call was answered, and no agent took it in time.
     Abandoned,

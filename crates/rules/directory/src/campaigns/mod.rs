@@ -98,6 +98,8 @@ pub(crate) fn campaign_text(it: &Campaign) -> String {
         ("abandoned_max", percent_text(it.abandon_limit_basis_points)),
         ("abandon_prompt", it.abandon_prompt.clone()),
         ("opt_out_key", format!("{} {}", it.opt_out_key, it.opt_out_prompt).trim_start().to_owned()),
+        ("machine_prompt", it.machine_prompt.clone()),
+        ("machine_detection", joined(it.machine_detection_off.then_some("disabled"))),
         ("keep_free", it.keep_free_count.to_string()),
         ("lines", it.line_count_max.to_string()),
         ("per_second", it.per_second_count_max.to_string()),

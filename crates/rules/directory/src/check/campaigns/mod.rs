@@ -121,8 +121,11 @@ impl Check<'_> {
                 );
             }
         }
-        for (key, prompt) in [("abandon_prompt", &it.abandon_prompt), ("opt_out_prompt", &it.opt_out_prompt)]
-        {
+        for (key, prompt) in [
+            ("abandon_prompt", &it.abandon_prompt),
+            ("opt_out_prompt", &it.opt_out_prompt),
+            ("machine_prompt", &it.machine_prompt),
+        ] {
             if !prompt.is_empty() {
                 self.prompt(format!("{at}.{key}"), prompt);
             }
@@ -163,6 +166,11 @@ impl Check<'_> {
         }
         if it.mode == DialMode::Predictive && it.abandon_prompt.is_empty() {
             self.problem(format!("{at}.mode"), "a predictive campaign needs `abandon_prompt`");
+        }
+        let unheard = it.mode == DialMode::Agentless && (it.machine_detection_off || it.inbox_id.is_some());
+        if unheard && !it.machine_prompt.is_empty() {
+            let reason = "an agentless campaign plays it only with `flow` and `machine_detection: enabled`";
+            self.problem(format!("{at}.machine_prompt"), reason);
         }
         if let Some(flow_id) = &it.flow_id
             && !wanted
