@@ -1,7 +1,7 @@
 //! Converts the facts of the contacts log.
 
 use trunkline_model::facts::{
-    AbandonCause, About, AttemptMode, AttemptOutcome, CallFailure, CompletionResult, ContactFact,
+    AbandonCause, About, AnsweredBy, AttemptMode, AttemptOutcome, CallFailure, CompletionResult, ContactFact,
     FlowOutReason, LegQuality, MessageAuthor, OfferFailure, SipDialog,
 };
 use trunkline_model::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
@@ -11,7 +11,7 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 13 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 14 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
@@ -73,6 +73,9 @@ facts! {
     AttemptFailed { contact_id, attempt_id, outcome, sip_status, q850_cause, rang, rang_ms, retry_after_ms }
     AttemptAbandoned { contact_id, attempt_id, cause }
     OptOutHeard { contact_id, attempt_id, campaign_id, lead_id }
+    AnswerClassified { contact_id, answered_by }
+    MachineMessageRequested { contact_id, agent_id }
+    MachineMessageLeft { contact_id }
     VoicemailBegun { contact_id, company_id }
     VoicemailLeft { contact_id, company_id, queue_id, visit, node_id, recorded_ms, byte_count, sha256 }
     RecordingStarted { contact_id, company_id, queue_id, recording, by }
@@ -99,8 +102,12 @@ facts! {
 /// Version 12: conversations are interrupted and resumed. A reader before it does not know those facts.
 /// Version 12: digital contacts are closed unanswered. A reader before it does not know that fact.
 /// Version 13: replies are updated. A reader before it does not know that fact.
+/// Version 14: answering machines are detected, and get messages. A reader before it does not know those facts.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::AnswerClassified { .. }
+        | ContactFact::MachineMessageRequested { .. }
+        | ContactFact::MachineMessageLeft { .. } => 14,
         ContactFact::ContactReplyUpdated { .. } => 13,
         ContactFact::ContactClosedUnanswered { .. } => 12,
         ContactFact::ConversationInterrupted { .. } | ContactFact::ConversationResumed { .. } => 12,
@@ -228,6 +235,7 @@ values!(AttemptMode as wire::AttemptMode [Agentless, Preview, Progressive, Predi
 values!(AttemptOutcome as wire::AttemptOutcome [
     Busy, Unanswered, WrongNumber, Declined, Unwanted, Blocked, Failed, Cancelled
 ]);
+values!(AnsweredBy as wire::AnsweredBy [Person, Machine, Unknown]);
 values!(AbandonCause as wire::AbandonCause [NoAgent, HungUp, AgentLost, NodeStopped]);
 
 /// Decodes the mode of an attempt.

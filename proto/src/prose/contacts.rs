@@ -189,6 +189,11 @@ pub(super) fn contact(fact: &Fact) -> String {
         }
         Fact::AttemptAbandoned { cause, .. } => format!("the call was abandoned: {}", words(cause.as_str())),
         Fact::OptOutHeard { .. } => "the lead opted out".to_owned(),
+        Fact::AnswerClassified { answered_by, .. } => {
+            format!("machine detection says: {}", answered_by.as_str())
+        }
+        Fact::MachineMessageRequested { .. } => "the message for answering machines was requested".to_owned(),
+        Fact::MachineMessageLeft { .. } => "the answering machine got the whole message".to_owned(),
         Fact::VoicemailBegun { .. } => "leaves a message".to_owned(),
         Fact::VoicemailLeft { node_id, recorded_ms, byte_count, .. } => {
             format!("left a message of {}, {byte_count} bytes on {}", seconds(*recorded_ms), short(node_id))

@@ -329,6 +329,12 @@ facts! {
         /// The lead answered a progressive or predictive call, and no agent was connected.
         AttemptAbandoned { contact_id: ContactId, attempt_id: AttemptId, cause: AbandonCause },
         OptOutHeard { contact_id: ContactId, attempt_id: AttemptId, campaign_id: CampaignId, lead_id: LeadId },
+        /// In an agentless call, a beep or a DTMF digit may correct an earlier verdict.
+        AnswerClassified { contact_id: ContactId, answered_by: AnsweredBy },
+        /// The campaign's `machine_prompt` is to be played: for this agent, or in place of an agentless call's flow.
+        MachineMessageRequested { contact_id: ContactId, agent_id: Option<AgentId> },
+        /// An answering machine got that prompt, or else the flow, whole and after its greeting.
+        MachineMessageLeft { contact_id: ContactId },
         VoicemailBegun { contact_id: ContactId, company_id: CompanyId },
         /// The caller left a voicemail, which is stored on the media node's disk.
         VoicemailLeft {
@@ -500,6 +506,7 @@ impl ContactFact {
                 | Self::OfferAlerting { .. }
                 | Self::LegAnswered { .. }
                 | Self::AttemptAnswered { .. }
+                | Self::AnswerClassified { .. }
                 | Self::LegMeasured { .. }
                 | Self::ContactConnected { .. }
                 | Self::LegHeld { .. }

@@ -260,6 +260,24 @@ pub fn attempts() -> Vec<Sample<ContactFact>> {
         ),
         ("", abandoned, "the call was abandoned: no agent"),
         ("", opted_out, "the lead opted out"),
+        (
+            "",
+            ContactFact::AnswerClassified {
+                contact_id: id("ctc_a1"),
+                answered_by: trunkline_model::facts::AnsweredBy::Machine,
+            },
+            "machine detection says: machine",
+        ),
+        (
+            "",
+            ContactFact::MachineMessageRequested { contact_id: id("ctc_a1"), agent_id: Some(id("agt_anna")) },
+            "the message for answering machines was requested",
+        ),
+        (
+            "",
+            ContactFact::MachineMessageLeft { contact_id: id("ctc_a1") },
+            "the answering machine got the whole message",
+        ),
     ]
 }
 

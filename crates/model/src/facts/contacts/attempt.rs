@@ -109,7 +109,28 @@ impl AbandonCause {
     }
 }
 
+/// What has answered a campaign's call, judged from its greeting.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum AnsweredBy {
+    Person,
+    Machine,
+    /// The line was silent.
+    Unknown,
+}
+
+impl AnsweredBy {
+    /// The word used in reports.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Person => "person",
+            Self::Machine => "machine",
+            Self::Unknown => "unknown",
+        }
+    }
+}
+
 crate::saved_choices! {
+    AnsweredBy { Person, Machine, Unknown }
     AttemptMode { Agentless, Preview, Progressive, Predictive }
     AttemptOutcome { Busy, Unanswered, WrongNumber, Declined, Unwanted, Blocked, Failed, Cancelled }
     AbandonCause { NoAgent, HungUp, AgentLost, NodeStopped }
