@@ -173,6 +173,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &["TransferCall", "ConsultCall", "JoinCall", "HandOverCall", "ResumeCall", "RecordCall", "ListenToCall", "TakeOverCall"]),
         (&[Gateway], &["PlaceCall", "ListCallQueues"]),
         (&[Gateway], &["GetCall", "WatchCall", "AnswerCall", "MuteCall", "HoldCall", "RetrieveCall", "SendDtmf", "HangUpCall", "SwapCall"]),
+        (&[Gateway], &["LeaveMessage"]),
         (&[Gateway], &["StopListening", "GetListening"]),
     ]),
     ("trunkline.media.v1.CampaignCallService", &[

@@ -11,6 +11,7 @@ use trunkline_model::facts::LegQuality;
 use trunkline_model::vocabulary::Key;
 
 use super::dtmf::{DtmfFrame, DtmfSender, EventDetector, FeatureKeyReader, ToneDetector};
+use super::greeting::GreetingDetector;
 use super::latch::Verdict;
 use super::outbound::{OutboundStream, Stamp, new_session_id, unix_time};
 use super::player::{MusicPosition, Player};
@@ -69,6 +70,8 @@ pub(super) struct Leg {
     pub(super) tap: Option<mpsc::Sender<ReceivedAudio>>,
     /// Set for an agent's leg, on which feature keys are read.
     pub(super) feature_keys: Option<FeatureKeyReader>,
+    /// Set for the leg of a campaign's lead.
+    pub(super) greeting: Option<Box<GreetingDetector>>,
     pub(super) muted: bool,
     pub(super) outbound: OutboundStream,
     transport: Transport,
@@ -103,6 +106,7 @@ impl Leg {
             mixer: None,
             tap: None,
             feature_keys: None,
+            greeting: None,
             muted: false,
             outbound: OutboundStream::new(ssrc as u32),
             transport,

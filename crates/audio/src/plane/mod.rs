@@ -23,10 +23,11 @@
 //!   quality from the peer's reports.
 //! - **Limits**: a shard has at most [`PlaneConfig::command_count_max`] waiting commands. Another one is refused as
 //!   [`PlaneError::Busy`]. Events that do not fit the channel wait in the shard, at most one for each prompt. DTMF
-//!   digits are then lost.
+//!   digits and the events of greetings are lost when too many wait.
 
 mod config;
 mod dtmf;
+mod greeting;
 mod jitter_buffer;
 pub mod latch;
 mod leg;
@@ -49,7 +50,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use tokio::sync::{mpsc, oneshot};
-use trunkline_media_rules::KeyCommand;
+use trunkline_media_rules::{GreetingEvent, KeyCommand};
 use trunkline_model::vocabulary::Key;
 
 pub use self::config::PlaneConfig;
@@ -98,6 +99,11 @@ pub enum PlaneEvent {
     FeatureCode {
         leg: LegHandle,
         command: KeyCommand,
+    },
+    /// See [`MediaPlane::analyse_greeting`].
+    Greeting {
+        leg: LegHandle,
+        event: GreetingEvent,
     },
     /// The address of the other side is latched. Audio from it is heard from now on.
     Latched {
@@ -305,6 +311,11 @@ impl MediaPlane {
     /// Reads an agent's feature codes from the leg's DTMF digits, and withholds these digits from other legs.
     pub fn read_feature_codes(&self, leg: LegHandle) -> Result<(), PlaneError> {
         self.send(leg, Command::FeatureKeys { leg })
+    }
+
+    /// Reports from now on whether the peer sounds like an answering machine, when it stops speaking, and its beeps.
+    pub fn analyse_greeting(&self, leg: LegHandle) -> Result<(), PlaneError> {
+        self.send(leg, Command::AnalyseGreeting { leg })
     }
 
     /// While a leg is muted, neither other legs nor a recording get its audio. Its DTMF digits still pass.

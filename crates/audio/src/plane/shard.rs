@@ -11,8 +11,10 @@ use std::time::{Duration, Instant};
 use mio::net::UdpSocket;
 use mio::{Events, Interest, Poll, Token, Waker};
 use tokio::sync::{mpsc, oneshot};
+use trunkline_media_rules::GreetingEvent;
 use trunkline_model::vocabulary::Key;
 
+use super::greeting::GREETING_TICK;
 use super::leg::{Buffer, Content, Inbound, Leg, Received, TICK};
 use super::library::Clip;
 use super::mixer::{Audience, Mixer};
@@ -26,7 +28,7 @@ use crate::wire::rtp::PACKET_LEN_MAX;
 const WAKE: Token = Token(0);
 /// How many packets are read from one port before the other ports have their turn.
 const READ_COUNT_MAX: usize = 64;
-/// How many events may wait before DTMF digits are lost.
+/// How many events may wait before DTMF digits and the events of greetings are lost.
 const PENDING_COUNT_MAX: usize = 1_024;
 /// How long events wait before a full channel is tried again.
 const EVENT_RETRY: Duration = Duration::from_millis(5);
@@ -40,6 +42,7 @@ pub(super) enum Command {
     Tap { leg: LegHandle, tap: Option<mpsc::Sender<ReceivedAudio>> },
     Stop { leg: LegHandle },
     FeatureKeys { leg: LegHandle },
+    AnalyseGreeting { leg: LegHandle },
     Mute { leg: LegHandle, muted: bool },
     SendDtmf { leg: LegHandle, keys: Vec<Key> },
     Bridge { a: LegHandle, b: LegHandle },
@@ -119,6 +122,7 @@ enum Timer {
     Player { leg: u64, serial: u64 },
     Mixer { serial: u64 },
     Dtmf { leg: u64 },
+    Greeting { leg: u64 },
     Tick { leg: u64 },
 }
 
@@ -210,6 +214,15 @@ impl Worker {
             Command::FeatureKeys { leg } => self.change(leg, |leg| {
                 leg.feature_keys.get_or_insert_default();
             }),
+            Command::AnalyseGreeting { leg } => {
+                if self
+                    .legs
+                    .get_mut(&leg.number)
+                    .is_some_and(|it| it.greeting.replace(Box::default()).is_none())
+                {
+                    self.timers.push(Reverse((now + GREETING_TICK, Timer::Greeting { leg: leg.number })));
+                }
+            }
             Command::Mute { leg, muted } => self.change(leg, |leg| leg.muted = muted),
             Command::SendDtmf { leg, keys } => self.send_dtmf(now, leg.number, &keys),
             Command::Stop { leg } => self.stop_player(leg),
@@ -353,6 +366,10 @@ impl Worker {
                 self.pending.push_back(PlaneEvent::Latched { leg: leg.handle, source });
             }
             leg.record(now, &packet, &self.buffer);
+            if let (Some(greeting), Content::Audio(codec)) = (&mut leg.greeting, packet.content) {
+                let samples = self.buffer[packet.payload.clone()].iter().map(|code| codec.decode(*code));
+                greeting.receive(samples, greeting_reporter(leg.handle, &mut self.pending));
+            }
             let key = leg.detect_dtmf(now, &mut packet, &self.buffer);
             let event = key.and_then(|key| match &mut leg.feature_keys {
                 Some(reader) => {
@@ -433,6 +450,11 @@ impl Worker {
                 let next_at = (due_at + FRAME).max(now + FRAME / 2);
                 self.legs.get_mut(&leg)?.send_dtmf(now, &mut self.buffer).then_some(next_at)
             }
+            Timer::Greeting { leg } => {
+                let leg = self.legs.get_mut(&leg)?;
+                leg.greeting.as_mut()?.tick(greeting_reporter(leg.handle, &mut self.pending));
+                Some(now + GREETING_TICK)
+            }
             Timer::Tick { leg } => {
                 self.legs.get_mut(&leg)?.tick(now, &mut self.buffer);
                 Some(now + TICK)
@@ -451,6 +473,14 @@ impl Worker {
                 // The service is stopping and reads no more events.
                 Err(mpsc::error::TrySendError::Closed(_)) => {}
             }
+        }
+    }
+}
+
+fn greeting_reporter(leg: LegHandle, pending: &mut VecDeque<PlaneEvent>) -> impl FnMut(GreetingEvent) {
+    move |event| {
+        if pending.len() < PENDING_COUNT_MAX {
+            pending.push_back(PlaneEvent::Greeting { leg, event });
         }
     }
 }

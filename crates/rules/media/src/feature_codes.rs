@@ -20,6 +20,8 @@ pub enum KeyCommand {
     Conference,
     /// `*4`: leaves the caller to the consulted party.
     CompleteTransfer,
+    /// `*5`: leaves the campaign's message on an answering machine.
+    LeaveMessage,
     /// `*0`: goes back to the caller.
     CancelConsultation,
     /// `*6` begins the recording, `*7` pauses it, `*8` lets it go on, and `*9` ends it.
@@ -57,6 +59,7 @@ impl FeatureKeys {
             ("*", "0") => KeyCommand::CancelConsultation,
             ("*", "3") => KeyCommand::Conference,
             ("*", "4") => KeyCommand::CompleteTransfer,
+            ("*", "5") => KeyCommand::LeaveMessage,
             ("*", "6") => KeyCommand::Record(RecordingAction::Begin),
             ("*", "7") => KeyCommand::Record(RecordingAction::Pause),
             ("*", "8") => KeyCommand::Record(RecordingAction::Resume),
@@ -103,7 +106,7 @@ mod tests {
             ("**1", "*1"),
             ("*110*2#", "2#"),
             ("*110 02#", "02#"),
-            ("*5*#", "<Unknown><Unknown>"),
+            ("*5*#", "<LeaveMessage><Unknown>"),
             ("*1123456789012345678901#", "<Unknown>#"),
         ] {
             assert_eq!(typed(keys), told, "{keys}");

@@ -1,6 +1,6 @@
 //! Everything that can happen to a contact, as the media service reports it.
 
-use crate::campaign::TrunkRefusal;
+use crate::campaign::{GreetingEvent, TrunkRefusal};
 use crate::failover::lost_call::LostCall;
 use crate::flow_query::Answer;
 use crate::output::LegRef;
@@ -147,6 +147,10 @@ pub enum Input {
     CallLead(Box<LeadCall>),
     /// What the trunk says about the call to a lead, before [`Input::Called`] ends the ringing.
     Lead(LeadSignal),
+    /// What media hears of the lead, after [`Output::AnalyseGreeting`](crate::Output::AnalyseGreeting).
+    Greeting(GreetingEvent),
+    /// The agent that has the lead leaves the campaign's message on its answering machine.
+    LeaveMessage,
     /// An agent that stood by is on the line, for a contact that [needs one](crate::Contact::needs_agent).
     StandBy(Box<Offer>),
     /// The log has a contact of this node whose caller waits for a callback. Always the first input when the node
@@ -352,6 +356,9 @@ pub struct LeadCall {
     pub abandon_prompt: String,
     pub opt_out_key: Option<Key>,
     pub opt_out_prompt: String,
+    pub detects_machines: bool,
+    /// The message for answering machines. Empty for none.
+    pub machine_prompt: String,
     pub subject: String,
 }
 

@@ -14,7 +14,7 @@
 //! | recording; monitoring, whisper, barge | `recording.rs`; `monitoring.rs` |
 //! | queue exits | `exits.rs`, `external.rs`, `callback.rs`, `voicemail.rs` |
 //! | scheduled callbacks; agents' outbound calls | `scheduled.rs`; `scheduled/outbound.rs` |
-//! | a campaign's call to a lead | `attempt.rs`; permits and agents' open lines are in `campaign/` |
+//! | a campaign's call to a lead | `attempt.rs`, `attempt/machine.rs`; permits and agents' open lines are in `campaign/` |
 //! | continuing the call of a failed node | `failover.rs` |
 //!
 //! Decisions before a contact exists are [`admit`], [`Sites`], [`number_plan`] and [`DialParty`]. [`InternalCall`] is a call between
@@ -51,8 +51,8 @@ mod tests;
 
 pub use admission::{Admission, CallLoad, CallerIdentity, admit};
 pub use campaign::{
-    CampaignCalls, PermitRefusal, PermitTerms, PoolAction, PoolState, RING_MAX, StandBy, TrunkRefusal,
-    TrunkShare, spoken_value,
+    CampaignCalls, GreetingAnalyser, GreetingEvent, LineSound, PermitRefusal, PermitTerms, PoolAction,
+    PoolState, RING_MAX, StandBy, TrunkRefusal, TrunkShare, spoken_value,
 };
 pub use contact::{
     AGENT_WAIT_MAX, AgentCall, CallControl, CallPhase, CallRole, ConsultationPhase, ConsultationView,

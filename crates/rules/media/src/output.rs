@@ -69,6 +69,8 @@ pub enum Output {
     },
     /// Send a CANCEL to a lead. The leg stays until its final response, which may still be an answer.
     CancelLeadCall,
+    /// Listen to the lead for the rest of the call, and report [`Input::Greeting`](crate::Input::Greeting).
+    AnalyseGreeting,
     /// Tell a party that its call rings (180).
     Ring(LegRef),
     /// Complete the setup of a leg: answer the caller, or acknowledge the answer of a dialled phone.
@@ -224,6 +226,7 @@ impl Output {
             self,
             Self::RequestAccept { .. }
                 | Self::Answer(LegRef::Agent(_))
+                | Self::AnalyseGreeting
                 | Self::Connect(_)
                 | Self::HangUp { cause: HangUpCause::AnsweredElsewhere, .. }
                 | Self::Record { .. }

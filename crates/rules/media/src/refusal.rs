@@ -17,6 +17,10 @@ pub enum CallRefusal {
     NoConsultation,
     #[error("has no caller and agent who talk now")]
     NoConversation,
+    #[error(
+        "has no message for answering machines: its campaign has no `machine_prompt`, or a rule set forbids it"
+    )]
+    NoMessage,
     #[error("is held by the agent's phone: use the phone")]
     HeldByPhone,
     #[error("rings at no phone that can be answered remotely: answer on the phone")]
@@ -64,6 +68,7 @@ impl CallRefusal {
             Self::Consults => "CONSULTS",
             Self::NoConsultation => "NOBODY_THERE",
             Self::NoConversation => "NO_CONVERSATION",
+            Self::NoMessage => "NO_MESSAGE",
             Self::HeldByPhone => "HELD_BY_PHONE",
             Self::CannotAnswer => "CANNOT_ANSWER",
             Self::UnknownTarget => "UNKNOWN_TARGET",

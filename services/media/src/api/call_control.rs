@@ -199,6 +199,15 @@ impl CallService for CallApi {
         Ok(Response::new(api::HangUpCallResponse {}))
     }
 
+    async fn leave_message(
+        &self,
+        request: Request<api::LeaveMessageRequest>,
+    ) -> Result<Response<api::LeaveMessageResponse>, Status> {
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::LeaveMessage).await?;
+        Ok(Response::new(api::LeaveMessageResponse {}))
+    }
+
     async fn transfer_call(
         &self,
         request: Request<api::TransferCallRequest>,

@@ -4,8 +4,9 @@ use tokio::sync::watch;
 use tonic::Status;
 use trunkline_media_api::v1 as api;
 use trunkline_media_rules::{CallPhase, CallRole, ConsultationPhase, ConsultationView, RecordingAction};
+use trunkline_model::facts::AnsweredBy;
 use trunkline_model::vocabulary::{AgentId, MonitorMode};
-use trunkline_proto::contacts::v1::Listening;
+use trunkline_proto::contacts::v1::{self as wire, Listening};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::api::offers::id;
@@ -51,6 +52,12 @@ pub(super) fn agent_call(
         RecordingAction::Resume => api::RecordingAction::Resume,
         RecordingAction::End => api::RecordingAction::End,
     });
+    let answered_by = match call.answered_by {
+        None => wire::AnsweredBy::Unspecified,
+        Some(AnsweredBy::Person) => wire::AnsweredBy::Person,
+        Some(AnsweredBy::Machine) => wire::AnsweredBy::Machine,
+        Some(AnsweredBy::Unknown) => wire::AnsweredBy::Unknown,
+    };
     api::AgentCall {
         contact_id: contact_id.to_string(),
         internal: call.role == CallRole::Colleague,
@@ -68,6 +75,8 @@ pub(super) fn agent_call(
         recording: recording.into(),
         recording_actions: actions.map(i32::from).collect(),
         heard_by: heard_by.into(),
+        answered_by: answered_by.into(),
+        message_available: call.message_available,
     }
 }
 

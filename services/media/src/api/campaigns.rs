@@ -52,6 +52,8 @@ fn permitted_call(request: pb::DialLeadRequest) -> Result<PermittedCall, String>
         values: request.values.into_iter().map(|it| (it.column, it.text)).collect(),
         abandon_prompt: request.abandon_prompt,
         opt_out_prompt: request.opt_out_prompt,
+        detects_machines: request.machines_detected,
+        machine_prompt: request.machine_prompt,
         subject: request.subject,
     })
 }

@@ -83,7 +83,7 @@ impl ContactTask {
             link.loan = Some((role.clone(), agent_id.clone()));
             let Some(mut leg) = link.lines.lend(agent_id.clone(), self.outbox.clone()).await else {
                 link.end_loan(&role, false);
-                let over = ReservationState::Over(ReleaseOutcome::Failed);
+                let over = ReservationState::over(ReleaseOutcome::Failed);
                 self.reservations.report((offer_id, agent_id, token), over, self.trace.traceparent());
                 continue;
             };

@@ -97,6 +97,7 @@ impl ContactTask {
                 self.target(&digits).map(|target| CallControl::Transfer { target, note: String::new() })
             }
             KeyCommand::Consult(digits) => self.target(&digits).map(CallControl::Consult),
+            KeyCommand::LeaveMessage => Ok(CallControl::LeaveMessage),
             KeyCommand::Conference => Ok(CallControl::Conference),
             KeyCommand::CompleteTransfer => Ok(CallControl::CompleteTransfer),
             KeyCommand::CancelConsultation => Ok(CallControl::CancelConsultation),

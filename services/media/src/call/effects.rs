@@ -27,6 +27,9 @@ impl ContactTask {
             }
             Output::HangUp { leg, cause } => self.hang_up(&Role::Party(leg), cause).await,
             Output::CancelLeadCall => self.legs.get(&CALLER).into_iter().for_each(|leg| leg.cancel()),
+            Output::AnalyseGreeting => {
+                self.caller().inspect(|leg| log_refusal(self.node.plane.analyse_greeting(*leg), "analyse a greeting"));
+            }
             Output::KeepRinging { offer_id, agent_id } => {
                 let role = Role::Party(LegRef::Agent(offer_id));
                 if let Some(leg_id) = self.legs.get(&role).map(|leg| leg.leg_id.clone()) {
@@ -88,7 +91,7 @@ impl ContactTask {
             }
             Output::Release { offer_id, agent_id, token, outcome } => {
                 self.hang_up(&Role::Party(LegRef::Agent(offer_id.clone())), HangUpCause::Normal).await;
-                let state = ReservationState::Over(outcome);
+                let state = ReservationState::Over { outcome, wrap_up_skipped: self.engine.skips_wrap_up(&offer_id) };
                 self.reservations.report((offer_id, agent_id, token), state, self.trace.traceparent());
             }
             Output::BeginRecording { company_id, recording, paused } => {

@@ -40,6 +40,11 @@ impl ContactTask {
             }
             CallMessage::PhoneUnreachable(offer_id) => self.phone_unreachable(now, offer_id).await?,
             CallMessage::Lead(signal) => self.turn(now, Input::Lead(signal)).await?,
+            CallMessage::Greeting(event) => {
+                self.feed(now, Input::Greeting(event));
+                // The lead's way to its agent does not wait for the fact of a verdict.
+                self.drain(false).await?;
+            }
             CallMessage::PoolsChanged => self.turn(now, Input::Tick).await?,
             CallMessage::VoicemailOver => self.turn(now, Input::VoicemailOver).await?,
             // The next recording may have begun meanwhile.

@@ -166,7 +166,7 @@ impl LineTask {
         if let Some(writer) = self.node.writer() {
             Reservations::new(&self.node, writer.epoch()).report(
                 (offer_id, agent_id, token),
-                ReservationState::Over(outcome),
+                ReservationState::over(outcome),
                 String::new(),
             );
         }

@@ -43,7 +43,16 @@ pub(crate) enum ReservationState {
     OnHold,
     /// The agent talks to the consulted party while the caller waits.
     Consulting,
-    Over(ReleaseOutcome),
+    Over {
+        outcome: ReleaseOutcome,
+        wrap_up_skipped: bool,
+    },
+}
+
+impl ReservationState {
+    pub const fn over(outcome: ReleaseOutcome) -> Self {
+        Self::Over { outcome, wrap_up_skipped: false }
+    }
 }
 
 /// The state of a reservation, and the trace that it belongs to. When the state changes several times during an
@@ -107,7 +116,7 @@ impl Reservations {
             }
             None => self.spawn_reporter(reservation, (state, traceparent), None),
         };
-        if !matches!(state, ReservationState::Over(_)) {
+        if !matches!(state, ReservationState::Over { .. }) {
             self.reported.insert(offer_id, updates);
         }
     }
@@ -146,7 +155,7 @@ impl Reservations {
             loop {
                 let (state, traceparent) = latest.borrow_and_update().clone();
                 let client = client.with_traceparent(&traceparent);
-                if let ReservationState::Over(outcome) = state {
+                if let ReservationState::Over { outcome, wrap_up_skipped } = state {
                     let request = |command_id, epoch: Epoch| api::ReleaseReservationRequest {
                         command_id,
                         agent_id: agent_id.to_string(),
@@ -155,7 +164,7 @@ impl Reservations {
                         outcome: release_outcome_number(outcome),
                         node_id: node_id.clone(),
                         epoch: epoch.0,
-                        wrap_up_skipped: false,
+                        wrap_up_skipped,
                     };
                     let attempt = |command_id, epoch| client.release_reservation(request(command_id, epoch));
                     return retry("release", &offer_id, &mint, &mut epoch, attempt).await;

@@ -220,7 +220,7 @@ async fn settle_reservations(
         } else {
             reservations.report(
                 reservation,
-                ReservationState::Over(ReleaseOutcome::MediaLost),
+                ReservationState::over(ReleaseOutcome::MediaLost),
                 String::new(),
             );
         }

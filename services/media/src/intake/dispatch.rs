@@ -115,6 +115,11 @@ pub(crate) async fn audio(node: Arc<Node>, mut events: mpsc::Receiver<PlaneEvent
                     let _ = contact.try_send(CallMessage::FeatureCode { leg, command });
                 }
             }
+            PlaneEvent::Greeting { leg, event } => {
+                if let Some(contact) = node.listener(leg) {
+                    let _ = contact.try_send(CallMessage::Greeting(event));
+                }
+            }
             PlaneEvent::Latched { .. } => {}
         }
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use trunkline_media_rules::{
     DestinationResolver, Input, LeadCall, PermitRefusal, PermitTerms, RING_MAX, serves,
 };
-use trunkline_model::facts::AttemptMode;
+use trunkline_model::facts::{AttemptMode, FEATURE_LEVEL_ANSWERING_MACHINES};
 use trunkline_model::vocabulary::{
     AgentId, AttemptId, CampaignId, Channel, CompanyId, Epoch, FlowId, Key, LeadId, Millis, NodeId,
     PhoneNumber, QueueId, Timestamp, TrunkId,
@@ -51,6 +51,8 @@ pub(crate) struct PermittedCall {
     pub abandon_prompt: String,
     pub opt_out_key: Option<Key>,
     pub opt_out_prompt: String,
+    pub detects_machines: bool,
+    pub machine_prompt: String,
     pub subject: String,
 }
 
@@ -150,6 +152,8 @@ fn prepare(
     let company_number = number_of(&directory, company, queue, now);
     let subject: String =
         call.subject.chars().map(|it| if it.is_control() { ' ' } else { it }).take(SUBJECT_LEN_MAX).collect();
+    let upgraded =
+        node.writer().is_some_and(|it| it.tenure().feature_level() >= FEATURE_LEVEL_ANSWERING_MACHINES);
     let lead_call = LeadCall {
         attempt_id: attempt_id.clone(),
         campaign_id: call.campaign_id.clone(),
@@ -170,6 +174,8 @@ fn prepare(
         abandon_prompt: call.abandon_prompt.clone(),
         opt_out_key: call.opt_out_key,
         opt_out_prompt: call.opt_out_prompt.clone(),
+        detects_machines: upgraded && call.detects_machines,
+        machine_prompt: if upgraded { call.machine_prompt.clone() } else { String::new() },
         subject: subject.clone(),
     };
     let contact_id = attempt_id.contact_id();

@@ -6,7 +6,8 @@ use std::fmt;
 
 use tokio::sync::{mpsc, oneshot};
 use trunkline_media_rules::{
-    Answer, CallControl, CallRefusal, KeyCommand, LeadSignal, NextDestination, Offer, Target, TrunkRefusal,
+    Answer, CallControl, CallRefusal, GreetingEvent, KeyCommand, LeadSignal, NextDestination, Offer, Target,
+    TrunkRefusal,
 };
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Key, Millis, OfferId, Timestamp};
@@ -40,6 +41,7 @@ pub(crate) enum CallMessage {
         leg: LegHandle,
         key: Key,
     },
+    Greeting(GreetingEvent),
     FeatureCode {
         leg: LegHandle,
         command: KeyCommand,

@@ -94,6 +94,7 @@ impl Tenant<'_> {
             | Output::Answer(_)
             | Output::HangUp { .. }
             | Output::CancelLeadCall
+            | Output::AnalyseGreeting
             | Output::Ringback(_)
             | Output::Music { .. }
             // No node takes calls over here, no agent consults, and no supervisor monitors.

@@ -7,3 +7,4 @@ mod tones;
 pub(super) use self::events::{EventDetector, FeatureKeyReader};
 pub(super) use self::sender::{DtmfFrame, DtmfSender};
 pub use self::tones::ToneDetector;
+pub(super) use self::tones::power;

@@ -113,7 +113,7 @@ fn strongest(block: &[f32], tones: &[f32; 4]) -> Option<(usize, f32)> {
 }
 
 /// The power of one frequency in a block (Goertzel's algorithm).
-fn power(block: &[f32], frequency: f32) -> f32 {
+pub(in crate::plane) fn power(block: &[f32], frequency: f32) -> f32 {
     let coefficient = 2.0 * (TAU * frequency / 8_000.0).cos();
     let (mut last, mut before, mut rest) = (0.0, 0.0, block);
     // Without an iterator this is fast enough for every recorded call in an unoptimised build too.

@@ -211,7 +211,7 @@ fn a_value_is_read_as_a_date_a_time_or_a_number_and_else_spelt() {
     assert_eq!(spoken_value("hello", &BTreeMap::new(), ""), None);
 }
 
-fn lead_call(mode: AttemptMode) -> Input {
+pub(crate) fn lead_call(mode: AttemptMode) -> Input {
     Input::CallLead(Box::new(LeadCall {
         attempt_id: attempt(1),
         campaign_id: id("cpg_a"),
@@ -228,6 +228,8 @@ fn lead_call(mode: AttemptMode) -> Input {
         abandon_prompt: "sorry".to_owned(),
         opt_out_key: Some("9".parse().unwrap()),
         opt_out_prompt: String::new(),
+        detects_machines: false,
+        machine_prompt: String::new(),
         subject: String::new(),
     }))
 }

@@ -6,6 +6,7 @@ use super::{Contact, Phase};
 use crate::input::{Offer, RecordingAction};
 use crate::offer_leg::{LegState, OfferLeg};
 use crate::output::LegRef;
+use trunkline_model::facts::AnsweredBy;
 use trunkline_model::vocabulary::{AgentId, MonitorMode, Party, PhoneNumber, QueueId, Timestamp};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,6 +22,9 @@ pub struct AgentCall {
     /// Whether the recording is paused. `None` without one.
     pub recording_paused: Option<bool>,
     pub recording_actions: Vec<RecordingAction>,
+    /// The hint of answering machine detection.
+    pub answered_by: Option<AnsweredBy>,
+    pub message_available: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -79,6 +83,8 @@ impl AgentCall {
             consultation: None,
             recording_paused: None,
             recording_actions: Vec::new(),
+            answered_by: None,
+            message_available: false,
         }
     }
 }
@@ -168,6 +174,8 @@ impl Contact {
                 .into_iter()
                 .filter(|it| self.recording_refusal(*it).is_none())
                 .collect(),
+            answered_by: self.answered_by(),
+            message_available: self.message_refusal().is_none(),
             ..AgentCall::new(CallRole::Agent, phase, Some(since))
         };
         std::iter::once(participant(offer, own)).chain(others).collect()

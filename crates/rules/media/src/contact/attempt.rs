@@ -4,8 +4,10 @@
 //! agent that stands by, or is abandoned. The facts about the attempt are added to whichever record settles it, so no path that
 //! ends a contact can leave them out.
 
+mod machine;
 mod ring_time;
 
+use self::machine::Greeting;
 use self::ring_time::RingTime;
 use super::callback::{QueuePlace, leg_of};
 use super::{AfterPrompt, Call, Contact, IvrResult, Phase, Timer};
@@ -39,6 +41,7 @@ pub(super) struct Attempt {
     /// Whether an agent stood by and could not be connected.
     agent_lost: bool,
     opted_out: bool,
+    greeting: Greeting,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -130,6 +133,7 @@ impl Attempt {
                 dialled.clone_from(&self.call.caller_id);
             }
             all.extend(self.fact_before(at, &fact));
+            all.extend(self.greeting.fact_before(&fact));
             all.push(fact);
         }
         all
@@ -163,6 +167,7 @@ impl Contact {
             failure: None,
             agent_lost: false,
             opted_out: false,
+            greeting: Greeting::default(),
         }));
         if let Some(agent_id) = agent_id {
             let (terms, owner) = placed_terms(agent_id, now);
@@ -311,7 +316,7 @@ impl Contact {
             return;
         };
         let (service, mode, contact_id) = (service.clone(), attempt.call.mode, call.contact_id.clone());
-        let leg_id = call.leg_id.clone();
+        let (leg_id, detects_machines) = (call.leg_id.clone(), attempt.call.detects_machines);
         let mut facts = vec![ContactFact::LegAnswered {
             contact_id: contact_id.clone(),
             leg_id,
@@ -324,6 +329,10 @@ impl Contact {
             facts.extend(service.hours.clone().map(|(calendar_id, open)| {
                 ContactFact::BusinessHoursChecked { contact_id, calendar_id, open }
             }));
+            if detects_machines {
+                self.record(now, facts);
+                return self.await_greeting(now, None);
+            }
             return self.begin_flow(
                 now,
                 service,
@@ -412,7 +421,21 @@ impl Contact {
         self.tell(now, service, prompt, AfterPrompt::End(ContactEndCause::Abandoned), facts);
     }
 
-    /// Takes the opt-out key while the lead hears the flow, a queue or the abandon message, except as one of several digits. Returns
+    /// The fact that ends the prompt that the lead hears outside a queue.
+    fn cut_prompt(&self, now: Timestamp) -> Option<ContactFact> {
+        let contact_id = self.call.as_ref()?.contact_id.clone();
+        match &self.phase {
+            Phase::Prompting { prompt, since, .. } => Some(ContactFact::PromptFinished {
+                contact_id,
+                prompt: prompt.clone(),
+                played_ms: now.since(*since),
+            }),
+            Phase::Ivr(session) => session.cut(&contact_id, now),
+            _ => None,
+        }
+    }
+
+    /// Takes the opt-out key while the lead hears the flow, a queue or a message, except as one of several digits. Returns
     /// whether it was that key.
     pub(super) fn opt_out(&mut self, now: Timestamp, key: Key) -> bool {
         let in_digits =
@@ -425,32 +448,30 @@ impl Contact {
             return false;
         };
         let contact_id = attempt.call.attempt_id.contact_id();
-        let cut = match &self.phase {
-            Phase::Prompting {
-                prompt, since, then: AfterPrompt::Queue { .. } | AfterPrompt::End(_), ..
-            } => Some(ContactFact::PromptFinished {
-                contact_id: contact_id.clone(),
-                prompt: prompt.clone(),
-                played_ms: now.since(*since),
-            }),
-            Phase::Ivr(session) => session.cut(&contact_id, now),
-            Phase::Queued { .. } => None,
+        match &self.phase {
+            Phase::Prompting { then: AfterPrompt::Queue { .. } | AfterPrompt::End(_), .. }
+            | Phase::Ivr(_)
+            | Phase::Queued { .. }
+            | Phase::AwaitingGreeting(_) => {}
             _ => return false,
-        };
+        }
+        let agent_left = attempt.greeting.agent_left();
         attempt.opted_out = true;
         let LeadCall { attempt_id, campaign_id, lead_id, service, opt_out_prompt, mode, .. } =
             attempt.call.clone();
         let heard = ContactFact::OptOutHeard { contact_id, attempt_id, campaign_id, lead_id };
+        self.person_pressed_key(now, true);
         if let Phase::Queued { visit, .. } = self.phase {
             self.record(now, vec![heard]);
             self.leave(now, visit, FlowOutReason::ExitKey, NextDestination::End { prompt: opt_out_prompt });
             return true;
         }
-        let cause = if mode == AttemptMode::Agentless {
-            ContactEndCause::LeftInFlow
-        } else {
-            ContactEndCause::Abandoned
+        let cause = match mode {
+            _ if agent_left => ContactEndCause::Completed,
+            AttemptMode::Agentless => ContactEndCause::LeftInFlow,
+            _ => ContactEndCause::Abandoned,
         };
+        let cut = self.cut_prompt(now);
         self.timers.cancel(&Timer::Step);
         self.tell(
             now,

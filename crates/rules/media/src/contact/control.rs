@@ -25,6 +25,8 @@ pub enum CallControl {
     Decline,
     /// Does what hanging up the phone does.
     HangUp,
+    /// Leaves the call, in which an answering machine then gets the campaign's message.
+    LeaveMessage,
     /// Holds the caller, or with `false` retrieves it.
     Hold(bool),
     /// A blind transfer.
@@ -150,6 +152,10 @@ impl Contact {
             }
             CallControl::CancelConsultation => {
                 consultation(self.own_call(agent_id)?).map(|_| Input::CancelConsultation)
+            }
+            CallControl::LeaveMessage => {
+                self.own_call(agent_id)?;
+                self.message_refusal().map_or(Ok(Input::LeaveMessage), Err)
             }
             CallControl::Record(action) => {
                 self.own_call(agent_id)?;

@@ -69,7 +69,7 @@ impl Contact {
 
     pub(super) fn cause_if_left(&self) -> ContactEndCause {
         match &self.phase {
-            Phase::Prompting { then: AfterPrompt::End(cause), .. } => *cause,
+            Phase::Prompting { then: AfterPrompt::End(cause), .. } | Phase::AwaitingGreeting(cause) => *cause,
             Phase::Prompting { then: AfterPrompt::Elsewhere { .. }, .. } => ContactEndCause::Closed,
             Phase::Prompting { then: AfterPrompt::Voicemail { .. }, .. } | Phase::Voicemail { .. } => {
                 ContactEndCause::FlowedOut
@@ -110,7 +110,7 @@ impl Contact {
             | Phase::CallingBack { .. }
             | Phase::Voicemail { .. } => {}
             // The attempt adds its own fact to the record.
-            Phase::CallingLead(_) | Phase::AwaitingAgent { .. } => {}
+            Phase::CallingLead(_) | Phase::AwaitingAgent { .. } | Phase::AwaitingGreeting(_) => {}
             Phase::Ringing(_) => {
                 let status = end.cause.sip_status();
                 sip_status = Some(status);

@@ -24,7 +24,11 @@ impl Contact {
 
     /// A key may lead out of the queue, except while agent-state decides about an agent's answer.
     pub(super) fn key_pressed(&mut self, now: Timestamp, key: Key) {
-        if self.opt_out(now, key) || self.voicemail_key(now, key) || self.step_key(now, key) {
+        if self.opt_out(now, key) {
+            return;
+        }
+        self.person_pressed_key(now, false);
+        if self.voicemail_key(now, key) || self.step_key(now, key) {
             return;
         }
         let (Phase::Queued { service, visit, round, .. }, Some(call)) = (&self.phase, &self.call) else {

@@ -95,6 +95,11 @@ impl IvrResult {
         Self { priority: priority.saturating_sub(queue.priority), ..Self::between(caller, None) }
     }
 
+    /// Forgets what the steps have added, for a flow that begins again.
+    pub fn begin_again(&mut self) {
+        (self.priority, self.notes) = (0, Vec::new());
+    }
+
     pub fn priority_in(&self, queue: &QueueTerms) -> i32 {
         let (first, last) = (*PRIORITIES.start(), *PRIORITIES.end());
         match self.priority {
@@ -140,6 +145,10 @@ impl IvrResult {
 impl IvrSession {
     fn step(&self) -> Option<&FlowStep> {
         self.service.steps.get(self.step)
+    }
+
+    pub fn waits_for_key(&self) -> bool {
+        matches!(self.doing, IvrActivity::Listening { .. })
     }
 
     /// The fact that ends the prompt that the caller hears.

@@ -42,7 +42,7 @@ pub use self::recording::RecordingRefusal;
 use self::recording::Recordings;
 pub use self::scheduled::{GATE_RETRY_MS, GatedCall};
 pub use self::voicemail::{SILENCE_MS_MAX, TONE_MS, VOICEMAIL_MS_MIN};
-use crate::input::{ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
+use crate::input::{CallSignal, ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
 use crate::offer_leg::PastOffers;
 use crate::output::{LegRef, Output};
 use crate::ring_group::RingGroup;
@@ -112,6 +112,8 @@ enum Phase {
         since: Timestamp,
         offer: Option<Offer>,
     },
+    /// A message waits for the end of the lead's greeting, or for a late beep. The contact would end with this cause.
+    AwaitingGreeting(ContactEndCause),
     /// An external number rings, or talks to the caller.
     External {
         place: QueuePlace,
@@ -176,6 +178,7 @@ enum Timer {
     KeptRinging(AgentId),
     Step,
     AgentWait,
+    Greeting,
 }
 
 #[derive(Debug)]
@@ -208,6 +211,7 @@ impl Engine for Contact {
                 Timer::KeptRinging(agent_id) => self.outputs.push_back(Output::StopRinging(agent_id)),
                 Timer::Step => self.step_timed_out(now),
                 Timer::AgentWait => self.abandon(now),
+                Timer::Greeting => self.stop_waiting(now),
                 Timer::RingLimit if self.cancel_lead_call(now, CallFailure::Unanswered) => {}
                 Timer::RingLimit => {
                     self.lead_not_reached(now, CallFailure::Unanswered);
@@ -216,11 +220,14 @@ impl Engine for Contact {
                 }
             }
         }
+        self.follow_message();
         match input {
             Input::Invited(invited) => self.invited(now, *invited),
             Input::CallerAcked | Input::CallRefused { .. } | Input::Tick => {}
             Input::CallLead(call) => self.call_lead(now, *call),
             Input::Lead(signal) => self.lead_signal(now, signal),
+            Input::Greeting(event) => self.greeting_event(now, event),
+            Input::LeaveMessage => self.leave_message(now),
             Input::StandBy(offer) => self.stand_by_taken(*offer),
             Input::AcceptGranted { offer_id } if self.connects_stand_by(&offer_id) => {
                 self.stand_by_granted(now)
@@ -280,6 +287,9 @@ impl Engine for Contact {
             Input::AgentBye { offer_id } => self.agent_bye(now, &offer_id),
             Input::Called { leg_id, signal } => {
                 let signal = self.with_cancel_reason(signal);
+                if signal == CallSignal::Answered {
+                    self.analyse_greeting();
+                }
                 self.lead_called(now, &leg_id, signal);
                 self.callback(now, &leg_id, signal);
                 self.external_signal(now, &leg_id, signal);
@@ -311,6 +321,7 @@ impl Engine for Contact {
             }
         }
         self.replay_type_ahead(now);
+        self.follow_message();
         self.end_unanswered_outbound(now);
         self.dismiss_supervisors(now);
         self.forget_departed();
@@ -348,6 +359,7 @@ impl Contact {
             | Timer::Announcement
             | Timer::CallBack
             | Timer::VoicemailLimit
+            | Timer::Greeting
             | Timer::AgentWait => false,
         });
     }
@@ -462,6 +474,9 @@ impl Contact {
         then: AfterPrompt,
         mut facts: Vec<ContactFact>,
     ) {
+        if matches!(then, AfterPrompt::End(cause) if self.awaits_beep(now, cause)) {
+            return self.record(now, facts);
+        }
         let Some(call) = &self.call else { return };
         match then {
             AfterPrompt::End(cause) => {

@@ -297,6 +297,7 @@ impl Contact {
             | Phase::AwaitingAgent { .. }
             | Phase::External { .. }
             | Phase::Voicemail { .. }
+            | Phase::AwaitingGreeting(_)
             | Phase::Over => false,
         }
     }

@@ -233,7 +233,7 @@ impl AgentStateService for Service {
         }
         let epoch = self.0.epoch.fetch_add(1, Ordering::AcqRel);
         let previous_renewed_at_ms = self.0.renewed_at_ms.load(Ordering::Acquire);
-        let feature_level = FEATURE_LEVEL_OUTAGES;
+        let feature_level = FEATURE_LEVEL_ANSWERING_MACHINES;
         Ok(Response::new(AcquireLeaseResponse {
             epoch,
             previous_renewed_at_ms,

@@ -381,6 +381,8 @@ impl Cluster {
                     abandon_prompt: campaign.abandon_prompt.clone(),
                     opt_out_key: None,
                     opt_out_prompt: String::new(),
+                    detects_machines: false,
+                    machine_prompt: String::new(),
                     subject: String::new(),
                 };
                 self.start_contact(&attempt.attempt_id.contact_id(), Input::CallLead(Box::new(call)));
