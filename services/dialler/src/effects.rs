@@ -109,7 +109,7 @@ async fn ask_node(
 }
 
 async fn place_call(port: &Port, permit: Permit, number: String, values: LeadValues) -> Dialled {
-    let Permit { attempt, campaign, caller_ids, stand_by_count_min, .. } = permit;
+    let Permit { attempt, campaign, caller_ids, machine_prompt, stand_by_count_min, .. } = permit;
     let mode = match attempt.mode {
         DialMode::Agentless => AttemptMode::Agentless,
         DialMode::Preview => AttemptMode::Preview,
@@ -139,6 +139,8 @@ async fn place_call(port: &Port, permit: Permit, number: String, values: LeadVal
         abandon_prompt: campaign.abandon_prompt,
         opt_out_key: campaign.opt_out_key,
         opt_out_prompt: campaign.opt_out_prompt,
+        machines_detected: !campaign.machine_detection_off,
+        machine_prompt,
         ..DialLeadRequest::default()
     };
     let Some(answer) = ask_node(port, &attempt, request).await else { return Dialled::Unconfirmed };

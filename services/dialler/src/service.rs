@@ -23,7 +23,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "dialler",
         file: "leads",
-        version: 6,
+        version: 7,
         writes: &[LogName::Campaigns],
         reads: &[LogName::Contacts, LogName::Agents, LogName::Threads],
         single: false,

@@ -31,13 +31,14 @@ impl ComplianceTally {
         &mut self,
         at: Timestamp,
         evidence: &PermitEvidence,
-        &Settlement { outcome, ring_ms, sip_status, .. }: &Settlement,
+        &Settlement { outcome, ring_ms, sip_status, ref agent_id, .. }: &Settlement,
     ) {
         match outcome {
             AttemptOutcome::NotPlaced => return,
             AttemptOutcome::Connected => self.connected_count += 1,
             AttemptOutcome::Abandoned => self.abandoned_count += 1,
-            AttemptOutcome::Machine => self.machine_count += 1,
+            // A verdict of the detection alone must not lower the abandon rate.
+            AttemptOutcome::Machine if agent_id.is_some() => self.machine_count += 1,
             AttemptOutcome::Unanswered if sip_status == 0 && ring_ms > Millis::ZERO => {
                 lower(&mut self.unanswered_ring_ms_min, ring_ms)
             }

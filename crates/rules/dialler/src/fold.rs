@@ -9,7 +9,7 @@ use trunkline_model::facts::{self, AgentFact, ContactFact, Recorded};
 use trunkline_model::kernel::canonical_v1;
 use trunkline_model::kernel::rows::{RowsMut, read, write};
 use trunkline_model::vocabulary::{
-    AttemptId, CampaignId, CompanyId, ContactEndCause, ContactId, ListId, Timestamp,
+    AttemptId, CampaignId, CompanyId, ContactEndCause, ContactId, ListId, Party, Timestamp,
 };
 
 use crate::Place;
@@ -19,6 +19,7 @@ use crate::gate::{fold_call_check, fold_renewal};
 use crate::index::{Index, key};
 use crate::journal::note_suppression;
 use crate::lead::{LeadEvent, LeadRecord};
+use crate::machines::fold_machine;
 use crate::queue::{add_event, change_lead, store_lead};
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, ListRecord, MergedRow, PastCall,
@@ -386,6 +387,7 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<
     {
         write(rows, &key::caller_id(&attempt_id), &caller_id.reveal().to_owned());
     }
+    fold_machine(rows, fact);
     change_progress(rows, fact.contact_id(), |it| note_contact_fact(it, meta.occurred_at, fact));
 }
 
@@ -409,6 +411,10 @@ pub(crate) fn note_contact_fact(it: &mut CallProgress, at: Timestamp, fact: &Con
                 (sip_status.unwrap_or(0), *rang_ms, *retry_after_ms);
         }
         ContactFact::AttemptAbandoned { .. } => it.abandoned = true,
+        ContactFact::PromptStarted { .. } | ContactFact::FlowStepTaken { .. } => {
+            it.flow_begun = it.answered_at.is_some()
+        }
+        ContactFact::MachineMessageRequested { agent_id: Some(_), .. } => it.message_requested_at = Some(at),
         ContactFact::OptOutHeard { .. } => it.opted_out = true,
         ContactFact::ContactQueueRequested { .. } => (it.queued, it.awaits_person) = (true, true),
         ContactFact::OutsideCalled { .. } => it.awaits_person = true,
@@ -417,8 +423,8 @@ pub(crate) fn note_contact_fact(it: &mut CallProgress, at: Timestamp, fact: &Con
             it.queued = false;
             it.connected.push((agent_id.clone(), offer_id.clone()));
         }
-        ContactFact::ContactEnded { cause, .. } => {
-            (it.ended_at, it.queued) = (Some(at), false);
+        ContactFact::ContactEnded { cause, by, .. } => {
+            (it.ended_at, it.queued, it.hung_up) = (Some(at), false, *by == Party::Caller);
             it.node_lost = *cause == ContactEndCause::MediaLost;
         }
         // The other facts change neither the outcome nor the end of an attempt.

@@ -118,6 +118,7 @@ pub(crate) mod key {
         live(attempt_id: &AttemptId) "live/{}";
         progress(attempt_id: &AttemptId) "progress/{}";
         caller_id(attempt_id: &AttemptId) "caller-id/{}";
+        machine(attempt_id: &AttemptId) "machine/{}";
         /// The wrap-up codes of all agents of an attempt that is not settled.
         codes(attempt_id: &AttemptId) "codes/{}";
         notice(attempt_id: &AttemptId) "notice/{}";

@@ -17,6 +17,7 @@
 //! | a lead that rings back, or is called by hand | `desk/`, `decision/links.rs` |
 //! | preview; the agent's keys; objections during a call | `decision/desk.rs`; `decision/marks.rs`; `decision/objections.rs` |
 //! | suppressions for the journal; the pause and the journal after a recovery | `journal.rs`; `decision/recovery.rs` |
+//! | answering machines | `machines.rs` |
 //! | everything in memory, for simulations | `engine.rs` |
 
 pub mod compliance;
@@ -30,6 +31,7 @@ mod index;
 mod journal;
 mod lead;
 pub mod list;
+pub mod machines;
 mod matching;
 mod notices;
 mod other_calls;

@@ -149,12 +149,23 @@ pub(crate) struct CallProgress {
     pub wrap_up_code: String,
     pub ended_at: Option<Timestamp>,
     pub node_lost: bool,
+    /// Whether the lead has ended the call.
+    pub hung_up: bool,
+    /// An agentless call's flow waits for the greeting, so an answer alone delivers nothing.
+    pub flow_begun: bool,
+    /// When the agent left the call to the message for answering machines.
+    pub message_requested_at: Option<Timestamp>,
 }
 
 impl CallProgress {
     /// Whether it rings, is about to, or is answered and has no agent yet.
     pub fn needs_agent(&self) -> bool {
         self.ended_at.is_none() && self.failure.is_none() && !self.abandoned && self.connected.is_empty()
+    }
+
+    /// The time from the answer to the call's end, without a message that played after its agent had left.
+    pub fn talk_ms(&self) -> Option<Millis> {
+        Some(self.message_requested_at.or(self.ended_at)?.since(self.answered_at?).max(Millis::ZERO))
     }
 
     /// Whether the call and every agent's wrap-up are over.
@@ -242,7 +253,8 @@ saved_records! {
     Settlement { settled_at, outcome, counted, agent_id, wrap_up_code, sip_status, ring_ms, talk_ms }
     CallProgress {
         begun, answered_at, ring_ms, failure, sip_status, abandoned, opted_out, queued, connected, released,
-        wrapping_up, wrap_up_code, ended_at, node_lost, retry_after_ms, awaits_person
+        wrapping_up, wrap_up_code, ended_at, node_lost, retry_after_ms, awaits_person, hung_up, flow_begun,
+        message_requested_at
     }
     PastCall { contact_id, lead, called_at, ended_at, outcome, wrap_up_code, notice, retry_at }
     NumberRecord { suppressions, consents }

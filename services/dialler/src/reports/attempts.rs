@@ -10,6 +10,7 @@ use tokio::runtime::Handle;
 use tonic::Status;
 use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_rules::compliance::{ComplianceTally, local_times};
+use trunkline_dialler_rules::machines::{MachineRecord, MachineTally};
 use trunkline_dialler_rules::{AttemptRecord, Settlement};
 use trunkline_exports::{Column, Kind, Table, Value};
 use trunkline_model::facts::campaigns::{AttemptOutcome, Campaign};
@@ -25,7 +26,7 @@ const QUARTER: Millis = Millis::from_secs(900);
 /// 366 days, and room for changes of the clocks.
 const PERIOD_MAX: Millis = Millis::from_secs(366 * 86_400 + 7_200);
 
-const COLUMNS: [Column; 28] = [
+const COLUMNS: [Column; 30] = [
     Column::new("permitted_at", Kind::Time),
     Column::new("attempt_id", Kind::Text),
     Column::new("lead_id", Kind::Text),
@@ -54,6 +55,8 @@ const COLUMNS: [Column; 28] = [
     Column::new("delivery", Kind::Text),
     Column::new("delivery_reason", Kind::Text),
     Column::new("caller_id", Kind::Text),
+    Column::new("answered_by", Kind::Text),
+    Column::new("machine_message", Kind::Text),
 ];
 
 /// The attempts of one campaign in one period. Its methods block.
@@ -86,21 +89,22 @@ impl Attempts {
 
     fn each(
         &self,
-        mut take: impl FnMut(&AttemptRecord, &Settlement) -> Result<(), Status>,
+        mut take: impl FnMut(&AttemptRecord, &Settlement, MachineRecord) -> Result<(), Status>,
     ) -> Result<(), Status> {
         let ((from, to), mut last) = (self.bounds, None);
         loop {
-            let mut page = self
-                .port
-                .read(|index| index.attempts(&self.campaign_id, from, to, last.as_ref(), READ_COUNT))?;
-            for attempt in &page {
+            let mut page: Vec<_> = self.port.read(|index| {
+                let attempts = index.attempts(&self.campaign_id, from, to, last.as_ref(), READ_COUNT);
+                attempts.into_iter().map(|it| (index.machine(&it.attempt_id), it)).collect()
+            })?;
+            for (machine, attempt) in &page {
                 if let Some(settlement) =
                     attempt.settlement.as_ref().filter(|it| it.outcome != AttemptOutcome::NotPlaced)
                 {
-                    take(attempt, settlement)?;
+                    take(attempt, settlement, *machine)?;
                 }
             }
-            last = page.pop();
+            last = page.pop().map(|it| it.1);
             if last.is_none() {
                 return Ok(());
             }
@@ -109,7 +113,9 @@ impl Attempts {
 
     pub fn by_quarter(&self) -> Result<pb::GetCampaignDayResponse, Status> {
         let (mut outcomes, mut quarters) = (Counts::default(), BTreeMap::new());
-        self.each(|attempt, Settlement { outcome, talk_ms, .. }| {
+        let mut machines = MachineTally::default();
+        self.each(|attempt, settlement @ Settlement { outcome, talk_ms, .. }, machine| {
+            machines.add(machine, settlement);
             outcomes.add(outcome.as_str(), 1);
             let from_ms = attempt.permitted_at.floor_to(QUARTER).0;
             let quarter =
@@ -122,6 +128,7 @@ impl Attempts {
         })?;
         Ok(pb::GetCampaignDayResponse {
             outcomes: outcomes.listed(),
+            machines: Some(machine_figures(&machines)),
             intervals: quarters.into_values().collect(),
         })
     }
@@ -129,7 +136,9 @@ impl Attempts {
     pub fn compliance(&self) -> Result<pb::GetComplianceReportResponse, Status> {
         let [mut outcomes, mut rule_sets, mut results] = <[Counts; 3]>::default();
         let (mut total, mut days) = (ComplianceTally::default(), BTreeMap::<Date, ComplianceTally>::new());
-        self.each(|attempt, settlement| {
+        let mut machines = MachineTally::default();
+        self.each(|attempt, settlement, machine| {
+            machines.add(machine, settlement);
             let AttemptRecord { permitted_at, evidence, .. } = attempt;
             for tally in [&mut total, days.entry(date_of(*permitted_at, &self.zone)).or_default()] {
                 tally.add(*permitted_at, evidence, settlement);
@@ -155,6 +164,7 @@ impl Attempts {
             days: days.into_iter().map(|(date, tally)| figures(date.to_string(), &tally)).collect(),
             rule_sets: rule_sets.listed(),
             outcomes: outcomes.listed(),
+            machines: Some(machine_figures(&machines)),
             results: results.listed(),
             zones: total
                 .zones
@@ -178,7 +188,7 @@ impl Attempts {
         let table = Table { name: "attempts", columns: COLUMNS.to_vec(), time_zone: self.zone.clone() };
         let (name, runtime) = (format!("{}-attempts-{}", self.campaign_id, self.period), Handle::current());
         Download::start(path, (&name, format), table, move |file| {
-            self.each(|attempt, settlement| {
+            self.each(|attempt, settlement, machine| {
                 let AttemptRecord { attempt_id, lead_id, evidence, .. } = attempt;
                 let (lead, notice, caller_id) = self.port.read(|index| {
                     (index.lead(lead_id), index.notice(attempt_id), index.caller_id(attempt_id))
@@ -224,6 +234,12 @@ impl Attempts {
                     Value::text(notice.as_ref().map_or("", |it| it.status.as_str())),
                     Value::text(notice.map(|it| it.reason).unwrap_or_default()),
                     Value::text(caller_id),
+                    Value::text(machine.answered_by.map_or("", |it| it.as_str())),
+                    Value::text(
+                        machine
+                            .message_left(settlement)
+                            .map_or("", |left| if left { "left" } else { "missed" }),
+                    ),
                 ])
             })
         })
@@ -250,6 +266,23 @@ fn figures(period: String, tally: &ComplianceTally) -> pb::ComplianceFigures {
         unanswered_ring_ms_min: tally.unanswered_ring_ms_min.map_or(0, |it| it.0),
         consent_count: tally.consent_count,
         registry_age_day_count_max: tally.registry_age_day_count_max,
+    }
+}
+
+fn machine_figures(tally: &MachineTally) -> pb::MachineFigures {
+    let (agreed_count, hint_count) = tally.agreement();
+    let verdicts = tally.verdicts.iter().map(|(answered_by, it)| pb::VerdictFigures {
+        answered_by: answered_by.as_str().to_owned(),
+        call_count: it.call_count,
+        person_count: it.person_count,
+        machine_count: it.machine_count,
+    });
+    pb::MachineFigures {
+        verdicts: verdicts.collect(),
+        hint_count,
+        agreed_count,
+        message_left_count: tally.message_left_count,
+        message_missed_count: tally.message_missed_count,
     }
 }
 

@@ -10,6 +10,7 @@ use trunkline_model::vocabulary::{AgentId, AttemptId, Epoch, Millis, NodeId};
 
 use super::{Decision, Effect};
 use crate::lead::reaches;
+use crate::machines::MachineRecord;
 use crate::records::CallProgress;
 use crate::verdict::LOST_CALL_RETRY_MIN;
 use crate::{AttemptRecord, CallerIds, CampaignAt, LeadRecord, SealedRow, Verdict};
@@ -27,6 +28,8 @@ pub struct Permit {
     pub attempt: AttemptRecord,
     pub campaign: Campaign,
     pub caller_ids: CallerIds,
+    /// The campaign's, unless the lead's rule sets forbid it.
+    pub machine_prompt: String,
     /// The number or e-mail address, sealed.
     pub sealed_number: String,
     /// The rows that give the lead's values, oldest first.
@@ -63,6 +66,8 @@ impl Decision<'_> {
         stand_by_count_min: u32,
     ) -> Option<Permit> {
         let (number, rows) = (verdict.number?, self.index().value_rows(&lead));
+        let rules = subject.rules_of(&lead.place);
+        let recorded = rules.allows_recorded_message(verdict.evidence.consent_at.is_some());
         self.state.permit_count += 1;
         // The epoch makes the name unique, and the time sorts it. The retention of recordings reads that time.
         let name = format!(
@@ -90,7 +95,8 @@ impl Decision<'_> {
         Some(Permit {
             attempt: index.attempt(&attempt_id)?,
             campaign: subject.campaign.clone(),
-            caller_ids: subject.rules_of(&lead.place).caller_ids(),
+            caller_ids: rules.caller_ids(),
+            machine_prompt: if recorded { subject.campaign.machine_prompt.clone() } else { String::new() },
             sealed_number: number.sealed,
             rows,
             stand_by_count_min,
@@ -155,7 +161,8 @@ impl Decision<'_> {
             let in_call = !progress.connected.is_empty()
                 || progress.answered_at.is_some() && attempt.mode == DialMode::Agentless;
             if self.is_finished(progress) || now >= lost_at && !in_call {
-                let (outcome, counted) = outcome_of(attempt, progress);
+                let (outcome, counted) =
+                    outcome_of(attempt, progress, self.index().machine(&attempt.attempt_id));
                 self.settle(attempt, progress, outcome, counted);
                 return false;
             }
@@ -224,8 +231,6 @@ impl Decision<'_> {
         let retries = closing.is_none() && outcome != AttemptOutcome::NotPlaced && !in_doubt;
         let lost = progress.node_lost || outcome == AttemptOutcome::Unknown;
         let wait_min = if lost { LOST_CALL_RETRY_MIN } else { progress.retry_after_ms.min(RETRY_AFTER_MAX) };
-        let talk_ms =
-            progress.answered_at.zip(progress.ended_at).map(|(from, to)| to.since(from).max(Millis::ZERO));
         self.record(CampaignFact::AttemptSettled {
             attempt_id: attempt_id.clone(),
             lead_id: lead_id.clone(),
@@ -239,7 +244,7 @@ impl Decision<'_> {
             wrap_up_code: code.clone(),
             sip_status: progress.sip_status,
             ring_ms: progress.ring_ms,
-            talk_ms: talk_ms.unwrap_or_default(),
+            talk_ms: progress.talk_ms().unwrap_or_default(),
             first_attempt: counted && before.attempt_count == 0,
             first_reached: reaches(outcome) && !before.reached && !wrong_person,
             first_result: !code.is_empty() && !before.codes.contains(code),
@@ -280,7 +285,11 @@ impl Decision<'_> {
 }
 
 /// The outcome of a call that is over or lost, and whether it uses up an attempt. In doubt it does.
-fn outcome_of(attempt: &AttemptRecord, progress: &CallProgress) -> (AttemptOutcome, bool) {
+fn outcome_of(
+    attempt: &AttemptRecord,
+    progress: &CallProgress,
+    machine: MachineRecord,
+) -> (AttemptOutcome, bool) {
     let outcome = match progress.failure {
         Some(failure) => return failure,
         None if progress.abandoned => AttemptOutcome::Abandoned,
@@ -291,10 +300,13 @@ fn outcome_of(attempt: &AttemptRecord, progress: &CallProgress) -> (AttemptOutco
             }
             _ => AttemptOutcome::Unknown,
         },
-        None if attempt.machine => AttemptOutcome::Machine,
+        None if attempt.machine || progress.message_requested_at.is_some() => AttemptOutcome::Machine,
         None if !progress.connected.is_empty() => AttemptOutcome::Connected,
-        None if attempt.mode == DialMode::Agentless && !progress.awaits_person => AttemptOutcome::Answered,
-        None => AttemptOutcome::Abandoned,
+        None if attempt.mode != DialMode::Agentless || progress.awaits_person => AttemptOutcome::Abandoned,
+        None if machine.missed_flow() => AttemptOutcome::Machine,
+        None if progress.flow_begun || progress.opted_out => AttemptOutcome::Answered,
+        None if progress.hung_up => AttemptOutcome::Declined,
+        None => AttemptOutcome::Unknown,
     };
     (outcome, true)
 }

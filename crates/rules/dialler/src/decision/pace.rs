@@ -190,11 +190,11 @@ impl CampaignPace {
         now: Timestamp,
     ) -> Option<&'static str> {
         self.learnt.remove(&attempt.attempt_id);
-        if let (Some(from), Some(to), false) =
-            (progress.answered_at, progress.ended_at, progress.connected.is_empty())
+        if let (Some(talk_ms), Some(ended_at), false) =
+            (progress.talk_ms(), progress.ended_at, progress.connected.is_empty())
         {
-            self.pacer.record_talk(to.since(from).0.max(0));
-            self.pacer.record_wrap_up(now.since(to).0.max(0), true);
+            self.pacer.record_talk(talk_ms.0);
+            self.pacer.record_wrap_up(now.since(ended_at).0.max(0), true);
         }
         match outcome {
             AttemptOutcome::NotPlaced => return None,

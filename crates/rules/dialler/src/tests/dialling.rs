@@ -235,6 +235,10 @@ fn agentless_calls_keep_their_lines_and_their_rate() {
         attempt_id,
         rang_ms: Millis(1),
     });
+    world.contact(ContactFact::PromptStarted {
+        contact_id: first[0].attempt.attempt_id.contact_id(),
+        prompt: "notice".to_owned(),
+    });
     world.end(&first[0], ContactEndCause::LeftInFlow);
     assert_eq!(world.tick(0).len(), 1);
     world.check(&leads[0], &[("2027-01-12T10:01Z", "delivered")]);

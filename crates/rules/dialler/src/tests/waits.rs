@@ -74,6 +74,10 @@ fn agentless_calls_that_end_in_a_queue_are_abandoned_and_the_fifth_pauses_the_ca
             attempt_id,
             rang_ms: Millis(1),
         });
+        world.contact(ContactFact::PromptStarted {
+            contact_id: contact_id.clone(),
+            prompt: "notice".to_owned(),
+        });
         if queued {
             world.contact(samples::Call { contact_id, ..samples::call("one") }.requested());
         }

@@ -131,6 +131,15 @@ pub(crate) struct PlaceRules<'a> {
 }
 
 impl PlaceRules<'_> {
+    /// Whether a recorded message may be left. It has the rules of an agentless call, also when an agent starts it.
+    pub fn allows_recorded_message(&self, consented: bool) -> bool {
+        self.rule_sets.iter().all(|it| {
+            (it.modes.is_empty() || it.modes.contains(&DialMode::Agentless))
+                && (consented || !it.consent_modes.contains(&DialMode::Agentless))
+                && !(it.opt_out_key_required && self.subject.campaign.opt_out_key.is_empty())
+        })
+    }
+
     /// An instant by the clock of the first zone.
     pub fn clock(&self, at: Timestamp) -> String {
         clock_text(&self.zones[0], at)

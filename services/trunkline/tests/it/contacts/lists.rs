@@ -126,7 +126,7 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     assert!(again.starts_with(&format!("{list_id} was imported before")), "{again}");
     assert_eq!(results(&cluster, dir, list_id), rows);
     assert_eq!(std::fs::read_dir(data.join("dialler/scratch")).unwrap().count(), 0);
-    let cluster = cluster.restart_from_copy("dialler", "leads-0.v6.redb");
+    let cluster = cluster.restart_from_copy("dialler", "leads-0.v7.redb");
     assert_eq!(results(&cluster, dir, list_id), rows);
     cluster.stop();
     verify(&data);
@@ -217,7 +217,7 @@ async fn the_funnel_and_the_charges_follow_the_attempts_and_our_failure_is_free(
         "{attempts}"
     );
     assert!(
-        attempts.lines().map(|it| it.rsplit(',').next().unwrap()).eq(["caller_id", ALPHA, POOLED, ALPHA]),
+        attempts.lines().map(|it| it.rsplit(',').nth(2).unwrap()).eq(["caller_id", ALPHA, POOLED, ALPHA]),
         "{attempts}"
     );
     cluster.stop_and_verify();
