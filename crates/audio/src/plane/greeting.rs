@@ -19,12 +19,16 @@ const NOISE_MARGIN: f32 = 2.5;
 const NOISE_FRAME_COUNT: usize = 50;
 /// The share of a frame's energy that a tone holds.
 const TONE_SHARE_MIN: f32 = 0.85;
+/// For so many frames after a tone, only what is much weaker is quiet. Soft music would pass for noise, and its notes for beeps.
+const AFTER_TONE_FRAME_COUNT: u8 = 12;
 
 #[derive(Default)]
 pub(super) struct GreetingDetector {
     analyser: GreetingAnalyser,
     frame: Vec<f32>,
     levels: VecDeque<f32>,
+    /// The level of the last tone, and the frames for which it is remembered.
+    last_tone: (f32, u8),
     /// The ticks since the last audio.
     tick_count: u8,
 }
@@ -61,14 +65,21 @@ impl GreetingDetector {
         let level = (energy / FRAME_LEN as f32).sqrt();
         self.levels.truncate(NOISE_FRAME_COUNT - 1);
         self.levels.push_front(level);
+        let goes_on = self.last_tone.1 > 0 && level * NOISE_MARGIN > self.last_tone.0;
+        self.last_tone.1 = self.last_tone.1.saturating_sub(1);
         if level < LEVEL_MIN {
             return LineSound::Quiet;
         }
         let pure = |hz: &f32| power(&self.frame, *hz) >= TONE_SHARE_MIN * energy * (FRAME_LEN / 2) as f32;
         // Mains hum lies below the telephone band.
         match frequency(&self.frame, level).filter(|hz| *hz > 300.0).filter(pure) {
-            Some(hz) => LineSound::Tone(hz.round() as u32),
-            None if self.levels.iter().any(|noise| level > noise * NOISE_MARGIN) => LineSound::Voice,
+            Some(hz) => {
+                self.last_tone = (level, AFTER_TONE_FRAME_COUNT);
+                LineSound::Tone(hz.round() as u32)
+            }
+            None if goes_on || self.levels.iter().any(|noise| level > noise * NOISE_MARGIN) => {
+                LineSound::Voice
+            }
             None => LineSound::Quiet,
         }
     }
@@ -141,6 +152,14 @@ mod tests {
             let beep: Vec<i16> = std::iter::repeat_n(0, hz.into()).chain((0..2_000).map(wave)).collect();
             LINES.into_iter().for_each(|line| assert_eq!(events(&beep, line), [Beep], "{hz} Hz, {line:?}"));
         }
+    }
+
+    #[test]
+    fn a_note_between_chords_is_no_beep() {
+        let wave = |hz: f32, n: u16| (3_000.0 * (TAU * hz * f32::from(n) / 8_000.0).sin()) as i16;
+        let fifth = |n| if (16_000..18_400).contains(&n) { 0 } else { wave(990.0, n) };
+        let music: Vec<i16> = (0..32_000).map(|n| wave(660.0, n) + fifth(n)).collect();
+        assert!(!events(&music, LINES[0]).contains(&Beep));
     }
 
     #[test]
