@@ -199,6 +199,26 @@ async fn the_opt_out_key_ends_an_agentless_call() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_beep_during_the_flow_gets_the_message_for_machines() {
+    let mut rig = Rig::new(0).await;
+    let permit = DialLeadRequest {
+        machines_detected: true,
+        machine_prompt: "hello".to_owned(),
+        ..rig.permit(1, Mode::Agentless)
+    };
+    let invite = rig.rings(permit).await;
+    let mut mailbox = rig.carriers[0].pick_up(&invite, Rtp::new()).await;
+    rig.world.fact("PromptStarted").await;
+    mailbox.beep();
+    rig.carriers[0].accept(Method::Bye).await;
+    let story = names(&rig.world.ended(1).await).join(" ");
+    let expected = "AnswerClassified PromptStarted AnswerClassified MachineMessageRequested PromptFinished PromptStarted \
+                    PromptFinished MachineMessageLeft ContactEnded";
+    assert!(story.ends_with(expected), "{story}");
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_permit_makes_one_call_and_a_late_stale_or_surplus_one_makes_none() {
     let mut rig = Rig::new(1).await;
     let permit = |number| rig.permit(number, Mode::Agentless);

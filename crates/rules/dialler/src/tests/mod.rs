@@ -8,6 +8,7 @@ mod examples;
 mod gate;
 mod legacy;
 mod lists;
+mod machines;
 mod notices;
 mod recovery;
 mod steering;
@@ -292,11 +293,15 @@ impl World {
     }
 
     fn end(&mut self, permit: &Permit, cause: ContactEndCause) {
+        self.end_by(permit, cause, Party::Caller);
+    }
+
+    fn end_by(&mut self, permit: &Permit, cause: ContactEndCause, by: Party) {
         self.contact(ContactFact::ContactEnded {
             contact_id: permit.attempt.attempt_id.contact_id(),
             company_id: Some(aurora()),
             cause,
-            by: Party::Caller,
+            by,
             sip_status: None,
             rtp_received_count: 0,
             rtp_sent_count: 0,

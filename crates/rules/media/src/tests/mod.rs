@@ -8,6 +8,7 @@ mod external;
 mod failover;
 mod interruptions;
 mod ivr;
+mod machines;
 mod offers;
 mod outbound;
 mod properties;

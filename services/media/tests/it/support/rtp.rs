@@ -105,6 +105,16 @@ impl Rtp {
         std::thread::sleep(Duration::from_millis(20));
     }
 
+    /// Sends a mailbox's beep and the silence after it, all at once.
+    pub fn beep(&mut self) {
+        // One period of 1 kHz in µ-law.
+        let tone = [0xff, 0xa8, 0x9f, 0xa8, 0xff, 0x28, 0x1f, 0x28].repeat(20);
+        for nth in 0..30 {
+            self.header.timestamp += 160;
+            self.send(self.header, if nth < 15 { &tone } else { &[0xff; 160] });
+        }
+    }
+
     /// Skips packets, as if the network had lost them.
     pub fn lose(&mut self, count: u16) {
         self.header.sequence = self.header.sequence.wrapping_add(count);

@@ -99,14 +99,42 @@ async fn an_agentless_call_speaks_the_leads_value_and_takes_an_opt_out() {
     is_busy(&carrier).await;
     let called = carrier.answers().await;
     assert!(called.value("from").unwrap().contains(ALPHA), "{called:?}");
+    // A silent line gets the flow after 2 s, which are 100 packets.
     let is_speech = |packet: &Vec<u8>| packet.iter().any(|code| code & 0x7f < 0x50);
-    assert!(std::iter::repeat_with(|| carrier.sound.hear()).take(50).any(|it| is_speech(&it)));
+    assert!(std::iter::repeat_with(|| carrier.sound.hear()).take(1_000).any(|it| is_speech(&it)));
     carrier.sound.press("9".parse().unwrap());
     is_hung_up_on(&carrier).await;
     has_fact(&cluster, "campaigns", "NumberSuppressed");
     let contacts = facts(&cluster.data, "contacts").unwrap();
     assert!(text(&contacts[0], "text").starts_with("a campaign calls "), "{}", contacts[0]);
     ends_with(cluster, &[("answered", "1"), ("busy", "1")], 0);
+}
+
+#[tokio::test]
+async fn an_agent_leaves_a_message_and_takes_the_next_lead_without_a_wrap_up() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, mut carrier) =
+        campaign(&dir, "mode: progressive, machine_prompt: hello-world, lines: 1", 2).await;
+    let mut agent = at_work(&cluster).await;
+    agent.answers().await;
+    carrier.answers().await;
+    let call = until("a hint", || {
+        let call = cluster.get("/v1/agents/agt_1/call")?["call"].clone();
+        hold(call["answeredBy"] == "ANSWERED_BY_UNKNOWN" && call["messageAvailable"] == true, &call)
+            .map(|()| call)
+    });
+    cluster
+        .post(
+            &format!("/v1/contacts/{}:leaveMessage", text(&call, "contactId")),
+            &json!({ "agentId": "agt_1" }),
+        )
+        .unwrap();
+    is_hung_up_on(&carrier).await;
+    is_busy(&carrier).await;
+    assert!(facts(&cluster.data, "agents").unwrap().iter().all(|it| it["name"] != "WrapUpStarted"));
+    let machines = cluster.get(&format!("{CAMPAIGN}/compliance")).unwrap()["machines"].clone();
+    assert_eq!((int(&machines, "messageLeftCount"), int(&machines["verdicts"][0], "machineCount")), (1, 1));
+    ends_with(cluster, &[("busy", "1"), ("machine", "1")], 1);
 }
 
 #[tokio::test]

@@ -271,3 +271,29 @@ fn after_contact_work_follows_the_rules_that_its_queue_has_at_the_end_of_the_con
     let told = story(&world, &reply);
     assert!(told.contains("WrapUpStarted") && told.contains("ends_at: Some(@15000)"), "{told}");
 }
+
+#[test]
+fn a_release_can_skip_the_wrap_up_unless_the_agent_has_asked_for_one() {
+    let mut skipping = release("anna", "c", 6144, ReleaseOutcome::Completed);
+    let Action::ReleaseReservation { wrap_up_skipped, .. } = &mut skipping else { panic!() };
+    *wrap_up_skipped = true;
+    assert_eq!(skipping.feature_level(), 14);
+    check(
+        &talking_in("forced"),
+        (10_000, skipping.clone()),
+        expect![[r#"
+        Released { released: true }
+        @10000 ReservationReleased: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, token: 6144, outcome: Completed
+    "#]],
+    );
+    let asked = [talking_in("forced"), vec![(3_000, request_wrap_up("anna"))]].concat();
+    check(
+        &asked,
+        (10_000, skipping),
+        expect![[r#"
+        Released { released: true }
+        @10000 ReservationReleased: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, token: 6144, outcome: Completed
+        @10000 WrapUpStarted: agent_id: agt_anna, offer_id: ofr_c-anna, contact_id: ctc_c, company_id: cmp_acme, queue_id: que_forced, ends_at: Some(@15000), channel: Voice
+    "#]],
+    );
+}

@@ -38,6 +38,8 @@ struct Message {
     after_beep: bool,
     audible: bool,
     whole: bool,
+    /// A beep came when the message could not begin again.
+    spoilt: bool,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -70,8 +72,11 @@ impl Greeting {
         // A prompt whose file is missing ends at once.
         message.audible |=
             matches!(fact, ContactFact::PromptFinished { played_ms, .. } if *played_ms > Millis::ZERO);
-        let left =
-            machine && message.whole && message.audible && matches!(fact, ContactFact::ContactEnded { .. });
+        let left = machine
+            && message.whole
+            && message.audible
+            && !message.spoilt
+            && matches!(fact, ContactFact::ContactEnded { .. });
         left.then(|| ContactFact::MachineMessageLeft { contact_id: fact.contact_id().clone() })
     }
 }
@@ -141,6 +146,7 @@ impl Contact {
             after_beep: false,
             audible: false,
             whole: false,
+            spoilt: false,
         });
         if greeting.ended { self.play_message(now) } else { self.wait_silently(cause) }
     }
@@ -169,7 +175,11 @@ impl Contact {
         let (machine, waits) =
             (attempt.greeting.is_machine(), matches!(self.phase, Phase::AwaitingGreeting(_)));
         self.record(now, facts);
-        let Some(message) = self.message().filter(|it| it.may_begin(now)) else { return };
+        let Some(message) = self.message() else { return };
+        if !message.may_begin(now) {
+            message.spoilt |= beeped && !message.whole;
+            return;
+        }
         let begins = match message.play_count {
             0 => ended || !machine,
             // The machine has spoken over the message, and has no beep that is recognised.
