@@ -46,24 +46,24 @@ impl Pool<'_> {
     }
 }
 
-/// The share of trials that succeed, with most weight on the last 150.
+/// The share of trials that succeed, with most weight on the last `WINDOW`.
 #[derive(Debug, Clone)]
-struct MovingShare {
+struct MovingShare<const WINDOW: u32> {
     successes: f64,
     trials: f64,
 }
 
-impl Default for MovingShare {
+impl<const WINDOW: u32> Default for MovingShare<WINDOW> {
     fn default() -> Self {
         Self { successes: 5.0, trials: 10.0 }
     }
 }
 
-impl MovingShare {
+impl<const WINDOW: u32> MovingShare<WINDOW> {
     fn record(&mut self, succeeded: bool) {
-        const KEPT: f64 = 1.0 - 1.0 / 150.0;
-        self.successes = self.successes * KEPT + f64::from(u8::from(succeeded));
-        self.trials = self.trials * KEPT + 1.0;
+        let kept = 1.0 - 1.0 / f64::from(WINDOW);
+        self.successes = self.successes * kept + f64::from(u8::from(succeeded));
+        self.trials = self.trials * kept + 1.0;
     }
 
     fn get(&self) -> f64 {
@@ -71,11 +71,32 @@ impl MovingShare {
     }
 }
 
+/// The share of calls that are answered. The estimate rises fast and falls slowly.
+///
+/// An estimate that lags behind a rise spends the credit within minutes, and the campaign then dials almost progressively until it has
+/// earned more. A short window alone is too noisy: in a large pool, each of its dips starts a burst of calls.
+#[derive(Debug, Clone, Default)]
+struct AnswerRateEstimate {
+    fast: MovingShare<20>,
+    slow: MovingShare<150>,
+}
+
+impl AnswerRateEstimate {
+    fn record(&mut self, answered: bool) {
+        self.fast.record(answered);
+        self.slow.record(answered);
+    }
+
+    fn get(&self) -> f64 {
+        self.fast.get().max(self.slow.get())
+    }
+}
+
 /// What a campaign's latest calls were like. It holds estimates only: a new one dials progressively until it has seen enough calls.
 #[derive(Debug, Clone, Default)]
 pub struct Pacer {
-    answered: MovingShare,
-    stayed: MovingShare,
+    answered: AnswerRateEstimate,
+    stayed: MovingShare<150>,
     answers: Durations,
     no_answers: Durations,
     talks: Durations,
@@ -202,6 +223,33 @@ mod tests {
         for (abandoned, elsewhere, calls) in [(20, 0, 14), (20, 7, 7), (20, 99, 4), (30, 0, 4), (40, 0, 4)] {
             assert_eq!(experienced().call_count(&pool, budget(abandoned), elsewhere), calls);
         }
+    }
+
+    /// The calls for ten free agents, with a budget that allows 30 more.
+    fn calls_for_ten_agents(pacer: &Pacer) -> usize {
+        pacer.call_count(&Pool { free_count: 10, ..Pool::default() }, budget(0), 0)
+    }
+
+    #[test]
+    fn a_dozen_answers_in_a_row_halve_the_calls() {
+        let mut pacer = experienced();
+        let before = calls_for_ten_agents(&pacer);
+        (0..12).for_each(|_| pacer.record_answer(10_000));
+        let after = calls_for_ten_agents(&pacer);
+        assert!(after <= before / 2, "{before} calls, then {after}");
+    }
+
+    #[test]
+    fn a_dozen_unanswered_calls_in_a_row_start_no_burst() {
+        let mut pacer = experienced();
+        for _ in 0..500 {
+            pacer.record_answer(10_000);
+            pacer.record_no_answer(27_000);
+        }
+        let before = calls_for_ten_agents(&pacer);
+        (0..12).for_each(|_| pacer.record_no_answer(27_000));
+        let after = calls_for_ten_agents(&pacer);
+        assert!(after <= before + 2, "{before} calls, then {after}");
     }
 
     #[test]
