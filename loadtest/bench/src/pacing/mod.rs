@@ -18,6 +18,8 @@ const TUNING_SEEDS: std::ops::Range<u64> = 1_000_000..1_000_008;
 /// The pacer's least utilisation in percent, by team size. It holds for real talk times, a drifting answer rate and a limit of 3 %.
 const UTILISATION_PERCENT_MIN: [(usize, f64); 5] =
     [(5, 84.0), (10, 86.5), (20, 89.5), (50, 93.0), (200, 96.0)];
+/// The same with `--shocks`.
+const SHOCKS_UTILISATION_PERCENT_MIN: [(usize, f64); 1] = [(20, 82.0)];
 
 #[derive(Debug, clap::Args)]
 pub struct Options {
@@ -47,7 +49,12 @@ pub fn run(options: &Options, verdict: &mut BenchVerdict) -> Result<(), String> 
     let answer_rate = options.answer_rate.map_or(moving, AnswerRate::Steady);
     let (world, limit) =
         (World { answer_rate, talks_ms: &talks_ms, shift_minutes: 480 }, options.limit_basis_points);
-    let standard = limit == 300 && !talks_ms.is_empty() && matches!(answer_rate, AnswerRate::Drifting);
+    let standard = limit == 300 && !talks_ms.is_empty();
+    let goals: &[(usize, f64)] = match answer_rate {
+        AnswerRate::Drifting => &UTILISATION_PERCENT_MIN,
+        AnswerRate::Shocks => &SHOCKS_UTILISATION_PERCENT_MIN,
+        AnswerRate::Steady(_) => &[],
+    };
     for &agent_count in &options.agents {
         let ratio = tuned_ratio(world, agent_count, limit).map(|settings| ("ratio", Pacing::Ratio(settings)));
         let pacings =
@@ -75,7 +82,7 @@ pub fn run(options: &Options, verdict: &mut BenchVerdict) -> Result<(), String> 
             let mut bars = Vec::new();
             if matches!(pacing, Pacing::Predictive) {
                 bars.push(Bar::at_most("shifts_ever_over_limit", over_limit_count, 0));
-                let least = UTILISATION_PERCENT_MIN.iter().find(|it| standard && it.0 == agent_count);
+                let least = goals.iter().find(|it| standard && it.0 == agent_count);
                 bars.extend(least.map(|it| Bar::at_least("utilisation_percent", utilisation, it.1)));
             }
             verdict.report(&format!("{name}/agents={agent_count}"), figures, bars);
