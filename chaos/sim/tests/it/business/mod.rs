@@ -10,6 +10,7 @@ mod diary;
 mod figures;
 mod generate;
 mod oracle;
+mod outbound;
 mod outputs;
 mod parts;
 mod planted;

@@ -47,12 +47,12 @@ pub enum CampaignEvent {
 pub struct Campaigning {
     random: Rng,
     dialler: Option<Dialler>,
-    pauses_at: Timestamp,
+    pub pauses_at: Timestamp,
     /// The leads of a script that are not called yet.
     uncalled: BTreeSet<PhoneNumber>,
     tenure_count: u64,
-    /// How many records the dialler has read of the contacts log and of the agents log.
-    read_counts: (usize, usize),
+    /// How many records the dialler has read of the logs of contacts, agents and threads.
+    read_counts: (usize, usize, usize),
     pools: CampaignCalls,
     /// The run of the node that has these pools, and how many records of the agents log it has read.
     node_run: (Option<Epoch>, usize),
@@ -62,6 +62,10 @@ pub struct Campaigning {
     /// The call that each lead's phone has, and until when.
     phones: BTreeMap<PhoneNumber, (ContactId, Timestamp)>,
     invited: BTreeSet<ContactId>,
+    /// The INVITEs that the trunk got, and whether it responded.
+    pub invites: Vec<(Timestamp, PhoneNumber, bool)>,
+    /// The permits that have reached channels.
+    pub notices: Vec<Permit>,
     /// What the leads' phones have noticed.
     pub complaints: Vec<String>,
     pub faults: BTreeSet<&'static str>,
@@ -75,13 +79,15 @@ impl Campaigning {
             pauses_at: PAUSES_AT,
             uncalled: BTreeSet::new(),
             tenure_count: 0,
-            read_counts: (0, 0),
+            read_counts: (0, 0, 0),
             pools: CampaignCalls::default(),
             node_run: (None, 0),
             loans: BTreeMap::new(),
             trunk_back_at: OPENS_AT,
             phones: BTreeMap::new(),
             invited: BTreeSet::new(),
+            invites: Vec::new(),
+            notices: Vec::new(),
             complaints: Vec::new(),
             faults: BTreeSet::new(),
         }
@@ -123,7 +129,7 @@ pub fn lead_number(nth: u64) -> PhoneNumber {
     phone(&format!("{LEAD_PREFIX}{nth:03}"))
 }
 
-struct PlainKeys;
+pub struct PlainKeys;
 
 impl LeadKeys for PlainKeys {
     fn digest(&self, text: &str) -> String {
@@ -136,7 +142,7 @@ impl LeadKeys for PlainKeys {
 }
 
 impl Cluster {
-    fn campaigning(&mut self) -> &mut Campaigning {
+    pub fn campaigning(&mut self) -> &mut Campaigning {
         self.campaign.as_mut().unwrap()
     }
 
@@ -160,7 +166,7 @@ impl Cluster {
     }
 
     /// Starts the dialler of a new process, if there is a campaign.
-    pub(super) fn resume_campaign(&mut self) {
+    pub fn resume_campaign(&mut self) {
         if self.campaign.is_some() {
             self.start_dialler();
             self.schedule(TICK, Event::Campaign(CampaignEvent::Tick));
@@ -173,23 +179,30 @@ impl Cluster {
     }
 
     fn add_list(&mut self, list_id: &str, numbers: Vec<PhoneNumber>) {
+        self.import("cpg_x", list_id, numbers);
+        self.in_dialler(|it| it.switch(&id("cmp_aurora"), &id("cpg_x"), true)).unwrap().unwrap();
+    }
+
+    /// Imports a list, unless the dialler is down.
+    pub fn import(&mut self, campaign_id: &str, list_id: &str, numbers: Vec<PhoneNumber>) {
         let row = |(line_number, number)| {
             NewRow::of(line_number, Ok(ListedLead { numbers: vec![number], ..ListedLead::default() }))
         };
-        let (now, company_id, campaign_id, list_id) = (self.now, id("cmp_aurora"), id("cpg_x"), id(list_id));
-        self.campaigning().dialler.as_mut().unwrap().decide(now, |it| {
-            it.add_rows(
-                &company_id,
-                &campaign_id,
-                RowMatcher::new(ListId::clone(&list_id), Columns::new(&[], &[])),
-                (1..).zip(numbers).map(row).collect(),
-                &PlainKeys,
-            )
-            .unwrap();
+        let (company_id, campaign_id, list_id) = (id("cmp_aurora"), id(campaign_id), id(list_id));
+        let matcher = RowMatcher::new(ListId::clone(&list_id), Columns::new(&[], &[]));
+        self.in_dialler(|it| {
+            let rows = (1..).zip(numbers).map(row).collect();
+            it.add_rows(&company_id, &campaign_id, matcher, rows, &PlainKeys).unwrap();
             it.finish_list(&company_id, &campaign_id, &list_id, String::new(), Vec::new()).unwrap();
-            it.switch(&company_id, &campaign_id, true).unwrap();
         });
+    }
+
+    /// Runs a command, unless the dialler is down.
+    pub fn in_dialler<T>(&mut self, command: impl FnOnce(&mut dialler::Decision<'_>) -> T) -> Option<T> {
+        let now = self.now;
+        let result = self.campaigning().dialler.as_mut()?.decide(now, command);
         self.flush_dialler();
+        Some(result)
     }
 
     pub fn handle_campaign(&mut self, event: CampaignEvent) {
@@ -199,6 +212,9 @@ impl Cluster {
             CampaignEvent::Tick => self.tick_campaign(),
             CampaignEvent::Fault => self.fault(),
             CampaignEvent::DiallerStarts => self.start_dialler(),
+            CampaignEvent::Permit(it) if it.campaign.inbox_id.is_some() => {
+                self.campaigning().notices.push(*it)
+            }
             CampaignEvent::Permit(permit) => self.admit(&permit),
             CampaignEvent::LineAnswered(agent_id) => self.campaigning().pools.line_answered(now, &agent_id),
         }
@@ -217,7 +233,7 @@ impl Cluster {
             "trunk" => self.campaigning().trunk_back_at = now + Millis(short.0 * 5),
             _ => self.leader_back_at = now + short,
         }
-        if now + next < PAUSES_AT {
+        if now + next < self.campaigning().pauses_at {
             self.schedule(next, Event::Campaign(CampaignEvent::Fault));
         }
     }
@@ -237,11 +253,11 @@ impl Cluster {
             owner.handle(self.now, dialler::Input::Campaign(fact.clone()));
         }
         let campaign = self.campaigning();
-        (campaign.dialler, campaign.read_counts) = (Some(owner), (0, 0));
+        (campaign.dialler, campaign.read_counts) = (Some(owner), (0, 0, 0));
         self.read_logs();
     }
 
-    /// The dialler reads the contacts log and the agents log to their ends.
+    /// The dialler reads the logs to their ends.
     fn read_logs(&mut self) {
         let Some(Campaigning { dialler: Some(owner), read_counts, .. }) = &mut self.campaign else { return };
         for fact in self.history.contacts[read_counts.0..].iter().flat_map(|(_, it)| &it.outcome.facts) {
@@ -250,7 +266,10 @@ impl Cluster {
         for it in self.history.agents[read_counts.1..].iter().flat_map(|(_, it)| &it.outcome.facts) {
             owner.handle(self.now, dialler::Input::Agent(it.fact.clone()));
         }
-        *read_counts = (self.history.contacts.len(), self.history.agents.len());
+        for fact in self.history.threads[read_counts.2..].iter().flat_map(|(_, it)| &it.outcome.facts) {
+            owner.handle(self.now, dialler::Input::Thread(fact.clone()));
+        }
+        *read_counts = (self.history.contacts.len(), self.history.agents.len(), self.history.threads.len());
     }
 
     fn tell_dialler(&mut self, input: dialler::Input) {
@@ -479,7 +498,7 @@ impl Cluster {
                 }
             }
             Output::Dial { leg_id, to: Endpoint::Number { number, .. }, .. }
-                if number.reveal().starts_with(LEAD_PREFIX) =>
+                if [LEAD_PREFIX, "+1"].iter().any(|it| number.reveal().starts_with(it)) =>
             {
                 self.call_phone(contact_id, leg_id.clone(), number);
                 return true;
@@ -526,6 +545,7 @@ impl Cluster {
         let now = self.now;
         let campaign = self.campaigning();
         let dead = now < campaign.trunk_back_at;
+        campaign.invites.push((now, number.clone(), !dead));
         let until = if dead { now + RING } else { Timestamp(i64::MAX) };
         if let Some((other, _)) =
             campaign.phones.insert(number.clone(), (contact_id.clone(), until)).filter(|it| it.1 > now)

@@ -19,7 +19,7 @@ const LANE: &str = "channels/0";
 const HOLDER: &str = "nod_channels";
 
 pub struct ChannelsOwner {
-    rows: BTreeMap<String, Vec<u8>>,
+    pub rows: BTreeMap<String, Vec<u8>>,
     state: OwnerState,
     /// The epoch of its lease; `None` while it does not run.
     epoch: Option<Epoch>,
@@ -40,7 +40,7 @@ impl ChannelsOwner {
         self.state.next_timeout()
     }
 
-    fn new_message(&mut self) -> NewMessage {
+    pub fn new_message(&mut self) -> NewMessage {
         self.message_count += 1;
         NewMessage {
             message_id: id(&format!("msg_{:04}", self.message_count)),

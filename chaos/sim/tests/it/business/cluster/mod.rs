@@ -71,7 +71,7 @@ pub struct Cluster {
     pub router: Router,
     /// `None` when the people act at random.
     pub signals: Option<VecDeque<Signal>>,
-    channels: ChannelsOwner,
+    pub channels: ChannelsOwner,
     routing_epoch: Epoch,
     agenda: BTreeMap<(Timestamp, usize), Event>,
     event_count: usize,

@@ -4,7 +4,7 @@
 //!
 //! `TRUNKLINE_CALLS_SEEDS=2000` runs that many seeds, `TRUNKLINE_CALLS_SEED=17` one.
 
-mod centre;
+pub mod centre;
 mod kinds;
 mod parties;
 
@@ -100,11 +100,11 @@ pub fn with_campaign(seed: u64) -> History {
 }
 
 /// Even seeds run without latency between the services.
-fn latency_max(seed: u64) -> Millis {
+pub fn latency_max(seed: u64) -> Millis {
     Millis(if seed.is_multiple_of(2) { 0 } else { 15 })
 }
 
-fn seeds(default_count: u64) -> std::ops::Range<u64> {
+pub fn seeds(default_count: u64) -> std::ops::Range<u64> {
     number("TRUNKLINE_CALLS_SEED")
         .map_or(0..number("TRUNKLINE_CALLS_SEEDS").unwrap_or(default_count), |it| it..it + 1)
 }
