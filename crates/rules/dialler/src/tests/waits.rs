@@ -91,3 +91,15 @@ fn agentless_calls_that_end_in_a_queue_are_abandoned_and_the_fifth_pauses_the_ca
         (Constraint::Alarm, "abandoned", 5)
     );
 }
+
+#[test]
+fn a_limits_window_begins_when_the_call_has_surely_left() {
+    let campaign = campaign(CampaignPurpose::Sales, DialMode::Progressive);
+    let mut world = World::new("2027-01-12T15:00Z", &["us-fl-sales"], vec![campaign]);
+    let lead_id = world.import(ListedLead { region: "US-FL".to_owned(), ..lead("+13055550101") });
+    for now in ["2027-01-12T15:00Z", "2027-01-12T16:00Z", "2027-01-12T17:00Z"] {
+        world.call(now, Call::Fails(facts::AttemptOutcome::Busy));
+    }
+    let answer = world.verdict(&lead_id, at("2027-01-13T15:00Z")).answer;
+    assert_eq!(answer, Answer::NotBefore(at("2027-01-13T15:00:04Z")));
+}

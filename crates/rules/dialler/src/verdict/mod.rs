@@ -511,10 +511,12 @@ impl<'a> LeadReview<'a> {
                 }
         };
         let leaves_at = |call: &PastCall| {
+            // The window is judged by the carrier's records. The gate may say yes at a permit's last moment, and that yes lasts too.
+            let left_by = call.called_at + PERMIT_MS + PERMIT_MS;
             let zones = self.rules.zones.iter().filter(|_| limit.whole_days);
-            let midnights = zones
-                .filter_map(|zone| hours::midnight_after(zone, call.called_at, limit.within_ms.0 / DAY_MS));
-            midnights.max().unwrap_or(call.called_at + limit.within_ms)
+            let midnights =
+                zones.filter_map(|zone| hours::midnight_after(zone, left_by, limit.within_ms.0 / DAY_MS));
+            midnights.max().unwrap_or(left_by + limit.within_ms)
         };
         let within: Vec<Timestamp> =
             history.iter().filter(counts).map(leaves_at).take_while(|it| *it > at).collect();
