@@ -53,10 +53,16 @@ export function useLine(agent: Agent | undefined): Line | undefined {
   };
 }
 
-/** Saves result and note before the agent leaves the call. What is late stays a draft: the caller does not wait for it. */
+/** One function for each open script. It resolves when the typed answers are saved. */
+export const scriptSavers = new Set<() => Promise<unknown>>();
+
+/** Saves result, note and script answers before the agent leaves the call. The caller does not wait for what is late. */
 export async function saveDraft({ agentId, slot }: Line, how: 'sync' | 'publishNote' = 'sync'): Promise<void> {
   if (!slot) return;
-  const saved = Promise.allSettled([drafts[how](draftOwner(agentId, slot))]);
+  const saved = Promise.allSettled([
+    drafts[how](draftOwner(agentId, slot)),
+    ...[...scriptSavers].map((save) => save()),
+  ]);
   await Promise.race([saved, new Promise((resolve) => setTimeout(resolve, SAVE_MS_MAX))]);
 }
 

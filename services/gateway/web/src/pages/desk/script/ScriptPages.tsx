@@ -10,6 +10,7 @@ import { passing } from '../../../api/problem';
 import type { components } from '../../../api/schema';
 import { useText } from '../../../i18n/text';
 import { Failed } from '../../../parts/Why';
+import { scriptSavers } from '../call/line';
 import { fill, type Values } from './placeholders';
 import { ScriptField, useAnswerText } from './ScriptField';
 import { ScriptText } from './ScriptText';
@@ -57,9 +58,10 @@ export function ScriptPages({ agentId, contactId, script, saved, values, disable
   const shown = { ...progress, answers: new Map([...initial, ...progress.answers]) };
 
   const [problems, setProblems] = useState<ReadonlyMap<string, string>>(new Map());
+  // One at a time, so that a draft cannot overtake the answers after it.
+  const scope = { id: `script ${contactId} ${script.scriptId}` };
   const save = useMutation({
-    // One at a time, so that a draft cannot overtake the answers after it.
-    scope: { id: `script ${contactId} ${script.scriptId}` },
+    scope,
     retry: (count, error) => count < RETRY_COUNT && passing(error),
     mutationFn: ({ of, draft }: { of: Progress; draft: boolean }) => {
       const answers = [...of.answers].map(([field, value]) => ({ field, value }));
@@ -91,6 +93,15 @@ export function ScriptPages({ agentId, contactId, script, saved, values, disable
     const of = takeUnsaved();
     if (of) save.mutate({ of, draft: true });
   };
+  const { mutateAsync: awaitEarlierSaves } = useMutation({ scope, mutationFn: async () => {} });
+  useEffect(() => {
+    const saver = () => {
+      saveDraft();
+      return awaitEarlierSaves();
+    };
+    scriptSavers.add(saver);
+    return () => void scriptSavers.delete(saver);
+  });
   const edit = (field: string, value: string) => {
     if (leaving) return;
     const of = { ...shown, answers: new Map(shown.answers).set(field, value) };
