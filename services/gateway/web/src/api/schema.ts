@@ -4360,6 +4360,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/contacts/{contact_id}:leaveMessage": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Leaves the campaign's message on an answering machine. The agent is free at once, without wrap-up.
+         * @description Leaves the campaign's message on an answering machine. The agent is free at once, without wrap-up.
+         */
+        post: operations["LeaveMessage"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/contacts/{contact_id}:listen": {
         parameters: {
             query?: never;
@@ -8516,6 +8536,8 @@ export interface components {
         "trunkline.dialler.v1.GetCampaignDayResponse": {
             /** @description The quarter-hours that have attempts, in order. */
             intervals: components["schemas"]["trunkline.dialler.v1.CampaignInterval"][];
+            /** @description Answering machines. */
+            machines?: components["schemas"]["trunkline.dialler.v1.MachineFigures"];
             /** @description By outcome. */
             outcomes: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
         };
@@ -8528,6 +8550,8 @@ export interface components {
         "trunkline.dialler.v1.GetComplianceReportResponse": {
             /** @description The days that have attempts, in order. */
             days: components["schemas"]["trunkline.dialler.v1.ComplianceFigures"][];
+            /** @description Answering machines. */
+            machines?: components["schemas"]["trunkline.dialler.v1.MachineFigures"];
             /** @description The attempts by outcome. */
             outcomes: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
             /** @description The period. */
@@ -9015,6 +9039,31 @@ export interface components {
         };
         /** @description The part is durable. */
         "trunkline.dialler.v1.LoadRegistryResponse": Record<string, never>;
+        /** @description What answering machine detection said, and what agents met. */
+        "trunkline.dialler.v1.MachineFigures": {
+            /**
+             * Format: uint64
+             * @description Those in which the agent met what the verdict said.
+             */
+            agreedCount: string;
+            /**
+             * Format: uint64
+             * @description The calls that had an agent, and the verdict `person` or `machine`.
+             */
+            hintCount: string;
+            /**
+             * Format: uint64
+             * @description The messages that a machine got whole, after its greeting.
+             */
+            messageLeftCount: string;
+            /**
+             * Format: uint64
+             * @description Those that it did not get whole.
+             */
+            messageMissedCount: string;
+            /** @description The verdicts that occurred. */
+            verdicts: components["schemas"]["trunkline.dialler.v1.VerdictFigures"][];
+        };
         /** @description An agent's key. */
         "trunkline.dialler.v1.MarkAttemptRequest": {
             /** @description The agent, `agt_…`. */
@@ -9485,6 +9534,26 @@ export interface components {
             /** @description Its id. */
             uploadId: string;
         };
+        /** @description The calls with one verdict of answering machine detection. */
+        "trunkline.dialler.v1.VerdictFigures": {
+            /** @description `person`, `machine`, or `unknown` for a silent line. */
+            answeredBy: string;
+            /**
+             * Format: uint64
+             * @description All of them, also those without an agent.
+             */
+            callCount: string;
+            /**
+             * Format: uint64
+             * @description Those that an agent marked as a machine, or left a message on.
+             */
+            machineCount: string;
+            /**
+             * Format: uint64
+             * @description Those that an agent took and did not mark as a machine.
+             */
+            personCount: string;
+        };
         /** @description Names a person by exactly one of `number`, `key` and `lead_id`. */
         "trunkline.dialler.v1.WithdrawLeadRequest": {
             /** @description The campaign, `cpg_…`. */
@@ -9828,6 +9897,8 @@ export interface components {
             inboxId: string;
             keepFreeCount: number;
             lineCountMax: number;
+            machineDetectionOff: boolean;
+            machinePrompt: string;
             /** @enum {string} */
             mode: "DIAL_MODE_UNSPECIFIED" | "DIAL_MODE_AGENTLESS" | "DIAL_MODE_PREVIEW" | "DIAL_MODE_PROGRESSIVE" | "DIAL_MODE_PREDICTIVE";
             optOutKey: string;
@@ -11067,6 +11138,11 @@ export interface components {
         "trunkline.media.v1.AgentCall": {
             /** @description Whether AnswerCall works. */
             answerable: boolean;
+            /**
+             * @description In a campaign's call: the hint of answering machine detection, once there is one.
+             * @enum {string}
+             */
+            answeredBy: "ANSWERED_BY_UNSPECIFIED" | "ANSWERED_BY_PERSON" | "ANSWERED_BY_MACHINE" | "ANSWERED_BY_UNKNOWN";
             /** @description The agent's consultation; absent without one. */
             consultation?: components["schemas"]["trunkline.media.v1.CallConsultation"];
             /** @description The contact, `ctc_…`. For a call between colleagues it serves only for call control. */
@@ -11084,6 +11160,8 @@ export interface components {
             heldByPhone: boolean;
             /** @description Whether it is a call between colleagues. */
             internal: boolean;
+            /** @description Whether LeaveMessage works. */
+            messageAvailable: boolean;
             /** @description Whether the agent is muted. */
             muted: boolean;
             /** @description The colleague of an internal call; for CONSULTED and SUPERVISOR the agent that has the caller. `agt_…`. */
@@ -11288,6 +11366,15 @@ export interface components {
         };
         /** @description All three hear each other. */
         "trunkline.media.v1.JoinCallResponse": Record<string, never>;
+        /** @description Leaves the campaign's message. It is refused with NO_MESSAGE unless the call has one. */
+        "trunkline.media.v1.LeaveMessageRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The agent has left the call. The message plays after the greeting. */
+        "trunkline.media.v1.LeaveMessageResponse": Record<string, never>;
         /** @description The queues for calls whose skills the agent has. */
         "trunkline.media.v1.ListCallQueuesResponse": {
             /** @description The queues, `que_…`; none when the operator lets agents call no number. */
@@ -24354,6 +24441,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.JoinCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    LeaveMessage: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.LeaveMessageRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent has left the call. The message plays after the greeting. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.LeaveMessageResponse"];
                 };
             };
             /** @description What went wrong. */
