@@ -93,7 +93,7 @@ export function useCall(agentId: string, expected: boolean): CallView {
   return useSyncExternalStore(listen, now);
 }
 
-type Verb = 'answer' | 'hold' | 'retrieve' | 'hangUp' | 'swap' | 'join' | 'handOver' | 'resume';
+type Verb = 'answer' | 'hold' | 'retrieve' | 'hangUp' | 'swap' | 'join' | 'handOver' | 'resume' | 'leaveMessage';
 
 /** The commands for one call of an agent. */
 export function callControl(agentId: string, contactId: string) {

@@ -119,12 +119,7 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
           <Customer of={data} title={customer}>
             {lead.shown && (
               <Suspense>
-                <LeadOfCall
-                  of={lead}
-                  agentId={agentId}
-                  contactId={slot.contactId}
-                  hangUp={line && (() => line.control.send('hangUp'))}
-                />
+                <LeadOfCall of={lead} agentId={agentId} contactId={slot.contactId} line={line} />
               </Suspense>
             )}
           </Customer>

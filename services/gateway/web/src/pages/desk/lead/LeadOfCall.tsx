@@ -6,6 +6,7 @@ import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { Late } from '../../../parts/Late';
 import { Attempts } from '../../campaigns/Attempts';
+import { saveDraft, type Line } from '../call/line';
 import { Command } from '../Command';
 import { LeadRow } from './LeadRow';
 import type { useLead } from './useLead';
@@ -19,13 +20,13 @@ interface Props {
   agentId: string;
   contactId: string;
   /** Absent once the call has ended. */
-  hangUp: (() => unknown) | undefined;
+  line: Line | undefined;
 }
 
 const heading = (title = '', name = '') => [title, name].filter(Boolean).join(' · ');
 
 /** The lead of a call, with the agent's marks and corrections. A call without a lead has only *Do not call*. */
-export function LeadOfCall({ of: { read, attempt }, agentId, contactId, hangUp }: Props): ReactNode {
+export function LeadOfCall({ of: { read, attempt }, agentId, contactId, line }: Props): ReactNode {
   const t = useText();
   const [marked, setMarked] = useState<MarkRequest['mark']>();
   const send: SendMark = async (request) => {
@@ -72,16 +73,27 @@ export function LeadOfCall({ of: { read, attempt }, agentId, contactId, hangUp }
           ))}
         </fieldset>
       )}
-      <div className="acts foot">
+      <p role="status" className="machine-hint small">
+        {line?.call?.answeredBy === 'ANSWERED_BY_MACHINE' && <span>{t('campaign.desk.machineHint')}</span>}
+      </p>
+      <div className="acts">
         {!inbound && (
           <Command
             title={t('campaign.desk.machine')}
             shortcut="Alt+O"
-            act={() => send({ mark: 'ATTEMPT_MARK_MACHINE' }).then(hangUp)}
+            act={() => send({ mark: 'ATTEMPT_MARK_MACHINE' }).then(() => line?.control.send('hangUp'))}
           />
         )}
         <CallLater leadZones={lead?.timeZones ?? []} send={send} />
         {never}
+        {/* It comes last, because it appears only with the answer. */}
+        {line?.call?.messageAvailable && (
+          <Command
+            title={t('campaign.desk.leaveMessage')}
+            shortcut="Alt+P"
+            act={() => saveDraft(line).then(() => line.control.send('leaveMessage'))}
+          />
+        )}
       </div>
       <Corrections send={send} />
       <p role="status" className="small quiet">

@@ -63,6 +63,7 @@ export function Rail({ outdated, ...work }: ComponentProps<typeof WorkList> & { 
               ['Alt R', 'shortcuts.recording'],
               ['Alt X, Alt X', 'control.hangUp'],
               ['Alt O', 'campaign.desk.machine'],
+              ['Alt P', 'campaign.desk.leaveMessage'],
               ['Alt L', 'campaign.desk.later'],
               ['Alt V', 'campaign.desk.never'],
               ['Alt E', 'thread.reply'],
