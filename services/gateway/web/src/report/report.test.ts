@@ -122,6 +122,14 @@ test('a story says once that a call was queued, also when it was imported', () =
   expect(queued('ContactQueueRequested', 'ContactQueued').map((it) => it.fact.name)).toEqual(['ContactQueued']);
 });
 
+test('a story tells each verdict of answering machine detection, and omits one that it does not know', () => {
+  const facts = ['person', 'machine', 'unknown', 'fax'].map((verdict) =>
+    Object.assign({}, call[0], { name: 'AnswerClassified', text: `machine detection says: ${verdict}` }),
+  );
+  const sentences = story(facts, INBOUND, []).map((it) => it.id);
+  expect(sentences).toEqual(['story.detectedPerson', 'story.detectedMachine', 'story.detectedSilence']);
+});
+
 test('a story tells a consultation and transfer apart from a takeover', () => {
   expect(told(transfer)).toEqual(['story.consults', 'story.consulted', 'story.joined', 'story.transferred']);
   const takeover = transfer.map((it) => Object.assign({ takenOver: true }, it));

@@ -18,6 +18,7 @@ import { CampaignTabs, useCampaignPath } from './CampaignFrame';
 import { CampaignSwitch, useRecoveryLoss } from './CampaignSwitch';
 import { FindNumber } from './FindNumber';
 import { Funnel } from './Funnel';
+import { Machines } from './Machines';
 import { Outcomes, Pacing } from './Today';
 import { constraintOf, useCampaignWords, wordOf } from './words';
 
@@ -72,6 +73,7 @@ export function CampaignPage(): ReactNode {
         {day.data && day.data.outcomes.length > 0 && (
           <Outcomes of={day.data.outcomes} title={(count) => t('campaign.attemptsToday', { count })} />
         )}
+        <Machines of={day.data?.machines} title={t('campaign.machines.today')} />
       </main>
       <aside className="campaign-aside" aria-label={t('campaign.now')}>
         {status && (

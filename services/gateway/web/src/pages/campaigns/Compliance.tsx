@@ -18,6 +18,7 @@ import { Late } from '../../parts/Late';
 import { periodOf } from '../client/reports/period';
 import { CampaignFrame, useCampaignPath } from './CampaignFrame';
 import { Download, FormatChoice } from './Download';
+import { Machines } from './Machines';
 import { Outcomes } from './Today';
 import { useCampaignWords } from './words';
 
@@ -123,6 +124,7 @@ export function Compliance(): ReactNode {
             <p className="small quiet foot">{t('campaign.compliance.zonesNote')}</p>
           </section>
           <Outcomes of={outcomes} title={(count) => t('campaign.attempts', { count })} />
+          <Machines of={read.data?.machines} title={t('campaign.machines.title')} />
           <section>
             <h2>{t('campaign.rules.title')}</h2>
             <ul className="checks">

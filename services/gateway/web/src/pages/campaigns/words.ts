@@ -6,6 +6,7 @@ import { useText } from '../../i18n/text';
 
 type Group =
   | 'outcome'
+  | 'answeredBy'
   | 'loss'
   | 'remark'
   | 'role'

@@ -28,6 +28,8 @@ const SENTENCES: Record<string, MessageId> = {
   AttemptBegun: 'story.attemptBegun',
   AttemptAnswered: 'story.attemptAnswered',
   AttemptAbandoned: 'story.attemptAbandoned',
+  MachineMessageRequested: 'story.machineMessageRequested',
+  MachineMessageLeft: 'story.machineMessageLeft',
   OptOutHeard: 'story.optOut',
   VoicemailLeft: 'story.voicemail',
   RecordingStarted: 'story.recordingStarted',
@@ -39,6 +41,13 @@ const SENTENCES: Record<string, MessageId> = {
   WrapUpStarted: 'story.wrapUp',
   WrapUpEnded: 'story.wrapUpEnded',
   ContactEnded: 'story.ended',
+};
+
+/** By the last word of AnswerClassified's text. No field of the fact has the verdict. */
+const VERDICTS: Record<string, MessageId> = {
+  person: 'story.detectedPerson',
+  machine: 'story.detectedMachine',
+  unknown: 'story.detectedSilence',
 };
 
 /** An outbound call and a takeover reuse the facts of callbacks and consultations, which would mislead as sentences. */
@@ -56,6 +65,8 @@ function sentenceOf(fact: Fact, { channel, origin }: Kind): MessageId | undefine
   switch (fact.name) {
     case 'ContactArrived':
       return channel === 'voice' && origin === 'inbound' ? 'story.arrived' : 'story.opened';
+    case 'AnswerClassified':
+      return VERDICTS[fact.text.split(' ').at(-1) ?? ''];
     case 'ConsultationRequested':
       return fact.takenOver ? 'story.takesOver' : 'story.consults';
     case 'ContactJoined':

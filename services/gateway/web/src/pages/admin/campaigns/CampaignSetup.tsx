@@ -128,6 +128,8 @@ function Campaign({ of }: { of: Fields }): ReactNode {
         {(agentless || of.flow) && <ReferenceField k="flow" to="flow" none="–" />}
         {(agentless || of.inbox) && <ReferenceField k="inbox" to="inbox" none="–" />}
         {!agentless && <PromptField k="abandon_prompt" />}
+        {(!of.inbox || of.machine_prompt) && <PromptField k="machine_prompt" />}
+        {(!of.inbox || of.machine_detection) && <WordField k="machine_detection" of="enabled disabled" />}
       </CampaignFields>
       <More keys="id time_zone trunk refusals opt_out_key opt_out_prompt">
         <TextField k="id" required />
