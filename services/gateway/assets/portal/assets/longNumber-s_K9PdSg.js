@@ -1,1 +1,0 @@
-var e=1e4;function t(e=``){let t=/[+\d][\d\s.-]*$/.exec(e)?.[0]??``;return/^[1-9]/.test(t)&&t.replaceAll(/\D/g,``).length>8}export{t as n,e as t};

@@ -1,1 +1,0 @@
-import"./store-X4JaZJ6d.js";export{n as PhoneDock}from"./phone-CD5eQmKc.js";

@@ -1,0 +1,1 @@
+import"./store-EwRSRBfE.js";export{n as PhoneDock}from"./phone-Xkvtlvc7.js";
