@@ -17,6 +17,13 @@ const PERSON_GREETING_MS_MAX: u32 = 2_200;
 const INITIAL_SILENCE_MS: u32 = 2_000;
 /// The silence that ends a long greeting. That may be a person's, which needs a reply within 2 s (16 CFR 310.4(b)(1)(v)).
 const GREETING_END_MS: u32 = 1_700;
+/// A pause of this length ends an utterance.
+const UTTERANCE_GAP_MS: u32 = 500;
+/// A person that hears nothing says "Hello?" again.
+const HELLO_MS_MAX: u32 = 900;
+/// An utterance of this length within the first seconds is a greeting that began late, or after a pause.
+const LATE_GREETING_MS_MIN: u32 = 3_000;
+const LATE_GREETING_WITHIN_MS: u32 = 8_000;
 /// Ringback and busy tones lie below this range, and a fax machine's answer above it.
 const BEEP_HZ: RangeInclusive<u32> = 435..=2_050;
 const BEEP_MS: RangeInclusive<u32> = 120..=1_800;
@@ -37,18 +44,23 @@ pub enum LineSound {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GreetingEvent {
-    /// Comes at most once, and not after a beep.
+    /// Only `Machine` can follow another verdict, and none follows a beep.
     Classified(AnsweredBy),
+    /// After a long greeting, the party says a single word and seems to wait for a reply.
+    Waits,
     /// The party has stopped speaking, without a beep.
     Ended,
     Beep,
-    /// The party speaks after one of those two, or after the verdict `Unknown`.
+    /// The party speaks after `Ended`, `Beep` or the verdict `Unknown`.
     Resumed,
 }
 
 #[derive(Debug, Default)]
 pub struct GreetingAnalyser {
-    classified: bool,
+    verdict: Option<AnsweredBy>,
+    elapsed_ms: u32,
+    /// The time since the present utterance began; zero between two.
+    utterance_ms: u32,
     speaks: bool,
     /// The time since the first word; zero before it.
     greeting_ms: u32,
@@ -74,30 +86,50 @@ impl GreetingAnalyser {
         let word = self.sound_ms >= WORD_MS_MIN;
         self.pause_ms = if word { 0 } else { self.pause_ms.saturating_add(FRAME_MS) };
         let begins = word && !std::mem::replace(&mut self.speaks, true);
+        self.elapsed_ms = self.elapsed_ms.saturating_add(FRAME_MS);
+        let repeats_hello = self.ends_hello(word);
         if self.ends_beep(sound) {
-            (self.classified, self.speaks) = (true, false);
+            (self.verdict, self.speaks) = (Some(AnsweredBy::Machine), false);
             Some(GreetingEvent::Beep)
-        } else if !self.classified {
-            let verdict = self.verdict(word);
-            self.classified = verdict.is_some();
-            verdict.map(GreetingEvent::Classified)
-        } else if self.speaks && self.pause_ms >= GREETING_END_MS {
+        } else if let Some(verdict) = self.classify(word, repeats_hello) {
+            self.verdict = Some(verdict);
+            Some(GreetingEvent::Classified(verdict))
+        } else if self.verdict.is_none() || !self.speaks {
+            None
+        } else if self.pause_ms >= GREETING_END_MS {
             self.speaks = false;
             Some(GreetingEvent::Ended)
+        } else if repeats_hello && self.verdict == Some(AnsweredBy::Machine) {
+            Some(GreetingEvent::Waits)
         } else {
             begins.then_some(GreetingEvent::Resumed)
         }
     }
 
-    fn verdict(&mut self, word: bool) -> Option<AnsweredBy> {
-        if !self.speaks {
-            return (self.pause_ms >= INITIAL_SILENCE_MS).then_some(AnsweredBy::Unknown);
+    /// The verdict, if this frame changes it.
+    fn classify(&self, word: bool, repeats_hello: bool) -> Option<AnsweredBy> {
+        let late = self.utterance_ms >= LATE_GREETING_MS_MIN && self.elapsed_ms <= LATE_GREETING_WITHIN_MS;
+        match self.verdict {
+            Some(AnsweredBy::Machine) => None,
+            Some(_) => (word && late).then_some(AnsweredBy::Machine),
+            None if !self.speaks => (self.pause_ms >= INITIAL_SILENCE_MS).then_some(AnsweredBy::Unknown),
+            None if word && self.greeting_ms > PERSON_GREETING_MS_MAX => Some(AnsweredBy::Machine),
+            None => (repeats_hello || self.pause_ms >= REPLY_WAIT_MS).then_some(AnsweredBy::Person),
         }
-        self.greeting_ms += FRAME_MS;
-        if word && self.greeting_ms > PERSON_GREETING_MS_MAX {
-            return Some(AnsweredBy::Machine);
+    }
+
+    /// Whether this frame completes the pause after a short utterance that is not the first.
+    fn ends_hello(&mut self, word: bool) -> bool {
+        for span_ms in [&mut self.greeting_ms, &mut self.utterance_ms] {
+            if word || *span_ms > 0 {
+                *span_ms = span_ms.saturating_add(FRAME_MS);
+            }
         }
-        (self.pause_ms >= REPLY_WAIT_MS).then_some(AnsweredBy::Person)
+        if self.pause_ms != UTTERANCE_GAP_MS {
+            return false;
+        }
+        let length_ms = std::mem::take(&mut self.utterance_ms);
+        length_ms < self.greeting_ms && length_ms <= HELLO_MS_MAX + UTTERANCE_GAP_MS
     }
 
     /// Whether this frame completes the silence after a beep.
@@ -129,7 +161,11 @@ mod tests {
 
     #[test]
     fn greetings_are_told_apart_by_their_length_and_their_beep() {
-        let rows: [(&[(LineSound, u32)], &str); 10] = [
+        let rows: [(&[(LineSound, u32)], &str); 14] = [
+            (&[(Voice, 500), (Quiet, 800), (Voice, 500)], "2300 Person, 3500 Ended"),
+            (&[(Voice, 2_600), (Quiet, 1_400), (Voice, 500)], "2280 Machine, 5000 Waits, 6200 Ended"),
+            (&[(Voice, 500), (Quiet, 1_200), (Voice, 4_000)], "1500 Person, 4760 Machine, 7400 Ended"),
+            (&[(Quiet, 6_000), (Voice, 4_000)], "2000 Unknown, 6080 Resumed, 11700 Ended"),
             (&[(Quiet, 400), (Voice, 500)], "1900 Person, 2600 Ended"),
             (&[(Voice, 60)], "2000 Unknown"),
             (&[(Voice, 700), (Quiet, 800), (Voice, 1_500)], "2280 Machine, 4700 Ended"),

@@ -22,6 +22,7 @@ fn input(word: &str) -> Input {
         "person" => classified(AnsweredBy::Person),
         "machine" => classified(AnsweredBy::Machine),
         "silent" => classified(AnsweredBy::Unknown),
+        "waits" => Input::Greeting(GreetingEvent::Waits),
         "ends" => Input::Greeting(GreetingEvent::Ended),
         "speaks" => Input::Greeting(GreetingEvent::Resumed),
         "beep" => Input::Greeting(GreetingEvent::Beep),
@@ -110,6 +111,9 @@ fn a_notice_waits_for_the_greeting_and_begins_again_at_a_late_beep() {
         "machine Machine beep NOTICE missing End",
         "machine Machine minute End",
         "machine Machine 5 Person NOTICE beep played End",
+        "machine Machine waits NOTICE waits ends played Left End",
+        "silent Unknown NOTICE speaks machine Machine bye End",
+        "person Person NOTICE machine Machine ends NOTICE played Left End",
         "9 Person OptOut End",
         "person Person NOTICE played 9 OptOut End",
     ];
@@ -142,7 +146,7 @@ fn the_prompt_for_machines_replaces_the_flow_until_a_person_presses_a_key() {
 fn an_agent_is_connected_before_any_verdict_and_is_free_before_its_message_plays() {
     let stories = [
         "agent granted Connected machine Machine beep bye End",
-        "agent granted Connected machine Machine leave Free beep CALL-US played Left End",
+        "agent granted Connected machine Machine leave Free waits beep CALL-US played Left End",
         "agent granted Connected beep Machine leave Free CALL-US played Left End",
         "agent granted Connected leave Free person Person 1 beep CALL-US played Left End",
         "agent granted Connected leave Free minute End",
@@ -155,8 +159,8 @@ fn an_agent_is_connected_before_any_verdict_and_is_free_before_its_message_plays
 #[test]
 fn any_greeting_leaves_one_end_and_no_open_prompt_or_timer() {
     let words = [
-        "person", "machine", "silent", "ends", "speaks", "beep", "played", "played", "leave", "minute", "1",
-        "2", "9",
+        "person", "machine", "silent", "ends", "waits", "speaks", "beep", "played", "played", "leave",
+        "minute", "1", "2", "9",
     ];
     for mut rng in (0..3_000).map(Rng) {
         let (mode, start) = rng.one_of(&[

@@ -34,6 +34,8 @@ struct Message {
     /// Until when it may begin again. `None` once the party has pressed a key or left the flow.
     restarts_until: Option<Timestamp>,
     play_count: u32,
+    /// The first playing began before a greeting.
+    spoken_over: bool,
     /// These are about the last playing.
     after_beep: bool,
     audible: bool,
@@ -143,6 +145,7 @@ impl Contact {
             content,
             restarts_until,
             play_count: 0,
+            spoken_over: false,
             after_beep: false,
             audible: false,
             whole: false,
@@ -170,20 +173,24 @@ impl Contact {
         let facts = match event {
             GreetingEvent::Classified(answered_by) => attempt.classify(now, answered_by),
             GreetingEvent::Beep => attempt.classify(now, AnsweredBy::Machine),
-            GreetingEvent::Ended | GreetingEvent::Resumed => Vec::new(),
+            GreetingEvent::Waits | GreetingEvent::Ended | GreetingEvent::Resumed => Vec::new(),
         };
         let (machine, waits) =
             (attempt.greeting.is_machine(), matches!(self.phase, Phase::AwaitingGreeting(_)));
+        let maybe_person = event == GreetingEvent::Waits && !attempt.greeting.agent_left();
         self.record(now, facts);
         let Some(message) = self.message() else { return };
         if !message.may_begin(now) {
             message.spoilt |= beeped && !message.whole;
             return;
         }
+        if event == GreetingEvent::Classified(AnsweredBy::Machine) && message.play_count > 0 {
+            (message.spoken_over, message.whole) = (true, false);
+        }
         let begins = match message.play_count {
-            0 => ended || !machine,
+            0 => ended || !machine || maybe_person,
             // The machine has spoken over the message, and has no beep that is recognised.
-            1 => beeped || waits && ended && machine,
+            1 => beeped || (waits || message.spoken_over) && ended && machine,
             _ => beeped,
         };
         if begins {
