@@ -412,7 +412,7 @@ pub(crate) fn note_contact_fact(it: &mut CallProgress, at: Timestamp, fact: &Con
         }
         ContactFact::AttemptAbandoned { .. } => it.abandoned = true,
         ContactFact::PromptStarted { .. } | ContactFact::FlowStepTaken { .. } => {
-            it.flow_begun = it.answered_at.is_some()
+            it.flow_begun |= it.answered_at.is_some() && !it.opted_out
         }
         ContactFact::MachineMessageRequested { agent_id: Some(_), .. } => it.message_requested_at = Some(at),
         ContactFact::OptOutHeard { .. } => it.opted_out = true,

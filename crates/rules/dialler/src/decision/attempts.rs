@@ -304,8 +304,8 @@ fn outcome_of(
         None if !progress.connected.is_empty() => AttemptOutcome::Connected,
         None if attempt.mode != DialMode::Agentless || progress.awaits_person => AttemptOutcome::Abandoned,
         None if machine.missed_flow() => AttemptOutcome::Machine,
-        None if progress.flow_begun || progress.opted_out => AttemptOutcome::Answered,
-        None if progress.hung_up => AttemptOutcome::Declined,
+        None if progress.flow_begun => AttemptOutcome::Answered,
+        None if progress.hung_up || progress.opted_out => AttemptOutcome::Declined,
         None => AttemptOutcome::Unknown,
     };
     (outcome, true)

@@ -16,6 +16,10 @@ fn tell(world: &mut World, permit: &Permit, story: &str) {
             "silent" => ContactFact::AnswerClassified { contact_id, answered_by: AnsweredBy::Unknown },
             "replaced" => ContactFact::MachineMessageRequested { contact_id, agent_id: None },
             "leave" => ContactFact::MachineMessageRequested { contact_id, agent_id: Some(id("agt_anna")) },
+            "nine" => {
+                let crate::AttemptRecord { attempt_id, campaign_id, lead_id, .. } = permit.attempt.clone();
+                ContactFact::OptOutHeard { contact_id, attempt_id, campaign_id, lead_id }
+            }
             "left" => ContactFact::MachineMessageLeft { contact_id },
             prompt => ContactFact::PromptStarted { contact_id, prompt: prompt.to_owned() },
         });
@@ -33,6 +37,7 @@ fn a_notice_is_delivered_only_to_a_person_that_heard_it_begin_or_a_machine_that_
         ("machine notice", Party::Caller, Machine),
         ("machine replaced call-us left", Party::System, Machine),
         ("", Party::Caller, Declined),
+        ("nine confirmation", Party::System, Declined),
         ("", Party::System, Unknown),
     ] {
         let agentless = Campaign {
@@ -53,7 +58,7 @@ fn a_notice_is_delivered_only_to_a_person_that_heard_it_begin_or_a_machine_that_
         let delivered = outcome == Answered;
         assert_eq!(
             (world.settled(), state.reached, state.closed.is_some()),
-            (vec![(outcome, true)], delivered, delivered),
+            (vec![(outcome, true)], delivered, delivered || story.contains("nine")),
             "{story}"
         );
     }
