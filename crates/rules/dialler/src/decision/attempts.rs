@@ -216,6 +216,9 @@ impl Decision<'_> {
             self.suppress_called(attempt, SuppressionSource::Network);
         }
         let (before, code) = (lead.state(), &progress.wrap_up_code);
+        // A success is charged, so it also reaches and closes the lead.
+        let succeeded = outcome == AttemptOutcome::Machine && campaign.success_codes.contains(code);
+        let outcome = if succeeded { AttemptOutcome::Connected } else { outcome };
         let called_again = before.callback.is_some() && lead.callback_agreed_since(*permitted_at);
         let wrong_person = before.is_wrong_person(&attempt_id.contact_id());
         let closes =

@@ -112,3 +112,21 @@ fn an_agent_has_no_message_for_a_lead_that_may_get_no_agentless_call() {
         assert_eq!(permit.machine_prompt, prompt, "{presets:?} {consented}");
     }
 }
+
+#[test]
+fn a_success_wins_over_the_mark_of_a_machine() {
+    let selling = Campaign {
+        success_codes: vec!["sale".to_owned()],
+        ..campaign(CampaignPurpose::Sales, DialMode::Progressive)
+    };
+    let mut world = World::new(NOON, &[], vec![selling]);
+    let lead_id = world.import(lead("+493023100001"));
+    let permit = world.tick(1).remove(0);
+    world.start(&permit, Call::Talks(""));
+    tell(&mut world, &permit, "leave");
+    world.end(&permit, ContactEndCause::Completed);
+    world.wrap_up(&permit, "sale");
+    world.tick(0);
+    assert_eq!(world.settled(), [(AttemptOutcome::Connected, true)]);
+    world.check(&lead_id, &[("2027-01-14T17:00Z", "result")]);
+}
