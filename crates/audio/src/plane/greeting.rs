@@ -17,6 +17,9 @@ const LEVEL_MIN: f32 = 140.0;
 const NOISE_MARGIN: f32 = 2.5;
 /// The noise is the quietest of so many frames. Speech has a gap in each second.
 const NOISE_FRAME_COUNT: usize = 50;
+/// What is 18 dB weaker than a prompt of the last 600 ms may be its echo.
+const ECHO_LOSS: f32 = 8.0;
+const ECHO_TICK_COUNT: usize = 6;
 /// The share of a frame's energy that a tone holds.
 const TONE_SHARE_MIN: f32 = 0.85;
 /// For so many frames after a tone, only what is much weaker is quiet. Soft music would pass for noise, and its notes for beeps.
@@ -29,6 +32,8 @@ pub(super) struct GreetingDetector {
     levels: VecDeque<f32>,
     /// The level of the last tone, and the frames for which it is remembered.
     last_tone: (f32, u8),
+    /// The highest level that the leg has played in each of the last ticks, newest first.
+    played: [f32; ECHO_TICK_COUNT],
     /// The ticks since the last audio.
     tick_count: u8,
 }
@@ -46,8 +51,16 @@ impl GreetingDetector {
         }
     }
 
+    /// Takes a frame that the leg plays to the party.
+    pub fn played(&mut self, samples: impl Iterator<Item = i16>) {
+        let energy: f32 = samples.map(|it| f32::from(it).powi(2)).sum();
+        self.played[0] = self.played[0].max((energy / FRAME_LEN as f32).sqrt());
+    }
+
     /// Counts the time without packets as silence (RFC 3551 §4.1). It counts ticks, so that a pause of this process is none.
     pub fn tick(&mut self, report: impl FnMut(GreetingEvent)) {
+        self.played.rotate_right(1);
+        self.played[0] = 0.0;
         self.tick_count = self.tick_count.saturating_add(1);
         let silent_count = match self.tick_count {
             // A gap of up to 200 ms may be jitter.
@@ -67,7 +80,7 @@ impl GreetingDetector {
         self.levels.push_front(level);
         let goes_on = self.last_tone.1 > 0 && level * NOISE_MARGIN > self.last_tone.0;
         self.last_tone.1 = self.last_tone.1.saturating_sub(1);
-        if level < LEVEL_MIN {
+        if level < LEVEL_MIN || self.played.iter().any(|it| level * ECHO_LOSS < *it) {
             return LineSound::Quiet;
         }
         let pure = |hz: &f32| power(&self.frame, *hz) >= TONE_SHARE_MIN * energy * (FRAME_LEN / 2) as f32;
@@ -169,6 +182,22 @@ mod tests {
         let speech: Vec<String> = names.filter(|it| it.starts_with("vm-") && it.contains(".wav")).collect();
         assert!(speech.len() > 90);
         speech.iter().for_each(|it| assert!(!events(&prompt(it), LINES[0]).contains(&Beep), "{it}"));
+    }
+
+    #[test]
+    fn the_echo_of_a_prompt_is_no_speech_and_hides_no_beep() {
+        let (message, beep) = (prompt("vm-intro.wav"), prompt("beep.wav"));
+        let mut heard: Vec<i16> = [0; 2_400].into_iter().chain(message.iter().map(|it| it / 10)).collect();
+        heard[24_000..].iter_mut().zip(beep).for_each(|(echo, beep)| *echo += beep);
+        let (mut detector, mut events) = (GreetingDetector::default(), Vec::new());
+        for (nth, (played, heard)) in message.chunks(FRAME_LEN).zip(heard.chunks(FRAME_LEN)).enumerate() {
+            detector.played(played.iter().copied());
+            detector.receive(heard.iter().copied(), |it| events.push(it));
+            if nth % FRAMES_PER_TICK == 0 {
+                detector.tick(|it| events.push(it));
+            }
+        }
+        assert_eq!(events, [Classified(Unknown), GreetingEvent::Resumed, Beep]);
     }
 
     #[test]

@@ -289,6 +289,9 @@ impl Leg {
                 return None;
             };
             buffer[FRAME_RANGE].copy_from_slice(frame);
+            if let Some(greeting) = &mut self.greeting {
+                greeting.played(frame.iter().map(|code| codec.decode(*code)));
+            }
             if !self.dtmf.active() {
                 self.send_frame(now, serial, buffer);
             }
