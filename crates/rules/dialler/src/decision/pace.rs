@@ -309,6 +309,10 @@ impl Decision<'_> {
         let calls = campaign.inbox_id.is_none();
         let place =
             if calls { pace.choose_node(&campaign.campaign_id, &self.state.nodes, now) } else { None };
+        // Each node has a part of a trunk's lines, and a call without an agent can use any node's.
+        let has_line = |it: &usize| self.state.nodes[*it].free_line_count > 0;
+        let full = campaign.mode == DialMode::Agentless && place.is_some_and(|it| !has_line(&it));
+        let place = (0..self.state.nodes.len()).find(|it| full && has_line(it)).or(place);
         let node = place.map(|it| &self.state.nodes[it]);
         let pool = node
             .and_then(|it| it.pools.iter().find(|it| it.0 == campaign.campaign_id))

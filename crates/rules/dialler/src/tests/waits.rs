@@ -103,3 +103,26 @@ fn a_limits_window_begins_when_the_call_has_surely_left() {
     let answer = world.verdict(&lead_id, at("2027-01-13T15:00Z")).answer;
     assert_eq!(answer, Answer::NotBefore(at("2027-01-13T15:00:04Z")));
 }
+
+#[test]
+fn an_agentless_campaign_uses_the_lines_of_every_node() {
+    let mut world = World::new(NOON, &[], vec![agentless()]);
+    world.import_many(9);
+    for _ in 0..3 {
+        let node = |name: &str| {
+            let here = |it: &&Effect| matches!(it, Effect::Dial(it) if it.attempt.node_id == Some(id(name)));
+            let free_line_count = 3 - u32::try_from(world.effects.iter().filter(here).count()).unwrap();
+            NodeReport {
+                node_id: id(name),
+                epoch: Epoch(7),
+                free_line_count,
+                pools: Vec::new(),
+                paused_trunk_ids: Vec::new(),
+            }
+        };
+        let nodes = vec![node("nod_one"), node("nod_two")];
+        world.dialler.handle(world.now, Input::Nodes(nodes));
+        world.drain();
+    }
+    assert_eq!((world.status().line_count, world.status().constraint), (6, Constraint::Lines));
+}
