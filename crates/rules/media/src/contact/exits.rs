@@ -27,8 +27,9 @@ impl Contact {
         if self.opt_out(now, key) {
             return;
         }
+        let starts_flow = self.withholds_flow();
         self.person_pressed_key(now, false);
-        if self.voicemail_key(now, key) || self.step_key(now, key) {
+        if starts_flow || self.voicemail_key(now, key) || self.step_key(now, key) {
             return;
         }
         let (Phase::Queued { service, visit, round, .. }, Some(call)) = (&self.phase, &self.call) else {

@@ -182,3 +182,11 @@ fn any_greeting_leaves_one_end_and_no_open_prompt_or_timer() {
         );
     }
 }
+
+#[test]
+fn the_key_that_proves_a_person_answers_no_unheard_question() {
+    let menu = Service { greeting_prompt: String::new(), ..ivr::with_steps() };
+    let stories = ["machine Machine 1 Person MENU 1 NUMBER", "machine Machine ends MENU 1 Person NUMBER"];
+    check(AttemptMode::Agentless, &menu, "", &stories);
+    check(AttemptMode::Agentless, &menu, "call-us", &["beep Machine CALL-US 1 Person MENU"]);
+}

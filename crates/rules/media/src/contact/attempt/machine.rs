@@ -261,6 +261,15 @@ impl Contact {
         }
     }
 
+    /// Whether an agentless call's flow is withheld from a supposed machine. A key then starts it, and answers none of its questions.
+    pub(in crate::contact) fn withholds_flow(&self) -> bool {
+        let message = self.attempt.as_ref().and_then(|it| it.greeting.message.as_ref());
+        self.answered_by() == Some(AnsweredBy::Machine)
+            && message.is_some_and(|it| {
+                it.restarts_until.is_some() && (it.play_count == 0 || it.content != MessageContent::Flow)
+            })
+    }
+
     /// Only a person presses a key, and in an agentless call it gets the flow at once. After an opt-out nothing begins again.
     pub(in crate::contact) fn person_pressed_key(&mut self, now: Timestamp, opts_out: bool) {
         let Some(attempt) = self.attempt.as_mut().filter(|_| !matches!(self.phase, Phase::Over)) else {
