@@ -85,15 +85,27 @@ impl KeyStore {
         at: Timestamp,
         text: &str,
     ) -> String {
-        let Some(inner) = self.0.as_ref().filter(|_| !text.is_empty()) else { return text.to_owned() };
-        let company = company_id.map_or(NO_COMPANY, CompanyId::as_str);
-        let leaf = contact_leaf(contact_id.as_str());
-        let key = inner
-            .company(company)
-            .writing_key(TreeUse::Contacts, day_of(at), leaf, || inner.wake.notify_one());
-        let Some((tree, key)) = key else { return String::new() };
-        let ciphertext = DataKey(key).seal("", text.as_bytes());
-        SealedValue { company: company.to_owned(), tree, leaf, ciphertext }.encode()
+        self.sealer(company_id, contact_id, at)(text)
+    }
+
+    /// As [`KeyStore::seal`], for several values at once. Deriving the key costs more than sealing, and is done once.
+    pub fn sealer(
+        &self,
+        company_id: Option<&CompanyId>,
+        contact_id: &ContactId,
+        at: Timestamp,
+    ) -> impl FnMut(&str) -> String {
+        let (company, mut derived) = (company_id.map_or(NO_COMPANY, CompanyId::as_str), None);
+        move |text: &str| {
+            let Some(inner) = self.0.as_ref().filter(|_| !text.is_empty()) else { return text.to_owned() };
+            let (leaf, key) = *derived.get_or_insert_with(|| {
+                let (keys, leaf) = (inner.company(company), contact_leaf(contact_id.as_str()));
+                (leaf, keys.writing_key(TreeUse::Contacts, day_of(at), leaf, || inner.wake.notify_one()))
+            });
+            let Some((tree, key)) = key else { return String::new() };
+            let ciphertext = DataKey(key).seal("", text.as_bytes());
+            SealedValue { company: company.to_owned(), tree, leaf, ciphertext }.encode()
+        }
     }
 
     /// Seals the personal fields of a fact, and keys its caller digest. The writer calls it once, before the append. Never waits.
@@ -115,7 +127,8 @@ impl KeyStore {
             _ => None,
         };
         let contact_id = fact.contact_id().clone();
-        fact.map_personal(&mut |_, text| match (self.seal(company_id, &contact_id, at, text), carried) {
+        let mut seal = self.sealer(company_id, &contact_id, at);
+        fact.map_personal(&mut |_, text| match (seal(text), carried) {
             (sealed, Some(digest)) if !sealed.is_empty() => {
                 format!("{sealed}{DIGEST_SEPARATOR}{:x}", digest.reveal())
             }
