@@ -11,10 +11,18 @@ use trunkline_model::kernel::rows::{Order, Rows, RowsMut};
 /// When so many bytes have passed, the buffer is emptied.
 const BYTES_MAX: usize = 4 << 20;
 
+/// A key and its new row; `None` removes the row.
+pub(super) type RowChange = (String, Option<Vec<u8>>);
+
+pub(super) trait Table: Rows {
+    /// The keys of `changes` ascend.
+    fn store(&mut self, changes: &[RowChange]);
+}
+
 pub(super) struct BufferedRows<'a>(RefCell<Buffer<'a>>);
 
 struct Buffer<'a> {
-    table: &'a mut dyn RowsMut,
+    table: &'a mut dyn Table,
     /// What the table does not have yet; `None` removes a row.
     written: BTreeMap<String, Option<Vec<u8>>>,
     /// What the table has, or lacks.
@@ -24,7 +32,7 @@ struct Buffer<'a> {
 
 impl<'a> BufferedRows<'a> {
     /// Runs `change`. The table has all its writes afterwards.
-    pub fn change<T>(table: &'a mut dyn RowsMut, change: impl FnOnce(&mut dyn RowsMut) -> T) -> T {
+    pub fn change<T>(table: &'a mut dyn Table, change: impl FnOnce(&mut dyn RowsMut) -> T) -> T {
         let mut rows = Self(RefCell::new(Buffer {
             table,
             written: BTreeMap::new(),
@@ -41,15 +49,7 @@ impl Buffer<'_> {
     fn flush(&mut self) {
         self.read.clear();
         self.byte_count = 0;
-        std::mem::take(&mut self.written).into_iter().for_each(|(key, row)| self.store(&key, row));
-    }
-
-    fn store(&mut self, key: &str, row: Option<Vec<u8>>) {
-        self.read.remove(key);
-        match row {
-            Some(row) => self.table.put(key, row),
-            None => self.table.remove(key),
-        }
+        self.table.store(&Vec::from_iter(std::mem::take(&mut self.written)));
     }
 
     fn make_room(&mut self, key: &str, row: Option<&Vec<u8>>) {
@@ -80,10 +80,12 @@ impl Rows for BufferedRows<'_> {
     fn range(&self, from: &str, to: &str, order: Order, count_max: usize) -> Vec<Vec<u8>> {
         let (buffer, within) =
             (&mut *self.0.borrow_mut(), (Bound::Included(from), Bound::Excluded(to.max(from))));
+        let mut changes = Vec::new();
         while let Some(key) = buffer.written.range::<str, _>(within).next().map(|it| it.0.clone()) {
-            let row = buffer.written.remove(&key).flatten();
-            buffer.store(&key, row);
+            buffer.read.remove(&key);
+            changes.extend(buffer.written.remove_entry(&key));
         }
+        buffer.table.store(&changes);
         buffer.table.range(from, to, order, count_max)
     }
 }
@@ -101,6 +103,18 @@ impl RowsMut for BufferedRows<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    impl Table for BTreeMap<String, Vec<u8>> {
+        fn store(&mut self, changes: &[RowChange]) {
+            assert!(changes.is_sorted());
+            for (key, row) in changes {
+                match row {
+                    Some(row) => self.put(key, row.clone()),
+                    None => RowsMut::remove(self, key),
+                }
+            }
+        }
+    }
 
     /// Fixed random steps on ten keys, which fill the buffer several times. Returns the first bytes of each row that was read.
     fn run(rows: &mut dyn RowsMut) -> Vec<Vec<Vec<u8>>> {

@@ -3,18 +3,20 @@
 //! A row's checksum also covers its key and the store's name, so a row of another service or cell counts as damage.
 
 use std::cell::RefCell;
+use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use redb::{
-    Database, Durability, ReadableTable, StorageError, TableDefinition, TableError, WriteTransaction,
+    AccessGuard, CursorError, Database, Durability, ReadableTable, StorageError, TableDefinition, TableError,
+    WriteTransaction,
 };
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::{Mutex, OwnedMutexGuard, watch};
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut};
 use trunkline_runtime::health::Component;
 
-use super::buffer::BufferedRows;
+use super::buffer::{BufferedRows, RowChange, Table};
 use crate::database::host::DatabaseService;
 use crate::database::{DatabaseError, DatabaseFile, Schema, check_pages, is_downloading};
 use crate::sources::Marks;
@@ -22,6 +24,8 @@ use crate::sources::Marks;
 const ROWS: TableDefinition<&str, &[u8]> = TableDefinition::new("rows");
 /// The row with the positions up to which the logs are read and folded.
 pub(super) const MARKS: &str = "marks";
+/// From so many new rows side by side on, a cursor writes them. It builds each page once.
+const RUN_LEN_MIN: usize = 16;
 
 type Result<T> = std::result::Result<T, DatabaseError<RowSchema>>;
 
@@ -235,6 +239,10 @@ fn unseal<'a>(store_seed: u32, key: &str, row: &'a [u8]) -> std::result::Result<
         .map_err(|_| StorageError::Corrupted("a row is damaged, or of another service or cell".to_owned()))
 }
 
+fn out_of_order() -> StorageError {
+    StorageError::Corrupted("the rows are out of order".to_owned())
+}
+
 struct RowTable<T> {
     table: T,
     seed: u32,
@@ -270,34 +278,64 @@ impl<T: ReadableTable<&'static str, &'static [u8]>> Rows for RowTable<T> {
         let ascending = order == Order::Ascending;
         let start = if ascending { from } else { to };
         self.or_default(guarded::<_, StorageError>(|| {
-            let (mut below, mut above) = (self.table.range(..start)?, self.table.range(start..)?);
-            let mut step = |up: bool| {
-                let entry = if up { above.next() } else { below.next_back() };
-                let Some((key, row)) = entry.transpose()? else { return Ok(None) };
-                let body = unseal(self.seed, key.value(), row.value())?;
-                if (key.value() >= start) != up {
-                    return Err(StorageError::Corrupted("the rows are out of order".to_owned()));
+            let mut cursor = self.table.lower_bound(Bound::Included(start))?;
+            let checked = |entry: Option<(AccessGuard<'_, &str>, AccessGuard<'_, &[u8]>)>, above: bool| {
+                let Some((key, row)) = entry else { return Ok(None) };
+                let key = key.value();
+                let body = unseal(self.seed, key, row.value())?;
+                if (key >= start) != above {
+                    return Err(out_of_order());
                 }
-                Ok((from..to).contains(&key.value()).then(|| body.to_vec()))
+                Ok((from..to).contains(&key).then(|| body.to_vec()))
             };
-            step(!ascending)?;
-            std::iter::from_fn(|| step(ascending).transpose()).take(count_max).collect()
+            checked(if ascending { cursor.peek_prev() } else { cursor.peek_next() }?, !ascending)?;
+            let mut step = || checked(if ascending { cursor.next() } else { cursor.prev() }?, ascending);
+            std::iter::from_fn(|| step().transpose()).take(count_max).collect()
         }))
     }
 }
 
-impl RowsMut for RowTable<redb::Table<'_, &'static str, &'static [u8]>> {
-    fn put(&mut self, key: &str, row: Vec<u8>) {
-        self.changed = true;
-        let row = RowSchema::seal_with(row_seed(self.seed, key), &row);
-        let written = guarded(|| self.table.insert(key, row.as_slice()).map(drop));
-        self.or_default(written);
+impl RowTable<redb::Table<'_, &'static str, &'static [u8]>> {
+    /// Stores the first of the changes, and returns how many.
+    fn store_next(&mut self, changes: &[RowChange]) -> std::result::Result<usize, StorageError> {
+        let sealed = |key: &str, row: &[u8]| RowSchema::seal_with(row_seed(self.seed, key), row);
+        if changes.len() >= RUN_LEN_MIN {
+            let mut cursor = self.table.lower_bound_mut(Bound::Included(changes[0].0.as_str()))?;
+            let end = cursor.peek_next()?.map(|(key, _)| key.value().to_owned());
+            let len = changes.partition_point(|(key, _)| end.as_ref().is_none_or(|end| key < end));
+            if len >= RUN_LEN_MIN {
+                // No row lies in this gap, so there is none to remove.
+                for (key, row) in changes[..len].iter().filter_map(|(key, row)| Some((key, row.as_ref()?))) {
+                    cursor.insert_before(key.as_str(), sealed(key, row).as_slice()).map_err(|error| {
+                        match error {
+                            CursorError::Storage(error) => error,
+                            _ => out_of_order(),
+                        }
+                    })?;
+                }
+                return cursor.close().map(|()| len);
+            }
+        }
+        for (key, row) in changes.iter().take(RUN_LEN_MIN) {
+            match row {
+                Some(row) => self.table.insert(key.as_str(), sealed(key, row).as_slice())?,
+                None => self.table.remove(key.as_str())?,
+            };
+        }
+        Ok(changes.len().min(RUN_LEN_MIN))
     }
+}
 
-    fn remove(&mut self, key: &str) {
-        self.changed = true;
-        let removed = guarded(|| self.table.remove(key).map(drop));
-        self.or_default(removed);
+impl Table for RowTable<redb::Table<'_, &'static str, &'static [u8]>> {
+    fn store(&mut self, mut changes: &[RowChange]) {
+        let stored = guarded::<_, StorageError>(|| {
+            while !changes.is_empty() {
+                self.changed = true;
+                changes = &changes[self.store_next(changes)?..];
+            }
+            Ok(())
+        });
+        self.or_default(stored);
     }
 }
 
@@ -322,6 +360,33 @@ mod tests {
     async fn second_row(path: &Path, name: &str) -> Option<Vec<u8>> {
         let store = RowDatabase::open(path.to_owned(), name, 1 << 20).await.unwrap();
         store.read(|rows| rows.get("key-002")).unwrap()
+    }
+
+    #[tokio::test]
+    async fn runs_of_new_rows_among_changed_and_removed_ones_are_stored_as_in_a_map() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = RowDatabase::open(dir.path().join("rows"), NAME, 1 << 20).await.unwrap();
+        let mut plain = std::collections::BTreeMap::new();
+        for (end, step) in [(2_000, 100), (1_000, 3), (3_000, 5), (3_000, 1)] {
+            let change = |rows: &mut dyn RowsMut| {
+                for nth in (0..end).step_by(step) {
+                    match (format!("key-{nth:04}"), (nth + step) % 7) {
+                        (key, 0) => rows.remove(&key),
+                        (key, count) => rows.put(&key, format!("{key} {step}").repeat(count).into()),
+                    }
+                }
+            };
+            let mut write = store.write().await.unwrap();
+            write.change(change).unwrap();
+            write.commit().unwrap();
+            change(&mut plain);
+            for (from, to) in [("", "~"), ("key-0100", "key-0900"), ("key-0101x", "key-0899x")] {
+                let list = |rows: &dyn Rows| {
+                    [Order::Ascending, Order::Descending].map(|it| rows.range(from, to, it, usize::MAX))
+                };
+                assert!(store.read(list).unwrap() == list(&plain), "{step} {from}");
+            }
+        }
     }
 
     #[tokio::test]
