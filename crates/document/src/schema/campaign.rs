@@ -86,7 +86,7 @@ parts! {
         busy: Option<Text> = "15m", "span or `never`";
         /// The call rang out, or its end is unknown.
         unanswered: Option<Text> = "3h", "span or `never`";
-        /// The agent met an answering machine.
+        /// An agent met an answering machine, or one did not get the notice.
         machine: Option<Text> = "1d", "span or `never`";
         /// The call was rejected or blocked.
         declined: Option<Text> = "1d", "span or `never`";
