@@ -23,7 +23,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "dialler",
         file: "leads",
-        version: 7,
+        version: 8,
         writes: &[LogName::Campaigns],
         reads: &[LogName::Contacts, LogName::Agents, LogName::Threads],
         single: false,

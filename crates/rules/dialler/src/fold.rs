@@ -16,11 +16,12 @@ use crate::Place;
 use crate::desk::fold_link;
 use crate::do_not_call::{fold_entry, fold_file};
 use crate::gate::{fold_call_check, fold_renewal};
+use crate::holders::{EMAILS, HOLDERS};
 use crate::index::{Index, key};
 use crate::journal::note_suppression;
 use crate::lead::{LeadEvent, LeadRecord};
 use crate::machines::fold_machine;
-use crate::queue::{add_event, change_lead, store_lead};
+use crate::queue::{add_event, change_lead, store_leads};
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, ListRecord, MergedRow, PastCall,
     RefusedRow, RemarkTally, RowRecord, Settlement,
@@ -77,7 +78,7 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
         }
         CampaignFact::LeadsAdded { list_id, campaign_id, company_id, rows: added } => {
             let mut list = open_list(rows, at, list_id, campaign_id, company_id);
-            added.iter().for_each(|row| add_row(rows, at, &mut list, row));
+            add_rows(rows, at, &mut list, added);
             write(rows, &key::list(list_id), &list);
         }
         CampaignFact::ListImported { list_id, campaign_id, company_id, title, columns, .. } => {
@@ -117,13 +118,13 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
         CampaignFact::LeadNumberAdded { lead_id, row, .. } => {
             change_lead(rows, lead_id, |lead| lead.merge(row, at));
             for number in &row.numbers {
-                write(rows, &key::holder(&number.digest, lead_id), lead_id);
+                HOLDERS.add(rows, [(&number.digest, lead_id)]);
                 add_event(rows, lead_id, at, LeadEvent::NumberAdded { number_digest: number.digest.clone() });
             }
         }
         CampaignFact::LeadErased { lead_id, .. } => {
             if let Some(lead) = change_lead(rows, lead_id, |lead| lead.erased = true) {
-                lead.digests().for_each(|digest| rows.remove(&key::holder(digest, lead_id)));
+                lead.digests().for_each(|digest| HOLDERS.remove(rows, digest, lead_id));
             }
         }
         CampaignFact::AttemptPermitted { .. } => permitted(rows, at, meta.sequence, fact),
@@ -212,39 +213,46 @@ fn open_list(
     }
 }
 
+/// The new leads are stored first, and together.
+fn add_rows(rows: &mut dyn RowsMut, at: Timestamp, list: &mut ListRecord, added: &[ListRow]) {
+    let taken = added.iter().filter(|it| it.fate == RowFate::Taken);
+    let mut leads: Vec<_> =
+        taken.map(|it| LeadRecord::new(it, &list.list_id, &list.campaign_id, &list.company_id, at)).collect();
+    HOLDERS.add(rows, leads.iter().flat_map(|lead| lead.digests().map(|it| (it, &lead.lead_id))));
+    EMAILS.add(rows, added.iter().map(|it| (&it.email_digest, &it.lead_id)).filter(|it| !it.0.is_empty()));
+    leads.sort_by(|a, b| a.place.cmp(&b.place));
+    leads.chunk_by_mut(|a, b| a.place == b.place).for_each(|it| store_leads(rows, None, it));
+    added.iter().for_each(|row| add_row(rows, at, list, row));
+}
+
 fn add_row(rows: &mut dyn RowsMut, at: Timestamp, list: &mut ListRecord, row: &ListRow) {
-    let ListRow { line_number, ref lead_id, ref email_digest, replaces_values, .. } = *row;
-    if !email_digest.is_empty() {
-        write(rows, &key::email(email_digest, lead_id), lead_id);
-    }
+    let ListRow { line_number, ref lead_id, replaces_values, .. } = *row;
     write(rows, &key::row(&list.list_id, line_number), &RowRecord::from(row));
     list.last_line_number = line_number;
     RemarkTally::count(&mut list.remarks, row);
-    let lead = match row.fate {
+    match row.fate {
         RowFate::Refused => {
             list.refused_count += 1;
             let (campaign_id, list_id) = (list.campaign_id.clone(), list.list_id.clone());
             let refused =
                 RefusedRow { lead_id: lead_id.clone(), campaign_id, list_id, line_number, added_at: at };
             row.numbers.iter().for_each(|it| write(rows, &key::refused_row(&it.digest, lead_id), &refused));
-            None
         }
-        RowFate::Taken => {
-            list.taken_count += 1;
-            let mut lead = LeadRecord::new(row, &list.list_id, &list.campaign_id, &list.company_id, at);
-            store_lead(rows, None, &mut lead);
-            Some(lead)
-        }
+        RowFate::Taken => list.taken_count += 1,
         RowFate::Merged => {
             list.merged_count += 1;
             write(rows, &key::joined(&list.list_id, lead_id), lead_id);
             let merged = MergedRow { list_id: list.list_id.clone(), line_number, replaces_values };
-            change_lead(rows, lead_id, |lead| lead.merge(row, at))
-                .inspect(|lead| write(rows, &key::merged_row(lead_id, lead.merged_count), &merged))
+            let mut known_count = 0;
+            let lead = change_lead(rows, lead_id, |lead| {
+                known_count = lead.numbers.len();
+                lead.merge(row, at);
+            });
+            if let Some(lead) = lead {
+                write(rows, &key::merged_row(lead_id, lead.merged_count), &merged);
+                HOLDERS.add(rows, lead.numbers[known_count..].iter().map(|it| (&it.digest, lead_id)));
+            }
         }
-    };
-    if let Some(lead) = lead {
-        lead.digests().for_each(|digest| write(rows, &key::holder(digest, &lead.lead_id), &lead.lead_id));
     }
 }
 

@@ -5,6 +5,7 @@ use trunkline_model::vocabulary::{
     AttemptId, CampaignId, CompanyId, ContactId, LeadId, ListId, ThreadId, Timestamp,
 };
 
+use crate::holders::{EMAILS, HOLDERS};
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, LeadGroup, ListRecord, MergedRow,
     NumberRecord, PastCall, RefusedRow, RowRecord,
@@ -78,12 +79,6 @@ pub(crate) mod key {
         joined(list_id: &ListId, lead_id: &LeadId) "joined/{}/{}";
         tallies(campaign_id: &CampaignId) "tally/{}/";
         tally(campaign_id: &CampaignId, list_id: &ListId) "tally/{}/{}";
-        /// The leads that have a number, or that are a person.
-        holders(digest: &str) "holder/{}/";
-        holder(digest: &str, lead_id: &LeadId) "holder/{}/{}";
-        /// The leads that are called, and whose rows also have an e-mail address.
-        emails(digest: &str) "email/{}/";
-        email(digest: &str, lead_id: &LeadId) "email/{}/{}";
         refused_rows(digest: &str) "refused/{}/";
         refused_row(digest: &str, lead_id: &LeadId) "refused/{}/{}";
         groups(campaign_id: &CampaignId) "group/{}/";
@@ -247,14 +242,24 @@ impl Index<'_> {
 
     /// The leads that have a number or a person's key, in all campaigns of the digest's company.
     pub fn holders(self, digest: &str) -> Vec<LeadRecord> {
-        let ids: Vec<LeadId> = below(self.0, &key::holders(digest), Order::Ascending, HOLDER_COUNT_MAX);
-        ids.iter().filter_map(|it| self.lead(it)).collect()
+        self.holders_of_each(&[digest]).flatten().collect()
+    }
+
+    pub(crate) fn holders_of_each(
+        self,
+        digests: &[&str],
+    ) -> impl Iterator<Item = impl Iterator<Item = LeadRecord>> {
+        HOLDERS.find(self.0, digests, HOLDER_COUNT_MAX).into_iter().zip(digests).map(move |(ids, digest)| {
+            // The index knows only 64 bits of a digest.
+            ids.into_iter()
+                .filter_map(move |it| self.lead(&it))
+                .filter(move |lead| lead.digests().any(|it| it == digest))
+        })
     }
 
     /// The leads that an export or an erasure takes: the holders, and those with this address in their e-mail column.
     pub fn personal_leads(self, digest: &str) -> Vec<LeadRecord> {
-        let mut ids: Vec<LeadId> = below(self.0, &key::holders(digest), Order::Ascending, usize::MAX);
-        ids.extend(below::<LeadId>(self.0, &key::emails(digest), Order::Ascending, usize::MAX));
+        let mut ids = [HOLDERS, EMAILS].map(|it| it.find(self.0, &[digest], usize::MAX).concat()).concat();
         ids.sort();
         ids.dedup();
         ids.iter().filter_map(|it| self.lead(it)).filter(|it| !it.erased).collect()

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | why a lead may be called or not | `verdict/` |
 //! | a lead's regions and zones | `place/` |
-//! | the rows, their keys and queries, and their folds | `records.rs`, `lead.rs`, `index.rs`, `fold.rs`, `queue.rs` |
+//! | the rows, their keys and queries, and their folds | `records.rs`, `lead.rs`, `index.rs`, `fold.rs`, `queue.rs`, `holders.rs` |
 //! | rows of lists, consent, erasure | `list/`, `matching.rs`, `preview.rs`; `decision/leads.rs`, `decision/numbers.rs` |
 //! | do-not-call lists and their files | `do_not_call/`, `decision/do_not_call.rs` |
 //! | whose turn it is; how many calls ring; permits | `decision/queue.rs`; `decision/pace.rs`; `decision/attempts.rs` |
@@ -27,6 +27,7 @@ mod do_not_call;
 mod engine;
 mod fold;
 mod gate;
+mod holders;
 mod index;
 mod journal;
 mod lead;

@@ -27,6 +27,8 @@ pub struct RowMatcher {
     /// These leads by their digests.
     holders: BTreeMap<String, BTreeSet<LeadId>>,
     values: BTreeMap<LeadId, LeadValues>,
+    /// The digests for which [`RowMatcher::to_open`] last found no stored lead.
+    unheld: BTreeSet<String>,
 }
 
 /// What identifies the person of a row.
@@ -42,13 +44,14 @@ struct RowPerson {
 
 impl RowMatcher {
     pub fn new(list_id: ListId, columns: Columns) -> Self {
-        Self { list_id, columns, leads: BTreeMap::new(), holders: BTreeMap::new(), values: BTreeMap::new() }
+        let (leads, holders, values, unheld) = Default::default();
+        Self { list_id, columns, leads, holders, values, unheld }
     }
 
     /// The stored leads that these rows may join. No digest of a name is stored, so the caller opens their rows for
     /// [`RowMatcher::learn`].
     pub fn to_open(
-        &self,
+        &mut self,
         index: Index<'_>,
         subject: CampaignAt<'_>,
         rows: &[NewRow],
@@ -65,12 +68,20 @@ impl RowMatcher {
                 }
             }
         }
-        let leads = digests.iter().flat_map(|it| self.stored_candidates(index, subject, it));
-        let unknown = leads.filter(|it| !self.values.contains_key(&it.lead_id));
         let importing = Some((&self.list_id, self.columns.names.as_slice()));
-        unknown
-            .map(|it| (it.lead_id.clone(), index.newest_rows(&it, importing, COMPARED_ROW_COUNT)))
-            .collect()
+        let (wanted, mut unknown) = (Vec::from_iter(digests.iter().map(String::as_str)), BTreeMap::new());
+        let mut unheld = Vec::new();
+        for (digest, holders) in digests.iter().zip(index.holders_of_each(&wanted)) {
+            let leads = self.stored_candidates(index, subject, holders);
+            unheld.extend(leads.is_empty().then(|| digest.clone()));
+            for lead in leads.iter().filter(|it| !self.values.contains_key(&it.lead_id)) {
+                unknown
+                    .entry(lead.lead_id.clone())
+                    .or_insert_with(|| index.newest_rows(lead, importing, COMPARED_ROW_COUNT));
+            }
+        }
+        self.unheld = unheld.into_iter().collect();
+        unknown.into_iter().collect()
     }
 
     pub fn learn(&mut self, lead_id: LeadId, values: LeadValues) {
@@ -173,9 +184,14 @@ impl RowMatcher {
         Ok(notices)
     }
 
-    /// The campaign's stored leads with a digest. A lead that was taken back does not count, and a person whose notice is done may get
+    /// The campaign's leads among `holders`. A lead that was taken back does not count, and a person whose notice is done may get
     /// another one from a later list.
-    fn stored_candidates(&self, index: Index<'_>, subject: CampaignAt<'_>, digest: &str) -> Vec<LeadRecord> {
+    fn stored_candidates(
+        &self,
+        index: Index<'_>,
+        subject: CampaignAt<'_>,
+        holders: impl Iterator<Item = LeadRecord>,
+    ) -> Vec<LeadRecord> {
         let joins = |lead: &LeadRecord| {
             let own = lead.list_id == self.list_id;
             let stands = match lead.state().closed {
@@ -188,7 +204,7 @@ impl RowMatcher {
                 && stands
                 && (own || index.list(&lead.list_id).is_some_and(|it| it.is_callable()))
         };
-        index.holders(digest).into_iter().filter(joins).take(CANDIDATE_COUNT_MAX).collect()
+        holders.filter(joins).take(CANDIDATE_COUNT_MAX).collect()
     }
 
     /// The leads with the row's key, or else with one of its addresses.
@@ -196,9 +212,16 @@ impl RowMatcher {
         let mut found = BTreeMap::new();
         for digest in person.key_digest.as_ref().map_or(person.digests.as_slice(), std::slice::from_ref) {
             let changed = self.holders.get(digest).into_iter().flatten().filter_map(|it| self.leads.get(it));
-            let stored = self.stored_candidates(index, subject, digest).into_iter();
+            let stored = if self.unheld.contains(digest) {
+                Vec::new()
+            } else {
+                self.stored_candidates(index, subject, index.holders_of_each(&[digest]).flatten())
+            };
             found.extend(
-                stored.chain(changed.take(CANDIDATE_COUNT_MAX).cloned()).map(|it| (it.lead_id.clone(), it)),
+                stored
+                    .into_iter()
+                    .chain(changed.take(CANDIDATE_COUNT_MAX).cloned())
+                    .map(|it| (it.lead_id.clone(), it)),
             );
         }
         found.into_values().collect()

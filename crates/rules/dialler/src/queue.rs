@@ -8,6 +8,7 @@ use crate::fold::group_name;
 use crate::index::{Index, key};
 use crate::lead::{LeadClass, LeadEvent, LeadRecord, LeadState, LeadTally};
 use crate::records::LeadGroup;
+use crate::steering::ListSettings;
 
 /// How long after its time a callback is kept for its agent. The person expects the call, so any agent gets it then.
 pub const OWN_CALLBACK_KEPT_MS: Millis = Millis::from_secs(900);
@@ -83,22 +84,27 @@ pub(crate) fn change_lead(
     let before = lead.state();
     callback_keys(&lead, &before).iter().for_each(|key| rows.remove(key));
     change(&mut lead);
-    store_lead(rows, Some(before.into()), &mut lead);
+    store_leads(rows, Some(before.into()), std::slice::from_mut(&mut lead));
     Some(lead)
 }
 
-pub(crate) fn store_lead(rows: &mut dyn RowsMut, before: Option<LeadClass>, lead: &mut LeadRecord) {
-    let (key, state) = (key::tally(&lead.campaign_id, &lead.list_id), lead.state());
-    callback_keys(lead, &state).iter().for_each(|key| write(rows, key, &lead.lead_id));
-    let (mut tallies, class) = (read::<Vec<LeadTally>>(&*rows, &key).unwrap_or_default(), state.into());
-    tallies.iter_mut().filter(|it| Some(&it.class) == before.as_ref()).for_each(|it| it.count -= 1);
-    match tallies.iter_mut().find(|it| it.class == class) {
-        Some(tally) => tally.count += 1,
-        None => tallies.push(LeadTally { list_id: lead.list_id.clone(), class, count: 1 }),
+/// Stores leads of one list and one place, which all had the class `before`.
+pub(crate) fn store_leads(rows: &mut dyn RowsMut, before: Option<LeadClass>, leads: &mut [LeadRecord]) {
+    let key = key::tally(&leads[0].campaign_id, &leads[0].list_id);
+    let mut tallies: Vec<LeadTally> = read(&*rows, &key).unwrap_or_default();
+    for lead in &*leads {
+        let state = lead.state();
+        callback_keys(lead, &state).iter().for_each(|key| write(rows, key, &lead.lead_id));
+        tallies.iter_mut().filter(|it| Some(&it.class) == before.as_ref()).for_each(|it| it.count -= 1);
+        let class = state.into();
+        match tallies.iter_mut().find(|it| it.class == class) {
+            Some(tally) => tally.count += 1,
+            None => tallies.push(LeadTally { list_id: lead.list_id.clone(), class, count: 1 }),
+        }
     }
     tallies.retain(|it| it.count > 0);
     write(rows, &key, &tallies);
-    enqueue(rows, lead, Timestamp(0));
+    enqueue(rows, leads, Timestamp(0));
 }
 
 fn callback_keys(lead: &LeadRecord, state: &LeadState) -> Vec<String> {
@@ -109,43 +115,47 @@ fn callback_keys(lead: &LeadRecord, state: &LeadState) -> Vec<String> {
     owners.map(|of| key::callback(of, due_at.0, lead.lead_id.as_str())).collect()
 }
 
-/// Writes a lead, and queues it for its turn or for `not_before`. The queue only says when to look at a lead again: a
-/// postponement is in no log, and a new owner repeats it.
-pub(crate) fn enqueue(rows: &mut dyn RowsMut, lead: &mut LeadRecord, not_before: Timestamp) {
-    let (state, old_key) = (lead.state(), std::mem::take(&mut lead.queue_key));
-    if !old_key.is_empty() {
-        rows.remove(&old_key);
-        change_length(rows, &old_key, -1);
-    }
-    if state.closed.is_none() && !state.calling {
-        let (name, (slot, due_at)) =
-            (group_name(&lead.list_id, &lead.place), slot_of(Index(&*rows), lead, &state));
-        let (group_key, due_at) = (key::group(&lead.campaign_id, &name), due_at.max(not_before));
-        lead.queue_key = key::queued(&name, slot as u8, due_at.0, &lead.lead_id);
-        write(rows, &lead.queue_key, &(due_at, lead.lead_id.clone()));
-        change_length(rows, &lead.queue_key, 1);
-        if slot == QueueSlot::Unchecked {
-            write(rows, &key::unchecked(&lead.list_id), &lead.list_id);
+/// Writes leads of one list and one place, and queues each for its turn or for `not_before`. The queue only says when to look at a
+/// lead again: a postponement is in no log, and a new owner repeats it.
+pub(crate) fn enqueue(rows: &mut dyn RowsMut, leads: &mut [LeadRecord], not_before: Timestamp) {
+    leads.iter_mut().for_each(|lead| dequeue(rows, &std::mem::take(&mut lead.queue_key)));
+    let (name, settings) =
+        (group_name(&leads[0].list_id, &leads[0].place), Index(&*rows).settings(&leads[0].list_id));
+    let QueueLengths(mut lengths) = Index(&*rows).queue_lengths(&name);
+    for lead in &mut *leads {
+        let state = lead.state();
+        if state.closed.is_none() && !state.calling {
+            let (slot, due_at) = slot_of(&settings, lead, &state);
+            let due_at = due_at.max(not_before);
+            lead.queue_key = key::queued(&name, slot as u8, due_at.0, &lead.lead_id);
+            write(rows, &lead.queue_key, &(due_at, lead.lead_id.clone()));
+            lengths[slot as usize] += 1;
+            if slot == QueueSlot::Unchecked {
+                write(rows, &key::unchecked(&lead.list_id), &lead.list_id);
+            }
         }
-        if rows.get(&group_key).is_none() {
-            write(
-                rows,
-                &group_key,
-                &LeadGroup { name, list_id: lead.list_id.clone(), place: lead.place.clone() },
-            );
-        }
+        write(rows, &key::lead(&lead.lead_id), &*lead);
     }
-    write(rows, &key::lead(&lead.lead_id), &*lead);
+    let Some(lead) = leads.iter().find(|it| !it.queue_key.is_empty()) else { return };
+    write(rows, &key::queue_lengths(&name), &lengths);
+    let group_key = key::group(&lead.campaign_id, &name);
+    if rows.get(&group_key).is_none() {
+        write(
+            rows,
+            &group_key,
+            &LeadGroup { name, list_id: lead.list_id.clone(), place: lead.place.clone() },
+        );
+    }
 }
 
-fn slot_of(index: Index<'_>, lead: &LeadRecord, state: &LeadState) -> (QueueSlot, Timestamp) {
+fn slot_of(settings: &ListSettings, lead: &LeadRecord, state: &LeadState) -> (QueueSlot, Timestamp) {
     let (cause, due_at) = state.turn();
     if cause == AttemptCause::Callback {
         let kept_until =
             state.callback.filter(|_| state.callback_owner.is_some()).map(|it| it + OWN_CALLBACK_KEPT_MS);
         return (QueueSlot::Callback, due_at.max(kept_until.unwrap_or_default()));
     }
-    match index.settings(&lead.list_id).rank_of(lead) {
+    match settings.rank_of(lead) {
         None => (QueueSlot::Unchecked, Timestamp(0)),
         Some(rank) if rank.held => (QueueSlot::Held, Timestamp(0)),
         Some(rank) if due_at == Timestamp(0) => (QueueSlot::Untried, Timestamp(rank.position.into())),
@@ -153,10 +163,12 @@ fn slot_of(index: Index<'_>, lead: &LeadRecord, state: &LeadState) -> (QueueSlot
     }
 }
 
-fn change_length(rows: &mut dyn RowsMut, queue_key: &str, change: i64) {
+/// The key is empty for a lead that does not wait.
+fn dequeue(rows: &mut dyn RowsMut, queue_key: &str) {
     let mut parts = queue_key.split('/').skip(1);
     let (Some(group), Some(Ok(slot))) = (parts.next(), parts.next().map(str::parse::<usize>)) else { return };
     let QueueLengths(mut lengths) = Index(&*rows).queue_lengths(group);
-    lengths[slot] = lengths[slot].saturating_add_signed(change);
+    rows.remove(queue_key);
+    lengths[slot] = lengths[slot].saturating_sub(1);
     write(rows, &key::queue_lengths(group), &lengths);
 }

@@ -176,7 +176,7 @@ impl Decision<'_> {
         None
     }
 
-    pub(super) fn postpone(&mut self, mut lead: LeadRecord, until: Timestamp) {
-        enqueue(self.rows, &mut lead, until);
+    pub(super) fn postpone(&mut self, lead: LeadRecord, until: Timestamp) {
+        enqueue(self.rows, &mut [lead], until);
     }
 }

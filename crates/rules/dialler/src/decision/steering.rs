@@ -105,7 +105,7 @@ impl Decision<'_> {
         let postponed = read::<(Timestamp, LeadId)>(&*self.rows, &lead.queue_key)
             .map(|it| it.0)
             .filter(|it| *it > self.now);
-        enqueue(self.rows, &mut LeadRecord { rank, ..lead }, postponed.unwrap_or_default());
+        enqueue(self.rows, &mut [LeadRecord { rank, ..lead }], postponed.unwrap_or_default());
     }
 
     /// Recycles those of some leads of a list that `recycling` chooses, and counts them all.

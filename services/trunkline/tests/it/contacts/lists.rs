@@ -126,7 +126,7 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     assert!(again.starts_with(&format!("{list_id} was imported before")), "{again}");
     assert_eq!(results(&cluster, dir, list_id), rows);
     assert_eq!(std::fs::read_dir(data.join("dialler/scratch")).unwrap().count(), 0);
-    let cluster = cluster.restart_from_copy("dialler", "leads-0.v7.redb");
+    let cluster = cluster.restart_from_copy("dialler", "leads-0.v8.redb");
     assert_eq!(results(&cluster, dir, list_id), rows);
     cluster.stop();
     verify(&data);
