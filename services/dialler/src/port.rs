@@ -68,6 +68,11 @@ impl LeadKeys for CompanyKeys {
     fn seal(&self, lead_id: &LeadId, at: Timestamp, text: &str) -> String {
         self.store.seal(Some(&self.company_id), &lead_id.key_id(), at, text)
     }
+
+    fn seal_all(&self, lead_id: &LeadId, at: Timestamp, texts: &[String]) -> Vec<String> {
+        let key_id = lead_id.key_id();
+        texts.iter().map(String::as_str).map(self.store.sealer(Some(&self.company_id), &key_id, at)).collect()
+    }
 }
 
 /// Seals nothing: no company's erasure or retention would reach a number on the operator's list.

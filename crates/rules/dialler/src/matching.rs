@@ -7,7 +7,7 @@ use trunkline_model::facts::campaigns::{CampaignPurpose, CloseReason, LeadNumber
 use trunkline_model::vocabulary::{LeadId, ListId};
 
 use crate::list::{Columns, ListedLead, NewRow, PreparedKeys, RowNotice, RowRefusal};
-use crate::values::{SealedRow, abbreviates, join_cells};
+use crate::values::{SealedRow, abbreviates, join_cells, split_cells};
 use crate::verdict::{close_reason, is_reversible};
 use crate::{CampaignAt, Index, LeadKeys, LeadRecord, LeadValues};
 
@@ -25,8 +25,10 @@ pub struct RowMatcher {
     /// The leads that the rows so far have made or changed.
     leads: BTreeMap<LeadId, LeadRecord>,
     /// These leads by their digests.
-    holders: BTreeMap<String, BTreeSet<LeadId>>,
+    holders: BTreeMap<String, Vec<LeadId>>,
     values: BTreeMap<LeadId, LeadValues>,
+    /// The joined cells of new leads. They become `values` when a row is compared with them, which is rare.
+    new_cells: BTreeMap<LeadId, String>,
     /// The digests for which [`RowMatcher::to_open`] last found no stored lead.
     unheld: BTreeSet<String>,
 }
@@ -36,6 +38,7 @@ struct RowPerson {
     key_digest: Option<String>,
     /// Of the addresses that the campaign uses.
     digests: Vec<String>,
+    /// Empty without candidates.
     name: BTreeSet<String>,
     objects: bool,
     /// Whether the key may be the number of the row.
@@ -44,8 +47,8 @@ struct RowPerson {
 
 impl RowMatcher {
     pub fn new(list_id: ListId, columns: Columns) -> Self {
-        let (leads, holders, values, unheld) = Default::default();
-        Self { list_id, columns, leads, holders, values, unheld }
+        let (leads, holders, values, new_cells, unheld) = Default::default();
+        Self { list_id, columns, leads, holders, values, new_cells, unheld }
     }
 
     /// The stored leads that these rows may join. No digest of a name is stored, so the caller opens their rows for
@@ -110,7 +113,11 @@ impl RowMatcher {
         let mut remarks = refusal.into_iter().chain(notices).map(str::to_owned);
         row.remark = remarks.next().unwrap_or_default();
         row.other_remarks = remarks.collect();
-        row.sealed_cells = keys.seal(&row.lead_id, subject.at, &join_cells(&new.cells));
+        let cells = join_cells(&new.cells);
+        row.sealed_cells = keys.seal(&row.lead_id, subject.at, &cells);
+        if row.fate == RowFate::Taken {
+            self.new_cells.insert(row.lead_id.clone(), cells);
+        }
         row
     }
 
@@ -135,15 +142,21 @@ impl RowMatcher {
             _ => (listed.numbers.iter().map(|it| it.reveal()).collect(), RowRefusal::NoNumber),
         };
         addresses.retain(|it| !it.is_empty());
-        let values = LeadValues::new(self.columns.names.clone(), new.cells.clone());
-        let person = RowPerson {
+        let values = || LeadValues::new(self.columns.names.clone(), new.cells.clone());
+        let mut person = RowPerson {
             key_digest: key_digest(&listed, keys),
             digests: addresses.iter().map(|it| keys.digest(it)).collect(),
-            name: values.name_words(&self.columns),
+            name: BTreeSet::new(),
             objects: new.objection.is_made(),
             short_key: listed.key.len() <= ROW_NUMBER_LEN_MAX && listed.key.parse::<u32>().is_ok(),
         };
         let candidates = self.candidates(index, subject, &person);
+        if !candidates.is_empty() {
+            person.name = values().name_words(&self.columns);
+        }
+        for (lead_id, cells) in candidates.iter().filter_map(|it| self.new_cells.remove_entry(&it.lead_id)) {
+            self.values.insert(lead_id, LeadValues::new(self.columns.names.clone(), split_cells(&cells)));
+        }
         let same = self.same_person(&person, &candidates)?;
 
         if let Some(lead) = same {
@@ -162,7 +175,6 @@ impl RowMatcher {
         }
         place.write(row);
 
-        let known = self.values.entry(row.lead_id.clone()).or_default();
         let lead = if let Some(before) = same {
             (row.fate, row.replaces_values) = (RowFate::Merged, true);
             let mut lead = before.clone();
@@ -170,15 +182,19 @@ impl RowMatcher {
             let closed = lead.state().closed.is_some_and(|it| !is_reversible(it));
             notices.extend(closed.then_some(RowNotice::LeadClosed));
             notices.extend((lead.numbers.len() > before.numbers.len()).then_some(RowNotice::NumberAdded));
-            notices.extend(known.update(values).then_some(RowNotice::ValuesUpdated));
+            let known = self.values.entry(row.lead_id.clone()).or_default();
+            notices.extend(known.update(values()).then_some(RowNotice::ValuesUpdated));
             lead
         } else {
-            (row.fate, *known) = (RowFate::Taken, values);
+            row.fate = RowFate::Taken;
             notices.extend((!candidates.is_empty()).then_some(RowNotice::NumberShared));
             LeadRecord::new(row, &self.list_id, &campaign.campaign_id, &company.company_id, at)
         };
         for digest in lead.digests() {
-            self.holders.entry(digest.clone()).or_default().insert(lead.lead_id.clone());
+            let ids = self.holders.entry(digest.clone()).or_default();
+            if let Err(place) = ids.binary_search(&lead.lead_id) {
+                ids.insert(place, lead.lead_id.clone());
+            }
         }
         self.leads.insert(lead.lead_id.clone(), lead);
         Ok(notices)

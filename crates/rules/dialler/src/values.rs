@@ -15,7 +15,12 @@ pub struct SealedRow {
 }
 
 pub(crate) fn join_cells(cells: &[String]) -> String {
-    cells.iter().map(|it| it.replace(CELL_SEPARATOR, " ") + "\u{1f}").collect()
+    let mut joined = String::with_capacity(cells.iter().map(|it| it.len() + 1).sum());
+    for cell in cells {
+        joined.extend(cell.chars().map(|it| if it == CELL_SEPARATOR { ' ' } else { it }));
+        joined.push(CELL_SEPARATOR);
+    }
+    joined
 }
 
 /// The cells of a row whose `sealed_cells` were opened; none after its erasure.

@@ -63,7 +63,12 @@ impl Decision<'_> {
             self.record_objection(company_id, &list_id, row, &new.objection, keys)?;
         }
         for row in added.iter().filter(|it| it.fate != RowFate::Refused) {
-            self.review(&row.lead_id);
+            // The matcher has a new lead at hand, and most have nothing against them.
+            if row.fate == RowFate::Merged
+                || matcher.close_reason(self.index(), subject, &row.lead_id).is_some()
+            {
+                self.review(&row.lead_id);
+            }
         }
         Ok(added)
     }

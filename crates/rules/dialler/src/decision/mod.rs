@@ -46,6 +46,11 @@ pub trait LeadKeys {
     fn digest(&self, text: &str) -> String;
     /// Encrypts a text so that it can be erased with a lead, under the keys of the day of `at`.
     fn seal(&self, lead_id: &LeadId, at: Timestamp, text: &str) -> String;
+
+    /// As [`LeadKeys::seal`] for each text.
+    fn seal_all(&self, lead_id: &LeadId, at: Timestamp, texts: &[String]) -> Vec<String> {
+        texts.iter().map(|it| self.seal(lead_id, at, it)).collect()
+    }
 }
 
 /// What the owner of a cell knows besides the rows. It lasts for one tenure, and no promise depends on it.

@@ -30,6 +30,9 @@ fn clauses(cell: &str) -> impl Iterator<Item = String> {
 }
 
 pub(super) fn denies_consent(cell: &str) -> bool {
+    if is_yes(cell) {
+        return false;
+    }
     let first = clauses(cell).next().unwrap_or_default();
     is_no(cell) || is_no(&first) || REFUSALS.split_whitespace().any(|it| first.starts_with(it))
 }

@@ -20,6 +20,9 @@ pub struct PreparedTexts {
 impl NewRow {
     /// The id of its lead, unless it joins another.
     pub(crate) fn own_id(&self, list_id: &ListId) -> LeadId {
+        if let Some((lead_id, _)) = &self.prepared.sealed_for {
+            return lead_id.clone();
+        }
         LeadId::from_name(&format!("{}-{:07}", short_name(list_id.as_str()), self.line_number))
             .expect("hex and a number are an id")
     }
@@ -28,12 +31,10 @@ impl NewRow {
     pub fn prepare(mut self, list_id: &ListId, at: Timestamp, keys: &dyn LeadKeys) -> Self {
         let (lead_id, key) = (self.own_id(list_id), self.lead.as_ref().ok().and_then(|it| it.key_text()));
         let numbers = self.addresses.iter().filter(|it| !it.contains('@')).cloned();
+        let texts: Vec<String> = numbers.chain([join_cells(&self.cells)]).collect();
         self.prepared = PreparedTexts {
             digests: self.addresses.iter().cloned().chain(key).map(|it| (keys.digest(&it), it)).collect(),
-            sealed: numbers
-                .chain([join_cells(&self.cells)])
-                .map(|it| (keys.seal(&lead_id, at, &it), it))
-                .collect(),
+            sealed: keys.seal_all(&lead_id, at, &texts).into_iter().zip(texts).collect(),
             sealed_for: Some((lead_id, at.0 / DAY_MS)),
         };
         self
