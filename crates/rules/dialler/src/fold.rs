@@ -434,6 +434,8 @@ pub(crate) fn note_contact_fact(it: &mut CallProgress, at: Timestamp, fact: &Con
         ContactFact::ContactEnded { cause, by, .. } => {
             (it.ended_at, it.queued, it.hung_up) = (Some(at), false, *by == Party::Caller);
             it.node_lost = *cause == ContactEndCause::MediaLost;
+            // A flow that our side broke off has delivered nothing for certain.
+            it.flow_begun &= *cause != ContactEndCause::Drained;
         }
         // The other facts change neither the outcome nor the end of an attempt.
         _ => {}

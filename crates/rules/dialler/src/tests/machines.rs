@@ -39,6 +39,7 @@ fn a_notice_is_delivered_only_to_a_person_that_heard_it_begin_or_a_machine_that_
         ("", Party::Caller, Declined),
         ("nine confirmation", Party::System, Declined),
         ("person cut-off", Party::System, Unknown),
+        ("person drained", Party::System, Unknown),
         ("", Party::System, Unknown),
     ] {
         let agentless = Campaign {
@@ -53,8 +54,11 @@ fn a_notice_is_delivered_only_to_a_person_that_heard_it_begin_or_a_machine_that_
         world.begin(&permit);
         world.contact(ContactFact::AttemptAnswered { contact_id, attempt_id, rang_ms: Millis(1) });
         tell(&mut world, &permit, story);
-        let cause =
-            if story.ends_with("cut-off") { ContactEndCause::MediaLost } else { ContactEndCause::LeftInFlow };
+        let cause = match story {
+            "person cut-off" => ContactEndCause::MediaLost,
+            "person drained" => ContactEndCause::Drained,
+            _ => ContactEndCause::LeftInFlow,
+        };
         world.end_by(&permit, cause, by);
         world.tick(0);
         let state = world.decide(|it| it.index().lead(&lead_id).unwrap().state());
