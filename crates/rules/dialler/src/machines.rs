@@ -10,6 +10,7 @@ use trunkline_model::vocabulary::AttemptId;
 
 use crate::Settlement;
 use crate::index::{Index, key};
+use crate::records::PastCall;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct MachineRecord {
@@ -41,6 +42,14 @@ impl MachineRecord {
 impl Index<'_> {
     pub fn machine(self, attempt_id: &AttemptId) -> MachineRecord {
         read(self.0, &key::machine(attempt_id)).unwrap_or_default()
+    }
+
+    /// A mailbox that has got the whole flow is settled as `answered`. For the calling rules, a machine has answered.
+    pub(crate) fn outcome_on_line(self, call: &PastCall) -> AttemptOutcome {
+        let by_machine = call.outcome == AttemptOutcome::Answered
+            && AttemptId::of_contact(&call.contact_id)
+                .is_some_and(|it| self.machine(&it).answered_by == Some(AnsweredBy::Machine));
+        if by_machine { AttemptOutcome::Machine } else { call.outcome }
     }
 }
 

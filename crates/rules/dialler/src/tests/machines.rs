@@ -27,6 +27,33 @@ fn tell(world: &mut World, permit: &Permit, story: &str) {
     }
 }
 
+fn answered_notice(presets: &[&str], number: &str) -> (World, LeadId, Permit) {
+    let agentless = Campaign {
+        flow_id: Some(id("flw_notice")),
+        ..campaign(CampaignPurpose::Notice, DialMode::Agentless)
+    };
+    let mut world = World::new(NOON, presets, vec![agentless]);
+    let lead_id = world.import(lead(number));
+    let permit = world.tick(0).remove(0);
+    let (attempt_id, contact_id) =
+        (permit.attempt.attempt_id.clone(), permit.attempt.attempt_id.contact_id());
+    world.begin(&permit);
+    world.contact(ContactFact::AttemptAnswered { contact_id, attempt_id, rang_ms: Millis(1) });
+    (world, lead_id, permit)
+}
+
+#[test]
+fn a_british_mailbox_that_got_a_notice_gets_no_other_agentless_call_for_a_day() {
+    for (story, expected) in [("machine notice left", "2027-01-13T17:00Z"), ("person notice", "yes")] {
+        let (mut world, _, permit) = answered_notice(&["uk"], "+442079460001");
+        tell(&mut world, &permit, story);
+        world.end_by(&permit, ContactEndCause::LeftInFlow, Party::System);
+        world.tick(0);
+        let next = world.import(lead("+442079460001"));
+        world.check(&next, &[("2027-01-12T18:00Z", expected)]);
+    }
+}
+
 #[test]
 fn a_notice_is_delivered_only_to_a_person_that_heard_it_begin_or_a_machine_that_got_it_whole() {
     use AttemptOutcome::{Answered, Declined, Machine, Unknown};
@@ -42,17 +69,7 @@ fn a_notice_is_delivered_only_to_a_person_that_heard_it_begin_or_a_machine_that_
         ("person drained", Party::System, Unknown),
         ("", Party::System, Unknown),
     ] {
-        let agentless = Campaign {
-            flow_id: Some(id("flw_notice")),
-            ..campaign(CampaignPurpose::Notice, DialMode::Agentless)
-        };
-        let mut world = World::new(NOON, &[], vec![agentless]);
-        let lead_id = world.import(lead("+493023100001"));
-        let permit = world.tick(0).remove(0);
-        let (attempt_id, contact_id) =
-            (permit.attempt.attempt_id.clone(), permit.attempt.attempt_id.contact_id());
-        world.begin(&permit);
-        world.contact(ContactFact::AttemptAnswered { contact_id, attempt_id, rang_ms: Millis(1) });
+        let (mut world, lead_id, permit) = answered_notice(&[], "+493023100001");
         tell(&mut world, &permit, story);
         let cause = match story {
             "person cut-off" => ContactEndCause::MediaLost,

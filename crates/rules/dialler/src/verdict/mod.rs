@@ -421,8 +421,11 @@ impl<'a> LeadReview<'a> {
                 (AttemptOutcome::Abandoned, set.agent_after_abandoned_ms),
                 (AttemptOutcome::Machine, set.agent_after_machine_ms),
             ];
-            for (outcome, wait_ms) in waits.into_iter().filter(|_| campaign.inbox_id.is_none()) {
-                let last = history.iter().find(|it| it.outcome == outcome && it.ended_at <= at);
+            for (outcome, wait_ms) in
+                waits.into_iter().filter(|it| campaign.inbox_id.is_none() && it.1 > Millis::ZERO)
+            {
+                let last =
+                    history.iter().find(|it| self.index.outcome_on_line(it) == outcome && it.ended_at <= at);
                 let Some(until) = last.map(|it| it.ended_at + wait_ms).filter(|until| *until > at) else {
                     continue;
                 };
