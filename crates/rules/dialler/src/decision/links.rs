@@ -90,8 +90,11 @@ impl Decision<'_> {
             return;
         };
         let (campaign, before) = (subject.campaign, lead.state());
+        // As in the campaign's own calls, a success wins over the mark of a machine.
+        let machine = link.machine
+            && !call.iter().flat_map(|it| &it.codes).any(|it| campaign.success_codes.contains(it));
         let talk =
-            call.filter(|it| it.is_connected() && !link.machine && !before.is_wrong_person(&link.contact_id));
+            call.filter(|it| it.is_connected() && !machine && !before.is_wrong_person(&link.contact_id));
         // After a transfer, the last agent's code may be about something else.
         let codes = talk.iter().flat_map(|it| &it.codes);
         let code = codes

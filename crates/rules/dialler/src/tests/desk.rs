@@ -321,6 +321,16 @@ fn a_manual_call_to_a_machine_reaches_no_lead_and_the_ring_back_after_it_does() 
 }
 
 #[test]
+fn a_success_in_a_manual_call_wins_over_the_mark_of_a_machine() {
+    let (mut world, lead_id) = world(&[], debts());
+    let contact = OtherContact { inbound: false, ..ring_back("one", "que_sales", "sale") };
+    let contact_id = world.begin_other(&contact);
+    world.decide(|it| it.mark_machine(&anna(), &contact_id)).unwrap();
+    world.end_other(&contact);
+    world.check(&lead_id, &[(START, "result")]);
+}
+
+#[test]
 fn a_standby_keeps_only_the_calls_of_three_days() {
     let (mut world, _) = world(&[], debts());
     let row_counts = [0, 1, 2, 3, 4, 5].map(|nth| {
