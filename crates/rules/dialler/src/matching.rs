@@ -200,8 +200,8 @@ impl RowMatcher {
         Ok(notices)
     }
 
-    /// The campaign's leads among `holders`. A lead that was taken back does not count, and a person whose notice is done may get
-    /// another one from a later list.
+    /// The campaign's leads among `holders`. A lead that was taken back counts only after a success, and a person whose notice is done
+    /// may get another one from a later list.
     fn stored_candidates(
         &self,
         index: Index<'_>,
@@ -218,7 +218,9 @@ impl RowMatcher {
             };
             lead.campaign_id == subject.campaign.campaign_id
                 && stands
-                && (own || index.list(&lead.list_id).is_some_and(|it| it.is_callable()))
+                && (own
+                    || index.list(&lead.list_id).is_some_and(|it| it.is_callable())
+                    || lead.succeeded_at(subject).is_some())
         };
         holders.filter(joins).take(CANDIDATE_COUNT_MAX).collect()
     }

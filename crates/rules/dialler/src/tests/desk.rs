@@ -331,6 +331,21 @@ fn a_success_in_a_manual_call_wins_over_the_mark_of_a_machine() {
 }
 
 #[test]
+fn a_buyer_is_not_called_again_when_the_list_is_withdrawn_and_imported_anew() {
+    for (code, lead_count) in [("sale", 1), ("question", 2)] {
+        let (mut world, lead_id) = world(&[], debts());
+        let contact = OtherContact { inbound: false, ..ring_back("one", "que_sales", code) };
+        world.begin_other(&contact);
+        world.end_other(&contact);
+        let list_id = world.dialler.index().lead(&lead_id).unwrap().list_id;
+        world.decide(|it| it.withdraw_list(&aurora(), &list_id)).unwrap();
+        world.tick(0);
+        world.import(lead(NUMBER));
+        assert_eq!(world.dialler.index().holders(&PlainKeys.digest(NUMBER)).len(), lead_count, "{code}");
+    }
+}
+
+#[test]
 fn a_standby_keeps_only_the_calls_of_three_days() {
     let (mut world, _) = world(&[], debts());
     let row_counts = [0, 1, 2, 3, 4, 5].map(|nth| {
