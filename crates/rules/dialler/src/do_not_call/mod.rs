@@ -3,8 +3,9 @@
 mod files;
 mod operator;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use trunkline_directory_rules::Directory;
 use trunkline_model::facts::campaigns::{CampaignFact, SuppressionScope, SuppressionSource};
 use trunkline_model::kernel::rows::{Order, RowsMut, below, between, end_of, read, write};
 use trunkline_model::saved_records;
@@ -45,6 +46,15 @@ impl DoNotCallList {
         } else {
             SuppressionSource::Client
         }
+    }
+
+    /// The one country of the caller ids of its campaigns. A guess among several would bar the wrong numbers.
+    pub fn usual_country(&self, directory: &Directory, now: Timestamp) -> Option<&'static str> {
+        let covered = directory
+            .campaigns(now)
+            .filter(|(company, it)| self.covers(&company.company_id, &it.campaign_id));
+        let countries: BTreeSet<_> = covered.filter_map(|(_, it)| it.caller_id.as_ref()?.country()).collect();
+        countries.first().copied().filter(|_| countries.len() == 1)
     }
 }
 

@@ -2,7 +2,7 @@
 
 mod api;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use parking_lot::Mutex;
@@ -57,7 +57,8 @@ impl ListApi {
         request: pb::ImportDoNotCallFileRequest,
     ) -> Result<pb::ImportDoNotCallFileResponse, Status> {
         check_title(&request.title)?;
-        let format = with_country(request.format, usual_country(&port, &list))?;
+        let country = port.context().with_directory(|directory, now| list.usual_country(directory, now));
+        let format = with_country(request.format, country)?;
         let file =
             self.open(list.company_id.as_ref(), &request.upload_id, FileKind::DoNotCall, &format).await?;
         let (others, file) = blocking(move || Ok((file.unnamed_sheets().join(", "), file))).await?;
@@ -150,17 +151,6 @@ impl FileImport {
         port.journaled_eventually().await?;
         port.decide(move |it| it.finish_file(&list, &file_id)).await
     }
-}
-
-/// The one country of the caller ids of a list's campaigns. A guess among several would bar the wrong numbers.
-fn usual_country(port: &Port, list: &DoNotCallList) -> Option<&'static str> {
-    let countries: BTreeSet<_> = port.context().with_directory(|directory, now| {
-        let covered = directory
-            .campaigns(now)
-            .filter(|(company, it)| list.covers(&company.company_id, &it.campaign_id));
-        covered.filter_map(|(_, it)| it.caller_id.as_ref()?.country()).collect()
-    });
-    countries.first().copied().filter(|_| countries.len() == 1)
 }
 
 fn read_row(rules: &RowRules, (line, cells): &NumberedRow) -> DoNotCallRow {
