@@ -3,6 +3,7 @@
 use super::availability::{AgentAvailability, Availability};
 use super::matching::Misses;
 use super::pools::{AgentNo, AgentScope, PoolNo, Pools};
+use super::shares::Precedence;
 use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, QueueId};
 
 impl Pools {
@@ -15,6 +16,10 @@ impl Pools {
         self.number(agent_id)
             .zip(self.of_queue(queue_id))
             .is_some_and(|(agent, pool)| self.in_pool(agent, pool))
+    }
+
+    pub(crate) fn company_precedence(&self, company_id: &CompanyId) -> Option<Precedence> {
+        self.shares.precedence(self.shares.group(company_id))
     }
 
     /// Takes the available agent that a queue's selection puts first, under the rules of shares and lending.

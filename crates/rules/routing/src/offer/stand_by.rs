@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::choose::dirty::Missed;
 use crate::choose::pools::AgentNo;
+use crate::choose::shares::Precedence;
 use crate::engine::{Router, Timer};
 use crate::input::{ReleaseCommand, ReservationRequest};
 use crate::state::agents::STAND_BY_PREFIX;
@@ -54,6 +55,8 @@ pub(crate) struct StandBys {
     by_agent: BTreeMap<AgentId, AgentStandBy>,
     /// When each agent's phone last refused or dropped its open line.
     missed_at: BTreeMap<AgentId, Timestamp>,
+    /// The number of each campaign's last request.
+    turns: BTreeMap<CampaignId, u64>,
 }
 
 #[derive(Debug)]
@@ -206,13 +209,22 @@ impl Router {
         surplus.iter().for_each(|agent_id| self.stand_bys.recall(agent_id, plan));
     }
 
-    /// Gives each available agent to the demand that has the fewest.
+    /// The demand with the least rank gets the next agent: by its company's share, by its stand-bys, and then in turn.
+    fn demand_rank(
+        &self,
+        (count, demand): (usize, &StandByDemand),
+    ) -> (Option<Precedence>, usize, Option<u64>) {
+        let queue = self.directory.queue(&demand.queue_id, self.now);
+        let precedence = queue.and_then(|it| self.pools.company_precedence(&it.company_id));
+        (precedence, count, self.stand_bys.turns.get(&demand.campaign_id).copied())
+    }
+
     fn request_stand_bys(&mut self, demands: &[StandByDemand], plan: &mut StandByPlan) {
         let mut open: Vec<(usize, &StandByDemand)> =
             demands.iter().map(|it| (self.stand_bys.staying(it).count(), it)).collect();
         let mut request_count = 0;
         while request_count < REQUEST_COUNT_MAX
-            && let Some(place) = (0..open.len()).min_by_key(|place| open[*place].0)
+            && let Some(place) = (0..open.len()).min_by_key(|place| self.demand_rank(open[*place]))
         {
             let (count, demand) = open[place];
             let wanted = count < demand.stand_by_count as usize
@@ -246,6 +258,7 @@ impl Router {
             .by_agent
             .insert(agent_id.clone(), AgentStandBy { pool, state: StandByState::Requested(self.now) });
         self.offer_count += 1;
+        self.stand_bys.turns.insert(demand.campaign_id.clone(), self.offer_count);
         let name = format!("{STAND_BY_PREFIX}{}-{}-{}", self.cell.0, self.epoch.0, self.offer_count);
         Some(ReservationRequest {
             offer_id: OfferId::from_name(&name).ok()?,

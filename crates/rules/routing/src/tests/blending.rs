@@ -2,16 +2,18 @@
 
 use super::bench::*;
 use super::*;
-use trunkline_model::facts::{AgentFact, ReleaseOutcome};
+use trunkline_model::facts::{AgentFact, Company, DirectoryFact, Queue, ReleaseOutcome};
 use trunkline_model::samples::{self, id};
-use trunkline_model::vocabulary::{Millis, OfferId};
+use trunkline_model::vocabulary::{Millis, OfferId, Share};
 
 fn floor() -> RouterFixture {
-    let company = trunkline_model::facts::DirectoryFact::CompanyDefined(samples::company("aurora"));
-    let mut bench = RouterFixture::new(
-        1,
-        vec![company, queue(QUEUE), agent("anna", &[]), agent("ben", &[]), agent("cleo", &[])],
-    );
+    floor_with(Vec::new())
+}
+
+fn floor_with(mut facts: Vec<DirectoryFact>) -> RouterFixture {
+    let company = DirectoryFact::CompanyDefined(samples::company("aurora"));
+    facts.extend([company, queue(QUEUE), agent("anna", &[]), agent("ben", &[]), agent("cleo", &[])]);
+    let mut bench = RouterFixture::new(1, facts);
     ["anna", "ben", "cleo"].into_iter().for_each(|name| bench.comes(name));
     bench
 }
@@ -19,7 +21,7 @@ fn floor() -> RouterFixture {
 fn demand(bench: &mut RouterFixture, demands: &[(&str, u32, u32)]) {
     let demand = |(campaign, stand_by_count, keep_free_count): &(&str, u32, u32)| StandByDemand {
         campaign_id: id(campaign),
-        queue_id: id("que_aurora"),
+        queue_id: id(if *campaign == "cpg_birch" { "que_birch" } else { "que_aurora" }),
         node_id: node_id(NODE),
         stand_by_count: *stand_by_count,
         keep_free_count: *keep_free_count,
@@ -58,6 +60,41 @@ fn stand_by_of(bench: &RouterFixture, name: &str) -> OfferId {
     bench.router.agents().get(&agent_id(name)).unwrap().held[0].offer_id.clone()
 }
 
+fn end_annas_stand_by(bench: &mut RouterFixture, campaign: &str) {
+    let ended = AgentFact::StandByEnded {
+        agent_id: agent_id("anna"),
+        offer_id: stand_by_of(bench, "anna"),
+        campaign_id: id(campaign),
+        company_id: id("cmp_aurora"),
+        queue_id: id("que_aurora"),
+        stood_ms: Millis(1),
+        outcome: ReleaseOutcome::CallerGone,
+    };
+    bench.tell_agents(vec![ended]);
+}
+
+#[test]
+fn campaigns_take_turns_for_the_agent_that_is_left_over() {
+    let mut bench = floor();
+    demand(&mut bench, &[("cpg_a", 9, 0), ("cpg_b", 9, 0)]);
+    plan(&mut bench);
+    for [last, next] in [["cpg_a", "cpg_b"], ["cpg_b", "cpg_a"], ["cpg_a", "cpg_b"]] {
+        end_annas_stand_by(&mut bench, last);
+        assert_eq!(plan(&mut bench), format!("{next} agt_anna"));
+    }
+}
+
+#[test]
+fn the_campaign_of_a_company_below_its_guarantee_gets_agents_first() {
+    let share = Share { guaranteed_agent_count: 2, ..Share::default() };
+    let mut bench = floor_with(vec![
+        DirectoryFact::CompanyDefined(Company { share, ..samples::company("birch") }),
+        DirectoryFact::QueueDefined(Queue { company_id: id("cmp_birch"), ..samples::queue("birch") }),
+    ]);
+    demand(&mut bench, &[("cpg_a", 9, 0), ("cpg_birch", 9, 0)]);
+    assert_eq!(plan(&mut bench), "cpg_a agt_cleo, cpg_birch agt_anna, cpg_birch agt_ben");
+}
+
 #[test]
 fn campaigns_share_the_agents_that_need_not_stay_free() {
     for (first, then, requested, changed) in [
@@ -92,16 +129,7 @@ fn a_waiting_caller_recalls_one_agent_and_gets_it() {
     bench.queues("one", &[]);
     assert!(!bench.told().contains("reserve"));
     assert_eq!(plan(&mut bench), "recall agt_anna");
-    let ended = AgentFact::StandByEnded {
-        agent_id: agent_id("anna"),
-        offer_id: stand_by_of(&bench, "anna"),
-        campaign_id: id("cpg_a"),
-        company_id: id("cmp_aurora"),
-        queue_id: id("que_aurora"),
-        stood_ms: Millis(1),
-        outcome: ReleaseOutcome::CallerGone,
-    };
-    bench.tell_agents(vec![ended]);
+    end_annas_stand_by(&mut bench, "cpg_a");
     assert!(bench.told().contains("reserve agt_anna for ctc_one"));
     assert_eq!(plan(&mut bench), "");
 }
