@@ -446,6 +446,8 @@ impl Decision<'_> {
         (pace.status.constraint, pace.status.detail) = (constraint, detail);
         // The calls under way keep their agents, also after a pause.
         self.state.needs_nodes |= calls && under_way > 0;
+        // The client pays for stand-by, and a carrier's pause may last an hour.
+        let due_count = if self.trunks_paused(subject) { 0 } else { due_count };
         let stand_by_count = u32::try_from((due_count + under_way).min(line_count_max)).unwrap_or(u32::MAX);
         let (node_id, _) = pace.node.clone().filter(|_| is_pooled(campaign.mode) && stand_by_count > 0)?;
         let (campaign_id, queue_id) = (campaign.campaign_id.clone(), campaign.queue_id.clone());

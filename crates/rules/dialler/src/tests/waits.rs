@@ -61,6 +61,18 @@ fn a_campaign_waits_while_every_trunk_that_it_may_use_pauses() {
 }
 
 #[test]
+fn no_agent_stands_by_while_the_carrier_pauses() {
+    let mut world = World::new(NOON, &[], vec![campaign(CampaignPurpose::Sales, DialMode::Progressive)]);
+    world.import_many(1);
+    for (paused, expected) in [("trk_one", 1), ("trk_one trk_two", 0), ("trk_two", 1)] {
+        world.paused_trunk_ids = paused.split(' ').map(id).collect();
+        world.tick(0);
+        let demanded = |it: &Effect| if let Effect::StandBys(it) = it { Some(it.len()) } else { None };
+        assert_eq!(world.effects.iter().rev().find_map(demanded), Some(expected), "{paused}");
+    }
+}
+
+#[test]
 fn agentless_calls_that_end_in_a_queue_are_abandoned_and_the_fifth_pauses_the_campaign() {
     let mut world = World::new(NOON, &[], vec![Campaign { line_count_max: 1, ..agentless() }]);
     world.import_many(9);
