@@ -21,6 +21,8 @@ const HISTORY_LEN_MAX: usize = 2_000;
 
 /// The keys. Numbers and times have leading zeros, so that keys sort as they do.
 pub(crate) mod key {
+    use trunkline_model::vocabulary::{CustomerId, InboxId};
+
     use super::{AttemptId, CampaignId, CompanyId, ContactId, LeadId, ListId, ThreadId};
     use crate::DoNotCallList;
 
@@ -36,6 +38,8 @@ pub(crate) mod key {
     pub(crate) const LIVE: &str = "live/";
     /// The notices whose failures no decision has looked at.
     pub(crate) const FAILED_NOTICES: &str = "failed/";
+    /// The STOPs and STARTs that no decision has looked at.
+    pub(crate) const OPT_OUTS: &str = "opt-out/";
     /// The desk calls with wrap-up codes that no decision has looked at.
     pub(crate) const CODED: &str = "coded/";
     pub(crate) const DESK_CALL_TIMES: &str = "desk-time/";
@@ -118,6 +122,8 @@ pub(crate) mod key {
         codes(attempt_id: &AttemptId) "codes/{}";
         notice(attempt_id: &AttemptId) "notice/{}";
         failed_notice(attempt_id: &AttemptId) "failed/{}";
+        customer_thread(inbox_id: &InboxId, customer_id: &CustomerId, thread_id: &str) "customer/{}/{}/{}";
+        opt_out(inbox_id: &InboxId, customer_id: &CustomerId) "opt-out/{}/{}";
         thread_notices(thread_id: &ThreadId) "thread/{}/";
         thread_notice(thread_id: &ThreadId, number: u64) "thread/{}/{:020}";
         answers(attempt_id: &AttemptId, script_id: &str) "answers/{}/{}";

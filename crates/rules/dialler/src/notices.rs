@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::{DeliveryStatus, HELD_REASON, Recorded, ThreadFact};
 use trunkline_model::kernel::rows::{Order, RowsMut, below, read, write};
-use trunkline_model::vocabulary::{AttemptId, Timestamp};
+use trunkline_model::vocabulary::{AttemptId, CustomerId, InboxId, ThreadId, Timestamp};
 
 use crate::index::{Index, key};
 
@@ -22,6 +22,16 @@ impl NoticeDelivery {
     }
 }
 
+/// The last STOP or START of a customer that has got a notice from the inbox.
+pub(crate) struct NoticeOptOut {
+    pub inbox_id: InboxId,
+    pub customer_id: CustomerId,
+    /// A notice to that customer, which names the number.
+    pub attempt_id: AttemptId,
+    pub opted_out: bool,
+    pub changed_at: Timestamp,
+}
+
 impl Index<'_> {
     /// `None` for a call, and until the inbox has the notice.
     pub fn notice(self, attempt_id: &AttemptId) -> Option<NoticeDelivery> {
@@ -38,6 +48,24 @@ pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<T
         }
     };
     match fact {
+        ThreadFact::ThreadOpened { thread_id, inbox_id, customer_id, .. } => {
+            write(rows, &key::customer_thread(inbox_id, customer_id, thread_id.as_str()), thread_id);
+        }
+        ThreadFact::OptOutChanged { inbox_id, customer_id, opted_out, .. } => {
+            let threads: Vec<ThreadId> = below(
+                &*rows,
+                &key::customer_thread(inbox_id, customer_id, ""),
+                Order::Descending,
+                usize::MAX,
+            );
+            let last_notice = |it| below(&*rows, &key::thread_notices(it), Order::Descending, 1).pop();
+            if let Some(attempt_id) = threads.iter().find_map(last_notice) {
+                let (key, opted_out, changed_at) =
+                    (key::opt_out(inbox_id, customer_id), *opted_out, meta.occurred_at);
+                let (inbox_id, customer_id) = (inbox_id.clone(), customer_id.clone());
+                write(rows, &key, &NoticeOptOut { inbox_id, customer_id, attempt_id, opted_out, changed_at });
+            }
+        }
         ThreadFact::MessageAdded { thread_id, number, attempt_id: Some(attempt_id), .. } => {
             write(rows, &key::thread_notice(thread_id, *number), attempt_id);
             set(rows, attempt_id, DeliveryStatus::Queued, "");
@@ -62,4 +90,5 @@ pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<T
 
 trunkline_model::saved_records! {
     NoticeDelivery { status, reason, changed_at }
+    NoticeOptOut { inbox_id, customer_id, attempt_id, opted_out, changed_at }
 }

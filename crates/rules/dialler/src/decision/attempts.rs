@@ -13,7 +13,7 @@ use crate::lead::reaches;
 use crate::machines::MachineRecord;
 use crate::records::CallProgress;
 use crate::verdict::LOST_CALL_RETRY_MIN;
-use crate::{AttemptRecord, CallerIds, CampaignAt, LeadRecord, SealedRow, Verdict};
+use crate::{AttemptRecord, CallerIds, CampaignAt, DoNotCallList, LeadRecord, SealedRow, Verdict};
 
 /// How often a node is asked about an expired permit without a call.
 const INQUIRY_EVERY: Millis = Millis::from_secs(2);
@@ -186,11 +186,16 @@ impl Decision<'_> {
         progress.is_over() || unreleased
     }
 
-    /// Puts the number of an attempt on the do-not-call list.
+    /// Puts the number of an attempt on the do-not-call list. After a notice, a START to its inbox undoes that.
     pub(super) fn suppress_called(&mut self, attempt: &AttemptRecord, source: SuppressionSource) {
         let numbers = self.index().lead(&attempt.lead_id).map(|it| it.numbers).unwrap_or_default();
         let sealed = numbers.into_iter().find(|it| it.digest == attempt.number_digest).map(|it| it.sealed);
-        self.suppress_digest(&attempt.company_id, &attempt.number_digest, sealed.unwrap_or_default(), source);
+        let campaign =
+            self.directory.campaign(&attempt.company_id, &attempt.campaign_id, attempt.permitted_at);
+        let inbox_id = campaign.and_then(|it| it.inbox_id.as_ref()).filter(|_| attempt.node_id.is_none());
+        let (list, cause) =
+            (DoNotCallList::of_company(&attempt.company_id), inbox_id.map_or("", |it| it.as_str()));
+        self.record_entry(&list, &attempt.number_digest, sealed.unwrap_or_default(), source, cause);
     }
 
     pub(super) fn settle(

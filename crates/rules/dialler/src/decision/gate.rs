@@ -101,6 +101,7 @@ impl Decision<'_> {
     pub fn check_call(&mut self, call: CallRequest) -> Result<(), GateRefusal> {
         // Routing may offer this call right after a wrap-up, before a tick has read its code.
         self.obey_other_calls_codes();
+        self.obey_opt_outs();
         if let Some(attempt) = self.index().lock(&call.number_digest) {
             self.obey_objections(&attempt, &self.index().progress(&attempt.attempt_id));
         }

@@ -1,15 +1,18 @@
-//! Objections that are made during a call: the opt-out key, and the wrap-up codes of `do_not_call_on`.
+//! Objections to a call or a notice: the opt-out key, the wrap-up codes of `do_not_call_on`, and STOP.
 
-use trunkline_model::facts::campaigns::{SuppressionScope, SuppressionSource};
-use trunkline_model::vocabulary::LeadId;
+use trunkline_model::facts::campaigns::SuppressionSource;
+use trunkline_model::kernel::rows::{Order, below};
+use trunkline_model::vocabulary::{LeadId, Timestamp};
 
 use super::Decision;
 use crate::index::key;
+use crate::notices::NoticeOptOut;
 use crate::records::CallProgress;
-use crate::{AttemptRecord, DeskCall};
+use crate::{AttemptRecord, DeskCall, DoNotCallList};
 
 /// The most codes that one decision looks at. The newest come first, because a new owner has all earlier ones again.
 const CODE_COUNT_MAX: usize = 200;
+const OPT_OUT_COUNT_MAX: usize = 200;
 
 impl Decision<'_> {
     /// Obeys the key, and the code of any agent of a campaign's call.
@@ -42,13 +45,31 @@ impl Decision<'_> {
         let campaigns =
             self.directory.company(&call.company_id, began_at).into_iter().flat_map(|it| &it.campaigns);
         let bars = campaigns.flat_map(|it| &it.do_not_call_codes).any(|it| call.codes.contains(it));
-        let unchanged = || {
-            self.index().entry_history(&SuppressionScope::Company, digest).iter().all(|it| it.0 < began_at)
-        };
-        let undoable =
-            || self.index().suppression(&call.company_id, digest).is_some_and(|it| !it.file_id.is_empty());
-        if bars && (unchanged() || undoable()) {
+        if bars && self.lacks_objection(&DoNotCallList::of_company(&call.company_id), digest, began_at) {
             self.suppress_party(call);
+            self.end_record();
+        }
+    }
+
+    /// Whether an objection is still to be recorded. It is not if its entry was lifted since, or has a lasting cause.
+    fn lacks_objection(&self, list: &DoNotCallList, digest: &str, made_at: Timestamp) -> bool {
+        self.index().entry_history(&list.scope, digest).iter().all(|it| it.0 < made_at)
+            || self.index().entry(list, digest).is_some_and(|it| !it.file_id.is_empty())
+    }
+
+    /// A STOP after a notice bars the number for the company. A START lifts an entry that has no other cause.
+    pub(super) fn obey_opt_outs(&mut self) {
+        for it in below::<NoticeOptOut>(&*self.rows, key::OPT_OUTS, Order::Ascending, OPT_OUT_COUNT_MAX) {
+            // This is no fact: the next owner looks at it again, and finds it obeyed.
+            self.rows.remove(&key::opt_out(&it.inbox_id, &it.customer_id));
+            let Some(attempt) = self.index().attempt(&it.attempt_id) else { continue };
+            let (list, digest) = (DoNotCallList::of_company(&attempt.company_id), &attempt.number_digest);
+            let own = self.index().entry(&list, digest).filter(|entry| entry.file_id == it.inbox_id.as_str());
+            if it.opted_out && self.lacks_objection(&list, digest, it.changed_at) {
+                self.suppress_called(&attempt, SuppressionSource::OptOut);
+            } else if !it.opted_out && own.is_some_and(|entry| entry.suppressed_at < it.changed_at) {
+                self.lift_entry(&list, digest);
+            }
             self.end_record();
         }
     }

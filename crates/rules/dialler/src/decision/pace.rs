@@ -259,6 +259,7 @@ impl Decision<'_> {
         (self.state.nodes, self.state.needs_nodes) = (nodes, false);
         let live = self.settle_finished();
         self.obey_other_calls_codes();
+        self.obey_opt_outs();
         self.settle_links();
         self.correct_failed_notices();
         self.close_withdrawn();

@@ -82,7 +82,7 @@ pub struct Suppression {
     pub sealed_number: String,
     pub source: SuppressionSource,
     pub suppressed_at: Timestamp,
-    /// The file that is its only cause; otherwise empty.
+    /// The only cause, if it can be undone: a file, or the inbox that got a STOP. Otherwise empty.
     pub file_id: String,
 }
 

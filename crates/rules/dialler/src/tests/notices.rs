@@ -178,3 +178,50 @@ fn an_erased_thread_frees_the_line_of_its_waiting_notice() {
     world.tick(0);
     assert_eq!(world.settled(), [(AttemptOutcome::Undelivered, false)]);
 }
+
+#[test]
+fn a_stop_after_a_notice_bars_the_number_and_a_start_lifts_no_other_objection() {
+    const NUMBER: &str = "+4915123456701";
+    for (story, barred) in [
+        ("sent stop", true),
+        ("sent stop start", false),
+        ("sent stop start stop", true),
+        ("stop cancelled start", false),
+        ("sent stop objects start", true),
+        ("sent objects stop start", true),
+        ("sent stop lifted", false),
+    ] {
+        let (mut world, list, digest) = (world(), aurora_list(), PlainKeys.digest(NUMBER));
+        world.import(lead(NUMBER));
+        let permit = world.queue_notices().remove(0);
+        let (inbox_id, customer_id, mut last) = (|| id("inb_sms"), || id("cus_one"), None);
+        world.thread(ThreadFact::ThreadOpened {
+            thread_id: thread_of(&permit),
+            company_id: aurora(),
+            inbox_id: inbox_id(),
+            customer_id: customer_id(),
+        });
+        for word in story.split(' ') {
+            world.wait(5);
+            match word {
+                "sent" => world.report(&permit, Sent, ""),
+                "cancelled" => world.report(&permit, Failed, "opted_out"),
+                "objects" => _ = world.decide(|it| it.suppress(&aurora(), NUMBER, &PlainKeys)),
+                "lifted" => assert!(world.decide(|it| it.lift_entry(&list, &digest))),
+                _ => {
+                    let fact = ThreadFact::OptOutChanged {
+                        customer_id: customer_id(),
+                        company_id: aurora(),
+                        inbox_id: inbox_id(),
+                        opted_out: word == "stop",
+                    };
+                    last = Some(Input::Thread(world.recorder.write(world.now.0, fact)));
+                }
+            }
+            // Again after each step, as by a new owner.
+            last.iter().for_each(|it| world.dialler.handle(world.now, it.clone()));
+            world.tick(0);
+        }
+        assert_eq!(world.dialler.index().entry(&list, &digest).is_some(), barred, "{story}");
+    }
+}
