@@ -422,11 +422,14 @@ pub(crate) fn note_contact_fact(it: &mut CallProgress, at: Timestamp, fact: &Con
         ContactFact::PromptStarted { .. } | ContactFact::FlowStepTaken { .. } => {
             it.flow_begun |= it.answered_at.is_some() && !it.opted_out
         }
+        ContactFact::PromptFinished { played_ms, .. } => it.audible = it.audible.max(Some(played_ms.0 > 0)),
         ContactFact::MachineMessageRequested { agent_id: Some(_), .. } => it.message_requested_at = Some(at),
         ContactFact::OptOutHeard { .. } => it.opted_out = true,
         ContactFact::ContactQueueRequested { .. } => (it.queued, it.awaits_person) = (true, true),
         ContactFact::OutsideCalled { .. } => it.awaits_person = true,
-        ContactFact::OutsideConnected { .. } => (it.queued, it.awaits_person) = (false, false),
+        ContactFact::OutsideConnected { .. } => {
+            (it.queued, it.awaits_person, it.audible) = (false, false, Some(true))
+        }
         ContactFact::ContactConnected { agent_id, offer_id, .. } => {
             it.queued = false;
             it.connected.push((agent_id.clone(), offer_id.clone()));

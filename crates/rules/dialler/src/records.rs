@@ -153,6 +153,8 @@ pub(crate) struct CallProgress {
     pub hung_up: bool,
     /// An agentless call's flow waits for the greeting, so an answer alone delivers nothing.
     pub flow_begun: bool,
+    /// Whether the lead has heard anything; `None` until a prompt has ended. One without its file or value ends at once.
+    pub audible: Option<bool>,
     /// When the agent left the call to the message for answering machines.
     pub message_requested_at: Option<Timestamp>,
 }
@@ -254,7 +256,7 @@ saved_records! {
     CallProgress {
         begun, answered_at, ring_ms, failure, sip_status, abandoned, opted_out, queued, connected, released,
         wrapping_up, wrap_up_code, ended_at, node_lost, retry_after_ms, awaits_person, hung_up, flow_begun,
-        message_requested_at
+        audible, message_requested_at
     }
     PastCall { contact_id, lead, called_at, ended_at, outcome, wrap_up_code, notice, retry_at }
     NumberRecord { suppressions, consents }

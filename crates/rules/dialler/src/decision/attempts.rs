@@ -312,7 +312,9 @@ fn outcome_of(
         None if !progress.connected.is_empty() => AttemptOutcome::Connected,
         None if attempt.mode != DialMode::Agentless || progress.awaits_person => AttemptOutcome::Abandoned,
         None if machine.missed_flow() => AttemptOutcome::Machine,
-        None if progress.node_lost => AttemptOutcome::Unknown,
+        None if progress.node_lost || progress.audible == Some(false) && !progress.opted_out => {
+            AttemptOutcome::Unknown
+        }
         None if progress.flow_begun => AttemptOutcome::Answered,
         None if progress.hung_up || progress.opted_out => AttemptOutcome::Declined,
         None => AttemptOutcome::Unknown,

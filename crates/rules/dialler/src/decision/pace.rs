@@ -35,6 +35,8 @@ const NOTICE_DELAY_MAX: Millis = Millis::from_secs(10);
 /// No agent stands by for an agentless call, so pacing cannot keep its limit. Over the limit, so many abandoned calls among the
 /// latest answers raise an alarm.
 const ABANDONED_ALARM_COUNT: usize = 5;
+/// So many silent agentless calls in a row raise an alarm.
+const SILENT_ALARM_COUNT: usize = 5;
 
 /// What a media node that takes calls says about itself.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -157,6 +159,7 @@ pub(super) struct CampaignPace {
     outcomes: VecDeque<AttemptOutcome>,
     /// Whether each of the latest answered agentless calls was abandoned.
     answers: VecDeque<bool>,
+    silent_count: usize,
     failure_count: i64,
     failed_at: Timestamp,
 }
@@ -165,7 +168,7 @@ impl CampaignPace {
     pub fn forget_outcomes(&mut self) {
         self.outcomes.clear();
         self.answers.clear();
-        self.failure_count = 0;
+        (self.failure_count, self.silent_count) = (0, 0);
     }
 
     /// Tells the pacer how a call's ringing ended. At the settlement, answers would arrive minutes later than failures.
@@ -211,6 +214,14 @@ impl CampaignPace {
             self.answers.truncate(OUTCOME_COUNT);
             if !within_limit && self.answers.iter().filter(|it| **it).count() >= ABANDONED_ALARM_COUNT {
                 return Some("abandoned");
+            }
+            match (progress.audible, outcome) {
+                (Some(false), AttemptOutcome::Unknown) => self.silent_count += 1,
+                (_, AttemptOutcome::Answered | AttemptOutcome::Connected) => self.silent_count = 0,
+                _ => {}
+            }
+            if self.silent_count >= SILENT_ALARM_COUNT {
+                return Some("undelivered");
             }
         }
         self.outcomes.push_front(outcome);

@@ -20,6 +20,10 @@ fn tell(world: &mut World, permit: &Permit, story: &str) {
                 let crate::AttemptRecord { attempt_id, campaign_id, lead_id, .. } = permit.attempt.clone();
                 ContactFact::OptOutHeard { contact_id, attempt_id, campaign_id, lead_id }
             }
+            "missing" | "played" => {
+                let played_ms = Millis(if word == "played" { 900 } else { 0 });
+                ContactFact::PromptFinished { contact_id, prompt: "notice".to_owned(), played_ms }
+            }
             "left" => ContactFact::MachineMessageLeft { contact_id },
             prompt => ContactFact::PromptStarted { contact_id, prompt: prompt.to_owned() },
         });
@@ -33,13 +37,30 @@ fn answered_notice(presets: &[&str], number: &str) -> (World, LeadId, Permit) {
         ..campaign(CampaignPurpose::Notice, DialMode::Agentless)
     };
     let mut world = World::new(NOON, presets, vec![agentless]);
+    let (lead_id, permit) = answer(&mut world, number);
+    (world, lead_id, permit)
+}
+
+fn answer(world: &mut World, number: &str) -> (LeadId, Permit) {
     let lead_id = world.import(lead(number));
     let permit = world.tick(0).remove(0);
     let (attempt_id, contact_id) =
         (permit.attempt.attempt_id.clone(), permit.attempt.attempt_id.contact_id());
     world.begin(&permit);
     world.contact(ContactFact::AttemptAnswered { contact_id, attempt_id, rang_ms: Millis(1) });
-    (world, lead_id, permit)
+    (lead_id, permit)
+}
+
+#[test]
+fn five_silent_notices_in_a_row_pause_the_campaign() {
+    let (mut world, ..) = answered_notice(&[], "+493023100099");
+    for nth in 0..8 {
+        let (_, permit) = answer(&mut world, &format!("+49302310000{nth}"));
+        tell(&mut world, &permit, if nth == 2 { "notice played" } else { "notice missing" });
+        world.end_by(&permit, ContactEndCause::LeftInFlow, Party::System);
+        world.tick(0);
+        assert_eq!(world.status().detail == "undelivered", nth == 7, "{nth}");
+    }
 }
 
 #[test]
@@ -65,6 +86,8 @@ fn a_notice_is_delivered_only_to_a_person_that_heard_it_begin_or_a_machine_that_
         ("machine replaced call-us left", Party::System, Machine),
         ("", Party::Caller, Declined),
         ("nine confirmation", Party::System, Declined),
+        ("person notice missing", Party::System, Unknown),
+        ("person notice played value missing", Party::System, Answered),
         ("person cut-off", Party::System, Unknown),
         ("person drained", Party::System, Unknown),
         ("", Party::System, Unknown),
