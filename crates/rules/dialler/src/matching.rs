@@ -7,7 +7,7 @@ use trunkline_model::facts::campaigns::{CampaignPurpose, CloseReason, LeadNumber
 use trunkline_model::vocabulary::{LeadId, ListId};
 
 use crate::list::{Columns, ListedLead, NewRow, PreparedKeys, RowNotice, RowRefusal};
-use crate::values::{SealedRow, abbreviates, join_cells, split_cells};
+use crate::values::{SealedRow, abbreviates, fills_notice, join_cells, split_cells};
 use crate::verdict::{close_reason, is_reversible};
 use crate::{CampaignAt, Index, LeadKeys, LeadRecord, LeadValues};
 
@@ -188,6 +188,8 @@ impl RowMatcher {
         } else {
             row.fate = RowFate::Taken;
             notices.extend((!candidates.is_empty()).then_some(RowNotice::NumberShared));
+            let complete = fills_notice(subject, &self.columns.names, &new.cells);
+            notices.extend((!complete).then_some(RowNotice::ValueMissing));
             LeadRecord::new(row, &self.list_id, &campaign.campaign_id, &company.company_id, at)
         };
         for digest in lead.digests() {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::CampaignAt;
 use crate::list::{ColumnRole, Columns};
 use crate::spelling::plain;
 
@@ -43,6 +44,27 @@ pub(crate) fn abbreviates(short: &BTreeSet<String>, full: &BTreeSet<String>) -> 
         let initial = word.chars().count() == 1 && !word.contains(char::is_numeric);
         initial && full.difference(short).any(|it| it.starts_with(word))
     })
+}
+
+/// The text before the first `{heading}`, the heading, and the rest.
+fn next_placeholder(template: &str) -> Option<(&str, (&str, &str))> {
+    template.split_once('{').and_then(|(before, it)| Some((before, it.split_once('}')?)))
+}
+
+/// Whether a row has every cell that the campaign's text has or its flow speaks.
+pub(crate) fn fills_notice(subject: CampaignAt<'_>, columns: &[String], cells: &[String]) -> bool {
+    let CampaignAt { directory, campaign, at, .. } = subject;
+    let filled = || columns.iter().zip(cells).filter(|it| !it.1.is_empty()).map(|it| it.0);
+    let mut written = [&campaign.subject, &campaign.text].into_iter().flat_map(|template| {
+        std::iter::successors(next_placeholder(template), |(_, (_, rest))| next_placeholder(rest))
+    });
+    let flow = campaign.flow_id.as_ref().and_then(|it| directory.flow(it, at));
+    let prompts = flow
+        .into_iter()
+        .flat_map(|it| it.steps.iter().map(|it| it.act.prompt()).chain([it.greeting_prompt.as_str()]));
+    let mut spoken = prompts.filter_map(|it| it.strip_prefix("lead/spell/").or(it.strip_prefix("lead/")));
+    written.all(|(_, (heading, _))| filled().any(|it| it.to_lowercase() == heading.trim().to_lowercase()))
+        && spoken.all(|name| filled().any(|it| it.replace(' ', "_").eq_ignore_ascii_case(name)))
 }
 
 /// The cells of a row with their headings.
@@ -113,9 +135,7 @@ impl LeadValues {
     /// A sentence, when the list has no such column.
     pub fn fill(&self, template: &str) -> Result<String, String> {
         let (mut filled, mut rest) = (String::new(), template);
-        while let Some((before, (heading, after))) =
-            rest.split_once('{').and_then(|(before, it)| Some((before, it.split_once('}')?)))
-        {
+        while let Some((before, (heading, after))) = next_placeholder(rest) {
             filled.push_str(before);
             filled.push_str(self.cell(heading).ok_or_else(|| format!("the list has no column `{heading}`"))?);
             rest = after;

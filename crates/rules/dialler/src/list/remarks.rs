@@ -61,6 +61,7 @@ remarks! {
         CountryUnread "country_unread" "The row's country is not recognised, so the number was read by the list's.",
         KeyUnread "key_unread" "The key is a rounded number or a placeholder, and was left out.",
         ColumnUnused "column_unused" "A column without a role may hold a consent, a do-not-call mark, a country or a number: check the roles.",
+        ValueMissing "value_missing" "The notice uses a column that is empty or missing in this row.",
         RowsInCell "rows_in_cell" "A cell seems to contain further rows: look for stray quotation marks.",
         NameChanged "name_changed" "The lead with this key and number had another name.",
         NumberShared "number_shared" "A lead with another name has the same number or address.",

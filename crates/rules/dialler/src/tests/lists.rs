@@ -162,3 +162,25 @@ fn a_no_that_an_earlier_release_only_remarked_closes_its_lead_and_its_merged_row
     let denied = world.dialler.index().holders(&PlainKeys.digest("+493023125101"));
     assert_eq!(denied[0].state().closed, Some(CloseReason::NoConsent));
 }
+
+#[test]
+fn a_row_that_lacks_a_value_of_the_notice_is_reported() {
+    for (text, prompt) in
+        [("{name}, pay { open sum }", ""), ("", "lead/open_sum"), ("", "lead/spell/Open_sum")]
+    {
+        let flow = facts::Flow { greeting_prompt: prompt.to_owned(), ..samples::flow("sales") };
+        let notice = Campaign {
+            text: text.to_owned(),
+            flow_id: Some(flow.flow_id.clone()),
+            ..campaign(CampaignPurpose::Notice, DialMode::Agentless)
+        };
+        let mut world = World::new("2027-01-12T10:00Z", &[], vec![notice]);
+        world.definitions.push(world.recorder.write(0, DirectoryFact::FlowDefined(flow)));
+        world.take_over();
+        assert_eq!(
+            import(&mut world, "Name,Phone,Open sum,Note|Eva,#01,5,|Tom,#02,,x", 9),
+            "taken, taken value_missing"
+        );
+        assert_eq!(import(&mut world, "Name,Phone|Ute,#03", 9), "taken value_missing");
+    }
+}
