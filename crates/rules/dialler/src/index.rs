@@ -1,5 +1,7 @@
 //! The keys of the rows, and their queries.
 
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::kernel::rows::{Order, Rows, below, between, end_of, read};
 use trunkline_model::vocabulary::{
     AttemptId, CampaignId, CompanyId, ContactId, LeadId, ListId, ThreadId, Timestamp,
@@ -113,6 +115,7 @@ pub(crate) mod key {
         /// The number of a manual call or a callback, until its contact ends.
         outbound(contact_id: &ContactId) "outbound/{}";
         attempt(attempt_id: &AttemptId) "attempt/{}";
+        attempt_times(campaign_id: &CampaignId) "attempts/{}/";
         attempt_time(campaign_id: &CampaignId, at_ms: i64, attempt_id: &str) "attempts/{}/{:015}/{}";
         live(attempt_id: &AttemptId) "live/{}";
         progress(attempt_id: &AttemptId) "progress/{}";
@@ -168,6 +171,22 @@ impl Index<'_> {
     pub fn switch(self, campaign_id: &CampaignId, at: Timestamp) -> CampaignSwitch {
         let (from, to) = (key::switches(campaign_id), key::switch(campaign_id, at.0.max(0) + 1));
         between(self.0, &from, &to, Order::Descending, 1).pop().unwrap_or_default()
+    }
+
+    /// A campaign as it is defined now, or else as it was at its last attempt or list.
+    pub fn last_definition<'a>(
+        self,
+        directory: &'a Directory,
+        company_id: &CompanyId,
+        campaign_id: &CampaignId,
+        now: Timestamp,
+    ) -> Option<&'a Campaign> {
+        let defined = |at| directory.campaign(company_id, campaign_id, at);
+        let last_attempt =
+            || self.attempt(&below(self.0, &key::attempt_times(campaign_id), Order::Descending, 1).pop()?);
+        defined(now)
+            .or_else(|| defined(last_attempt()?.permitted_at))
+            .or_else(|| defined(self.lists(campaign_id).pop()?.opened_at))
     }
 
     pub(crate) fn budget(self, campaign_id: &CampaignId) -> BudgetRecord {

@@ -69,6 +69,15 @@ impl DiallerApi {
         Ok((port, company_id, campaign.ok_or_else(|| refused(Rejection::UnknownCampaign))?))
     }
 
+    /// As [`Self::campaign`], also for a removed one: its reports are evidence.
+    pub fn reported_campaign(&self, company_id: &str, campaign_id: &str) -> Result<(Port, Campaign), Status> {
+        let ((port, company_id), campaign_id) = (self.company(company_id)?, id(campaign_id)?);
+        let campaign = self.context.with_directory(|directory, now| {
+            port.read(|index| index.last_definition(directory, &company_id, &campaign_id, now).cloned())
+        })?;
+        Ok((port, campaign.ok_or_else(|| refused(Rejection::UnknownCampaign))?))
+    }
+
     /// The do-not-call list of a campaign, or else of its company.
     pub fn do_not_call_list(
         &self,

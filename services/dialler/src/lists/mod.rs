@@ -141,7 +141,7 @@ impl LeadListService for ListApi {
         request: Request<pb::ListLeadListsRequest>,
     ) -> Result<Response<pb::ListLeadListsResponse>, Status> {
         let request = request.into_inner();
-        let (port, _, campaign) = self.api.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, campaign) = self.api.reported_campaign(&request.company_id, &request.campaign_id)?;
         let pager = Pager::new(request.page_size, &request.page_token, PAGE_SIZES)?;
         let all = self.imports.lists(&port, &campaign.campaign_id)?;
         let (page, next_page_token) =
@@ -155,7 +155,7 @@ impl LeadListService for ListApi {
         request: Request<pb::ListRowsRequest>,
     ) -> Result<Response<pb::ListRowsResponse>, Status> {
         let request = request.into_inner();
-        let (port, _, campaign) = self.api.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, campaign) = self.api.reported_campaign(&request.company_id, &request.campaign_id)?;
         let list = port.list(&campaign.campaign_id, &request.list_id)?;
         results::page(&port, list, &request).await.map(Response::new)
     }
@@ -165,7 +165,7 @@ impl LeadListService for ListApi {
         request: Request<pb::DownloadListResultsRequest>,
     ) -> Result<Response<Self::DownloadListResultsStream>, Status> {
         let request = request.into_inner();
-        let (port, _, campaign) = self.api.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, campaign) = self.api.reported_campaign(&request.company_id, &request.campaign_id)?;
         let list = port.list(&campaign.campaign_id, &request.list_id)?;
         let parts = results::download(port, &campaign, list, &scratch_file(&self.api), &request.format)?;
         let parts = parts.map_ok(|it| pb::DownloadListResultsResponse {

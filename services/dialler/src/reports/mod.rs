@@ -25,8 +25,8 @@ impl CampaignReportService for DiallerApi {
         request: Request<pb::GetFunnelRequest>,
     ) -> Result<Response<pb::GetFunnelResponse>, Status> {
         let request = request.into_inner();
-        let (port, _, Campaign { campaign_id, .. }) =
-            self.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, Campaign { campaign_id, .. }) =
+            self.reported_campaign(&request.company_id, &request.campaign_id)?;
         port.read(|index| funnel::funnel(&index.lists(&campaign_id), &index.tallies(&campaign_id)))
             .map(Response::new)
     }
@@ -36,7 +36,7 @@ impl CampaignReportService for DiallerApi {
         request: Request<pb::GetCampaignDayRequest>,
     ) -> Result<Response<pb::GetCampaignDayResponse>, Status> {
         let request = request.into_inner();
-        let (port, _, campaign) = self.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, campaign) = self.reported_campaign(&request.company_id, &request.campaign_id)?;
         let attempts = Attempts::of(port, &campaign, &request.day, "%Y-%m-%d")?;
         blocking(move || attempts.by_quarter()).await.map(Response::new)
     }
@@ -46,7 +46,7 @@ impl CampaignReportService for DiallerApi {
         request: Request<pb::GetComplianceReportRequest>,
     ) -> Result<Response<pb::GetComplianceReportResponse>, Status> {
         let request = request.into_inner();
-        let (port, _, campaign) = self.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, campaign) = self.reported_campaign(&request.company_id, &request.campaign_id)?;
         let attempts = Attempts::of(port, &campaign, &request.period, "%Y-%m")?;
         blocking(move || attempts.compliance()).await.map(Response::new)
     }
@@ -56,7 +56,7 @@ impl CampaignReportService for DiallerApi {
         request: Request<pb::DownloadAttemptsRequest>,
     ) -> Result<Response<Self::DownloadAttemptsStream>, Status> {
         let request = request.into_inner();
-        let (port, _, campaign) = self.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, campaign) = self.reported_campaign(&request.company_id, &request.campaign_id)?;
         let attempts = Attempts::of(port, &campaign, &request.period, "%Y-%m")?;
         let parts = attempts.download(&scratch_file(self), &request.format)?.map_ok(|it| {
             pb::DownloadAttemptsResponse {

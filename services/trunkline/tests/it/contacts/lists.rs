@@ -17,22 +17,27 @@ const POOLED: &str = "+493023125777";
 const RUSSIAN: &str = "Клиенты\r\nИмя;Телефон\r\nАнна;8 (912) 345-67-89\r\nАННА;9123456789\r\nБорис;7,91235E+10\r\n\
                        =Вера;89123456780, 89123456781\r\n";
 
-/// Alpha has a paused agentless campaign, and pays for attempts.
-fn cluster(dir: &Path, trunk: &str) -> Cluster {
+/// Alpha pays for attempts.
+fn document(trunk: &str, campaigns: &str) -> String {
     let operator = format!(
         "operator:\n  trunks: [{{ id: trk_carrier, address: '{trunk}' }}]\n  rule_sets: [{{ id: rul_any }}]\n"
     );
-    let campaign = format!(
-        "    campaigns: [{{ id: cpg_alpha, queue: que_alpha, purpose: notice, mode: agentless, flow: flw_alpha, lines: 1, \
-         caller_id: '{ALPHA}', caller_id_pool: [{{ number: '{POOLED}', prefixes: ['+491713920002'] }}] }}]\n    flows:\n"
-    );
+    let campaigns = format!("    campaigns: {campaigns}\n    flows:\n");
     let prices = "    contracts:\n      - { id: ctr_calls, version: 1, prices: [{ name: attempts, measure: attempts, price: 0.04 EUR each }] }\n";
     let document = std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator);
     let (before, rest) = document.split_once("    contracts:\n").unwrap();
     let after = &rest[rest.find("  - id: cmp_beta").unwrap()..];
+    [before.replacen("    flows:\n", &campaigns, 1).as_str(), prices, after].concat()
+}
+
+/// Alpha has a paused agentless campaign.
+fn cluster(dir: &Path, trunk: &str) -> Cluster {
+    let campaigns = format!(
+        "[{{ id: cpg_alpha, queue: que_alpha, purpose: notice, mode: agentless, flow: flw_alpha, lines: 1, \
+         caller_id: '{ALPHA}', caller_id_pool: [{{ number: '{POOLED}', prefixes: ['+491713920002'] }}] }}]"
+    );
     let cluster = Cluster::start(&dir.join("data"), &[]);
-    cluster
-        .apply_text(dir, &[before.replacen("    flows:\n", &campaign, 1).as_str(), prices, after].concat());
+    cluster.apply_text(dir, &document(trunk, &campaigns));
     until("the campaign at the dialler", || cluster.get(&format!("{CAMPAIGN}/lists")));
     cluster
 }
@@ -130,6 +135,23 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     assert_eq!(results(&cluster, dir, list_id), rows);
     cluster.stop();
     verify(&data);
+}
+
+#[test]
+fn a_removed_campaign_keeps_its_results_and_takes_no_list() {
+    let dir = TempDir::new().unwrap();
+    let (dir, cluster) = (dir.path(), cluster(dir.path(), "127.0.0.1:9"));
+    let (_, said) = import(&cluster, dir, b"Phone\n030 23125101\n", &[]);
+    let list_id = said.split(':').next().unwrap();
+    let evidence = || (results(&cluster, dir, list_id), cluster.get(&format!("{CAMPAIGN}/funnel")).unwrap());
+    let before = evidence();
+    cluster.apply_text(dir, &document("127.0.0.1:9", "[]"));
+    until("the end of the campaign", || {
+        hold(cluster.get(&format!("{CAMPAIGN}/supply")).is_err(), "it has a supply")
+    });
+    assert_eq!(evidence(), before);
+    assert_eq!(import(&cluster, dir, b"Phone\n030 23125102\n", &[]).0, 64);
+    cluster.stop();
 }
 
 #[test]
