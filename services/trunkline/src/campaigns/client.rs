@@ -51,6 +51,11 @@ pub(super) fn refused(status: Status) -> Failure {
     }
 }
 
+pub(super) fn import_interrupted(status: Status) -> Failure {
+    let cause = status.message();
+    Failure::world(format!("could not follow the import ({cause}): run the command again to go on"))
+}
+
 #[derive(Args)]
 pub(super) struct FileArgs {
     /// The list.

@@ -8,7 +8,9 @@ use trunkline_dialler_api::v1::operator_list_service_client::OperatorListService
 use trunkline_dialler_rules::list::remark_text;
 use trunkline_proto::campaigns::v1::{DoNotCallFile, DoNotCallFileState};
 
-use super::client::{DiallerArgs, DiallerChannel, FileArgs, refused, report_and_wait, roles, rows};
+use super::client::{
+    DiallerArgs, DiallerChannel, FileArgs, import_interrupted, refused, report_and_wait, roles, rows,
+};
 use crate::Failure;
 
 #[derive(Args)]
@@ -66,7 +68,8 @@ impl DoNotCallArgs {
     async fn follow(&self, channel: &DiallerChannel, file_id: &str) -> Result<DoNotCallFile, Failure> {
         let mut reported = 0;
         loop {
-            let imports = self.summary(channel.clone()).await.map_err(refused)?.unwrap_or_default().imports;
+            let imports =
+                self.summary(channel.clone()).await.map_err(import_interrupted)?.unwrap_or_default().imports;
             let own = imports
                 .into_iter()
                 .find_map(|it| Some((it.file.filter(|it| it.file_id == file_id)?, it.error)));

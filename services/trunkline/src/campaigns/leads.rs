@@ -11,7 +11,9 @@ use trunkline_dialler_api::v1::{
     PreviewListRequest, PreviewListResponse, RemarkCount, UploadListPartRequest,
 };
 
-use super::client::{DiallerArgs, DiallerChannel, FileArgs, refused, report_and_wait, roles, rows};
+use super::client::{
+    DiallerArgs, DiallerChannel, FileArgs, import_interrupted, refused, report_and_wait, roles, rows,
+};
 use crate::Failure;
 
 type Client = LeadListServiceClient<DiallerChannel>;
@@ -151,7 +153,8 @@ impl ImportArgs {
                 list.row_count,
             )
             .await;
-            let lists = client.list_lead_lists(request.clone()).await.map_err(refused)?.into_inner().lists;
+            let lists =
+                client.list_lead_lists(request.clone()).await.map_err(import_interrupted)?.into_inner().lists;
             let lost =
                 || Failure::world("the dialler was restarted during the import: run the command again");
             list = lists.into_iter().find(|it| it.list_id == list.list_id).ok_or_else(lost)?;
