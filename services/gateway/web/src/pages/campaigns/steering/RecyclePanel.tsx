@@ -121,7 +121,7 @@ function Results({
         </li>
       );
     });
-  const barred = of.barred.map(([reason, count]) => `${word('loss', reason)} (${number(count)})`).join(', ');
+  const barred = of.barred.map(([reason, count]) => `${word('loss', reason)}\u00a0(${number(count)})`).join(', ');
   return (
     <>
       <ul className="checks">

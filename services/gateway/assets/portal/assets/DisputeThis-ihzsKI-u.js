@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-q2y410XX.js";

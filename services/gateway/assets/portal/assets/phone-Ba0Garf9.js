@@ -1,0 +1,1 @@
+import"./store-DgwxuBGj.js";export{n as PhoneDock}from"./phone-wwHTCpbJ.js";

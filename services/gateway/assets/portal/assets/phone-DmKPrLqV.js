@@ -1,1 +1,0 @@
-import"./store-EwRSRBfE.js";export{n as PhoneDock}from"./phone-Xkvtlvc7.js";
