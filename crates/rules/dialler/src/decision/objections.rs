@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::campaigns::SuppressionSource;
 use trunkline_model::kernel::rows::{Order, below};
-use trunkline_model::vocabulary::{LeadId, Timestamp};
+use trunkline_model::vocabulary::{LeadId, Millis, Timestamp};
 
 use super::Decision;
 use crate::index::key;
@@ -13,6 +13,8 @@ use crate::{AttemptRecord, DeskCall, DoNotCallList};
 /// The most codes that one decision looks at. The newest come first, because a new owner has all earlier ones again.
 const CODE_COUNT_MAX: usize = 200;
 const OPT_OUT_COUNT_MAX: usize = 200;
+/// An entry that is lifted so soon after an objection, as for a START just before a STOP, was lifted without knowing of it.
+const READING_LAG_MAX: Millis = Millis::from_secs(60);
 
 impl Decision<'_> {
     /// Obeys the key, and the code of any agent of a campaign's call.
@@ -53,7 +55,10 @@ impl Decision<'_> {
 
     /// Whether an objection is still to be recorded. It is not if its entry was lifted since, or has a lasting cause.
     fn lacks_objection(&self, list: &DoNotCallList, digest: &str, made_at: Timestamp) -> bool {
-        self.index().entry_history(&list.scope, digest).iter().all(|it| it.0 < made_at)
+        let history = self.index().entry_history(&list.scope, digest);
+        history
+            .iter()
+            .all(|(at, source)| *at < made_at || source.is_none() && *at < made_at + READING_LAG_MAX)
             || self.index().entry(list, digest).is_some_and(|it| !it.file_id.is_empty())
     }
 

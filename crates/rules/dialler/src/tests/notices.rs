@@ -186,6 +186,7 @@ fn a_stop_after_a_notice_bars_the_number_and_a_start_lifts_no_other_objection() 
         ("sent stop", true),
         ("sent stop start", false),
         ("sent stop start stop", true),
+        ("sent stop start stop-read-late", true),
         ("stop cancelled start", false),
         ("sent stop objects start", true),
         ("sent objects stop start", true),
@@ -213,9 +214,10 @@ fn a_stop_after_a_notice_bars_the_number_and_a_start_lifts_no_other_objection() 
                         customer_id: customer_id(),
                         company_id: aurora(),
                         inbox_id: inbox_id(),
-                        opted_out: word == "stop",
+                        opted_out: word != "start",
                     };
-                    last = Some(Input::Thread(world.recorder.write(world.now.0, fact)));
+                    let lag_ms = if word == "stop-read-late" { 5_000 } else { 0 };
+                    last = Some(Input::Thread(world.recorder.write(world.now.0 - lag_ms, fact)));
                 }
             }
             // Again after each step, as by a new owner.
