@@ -211,18 +211,17 @@ impl RowMatcher {
         holders: impl Iterator<Item = LeadRecord>,
     ) -> Vec<LeadRecord> {
         let joins = |lead: &LeadRecord| {
-            let own = lead.list_id == self.list_id;
+            let (own, succeeded) = (lead.list_id == self.list_id, lead.succeeded_at(subject).is_some());
             let stands = match lead.state().closed {
                 None => true,
-                Some(CloseReason::Withdrawn | CloseReason::Erased) => false,
+                Some(CloseReason::Erased) => false,
+                Some(CloseReason::Withdrawn) if !succeeded => false,
                 Some(_) if subject.campaign.purpose != CampaignPurpose::Notice => true,
                 Some(_) => own && index.list(&self.list_id).is_none_or(|it| it.imported_at.is_none()),
             };
             lead.campaign_id == subject.campaign.campaign_id
                 && stands
-                && (own
-                    || index.list(&lead.list_id).is_some_and(|it| it.is_callable())
-                    || lead.succeeded_at(subject).is_some())
+                && (own || index.list(&lead.list_id).is_some_and(|it| it.is_callable()) || succeeded)
         };
         holders.filter(joins).take(CANDIDATE_COUNT_MAX).collect()
     }

@@ -332,10 +332,15 @@ fn a_success_in_a_manual_call_wins_over_the_mark_of_a_machine() {
 
 #[test]
 fn a_buyer_is_not_called_again_when_the_list_is_withdrawn_and_imported_anew() {
-    for (code, lead_count) in [("sale", 1), ("question", 2)] {
+    for (code, callback, lead_count) in [("sale", false, 1), ("sale", true, 1), ("question", false, 2)] {
         let (mut world, lead_id) = world(&[], debts());
         let contact = OtherContact { inbound: false, ..ring_back("one", "que_sales", code) };
-        world.begin_other(&contact);
+        let contact_id = world.begin_other(&contact);
+        if callback {
+            world
+                .decide(|it| it.agree_callback(&anna(), &contact_id, at("2027-01-12T18:00Z"), false))
+                .unwrap();
+        }
         world.end_other(&contact);
         let list_id = world.dialler.index().lead(&lead_id).unwrap().list_id;
         world.decide(|it| it.withdraw_list(&aurora(), &list_id)).unwrap();
