@@ -31,6 +31,7 @@ impl Decision<'_> {
         company_id: &CompanyId,
         attempt_id: &AttemptId,
     ) -> Result<(), GateRefusal> {
+        self.obey_opt_outs();
         let index = self.index();
         let usable = |it: &AttemptRecord| {
             let outcome = it.settlement.as_ref().map(|it| it.outcome);

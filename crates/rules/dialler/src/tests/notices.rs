@@ -227,3 +227,25 @@ fn a_stop_after_a_notice_bars_the_number_and_a_start_lifts_no_other_objection() 
         assert_eq!(world.dialler.index().entry(&list, &digest).is_some(), barred, "{story}");
     }
 }
+
+#[test]
+fn the_gate_obeys_a_stop_that_no_tick_has_looked_at() {
+    let mut world = world();
+    world.import(lead("+4915123456701"));
+    let permit = world.queue_notices().remove(0);
+    let (inbox_id, customer_id) = (|| id("inb_sms"), || id("cus_one"));
+    world.thread(ThreadFact::ThreadOpened {
+        thread_id: thread_of(&permit),
+        company_id: aurora(),
+        inbox_id: inbox_id(),
+        customer_id: customer_id(),
+    });
+    world.thread(ThreadFact::OptOutChanged {
+        customer_id: customer_id(),
+        company_id: aurora(),
+        inbox_id: inbox_id(),
+        opted_out: true,
+    });
+    let checked = world.decide(|it| it.check_permit(&aurora(), &permit.attempt.attempt_id));
+    assert_eq!(checked.unwrap_err().rule, crate::Rule::Suppression);
+}
