@@ -147,7 +147,7 @@ fn a_removed_campaign_keeps_its_results_and_takes_no_list() {
     let before = evidence();
     cluster.apply_text(dir, &document("127.0.0.1:9", "[]"));
     until("the end of the campaign", || {
-        hold(cluster.get(&format!("{CAMPAIGN}/supply")).is_err(), "it has a supply")
+        hold(cluster.get(&format!("{CAMPAIGN}/supply")).is_err_and(|it| it.contains(": 404 ")), "no 404")
     });
     assert_eq!(evidence(), before);
     assert_eq!(import(&cluster, dir, b"Phone\n030 23125102\n", &[]).0, 64);
