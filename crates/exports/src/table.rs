@@ -48,6 +48,11 @@ impl Column {
         Self { name: Cow::Owned(title.to_owned()), kind: Kind::Text }
     }
 
+    /// The same column under a heading in words. Only for CSV and XLSX.
+    pub fn with_title(&self, title: &'static str) -> Self {
+        Self { name: Cow::Borrowed(title), kind: self.kind }
+    }
+
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -66,7 +71,7 @@ impl Column {
 /// The description of an exported table, without its rows.
 #[derive(Debug, Clone)]
 pub struct Table {
-    /// The worksheet name: 1 to 20 letters, digits or underscores.
+    /// The worksheet name: 1 to 20 letters, digits, spaces or underscores.
     pub name: &'static str,
     pub columns: Vec<Column>,
     pub time_zone: TimeZone,

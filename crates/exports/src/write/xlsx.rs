@@ -98,7 +98,7 @@ fn width(column: &Column) -> f64 {
         Kind::Text => 16,
         Kind::Whole | Kind::Decimal { .. } | Kind::Duration | Kind::Share => 10,
     };
-    let name = u32::try_from(column.name().len()).unwrap_or(u32::MAX);
+    let name = u32::try_from(column.name().chars().count()).unwrap_or(u32::MAX);
     f64::from(name.saturating_add(2).max(least))
 }
 

@@ -3,10 +3,11 @@
 //! | file | what |
 //! |---|---|
 //! | `service.rs` | answers requests |
-//! | `desk.rs` | what is asked for and what is due next |
+//! | `queue.rs` | what is asked for and what is due next |
 //! | `runner.rs` | writes and delivers what is due |
 //! | `record.rs`, `store.rs` | exports and schedules as they are kept on disk |
 //! | `source.rs`, `tables.rs` | where rows come from, and the columns of each table |
+//! | `layout.rs`, `names.rs`, `translation.rs` | names for ids, and headings in the reader's language |
 //! | `amounts.rs` | asks billing what each contact costs |
 //! | `targets.rs` | folders, buckets and mail server of the settings |
 //!
@@ -14,6 +15,8 @@
 
 mod amounts;
 mod config;
+mod layout;
+mod names;
 mod queue;
 mod record;
 mod runner;
@@ -22,6 +25,7 @@ mod source;
 mod store;
 mod tables;
 mod targets;
+mod translation;
 
 use std::sync::Arc;
 

@@ -57,6 +57,9 @@ pub(super) struct ExportRequest {
     pub(super) time_zone: String,
     /// The name of a [`Format`].
     pub(super) format: String,
+    /// Of headings and codes; empty for the stable column names.
+    #[serde(default)]
+    pub(super) language: String,
     /// An encoded `ListContactsRequest` with the company and both times set; empty for all rows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) filter: Vec<u8>,
@@ -169,6 +172,9 @@ pub(super) struct ScheduleRecord {
     pub(super) at: String,
     pub(super) time_zone: String,
     pub(super) format: String,
+    /// Of headings and codes; empty for the stable column names.
+    #[serde(default)]
+    pub(super) language: String,
     #[serde(default)]
     pub(super) recipients: Vec<String>,
     #[serde(default)]
@@ -214,6 +220,7 @@ impl ScheduleRecord {
             period: period.to_owned(),
             time_zone: self.time_zone.clone(),
             format: self.format.clone(),
+            language: self.language.clone(),
             filter: Vec::new(),
         };
         let mails = self.recipients.iter().cloned().map(Destination::Mail);
@@ -244,6 +251,7 @@ mod tests {
             at: "06:00".to_owned(),
             time_zone: "Europe/Berlin".to_owned(),
             format: format.as_str().to_owned(),
+            language: String::new(),
             recipients: recipients.iter().map(|it| (*it).to_owned()).collect(),
             target: target.to_owned(),
             next_at_ms: 0,

@@ -16,11 +16,13 @@ use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
 
 use super::amounts::{BillingClient, ContactAmounts};
+use super::layout::Layout;
 use super::queue::{Due, ExportQueue, Progress};
 use super::record::{ExportRecord, ExportRequest, ExportTable};
 use super::source::Source;
 use super::tables;
 use super::targets::Targets;
+use super::translation::Translation;
 
 /// The interval for checking whether reports have caught up, and for retrying after a disk error.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -157,11 +159,16 @@ fn write(
     let company_id = CompanyId::parse(&order.company_id).map_err(|error| error.to_string())?;
     let zone = jiff::tz::TimeZone::get(&order.time_zone).map_err(|error| error.to_string())?;
     let days = order.days().map_err(|error| error.to_string())?;
-    let table = tables::table(order.what, zone);
-    let mut file = TableFile::create(path, order.format(), table).map_err(|error| in_words(&error))?;
+    let layout = Layout::new(
+        tables::table(order.what, zone),
+        source.names(&company_id),
+        Translation::of(&order.language),
+    );
+    let mut file =
+        TableFile::create(path, order.format(), layout.table.clone()).map_err(|error| in_words(&error))?;
     let mut amounts = ContactAmounts::new(billing, &company_id);
     for day in &days {
-        write_day(source, &mut amounts, &company_id, order, day, &mut file, progress)?;
+        write_day(source, &mut amounts, &company_id, order, day, (&layout, &mut file), progress)?;
         if progress.cancelled.load(Ordering::Relaxed) {
             return Err("the export was cancelled".to_owned());
         }
@@ -192,7 +199,7 @@ fn write_day(
     company_id: &CompanyId,
     order: &ExportRequest,
     day: &StepSpan,
-    file: &mut TableFile,
+    (layout, file): (&Layout, &mut TableFile),
     progress: &Progress,
 ) -> Result<(), String> {
     let mut failed = None;
@@ -200,7 +207,7 @@ fn write_day(
         if progress.cancelled.load(Ordering::Relaxed) {
             return ControlFlow::Break(());
         }
-        match file.write(&row) {
+        match file.write(&layout.row(&row)) {
             Ok(()) => {
                 progress.row_count.store(file.row_count(), Ordering::Relaxed);
                 ControlFlow::Continue(())

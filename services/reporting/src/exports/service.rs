@@ -26,6 +26,7 @@ use super::queue::{ExportQueue, Progress, Refusal};
 use super::record::{Destination, ExportRecord, ExportRequest, ExportTable, Outcome, ScheduleRecord};
 use super::source::Source;
 use super::targets::Targets;
+use super::translation::LANGUAGES;
 
 const RECIPIENT_COUNT_MAX: usize = 20;
 /// Bytes of a file in one message, and messages that wait for a slow reader.
@@ -127,6 +128,22 @@ fn format_of(word: &str) -> Result<String, Status> {
     })
 }
 
+fn language_of(language: String, format: &str) -> Result<String, Status> {
+    if language.is_empty() {
+        return Ok(language);
+    }
+    if !LANGUAGES.contains(&language.as_str()) {
+        return Err(invalid(
+            "UNKNOWN_LANGUAGE",
+            format!("language: expected one of {}", LANGUAGES.join(", ")),
+        ));
+    }
+    match Format::parse(format) {
+        Some(Format::Xlsx | Format::CsvSpreadsheet) => Ok(language),
+        _ => Err(invalid("FORMAT_WITHOUT_LANGUAGE", "language: only xlsx and csv_spreadsheet have one")),
+    }
+}
+
 fn status(refusal: &Refusal) -> Status {
     let (kind, reason) = match refusal {
         Refusal::TooManyExports => (RejectionKind::ResourceExhausted, "TOO_MANY_EXPORTS"),
@@ -167,7 +184,9 @@ impl ExportService for ExportApi {
             Some(filter) => self.filter(filter, &company_id, what, &period).await?,
             None => Vec::new(),
         };
-        let order = ExportRequest { company_id, what, period: period.name, time_zone, format, filter };
+        let language = language_of(it.language, &format)?;
+        let order =
+            ExportRequest { company_id, what, period: period.name, time_zone, format, language, filter };
         let record = self.ask(move |desk| desk.create(order, &it.command_id)).await?;
         Ok(Response::new(CreateExportResponse { export: Some(self.shown(&record, None)) }))
     }
@@ -251,6 +270,7 @@ impl ExportService for ExportApi {
             at: if it.at.is_empty() { "06:00".to_owned() } else { it.at },
             time_zone: self.zone(it.time_zone),
             format: format_of(&it.format)?,
+            language: language_of(it.language, &it.format)?,
             recipients: it.recipients,
             target: it.target,
             next_at_ms: 0,
@@ -337,6 +357,7 @@ impl ExportApi {
             period: order.period.clone(),
             time_zone: order.time_zone.clone(),
             format: order.format.clone(),
+            language: order.language.clone(),
             state: state.to_owned(),
             row_count,
             day_count,
@@ -399,6 +420,7 @@ fn schedule_answer(it: ScheduleRecord, last: Option<&ExportRecord>) -> Schedule 
         at: it.at,
         time_zone: it.time_zone,
         format: it.format,
+        language: it.language,
         recipients: it.recipients,
         target: it.target,
         next_at_ms: it.next_at_ms,

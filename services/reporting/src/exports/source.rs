@@ -15,6 +15,7 @@ use trunkline_reporting_api::v1::{
 use trunkline_reporting_rules::Verdict;
 use trunkline_runtime::clock::Clock;
 
+use super::names::ExportNames;
 use crate::follow::SharedBook;
 use crate::rows::StoredContact;
 use crate::service::{ReportingApi, record_answer};
@@ -31,6 +32,8 @@ pub(crate) trait Source: Send + Sync + 'static {
 
     /// The operator's time zone, an IANA name.
     fn time_zone(&self) -> String;
+
+    fn names(&self, company_id: &CompanyId) -> ExportNames;
 
     /// Refuses a filter that the list of contacts refuses.
     fn check(&self, filter: &ListContactsRequest) -> Result<(), Status>;
@@ -119,6 +122,10 @@ impl Source for ReportSource {
         let book = self.book.lock();
         let operator = book.directory.operator(self.clock.now());
         operator.map_or_else(|| "UTC".to_owned(), |it| it.time_zone.clone())
+    }
+
+    fn names(&self, company_id: &CompanyId) -> ExportNames {
+        ExportNames::of(&self.book.lock().directory, company_id, self.clock.now())
     }
 
     fn check(&self, filter: &ListContactsRequest) -> Result<(), Status> {

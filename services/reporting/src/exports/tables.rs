@@ -1,5 +1,5 @@
 //! The columns of each table, and how a row fills them. Columns are added at the end, never renamed: files of different days
-//! are read together.
+//! are read together. `layout.rs` fills the columns of names.
 
 use jiff::tz::TimeZone;
 use trunkline_exports::{Column, Kind, Table, Value};
@@ -12,7 +12,7 @@ const fn column(name: &'static str, kind: Kind) -> Column {
     Column::new(name, kind)
 }
 
-const CONTACTS: [Column; 40] = [
+const CONTACTS: [Column; 45] = [
     column("contact_id", Kind::Text),
     column("arrived_at", Kind::Time),
     column("ended_at", Kind::Time),
@@ -53,9 +53,14 @@ const CONTACTS: [Column; 40] = [
     column("completion_result", Kind::Text),
     column("amount", Kind::Decimal { places: 6 }),
     column("currency", Kind::Text),
+    column("queue_name", Kind::Text),
+    column("agent_name", Kind::Text),
+    column("wrap_up_name", Kind::Text),
+    column("queue_names", Kind::Text),
+    column("agent_names", Kind::Text),
 ];
 
-const INTERVALS: [Column; 39] = [
+const INTERVALS: [Column; 40] = [
     column("from_time", Kind::Time),
     column("queue_id", Kind::Text),
     column("entered_count", Kind::Whole),
@@ -95,15 +100,17 @@ const INTERVALS: [Column; 39] = [
     column("no_answer_needed_count", Kind::Whole),
     column("spam_count", Kind::Whole),
     column("closed_unanswered_count", Kind::Whole),
+    column("queue_name", Kind::Text),
 ];
 
-const TIMESHEETS: [Column; 6] = [
+const TIMESHEETS: [Column; 7] = [
     column("day", Kind::Text),
     column("agent_id", Kind::Text),
     column("activity", Kind::Text),
     column("channel", Kind::Text),
     column("duration", Kind::Duration),
     column("contact_time", Kind::Duration),
+    column("agent_name", Kind::Text),
 ];
 
 /// The value of a term is a share or a time, so each has two columns.
@@ -123,7 +130,7 @@ const TERMS: [Column; 12] = [
 ];
 
 /// A row for each answer, so that the columns stay the same when a script changes.
-const ANSWERS: [Column; 11] = [
+const ANSWERS: [Column; 16] = [
     column("contact_id", Kind::Text),
     column("arrived_at", Kind::Time),
     column("caller", Kind::Text),
@@ -135,6 +142,11 @@ const ANSWERS: [Column; 11] = [
     column("saved_at", Kind::Time),
     column("field", Kind::Text),
     column("value", Kind::Text),
+    column("queue_name", Kind::Text),
+    column("agent_name", Kind::Text),
+    column("wrap_up_name", Kind::Text),
+    column("script_name", Kind::Text),
+    column("field_name", Kind::Text),
 ];
 
 pub(super) fn table(what: ExportTable, time_zone: TimeZone) -> Table {
@@ -319,14 +331,17 @@ pub(super) fn term(day: &str, it: &TermState) -> Vec<Value> {
 mod tests {
     use trunkline_exports::{Format, TableFile};
 
+    use super::super::layout::Layout;
+    use super::super::names::ExportNames;
     use super::*;
 
     /// Writes one row, and returns it under its columns.
     #[track_caller]
     fn check(what: ExportTable, row: Vec<Value>, expected: [&str; 2]) {
         let file = tempfile::NamedTempFile::new().unwrap();
-        let mut table = TableFile::create(file.path(), Format::Csv, table(what, TimeZone::UTC)).unwrap();
-        table.write(&row).unwrap();
+        let layout = Layout::new(table(what, TimeZone::UTC), ExportNames::default(), None);
+        let mut table = TableFile::create(file.path(), Format::Csv, layout.table.clone()).unwrap();
+        table.write(&layout.row(&row)).unwrap();
         table.finish().unwrap();
         let text = std::fs::read_to_string(file.path()).unwrap();
         assert_eq!(text.lines().collect::<Vec<_>>(), expected);
@@ -356,8 +371,8 @@ mod tests {
             ExportTable::Timesheets,
             timesheet("2026-12-24", &worked),
             [
-                "day,agent_id,activity,channel,duration_ms,contact_time_ms",
-                "2026-12-24,agt_a,talk,voice,1000,2000",
+                "day,agent_id,activity,channel,duration_ms,contact_time_ms,agent_name",
+                "2026-12-24,agt_a,talk,voice,1000,2000,a",
             ],
         );
         let value = |basis_points, numerator, denominator| {

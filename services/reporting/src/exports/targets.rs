@@ -112,11 +112,12 @@ fn key(record: &ExportRecord) -> Result<Key, trunkline_exports::KeyError> {
     let order = &record.order;
     let unit = if order.period.len() == "2026-12-24".len() { "day" } else { "period" };
     let what = order.what.as_str();
+    let language = if order.language.is_empty() { String::new() } else { format!("-{}", order.language) };
     Key::new([
         what,
         &format!("company={}", order.company_id),
         &format!("{unit}={}", order.period),
-        &format!("{what}.{}", order.format().extension()),
+        &format!("{what}{language}.{}", order.format().extension()),
     ])
 }
 

@@ -125,14 +125,14 @@ async fn create_export(running: &Running) {
     client(running).create_export(request).await.unwrap();
 }
 
-/// The last two columns of the newest export.
+/// The amounts of the newest export, which keep their columns when others are added.
 async fn amounts(running: &Running) -> Vec<String> {
     let mut client = client(running);
     let export_id = newest(&mut client, "ready").await.export_id;
     let text = String::from_utf8(file(&mut client, company().as_str(), &export_id).await.unwrap().1).unwrap();
-    assert!(text.lines().next().unwrap().ends_with(",amount,currency"), "{text}");
-    let last_two = |line: &str| line.split(',').collect::<Vec<_>>().last_chunk::<2>().unwrap().join(",");
-    text.lines().skip(1).map(last_two).collect()
+    let mut rows = text.lines().map(|line| line.split(',').collect::<Vec<_>>()[38..40].join(","));
+    assert_eq!(rows.next().unwrap(), "amount,currency");
+    rows.collect()
 }
 
 const ALL: [&str; 4] = ["0.240000,EUR", "0.000000,EUR", "0.000001,EUR", "1.500000,EUR"];

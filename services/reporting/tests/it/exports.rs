@@ -9,7 +9,7 @@ use std::time::Duration;
 use support::*;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
-use trunkline_model::facts::{DirectoryFact, FlowOutReason, Operator};
+use trunkline_model::facts::{Agent, DefinitionKind, DirectoryFact, FlowOutReason, Operator};
 use trunkline_model::samples::{self, Call, id, revision};
 use trunkline_model::vocabulary::{ContactEndCause, Millis, Timestamp};
 use trunkline_reporting::{ExportsConfig, ReportingConfig};
@@ -188,6 +188,40 @@ async fn files_have_numbers_of_agents_where_the_operator_hides_their_names() {
         let (_, content) = file(&mut exporter, "cmp_aurora", &ready.export_id).await.unwrap();
         let text = String::from_utf8(content).unwrap();
         assert!(text.contains(",agt_no-1,") && !text.contains("anna"), "{text}");
+    }
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_spreadsheet_in_a_language_has_its_words_and_the_names_of_removed_agents() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut scribes = LogWriters::open(&log).await;
+    scribes.call(1, 10_000).await;
+    let renamed = Agent { name: "=Ёлкина Алёна".to_owned(), ..samples::agent("anna") };
+    let removed =
+        DirectoryFact::DefinitionRetired { kind: DefinitionKind::Agent, key: "agt_anna".to_owned() };
+    scribes.directory.write(-500, [revision(2, START - 500), DirectoryFact::AgentDefined(renamed)]).await;
+    scribes.directory.write(-400, [revision(3, START - 400), removed]).await;
+    let running = Running::start(&log, dir.path(), 500).await;
+    let mut exporter = client(&running);
+    let asked = |format: &str, language: &str| CreateExportRequest {
+        format: format.to_owned(),
+        language: language.to_owned(),
+        ..order()
+    };
+    exporter.create_export(asked("csv_spreadsheet", "ru")).await.unwrap();
+    let ready = newest(&mut exporter, "ready").await;
+    assert_eq!(ready.language, "ru");
+    let text =
+        String::from_utf8(file(&mut exporter, "cmp_aurora", &ready.export_id).await.unwrap().1).unwrap();
+    assert!(text.contains(";Очередь;Оператор;Итог;") && text.contains(";'=Ёлкина Алёна;принято;"), "{text}");
+    assert!(!text.contains("agt_") && !text.contains("que_"), "{text}");
+    for (format, language, reason) in
+        [("xlsx", "de", "UNKNOWN_LANGUAGE"), ("parquet", "ru", "FORMAT_WITHOUT_LANGUAGE")]
+    {
+        let refused = exporter.create_export(asked(format, language)).await.unwrap_err();
+        assert_eq!(grpc::reason_of(&refused), Some(reason));
     }
     running.stop().await;
 }

@@ -13068,6 +13068,11 @@ export interface components {
             filter?: components["schemas"]["trunkline.reporting.v1.ListContactsRequest"];
             /** @description `csv`, `csv_spreadsheet`, `xlsx` or `parquet`; `csv` when empty. */
             format?: string;
+            /**
+             * @description `en` or `ru` for a file that people read: headings and codes are words of that language, and names replace ids.
+             *     Only with `xlsx` and `csv_spreadsheet`. Empty for the stable column names.
+             */
+            language?: string;
             /** @description `2026`, `2026-Q4`, `2026-12`, `2026-W51`, `2026-12-24`, or two of these with `..` between; the current month when empty. */
             period?: string;
             /** @description The time zone of the period and of times in the file, an IANA name; the operator's when empty. */
@@ -13092,6 +13097,11 @@ export interface components {
             every?: string;
             /** @description `csv`, `csv_spreadsheet`, `xlsx` or `parquet`; `csv` when empty. */
             format?: string;
+            /**
+             * @description `en` or `ru` for a file that people read: headings and codes are words of that language, and names replace ids.
+             *     Only with `xlsx` and `csv_spreadsheet`. Empty for the stable column names.
+             */
+            language?: string;
             /**
              * @description The day on which it is due: of the week from 1 for Monday to 7, or of the month from 1 to 31. Shorter months have it on
              *     their last day. 1 when zero; not for `day`.
@@ -13214,6 +13224,8 @@ export interface components {
              * @description Unix time from which the file may be deleted; zero until it is ready.
              */
             keptUntilMs: string;
+            /** @description The language of headings and codes; empty for the stable column names. */
+            language: string;
             /** @description The period. */
             period: string;
             /**
@@ -14400,6 +14412,8 @@ export interface components {
             every: string;
             /** @description The format. */
             format: string;
+            /** @description The language of headings and codes; empty for the stable column names. */
+            language: string;
             /** @description Why it failed; empty when it did not. */
             lastError: string;
             /** @description The last export, `exp_…`; empty before the first. */

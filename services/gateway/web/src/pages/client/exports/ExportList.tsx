@@ -8,9 +8,8 @@ import { useNow } from '../../../app/now';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
-import { FORMATS } from '../../../report/exportText';
 import { DayField } from '../../../parts/DateField';
-import { Words } from './Words';
+import { FormatFields, formatIn } from './FormatFields';
 
 interface Props {
   company: string;
@@ -33,7 +32,7 @@ export default function ExportList({ company, what, filter, fromMs, toMs }: Prop
   const first = fromMs === null ? last.set({ day: 1 }) : dayOf(fromMs, zone);
   const act = async (fields: FormData) => {
     const period = `${fields.get('from')}..${fields.get('to')}`;
-    await makeExport(company, { what, filter, period, timeZone: zone, format: String(fields.get('format')) });
+    await makeExport(company, { what, filter, period, timeZone: zone, ...formatIn(fields) });
     await queries.invalidateQueries(exportsQuery(company));
     await navigate({ to: '/$company/exports', params: { company } });
   };
@@ -53,7 +52,7 @@ export default function ExportList({ company, what, filter, fromMs, toMs }: Prop
         isReadOnly={toMs !== null}
         defaultValue={last.toString()}
       />
-      <Words name="format" title={t('exports.format')} of={FORMATS} />
+      <FormatFields />
     </Action>
   );
 }

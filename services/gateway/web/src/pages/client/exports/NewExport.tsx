@@ -7,8 +7,9 @@ import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { DateRange } from '../../../parts/DateRange';
 import { Failed } from '../../../parts/Why';
-import { FORMATS, KINDS } from '../../../report/exportText';
+import { KINDS } from '../../../report/exportText';
 import { periodOf } from '../reports/period';
+import { FormatFields, formatIn } from './FormatFields';
 import { Words } from './Words';
 
 interface Search {
@@ -26,8 +27,8 @@ export function NewExport(props: { company: string; search: Search; change: (nex
   const queries = useQueryClient();
   const making = useMutation({
     mutationFn: (fields: FormData) => {
-      const [what, format] = [String(fields.get('what')), String(fields.get('format'))];
-      return makeExport(company, { what, format, period: `${from}..${to}`, timeZone: zone });
+      const what = String(fields.get('what'));
+      return makeExport(company, { what, ...formatIn(fields), period: `${from}..${to}`, timeZone: zone });
     },
     onSettled: () => queries.invalidateQueries(exportsQuery(company)),
   });
@@ -44,7 +45,7 @@ export function NewExport(props: { company: string; search: Search; change: (nex
         max={dayOf(now, zone)}
         onChange={(first, last) => change({ from: first.toString(), to: last.toString() })}
       />
-      <Words name="format" title={t('exports.format')} of={FORMATS} />
+      <FormatFields />
       <button type="submit" className="main" disabled={making.isPending}>
         {t('exports.make')}
       </button>

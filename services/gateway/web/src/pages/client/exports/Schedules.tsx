@@ -8,7 +8,8 @@ import type { Column } from '../../../parts/DataTable';
 import { Late } from '../../../parts/Late';
 import { Rows } from '../../../parts/Rows';
 import { Failed, Why } from '../../../parts/Why';
-import { EVERY, FORMATS, KINDS, wordOf } from '../../../report/exportText';
+import { EVERY, KINDS, wordOf } from '../../../report/exportText';
+import { FormatFields, formatIn } from './FormatFields';
 import { Words } from './Words';
 
 /** What goes to which addresses, and when next. */
@@ -97,9 +98,8 @@ function NewSchedule({ company }: { company: string }): ReactNode {
       const recipients = text('recipients')
         .split(/[\s,;]+/)
         .filter(Boolean);
-      const [what, format] = [text('what'), text('format')];
       const when = { every, onDay: Number(text('day')), at: text('at'), timeZone: zone };
-      return addSchedule(company, { what, format, recipients, ...when });
+      return addSchedule(company, { what: text('what'), ...formatIn(fields), recipients, ...when });
     },
     onSettled: () => queries.invalidateQueries(schedulesQuery(company)),
   });
@@ -127,7 +127,7 @@ function NewSchedule({ company }: { company: string }): ReactNode {
         {t('exports.at')}
         <input name="at" type="time" defaultValue="06:00" required />
       </label>
-      <Words name="format" title={t('exports.format')} of={FORMATS} />
+      <FormatFields />
       <label>
         {t('exports.to')}
         <input name="recipients" required size={32} placeholder="ines@example.com" autoComplete="email" />
