@@ -132,7 +132,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.directory.v1.AccessService", &[
         (&[Gateway], &[
             "ListPeople", "AddPerson", "ChangePerson", "RemovePerson", "InvitePerson", "SignPersonOut", "SetPassword", "AdmitPerson",
-            "ListApiKeys", "AddApiKey", "RotateApiKey", "RevokeApiKey",
+            "ListApiKeys", "AddApiKey", "RotateApiKey", "RevokeApiKey", "SetUpCluster",
         ]),
     ]),
     ("trunkline.directory.v1.ApprovalService", &[

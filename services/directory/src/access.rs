@@ -17,6 +17,7 @@ use trunkline_runtime_host::session_token::{LIFE_MAX, PassKind, SessionToken};
 
 use crate::audit::AuditDoor;
 use crate::service::{OwnerHandle, OwnerRequest, author_of};
+use crate::setup::SetupLink;
 
 /// The default validity of a link for setting a password.
 const INVITED_FOR: Millis = Millis(3 * 24 * 3_600_000);
@@ -44,6 +45,7 @@ pub(crate) struct Access {
     pub gate: OwnerHandle,
     pub platform: Platform,
     pub audit: AuditDoor,
+    pub setup_link: SetupLink,
 }
 
 impl Access {
@@ -212,6 +214,16 @@ impl AccessService for Access {
         Ok(Response::new(pb::SignPersonOutResponse {}))
     }
 
+    async fn set_up_cluster(
+        &self,
+        request: Request<pb::SetUpClusterRequest>,
+    ) -> Result<Response<pb::SetUpClusterResponse>, Status> {
+        let traceparent = telemetry::extract(&request);
+        let login =
+            self.setup_link.redeem(request.into_inner(), &self.gate, &self.platform, traceparent).await?;
+        Ok(Response::new(pb::SetUpClusterResponse { login }))
+    }
+
     async fn set_password(
         &self,
         request: Request<pb::SetPasswordRequest>,
@@ -304,7 +316,7 @@ impl AccessService for Access {
     }
 }
 
-fn login_of(text: &str) -> String {
+pub(crate) fn login_of(text: &str) -> String {
     text.trim().to_lowercase()
 }
 

@@ -28,6 +28,7 @@ use crate::service::{Api, ApplyRequest, OwnerRequest, author_of, change, comment
 use crate::trial::{TrialCall, try_flow};
 use change_set::{Draft, definitions, restoring};
 use history::History;
+pub(crate) use import::slug;
 use trunkline_directory_document::{company_of, fields, print};
 
 const EDIT_COUNT_MAX: usize = 20_000;

@@ -10,8 +10,10 @@ mod audit;
 mod configuration;
 mod owner;
 mod service;
+mod setup;
 mod stores;
 mod traffic;
 pub mod trial;
 
 pub use service::{DirectoryConfig, DirectoryError, run};
+pub use setup::SetupLink;

@@ -23,6 +23,7 @@ use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use crate::access::{AccessRequest, link_void, refused};
 use crate::configuration::history::History;
 use crate::service::{Answer, ApplyRequest, OwnerHandle, OwnerRequest, Planned};
+use crate::setup::SetupLink;
 use trunkline_directory_document::PlacedProblem;
 
 /// The lease and the lane of the directory's one writer.
@@ -38,6 +39,7 @@ pub(crate) async fn run(
     ttl: Millis,
     address: &str,
     gate: &OwnerHandle,
+    setup_link: &SetupLink,
     shutdown: &Shutdown,
 ) {
     let health = platform.health.component("directory");
@@ -50,7 +52,8 @@ pub(crate) async fn run(
             IdleReason::OwnedElsewhere { .. } => health.ready_with(format!("stands by: {idle}")),
         }
     };
-    let tenure = |grant: Grant, standby| Box::pin(own(platform, grant.epoch, standby, gate, &health));
+    let tenure =
+        |grant: Grant, standby| Box::pin(own(platform, grant.epoch, standby, gate, setup_link, &health));
     Box::pin(hold(platform, &seat, shutdown, idle, || DirectoryStandby::begin(platform), tenure)).await;
     gate.close();
 }
@@ -84,6 +87,7 @@ async fn own(
     epoch: Epoch,
     standby: DirectoryStandby,
     gate: &OwnerHandle,
+    setup_link: &SetupLink,
     health: &Component,
 ) -> Result<(), LogError> {
     health.not_ready("folds the directory log");
@@ -93,6 +97,9 @@ async fn own(
     tracing::info!(revision = state.directory().revision(), %epoch, "directory is owned");
     let mut owner = Owner { platform, writer, reader, state };
     let mut asks = gate.open();
+    if owner.state.directory().revision() == 0 {
+        setup_link.offer();
+    }
     health.ready();
     while let Some(ask) = asks.recv().await {
         match ask {

@@ -33,6 +33,7 @@ use crate::access::{Access, AccessRequest};
 use crate::alerts::AlertApi;
 use crate::audit::{self, AuditDoor, Auditor};
 use crate::owner::{self, State};
+use crate::setup::SetupLink;
 use crate::stores::StoreIdentityApi;
 use crate::traffic::Sites;
 use trunkline_directory_document::{Document, PlacedProblem};
@@ -84,6 +85,7 @@ pub enum DirectoryError {
 /// health, and restarts.
 pub fn run(
     config: DirectoryConfig,
+    setup_link: SetupLink,
     listener: std::net::TcpListener,
     platform: Platform,
     shutdown: Shutdown,
@@ -94,7 +96,12 @@ pub fn run(
         let (gate, door, ttl) = (OwnerHandle::default(), AuditDoor::default(), Millis(config.lease_ttl_ms));
         let trail = AuditTrail::open(&platform, "directory");
         let api = Api { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
-        let access = Access { gate: gate.clone(), platform: platform.clone(), audit: door.clone() };
+        let access = Access {
+            gate: gate.clone(),
+            platform: platform.clone(),
+            audit: door.clone(),
+            setup_link: setup_link.clone(),
+        };
         let sites = Sites { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
         let alerts = AlertApi { gate: gate.clone(), clock: platform.clock.clone() };
         let auditor = Auditor { log: platform.log.clone(), door: door.clone() };
@@ -114,7 +121,7 @@ pub fn run(
             .add_service(StoreIdentityServiceServer::new(stores))
             .add_service(TrafficServiceServer::new(sites))
             .add_service(AuditServiceServer::new(auditor));
-        let own = owner::run(&platform, ttl, &address, &gate, &shutdown);
+        let own = owner::run(&platform, ttl, &address, &gate, &setup_link, &shutdown);
         let serve = platform.serve(listener, routes.routes(), &shutdown);
         let (served, (), (), ()) = tokio::join!(
             async {

@@ -12,7 +12,8 @@ use trunkline_directory_rules::DesiredState;
 use trunkline_model::facts::{Agent, DirectoryFact, Person};
 use trunkline_model::vocabulary::{AgentId, LEVEL_MAX, SiteId};
 
-use names::{Catalogue, slug};
+use names::Catalogue;
+pub(crate) use names::slug;
 use sheet::{FIELDS, Sheet, field_of, folded};
 use trunkline_directory_document::{fields, sip_digests};
 

@@ -14,7 +14,7 @@ use trunkline_runtime_log::ReadFrom;
 use trunkline_runtime_log::facts::FactReader;
 
 use crate::common::GOOD;
-use crate::common::world::{NOW, Process, World, told};
+use crate::common::world::{NOW, PATIENCE, Process, World, told};
 
 const HASH: &str =
     "$argon2id$v=19$m=19456,t=2,p=1$dHJ1bmtsaW5lLXNhbHQ$xA2ZXx3+lgT5GuVjxq7Z0BIc+tUu9Nallwn2hIH2ul0";
@@ -203,4 +203,39 @@ async fn a_key_is_made_once_rotated_with_an_overlap_and_revoked() {
     process.apply(&renamed, plan.base_revision).await.unwrap();
     assert_eq!(keys(&process).await.directory().api_keys(NOW).count(), 0);
     process.stop().await;
+}
+
+#[tokio::test]
+async fn a_standby_offers_its_own_set_up_link_when_it_takes_an_empty_directory_over() {
+    let redeem = async |at: &Process, of: &Process| {
+        let request = pb::SetUpClusterRequest {
+            link: of.setup_link.path().split_once('#').unwrap().1.to_owned(),
+            operator_name: "北风".to_owned(),
+            time_zone: "UTC".to_owned(),
+            name: "Ada".to_owned(),
+            login: "ada".to_owned(),
+            password_hash: HASH.to_owned(),
+            language: String::new(),
+        };
+        let mut client =
+            AccessServiceClient::new(grpc::channel_with_deadline(&at.address, grpc::REQUEST_TIME_MAX));
+        match client.set_up_cluster(request).await {
+            Ok(answer) => answer.into_inner().login,
+            Err(status) => grpc::reason_of(&status).unwrap().to_owned(),
+        }
+    };
+    let world = World::new();
+    let first = world.start().await;
+    let second = world.start_on(first.log.clone(), "nod_two");
+    let mut offers = second.setup_link.offers();
+    second.ready().await;
+    assert_eq!(redeem(&second, &first).await, "NOT_OWNER");
+    assert!(!offers.has_changed().unwrap());
+    assert_eq!(first.shutdown.drained(PATIENCE).await, Vec::<&str>::new());
+    world.hand.advance(Millis(1_000));
+    tokio::time::timeout(PATIENCE, offers.changed()).await.unwrap().unwrap();
+    assert_eq!(redeem(&second, &first).await, "LINK_VOID");
+    assert_eq!(redeem(&second, &second).await, "ada");
+    assert_eq!(redeem(&second, &second).await, "LINK_VOID");
+    second.stop().await;
 }

@@ -12,3 +12,4 @@ pub(crate) mod rate_limit;
 pub(crate) mod roles;
 pub(crate) mod scope;
 pub(crate) mod session;
+pub(crate) mod welcome;

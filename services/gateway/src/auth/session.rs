@@ -14,7 +14,6 @@ use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::json;
 use tokio::sync::{Semaphore, SemaphorePermit};
-use tonic::Code;
 use trunkline_model::facts::{Person, Role};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::deadline;
@@ -32,7 +31,7 @@ use crate::problem::Problem;
 
 /// Passwords checked at a time: each takes a core and 19 MiB or more.
 const CHECKS_MAX: usize = 2;
-/// How often and how long the gateway polls its copy of the directory for a revocation that it has made.
+/// How often and how long the gateway polls its copy of the directory for a change that it has made.
 const HEARD_EVERY: Duration = Duration::from_millis(5);
 const HEARD_WITHIN: Duration = Duration::from_secs(2);
 
@@ -46,14 +45,6 @@ const ID_TOKEN_BYTES_MAX: usize = 2_800;
 enum SignIn {
     Password { login: String, password: String },
     Link { link: String },
-}
-
-/// A password that the person of a link chose.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct NewPassword {
-    link: String,
-    password: String,
 }
 
 /// A person whom a link shall sign in.
@@ -79,7 +70,7 @@ impl Default for SignIns {
 
 impl SignIns {
     /// Acquires a permit to hash one password.
-    async fn check(&self, gateway: &Gateway) -> Result<SemaphorePermit<'_>, Problem> {
+    pub(super) async fn check(&self, gateway: &Gateway) -> Result<SemaphorePermit<'_>, Problem> {
         match deadline::timeout(gateway.receive_time_max, self.checks.acquire()).await {
             Ok(Ok(check)) => Ok(check),
             _ => Err(Problem::too_many("SIGN_IN_BUSY", "too many people sign in at a time", 1)),
@@ -106,7 +97,8 @@ pub(crate) async fn get(
 pub(crate) async fn ways(State(gateway): State<Arc<Gateway>>) -> Response {
     let provider = |it: &Provider| json!({ "id": it.config.id, "name": it.config.name });
     let providers: Vec<_> = gateway.providers.iter().map(provider).collect();
-    fresh_json(json!({ "password": gateway.passwords, "providers": providers }).to_string())
+    let empty = gateway.following.is_ready() && gateway.keys.read().directory().revision() == 0;
+    fresh_json(json!({ "password": gateway.passwords, "providers": providers, "empty": empty }).to_string())
 }
 
 pub(crate) async fn post(State(gateway): State<Arc<Gateway>>, request: Request<Body>) -> Response {
@@ -149,54 +141,6 @@ pub(crate) async fn delete(
     response
 }
 
-/// Sets the password that the person of a link chose, and signs the person in.
-pub(crate) async fn password(State(gateway): State<Arc<Gateway>>, request: Request<Body>) -> Response {
-    new_password(&gateway, request).await.unwrap_or_else(Problem::into_response)
-}
-
-async fn new_password(gateway: &Gateway, request: Request<Body>) -> Result<Response, Problem> {
-    if !gateway.passwords {
-        return Err(refused());
-    }
-    let (head, body) = request.into_parts();
-    let address = gateway.address(&head.extensions, &head.headers);
-    let NewPassword { link, password } = read(&receive(gateway, &head.headers, body).await?)?;
-    let void = || {
-        let detail = "this link was used, is too old, or was replaced: ask for another one";
-        Problem::new(StatusCode::UNAUTHORIZED, "LINK_VOID", detail)
-    };
-    // Check the link before hashing the password, so that a stranger cannot keep the gateway busy.
-    let now = gateway.platform.clock.now();
-    gateway.keys.read().person(PassKind::Password, &link, now).ok_or_else(void)?;
-    if let Some(detail) = password::too_weak(&password) {
-        return Err(Problem::invalid("PASSWORD_TOO_SHORT", detail));
-    }
-    let hash = {
-        let _check = gateway.sign_ins.check(gateway).await?;
-        tokio::task::spawn_blocking(move || password::hash(&password)).await
-    };
-    let failed =
-        || Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "INTERNAL", "the password was not hashed");
-    let hash = hash.map_err(|_| failed())?.map_err(|_| failed())?;
-    let login = gateway.upstreams.set_password(&link, &hash).await.map_err(|status| match status.code() {
-        Code::FailedPrecondition => void(),
-        _ => Problem::of("directory", &status),
-    })?;
-    // The change is in the log: wait for this gateway's copy to catch up, so that it signs with the new state.
-    let heard = async {
-        let known = || {
-            let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
-            keys.directory().person(&login, now).is_some_and(|it| it.password_hash == hash)
-        };
-        while !known() {
-            tokio::time::sleep(HEARD_EVERY).await;
-        }
-    };
-    let _ = deadline::timeout(HEARD_WITHIN, heard).await;
-    gateway.audit.action("password_set", &Actor::person(&login, "", address));
-    entered(gateway, &head.headers, &login, address)
-}
-
 /// Makes a link that signs a person in once, for a browser on this machine.
 pub(crate) async fn link(State(gateway): State<Arc<Gateway>>, request: Request<Body>) -> Response {
     make_link(&gateway, request).await.unwrap_or_else(Problem::into_response)
@@ -231,7 +175,7 @@ async fn sign_in(gateway: &Gateway, request: Request<Body>) -> Result<Response, 
 }
 
 /// The answer to a person who has just signed in.
-fn entered(
+pub(super) fn entered(
     gateway: &Gateway,
     headers: &HeaderMap,
     login: &str,
@@ -328,14 +272,18 @@ async fn end(gateway: &Gateway, kind: PassKind, text: &str) -> Result<(), Proble
         let detail = "the directory does not answer now: copies of this session may go on until they expire";
         Problem::new(StatusCode::SERVICE_UNAVAILABLE, "SESSION_NOT_ENDED", detail)
     })?;
-    // The revocation is in the log: wait for this gateway's copy to catch up.
+    caught_up(|| counts().is_none()).await;
+    Ok(())
+}
+
+/// Waits a short while for this gateway's copy of the directory to show a change that is in the log.
+pub(super) async fn caught_up(shown: impl Fn() -> bool) {
     let heard = async {
-        while counts().is_some() {
+        while !shown() {
             tokio::time::sleep(HEARD_EVERY).await;
         }
     };
     let _ = deadline::timeout(HEARD_WITHIN, heard).await;
-    Ok(())
 }
 
 fn pass(gateway: &Gateway, kind: PassKind, login: &str) -> Option<(SessionToken, String)> {
@@ -348,11 +296,11 @@ fn pass(gateway: &Gateway, kind: PassKind, login: &str) -> Option<(SessionToken,
 }
 
 /// One answer for an unknown login, a wrong password and a link that was used.
-fn refused() -> Problem {
+pub(super) fn refused() -> Problem {
     Problem::new(StatusCode::UNAUTHORIZED, "SIGN_IN_REFUSED", "no person signs in with this")
 }
 
-fn read<T: for<'a> Deserialize<'a>>(body: &[u8]) -> Result<T, Problem> {
+pub(super) fn read<T: for<'a> Deserialize<'a>>(body: &[u8]) -> Result<T, Problem> {
     // serde's message could repeat what was typed.
     let wrong =
         |_| Problem::invalid("INVALID_JSON", "expected an object with login and password, or with link");

@@ -25,7 +25,9 @@ use tonic::transport::Channel;
 use tonic::{Request, Response, Status, Streaming};
 use trunkline_directory_api::v1::access_service_client::AccessServiceClient;
 use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
-use trunkline_directory_api::v1::{AdmitPersonRequest, EndPassRequest, SetPasswordRequest};
+use trunkline_directory_api::v1::{
+    AdmitPersonRequest, EndPassRequest, SetPasswordRequest, SetUpClusterRequest,
+};
 use trunkline_media_api::v1::ConnectVisitorRequest;
 use trunkline_media_api::v1::phone_service_client::PhoneServiceClient;
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId};
@@ -298,6 +300,15 @@ impl Upstreams {
             let (link, password_hash) = (link.to_owned(), password_hash.to_owned());
             let request = Request::new(SetPasswordRequest { link, password_hash });
             async move { AccessServiceClient::new(channel).set_password(request).await }
+        };
+        self.directory(ask).await.map(|answer| answer.login)
+    }
+
+    /// Has the directory apply the first revision; returns the administrator's login.
+    pub(crate) async fn set_up(&self, setup: &SetUpClusterRequest) -> Result<String, Status> {
+        let ask = |channel: Channel, _: Duration| {
+            let request = Request::new(setup.clone());
+            async move { AccessServiceClient::new(channel).set_up_cluster(request).await }
         };
         self.directory(ask).await.map(|answer| answer.login)
     }

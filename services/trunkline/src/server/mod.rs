@@ -6,6 +6,7 @@ mod disk;
 mod mirror;
 pub(crate) mod process;
 pub(crate) mod runtimes;
+mod setup_link;
 pub(crate) mod snapshots;
 mod stores;
 mod voter;

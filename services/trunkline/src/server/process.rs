@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
+use trunkline_directory::SetupLink;
 use trunkline_media::Media;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
@@ -32,7 +33,7 @@ use trunkline_runtime_stores::{StoreKind, Stores};
 
 use crate::endpoints::Addresses;
 use crate::server::disk::Disk;
-use crate::server::{archive, mirror, stores, voter};
+use crate::server::{archive, mirror, setup_link, stores, voter};
 use crate::settings::{Config, EndpointsSection, Service, identify};
 use crate::{Failure, logs};
 
@@ -238,6 +239,8 @@ pub(crate) async fn run(
         endpoints,
         standalone,
     };
+    let link = SetupLink::new(&platform.mint);
+    let (link_path, link_offers) = (link.path(), link.offers());
     let mut sip = None;
     let mut drain = Drain::new();
     for service in services {
@@ -300,7 +303,11 @@ pub(crate) async fn run(
             (Service::Routing, _) => run!(trunkline_routing, routing),
             (Service::Billing, _) => run!(trunkline_billing, billing),
             (Service::Reporting, _) => run!(trunkline_reporting, reporting),
-            (Service::Directory, _) => run!(trunkline_directory, directory),
+            (Service::Directory, _) => {
+                let (config, listener) = (config.directory.clone(), listeners.take(*service)?);
+                let run = trunkline_directory::run(config, link.clone(), listener, platform, shutdown);
+                start(&stage, name, &failed, run);
+            }
             (Service::Dialler, _) => run!(trunkline_dialler, dialler),
             (Service::Quality, _) => run!(trunkline_quality, quality),
             (Service::Workforce, _) => run!(trunkline_workforce, workforce),
@@ -321,11 +328,12 @@ pub(crate) async fn run(
         true => std::path::absolute(directory).map(Some),
         false => Ok(None),
     };
+    let http_address = http.as_ref().map(TcpListener::local_addr).transpose()?;
     let addresses = Addresses {
         prompt_dir: library(&config.media.plane.prompt_dir)?,
         music_dir: library(&config.media.plane.music_dir)?,
         ready: true,
-        http: http.as_ref().map(TcpListener::local_addr).transpose()?.map(|address| address.to_string()),
+        http: http_address.map(|address| address.to_string()),
         sip,
         ops: ops_address,
         grpc,
@@ -350,6 +358,7 @@ pub(crate) async fn run(
             () = stop.begun() => {}
             () = drain.any_begun() => {}
             () = ops_stage.begun() => {}
+            () = setup_link::print(&link_path, link_offers, &config, http_address) => {}
         }
     }
     if let Err(failure) = Addresses::remove(data) {

@@ -59,7 +59,7 @@ fn distance(one: &[char], other: &str) -> usize {
 }
 
 /// A name as the part of an id after its prefix: `Zoë Groß` is `zoe-gross`. Empty for a script without a transliteration.
-pub(super) fn slug(name: &str) -> String {
+pub(crate) fn slug(name: &str) -> String {
     let mut latin = String::new();
     for letter in name.to_lowercase().nfc() {
         match letter {

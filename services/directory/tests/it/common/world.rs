@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use tonic::Status;
 use tonic::transport::Channel;
-use trunkline_directory::DirectoryConfig;
+use trunkline_directory::{DirectoryConfig, SetupLink};
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_directory_rules::Directory;
@@ -46,6 +46,7 @@ pub struct Process {
     pub address: String,
     pub shutdown: Shutdown,
     pub log: Arc<EmbeddedLog>,
+    pub setup_link: SetupLink,
 }
 
 impl World {
@@ -85,8 +86,10 @@ impl World {
             )
         };
         let shutdown = Shutdown::new();
+        let setup_link = SetupLink::new(&platform.mint);
         let run = trunkline_directory::run(
             DirectoryConfig::default(),
+            setup_link.clone(),
             listener,
             platform.clone(),
             shutdown.clone(),
@@ -94,7 +97,7 @@ impl World {
         shutdown.spawn("directory", async move { Box::pin(run).await.unwrap() });
         let client =
             DirectoryServiceClient::new(grpc::channel_with_deadline(&address, grpc::REQUEST_TIME_MAX));
-        Process { platform, client, address, shutdown, log }
+        Process { platform, client, address, shutdown, log, setup_link }
     }
 }
 

@@ -215,6 +215,7 @@ access! {
     remove_person RemovePersonRequest RemovePersonResponse;
     invite_person InvitePersonRequest InvitePersonResponse;
     sign_person_out SignPersonOutRequest SignPersonOutResponse;
+    set_up_cluster SetUpClusterRequest SetUpClusterResponse;
     list_api_keys ListApiKeysRequest ListApiKeysResponse;
     add_api_key AddApiKeyRequest AddApiKeyResponse;
     rotate_api_key RotateApiKeyRequest RotateApiKeyResponse;

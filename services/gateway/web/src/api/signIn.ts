@@ -8,6 +8,8 @@ import { Problem } from './problem';
 export interface Ways {
   password: boolean;
   providers: { id: string; name: string }[];
+  /** Whether the cluster has no configuration, and so no account. */
+  empty?: boolean;
 }
 
 const KEYS_ALONE: Ways = { password: false, providers: [] };
@@ -36,3 +38,6 @@ export const signIn = (by: { login: string; password: string } | { link: string 
 /** Gives the person of an invitation a password, and signs the person in. */
 export const choosePassword = (link: string, password: string): Promise<void> =>
   enter('/session/password', { link, password });
+
+/** Gives an empty cluster its operator and first administrator, and signs that person in. */
+export const setUpCluster = (fields: object): Promise<void> => enter('/session/setup', fields);

@@ -25,7 +25,7 @@ export type SignIn = (visitor: Visitor, at?: string, options?: PageOptions) => P
 
 interface Fixtures {
   /** The document that a test's own cluster starts with. */
-  seed: 'scene' | 'empty';
+  seed: 'scene' | 'empty' | 'none';
   /** Its settings, as `media.rtp_ip=127.0.0.1`. */
   settings: string[];
   /** The shared demo in `*.demo.spec.ts`; otherwise a cluster for this test alone. */
@@ -83,7 +83,7 @@ export const test = base.extend<Fixtures, WorkerOptions & WorkerClusters>({
   cluster: async ({ demo, seed, settings, carrier }, provide, info) => {
     if (demo) return provide(demo);
     await Cluster.empty(settings, async (cluster) => {
-      await cluster.apply(documentOf(seed, carrier.address));
+      if (seed !== 'none') await cluster.apply(documentOf(seed, carrier.address));
       await provide(cluster);
       if (info.status !== info.expectedStatus) await info.attach('cluster log', { path: cluster.log });
     });

@@ -29,6 +29,7 @@ export function SignIn({ refused }: Pick<Signed, 'refused'>): ReactNode {
         </p>
       )}
       <Late of={read} />
+      {ways?.empty && ways.password && <p role="status">{t('signin.empty')}</p>}
       {ways?.password && <Password />}
       {ways && ways.providers.length > 0 && <Providers of={ways.providers} />}
       {people && (

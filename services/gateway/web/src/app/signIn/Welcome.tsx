@@ -2,28 +2,48 @@ import { useMutation } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { useEffect, useState, type FormEvent, type ReactNode } from 'react';
 
-import { choosePassword } from '../../api/signIn';
+import { choosePassword, setUpCluster } from '../../api/signIn';
 import { useText } from '../../i18n/text';
 import { Failed, Refusal } from '../../parts/Why';
+import { useLanguage } from '../shell/Language';
 import { Preferences } from '../shell/Preferences';
 import { useTitle } from '../title';
+import { SetupFields } from './SetupFields';
 
 const LETTERS_MIN = 8;
 
-/** Where an invitation leads: the person chooses a password, and is signed in with it. The link works once. */
+/** Keeps an invitation out of the address bar and of bookmarks. The set-up link stays, so that its form survives a reload. */
+function hideLink(): void {
+  if (!location.hash.startsWith('#setup-')) history.replaceState(history.state, '', location.pathname);
+}
+
+/** Where an invitation or an empty cluster's set-up link leads: the person chooses a password, and is signed in with it. */
 export function Welcome(): ReactNode {
   const t = useText();
   const navigate = useNavigate();
-  const [link] = useState(() => location.hash.slice(1));
-  useTitle(t('welcome.title'));
-  // Nobody who looks at the address later signs in with it.
-  useEffect(() => history.replaceState(history.state, '', location.pathname), []);
+  const { language } = useLanguage();
+  const [link, setLink] = useState(() => location.hash.slice(1));
+  const first = link.startsWith('setup-');
+  const title = t(first ? 'firstRun.title' : 'welcome.title');
+  useTitle(title);
+  useEffect(() => {
+    // A newer link that is pasted into this tab does not load the page again.
+    const take = (event: HashChangeEvent) => {
+      setLink(new URL(event.newURL).hash.slice(1));
+      hideLink();
+    };
+    hideLink();
+    window.addEventListener('hashchange', take);
+    return () => window.removeEventListener('hashchange', take);
+  }, []);
   const choosing = useMutation({
     mutationFn: async (fields: FormData) => {
-      const password = String(fields.get('password'));
-      if (password !== fields.get('again')) throw new Refusal(t('welcome.differ'));
-      await choosePassword(link, password);
-      await navigate({ to: '/' });
+      const { again, ...entered } = Object.fromEntries(fields);
+      if (entered.password !== again) throw new Refusal(t('welcome.differ'));
+      await (first
+        ? setUpCluster({ ...entered, link: location.hash.slice(1), language })
+        : choosePassword(link, String(again)));
+      await navigate({ to: first ? '/setup/clients' : '/', replace: true });
     },
   });
   const choose = (event: FormEvent<HTMLFormElement>) => {
@@ -32,10 +52,11 @@ export function Welcome(): ReactNode {
   };
   return (
     <main id="main" className="signin">
-      <h1>{t('welcome.title')}</h1>
-      <p className="lead">{t(link ? 'welcome.lead' : 'welcome.noLink')}</p>
+      <h1>{title}</h1>
+      <p className="lead">{t(first ? 'firstRun.lead' : link ? 'welcome.lead' : 'welcome.noLink')}</p>
       {link && (
         <form onSubmit={choose}>
+          {first && <SetupFields />}
           <label htmlFor="password">{t('welcome.password', { count: LETTERS_MIN })}</label>
           <input
             id="password"

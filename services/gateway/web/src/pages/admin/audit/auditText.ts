@@ -7,6 +7,7 @@ export const ACTIONS: Record<string, MessageId> = {
   sign_in_refused: 'audit.signInRefused',
   signed_out: 'audit.signedOut',
   password_set: 'audit.passwordSet',
+  cluster_set_up: 'audit.clusterSetUp',
   contact_viewed: 'audit.contactViewed',
   thread_viewed: 'audit.threadViewed',
   erasure_begun: 'audit.erasureBegun',
