@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use axum::body::Body;
-use axum::extract::State;
+use axum::extract::{RawQuery, State};
 use axum::response::{IntoResponse, Response};
 use http::header::SET_COOKIE;
 use http::{Extensions, HeaderMap, HeaderValue, Request, StatusCode};
@@ -105,8 +105,10 @@ pub(crate) async fn post(State(gateway): State<Arc<Gateway>>, request: Request<B
     sign_in(&gateway, request).await.unwrap_or_else(Problem::into_response)
 }
 
+/// Signs a person out. Unless the query has `shift=keep`, it also ends the shift of an agent without a phone.
 pub(crate) async fn delete(
     State(gateway): State<Arc<Gateway>>,
+    RawQuery(query): RawQuery,
     extensions: Extensions,
     headers: HeaderMap,
 ) -> Response {
@@ -122,6 +124,12 @@ pub(crate) async fn delete(
     if let (Ok(()), Some(person)) = (&ended, &person) {
         let address = gateway.address(&extensions, &headers);
         gateway.audit.action("signed_out", &Actor::person(&person.login, person.role.as_str(), address));
+    }
+    let keeps_shift = query.is_some_and(|it| it.split('&').any(|pair| pair == "shift=keep"));
+    if let Some(agent_id) = person.as_ref().and_then(|it| it.agent_id.as_ref()).filter(|_| !keeps_shift)
+        && let Err(status) = Box::pin(gateway.upstreams.end_unattended_shift(agent_id)).await
+    {
+        tracing::warn!(%agent_id, code = ?status.code(), "could not end the shift at a sign-out");
     }
     let id_token = cookie_named(&headers, ID_TOKEN_COOKIE);
     let there = match person.and_then(|it| gateway.provider(it.subject.split(':').next()?)) {

@@ -34,10 +34,14 @@ impl Upstreams {
 
     /// The contacts that an agent has now, as the leader knows them.
     pub(crate) async fn slots(&self, agent_id: &str) -> Result<Vec<AgentSlot>, Status> {
+        Ok(self.agent(agent_id).await?.map(|it| it.slots).unwrap_or_default())
+    }
+
+    pub(super) async fn agent(&self, agent_id: &str) -> Result<Option<AgentView>, Status> {
         let request = ListAgentsRequest { agent_ids: vec![agent_id.to_owned()], ..Default::default() };
         let agents = self.agent_state.list_agents(request).await?.agents;
         // A voter of an earlier release lists all agents.
-        Ok(agents.into_iter().find(|it| it.agent_id == agent_id).map(|it| it.slots).unwrap_or_default())
+        Ok(agents.into_iter().find(|it| it.agent_id == agent_id))
     }
 
     pub(crate) async fn queues(&self) -> Result<Vec<QueueView>, Status> {

@@ -7,6 +7,7 @@ mod exports;
 mod floor;
 mod inboxes;
 pub(crate) mod media_nodes;
+mod shift;
 mod shift_feed;
 mod visitors;
 

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
 use support::cluster::{Cluster, TRUNKLINE, told};
-use support::operator::DOCUMENT;
+use support::operator::{self, Answer, DOCUMENT};
 use support::{hold, until};
 use tempfile::TempDir;
 
@@ -152,5 +152,28 @@ fn of_two_requests_with_one_link_only_one_makes_an_administrator() {
     assert!(answers[1].contains("SETUP_LINK_VOID") || answers[1].contains("ALREADY_SET_UP"), "{answers:?}");
     let people = exchange(http, "GET /v1/people", &cookie_of(&answers[0]), "").unwrap();
     assert_eq!(people.matches(r#""login""#).count(), 1, "{people}");
+    cluster.stop();
+}
+
+#[test]
+fn signing_out_ends_the_shift_of_an_agent_without_a_phone_unless_it_is_to_be_kept() {
+    let dir = TempDir::new().unwrap();
+    let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
+    let person = json!({ "login": "one", "name": "One", "role": "ROLE_AGENT", "agentId": "agt_1" });
+    cluster.post("/v1/people", &person).unwrap();
+    let on_shift_after = |target: &str| {
+        let link = until("the gateway to know the person", || {
+            cluster.post("/session/links", &json!({ "login": "one" }))
+        });
+        let cookie = cookie_of(&exchange(cluster.http(), "POST /session", "", &link.to_string()).unwrap());
+        let out = exchange(cluster.http(), target, &cookie, "").unwrap();
+        assert!(out.starts_with("HTTP/1.1 204"), "{out}");
+        cluster.agents().unwrap()["agt_1"] != "signed_out"
+    };
+    operator::sign_in(&cluster, "agt_1");
+    assert!(on_shift_after("DELETE /session?shift=keep"));
+    assert!(!on_shift_after("DELETE /session"));
+    let _phone = operator::at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
+    assert!(on_shift_after("DELETE /session"));
     cluster.stop();
 }

@@ -57,7 +57,8 @@ export async function signOut(): Promise<void> {
     session.leave();
     return;
   }
-  const response = await fetchSigned(new Request('/session', { method: 'DELETE' }));
+  // The page has asked about the shift.
+  const response = await fetchSigned(new Request('/session?shift=keep', { method: 'DELETE' }));
   const { signOutAt = '' } = response.status === 200 ? ((await response.json()) as { signOutAt?: string }) : {};
   session.leave(response.ok || response.status === 401 ? null : 'end');
   // The identity provider has a session of its own.

@@ -138,3 +138,9 @@ export function useDrafts(): WrapUpDrafts {
   useSyncExternalStore(drafts.listen, drafts.version);
   return drafts;
 }
+
+export async function endShift({ agentId, slots }: Agent): Promise<void> {
+  // The end of a shift ends a wrap-up. What cannot be saved now stays in the browser and is reported.
+  await Promise.all(slots.map((slot) => drafts.sync(draftOwner(agentId, slot))));
+  await desk.signOut(agentId);
+}

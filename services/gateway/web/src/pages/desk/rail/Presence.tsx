@@ -1,7 +1,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { useRef, type ReactNode } from 'react';
 
-import { desk, draftOwner, drafts } from '../../../api/desk/desk';
+import { desk, endShift } from '../../../api/desk/desk';
 import { useBreakReasons } from '../../../api/desk/directory';
 import type { Agent } from '../../../api/operator';
 import { passing } from '../../../api/problem';
@@ -54,11 +54,6 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
     phone.resume();
     return desk.signIn(agentId);
   };
-  const signOut = async () => {
-    // Signing out ends a wrap-up. What cannot be saved now stays in the browser and is reported.
-    await Promise.all(agent.slots.map((slot) => drafts.sync(draftOwner(agentId, slot))));
-    await desk.signOut(agentId);
-  };
   const takeBreak = async (fields: FormData) => {
     const { notReadyReason, durationMs } = breakIn(fields);
     latest.current = null;
@@ -92,7 +87,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
             <Action title={t('desk.break')} act={(_, fields) => takeBreak(fields)} signed={false}>
               <BreakFields />
             </Action>
-            {button('out', t('desk.signOut'), leaving, signOut)}
+            {button('out', t('desk.signOut'), leaving, () => endShift(agent))}
           </>
         ) : (
           button('available', t('desk.signIn'), undefined, signIn, 'Alt+G')
