@@ -1,13 +1,16 @@
-//! Middleware for responses: compression, and CORS for pages of other origins that use an API key.
+//! Middleware for responses: the cluster's time, compression, and CORS for pages of other origins that use an API key.
 
 use std::time::Duration;
 
 use axum::Router;
+use axum::extract::State;
+use axum::response::Response;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, ETAG, IF_NONE_MATCH, RETRY_AFTER};
 use http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version};
 use tower_http::compression::CompressionLayer;
 use tower_http::compression::predicate::{Predicate, SizeAbove};
 use tower_http::cors::CorsLayer;
+use trunkline_runtime::clock::Clock;
 
 use crate::api::recording_masking::MASKING;
 
@@ -20,6 +23,12 @@ const ALLOWED_FOR: Duration = Duration::from_secs(3_600);
 const ASKED: [&str; 4] = ["last-event-id", "x-grpc-web", "x-user-agent", "grpc-timeout"];
 /// Additional response headers that CORS exposes: the result of gRPC-Web when there is no body.
 const TOLD: [&str; 3] = ["grpc-status", "grpc-message", "grpc-status-details-bin"];
+
+/// Adds the Unix time in ms, by which the portal corrects the browser's clock. `Date` has whole seconds, and proxies replace it.
+pub(crate) async fn with_time(State(clock): State<Clock>, mut response: Response) -> Response {
+    response.headers_mut().insert("x-trunkline-time", HeaderValue::from(clock.now().0));
+    response
+}
 
 /// Compresses large JSON for clients that accept gzip, and allows CORS from these origins. Files are not compressed, so that a
 /// client can check their length; nor are events, so that they arrive one by one.

@@ -29,6 +29,7 @@ use std::time::Duration;
 use axum::Router;
 use axum::body::Body;
 use axum::extract::State;
+use axum::middleware::map_response_with_state;
 use axum::response::Response;
 use axum::routing::{get, post};
 use bytes::Bytes;
@@ -327,6 +328,7 @@ fn router(gateway: Arc<Gateway>) -> Router {
         .route("/session/start", get(auth::oidc::start))
         .route("/session/callback", get(auth::oidc::back))
         .fallback(anything_else)
+        .layer(map_response_with_state(gateway.platform.clock.clone(), edge::with_time))
         .with_state(gateway)
 }
 

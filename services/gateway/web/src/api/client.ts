@@ -2,6 +2,7 @@
 
 import createClient from 'openapi-fetch';
 
+import { localNow, syncClock } from '../session/clock';
 import { session } from '../session/key';
 import { Problem } from './problem';
 import type { paths } from './schema';
@@ -21,7 +22,9 @@ export async function fetchSigned(request: Request): Promise<Response> {
   if (by.key) request.headers.set('authorization', `Bearer ${by.key}`);
   // No page of another origin can send this header along with the cookie.
   else if (request.method !== 'GET') request.headers.set('x-trunkline-portal', '1');
+  const sentAt = localNow();
   const response = await fetch(request);
+  if (request.cache === 'no-store') syncClock(response, sentAt);
   if (response.status === 401) session.refuse(by);
   return response;
 }
