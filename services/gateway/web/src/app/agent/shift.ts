@@ -2,9 +2,9 @@
 
 import { messages } from '../../api/events';
 import type { Agent } from '../../api/operator';
-import { isConnected, isVoice } from '../../pages/staff/activity';
 
 export { endShift } from '../../api/desk/desk';
+export { inCall } from '../../pages/staff/activity';
 
 /** From the first message of their stream, because an agent may watch its state but not list agents. */
 export async function agentsOnShift(agentIds: string[]): Promise<Agent[]> {
@@ -18,5 +18,3 @@ export async function agentsOnShift(agentIds: string[]): Promise<Agent[]> {
   }
   throw new Error('the stream ended without a message');
 }
-
-export const inCall = ({ slots }: Agent): boolean => slots.some((it) => isVoice(it) && isConnected(it));

@@ -20,6 +20,9 @@ export function SignOut(): ReactNode {
         if (agents.length > 0 && shift === 'ask') return setAsking(true);
         if (agents.some(inCall)) throw new Refusal(t('signOut.inCall'));
         await Promise.all(agents.map(endShift));
+        // A campaign's stand-by ends only when no ringing call depends on it, and until then needs this tab's phone.
+        if ((await agentsOnShift(seated)).some((it) => it.slots.some((slot) => slot.campaignId)))
+          throw new Refusal(t('signOut.standBy'));
       }
       await signOut();
       return takeSeat('');

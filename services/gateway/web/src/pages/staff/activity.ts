@@ -75,3 +75,5 @@ export const isConnected = (slot: Slot): boolean => ['talking', 'hold'].includes
 /** The call that rings or is in progress. */
 export const liveCall = (agent: Agent): Slot | undefined =>
   contactSlots(agent).find((slot) => isVoice(slot) && slotState(slot) !== 'wrapUp');
+
+export const inCall = ({ slots }: Agent): boolean => slots.some((it) => isVoice(it) && isConnected(it));

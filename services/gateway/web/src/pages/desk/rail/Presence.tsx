@@ -9,9 +9,9 @@ import { takeSeat } from '../../../app/agent/seat';
 import { Text, useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { Since } from '../../../parts/Since';
-import { Why } from '../../../parts/Why';
+import { Refusal, Why } from '../../../parts/Why';
 import { usePhone } from '../../../phone';
-import { breakEndsAtMs, type State } from '../../staff/activity';
+import { breakEndsAtMs, inCall, type State } from '../../staff/activity';
 import { AgentState, StateMark } from '../../staff/AgentState';
 import { BreakFields, breakIn } from '../../staff/BreakFields';
 import { shortcutProps } from '../Command';
@@ -33,7 +33,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
   // A choice is repeated while agent-state is away, until a newer one replaces it.
   const choosing = useMutation({
     mutationFn: async (choice: Choice) => choice === latest.current && choice.send(),
-    retry: (_, error) => passing(error),
+    retry: (_, error) => !(error instanceof Refusal) && passing(error),
     retryDelay: RETRY_MS,
   });
   const { agentId, next } = agent;
@@ -54,6 +54,8 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
     phone.resume();
     return desk.signIn(agentId);
   };
+  // Unlike a break, the end of a shift does not wait for the contact.
+  const signOut = () => (inCall(agent) ? Promise.reject(new Refusal(t('signOut.inCall'))) : endShift(agent));
   const takeBreak = async (fields: FormData) => {
     const { notReadyReason, durationMs } = breakIn(fields);
     latest.current = null;
@@ -87,7 +89,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
             <Action title={t('desk.break')} act={(_, fields) => takeBreak(fields)} signed={false}>
               <BreakFields />
             </Action>
-            {button('out', t('desk.signOut'), leaving, () => endShift(agent))}
+            {button('out', t('desk.signOut'), leaving, signOut)}
           </>
         ) : (
           button('available', t('desk.signIn'), undefined, signIn, 'Alt+G')
