@@ -9,6 +9,7 @@ import {
   redirect,
   retainSearchParams,
   stringifySearchWith,
+  stripSearchParams,
 } from '@tanstack/react-router';
 
 import { knownZone } from '../format/time';
@@ -33,11 +34,11 @@ function values<K extends string>(...names: K[]): (search: Search) => { [name in
 const root = createRootRoute({
   component: Shell,
   notFoundComponent: Missing,
-  validateSearch: (search: Search): { zone?: string } => {
-    const { zone } = values('zone')(search);
-    return { zone: zone && knownZone(zone) ? zone : undefined };
+  validateSearch: (search: Search): { zone?: string; client?: string } => {
+    const { zone, client } = values('zone', 'client')(search);
+    return { zone: zone && knownZone(zone) ? zone : undefined, client };
   },
-  search: { middlewares: [retainSearchParams(['zone'])] },
+  search: { middlewares: [retainSearchParams(['zone', 'client'])] },
 });
 
 const home = createRoute({ getParentRoute: () => root, path: '/', component: Home });
@@ -52,26 +53,13 @@ const operator = createRoute({ getParentRoute: () => root, id: 'operator', compo
 const floor = createRoute({
   getParentRoute: () => operator,
   path: '/floor',
-  validateSearch: values(
-    'client',
-    'site',
-    'channel',
-    'team',
-    'queues',
-    'q',
-    'state',
-    'skill',
-    'able',
-    'add',
-    'sort',
-    'agent',
-  ),
+  validateSearch: values('site', 'channel', 'team', 'queues', 'q', 'state', 'skill', 'able', 'add', 'sort', 'agent'),
   component: lazyRouteComponent(() => import('../pages/floor/Floor'), 'Floor'),
 });
 const wallboard = createRoute({
   getParentRoute: () => operator,
   path: '/wallboard',
-  validateSearch: values('client', 'team', 'site'),
+  validateSearch: values('team', 'site'),
   component: lazyRouteComponent(() => import('../pages/floor/Wallboard'), 'Wallboard'),
 });
 const queue = createRoute({
@@ -88,7 +76,7 @@ const allCampaigns = createRoute({
 const intraday = createRoute({
   getParentRoute: () => operator,
   path: '/intraday',
-  validateSearch: values('client', 'add'),
+  validateSearch: values('add'),
   component: lazyRouteComponent(() => import('../pages/floor/Intraday'), 'Intraday'),
 });
 const schedule = createRoute({
@@ -100,13 +88,13 @@ const schedule = createRoute({
 const plannerForecast = createRoute({
   getParentRoute: () => operator,
   path: '/schedule/forecast',
-  validateSearch: values('client', 'queue', 'week'),
+  validateSearch: values('queue', 'week'),
   component: lazyRouteComponent(() => import('../pages/forecast/Forecast'), 'PlannerForecast'),
 });
 const whatIf = createRoute({
   getParentRoute: () => operator,
   path: '/schedule/what-if',
-  validateSearch: values('group', 'day'),
+  validateSearch: values('group', 'week', 'day'),
   component: lazyRouteComponent(() => import('../pages/forecast/WhatIf'), 'WhatIf'),
 });
 const audioQuality = createRoute({
@@ -119,7 +107,7 @@ const administrator = createRoute({ getParentRoute: () => root, id: 'administrat
 const setup = createRoute({
   getParentRoute: () => administrator,
   path: '/setup',
-  validateSearch: values('id', 'q', 'kind', 'team', 'site', 'skill', 'queue', 'client', 'view'),
+  validateSearch: values('id', 'q', 'kind', 'team', 'site', 'skill', 'queue', 'view'),
   component: lazyRouteComponent(() => import('../pages/admin/Setup'), 'Setup'),
 });
 const firstSection = createRoute({
@@ -181,13 +169,12 @@ const keys = createRoute({
 const privacy = createRoute({
   getParentRoute: () => setup,
   path: '/privacy',
-  validateSearch: values('client'),
   component: lazyRouteComponent(() => import('../pages/admin/privacy/Privacy'), 'Privacy'),
 });
 const audit = createRoute({
   getParentRoute: () => setup,
   path: '/audit',
-  validateSearch: values('from', 'to', 'action', 'actor', 'client', 'subject'),
+  validateSearch: values('from', 'to', 'action', 'actor', 'subject'),
   component: lazyRouteComponent(() => import('../pages/admin/audit/Audit'), 'Audit'),
 });
 const ofSetup = [
@@ -222,7 +209,7 @@ const movedPages = [
 const margin = createRoute({
   getParentRoute: () => administrator,
   path: '/margin',
-  validateSearch: values('client', 'month'),
+  validateSearch: values('month'),
   component: lazyRouteComponent(() => import('../pages/billing/Margin'), 'Margin'),
 });
 const billing = createRoute({
@@ -256,6 +243,11 @@ const assignments = createRoute({
   path: '/quality',
   component: lazyRouteComponent(() => import('../pages/quality/Assignments'), 'Assignments'),
 });
+const appeals = createRoute({
+  getParentRoute: () => root,
+  path: '/quality/appeals',
+  component: lazyRouteComponent(() => import('../pages/quality/Assignments'), 'Appeals'),
+});
 const kpis = createRoute({
   getParentRoute: () => root,
   path: '/quality/kpis',
@@ -269,6 +261,13 @@ const myQuality = createRoute({
   component: lazyRouteComponent(() => import('../pages/quality/MyQuality'), 'MyQuality'),
 });
 
+const doNotCall = createRoute({
+  getParentRoute: () => root,
+  path: '/do-not-call',
+  validateSearch: values('list'),
+  component: lazyRouteComponent(() => import('../pages/campaigns/doNotCall/DoNotCallPage'), 'DoNotCallPage'),
+});
+
 const myDay = createRoute({
   getParentRoute: () => root,
   path: '/my-day',
@@ -276,7 +275,13 @@ const myDay = createRoute({
   component: lazyRouteComponent(() => import('../pages/desk/MyDay'), 'MyDay'),
 });
 
-const company = createRoute({ getParentRoute: () => root, path: '/$company', component: Company });
+const company = createRoute({
+  getParentRoute: () => root,
+  path: '/$company',
+  component: Company,
+  // The path names the client.
+  search: { middlewares: [stripSearchParams<{ client?: string }>(['client'])] },
+});
 const overview = createRoute({
   getParentRoute: () => company,
   path: '/',
@@ -331,6 +336,11 @@ const call = createRoute({
   path: '/calls/$contact',
   component: lazyRouteComponent(() => import('../pages/client/calls/Call'), 'Call'),
 });
+const callbacks = createRoute({
+  getParentRoute: () => company,
+  path: '/callbacks',
+  component: lazyRouteComponent(() => import('../pages/client/calls/Callbacks'), 'Callbacks'),
+});
 const speech = createRoute({
   getParentRoute: () => company,
   path: '/calls/speech',
@@ -347,6 +357,11 @@ const evaluation = createRoute({
   getParentRoute: () => company,
   path: '/quality/$contact/$evaluation',
   component: lazyRouteComponent(() => import('../pages/quality/EvaluationPage'), 'EvaluationPage'),
+});
+const calibrations = createRoute({
+  getParentRoute: () => company,
+  path: '/calibrations',
+  component: lazyRouteComponent(() => import('../pages/quality/Calibrations'), 'Calibrations'),
 });
 const calibration = createRoute({
   getParentRoute: () => company,
@@ -462,6 +477,7 @@ const ofClient = [
   day,
   quality,
   evaluation,
+  calibrations,
   calibration,
   exports,
   agreement,
@@ -470,6 +486,7 @@ const ofClient = [
   certifications,
   calls,
   call,
+  callbacks,
   speech,
   invoices,
   invoice,
@@ -487,6 +504,8 @@ export const router = createRouter({
     myDay,
     myQuality,
     assignments,
+    appeals,
+    doNotCall,
     kpis,
     myShifts,
     operator.addChildren([

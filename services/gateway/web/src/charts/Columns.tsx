@@ -35,6 +35,8 @@ const BELOW = 24;
 const TICK_PX = 52;
 /** Room at the right for what the lines stand for. */
 const LABEL_PX = 60;
+/** Room for the present time with its note. */
+const NOTE_PX = 210;
 const COLUMN_PX_MAX = 110;
 /** Between columns, as a share of one. */
 const GAP = 0.18;
@@ -52,7 +54,7 @@ export function Columns({ label, columns, unit, now }: Props): ReactNode {
   const right = Math.min(width, columns.length * COLUMN_PX_MAX + LABEL_PX);
   const lines = y.ticks(3).filter((it) => it > 0 && Number.isInteger(it));
   // Beside the end, the line's text would cover what the others stand for.
-  const nearEnd = now !== undefined && now.at * step > right - LABEL_PX - TICK_PX;
+  const nearEnd = now !== undefined && now.at * step > right - LABEL_PX - (now.note ? NOTE_PX : TICK_PX);
   const says = columns.find((column) => column.key === pointed)?.says;
   return (
     <figure ref={box} className="columns">

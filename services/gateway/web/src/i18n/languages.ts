@@ -6,6 +6,7 @@ import type dialler from './dialler/en.json';
 import type en from './en.json';
 import type forecast from './forecast/en.json';
 import type more from './more/en.json';
+import type navigation from './navigation/en.json';
 import type oversight from './oversight/en.json';
 import type reconciliation from './reconciliation/en.json';
 import type roster from './roster/en.json';
@@ -17,6 +18,7 @@ import type staff from './staff/en.json';
 export type MessageId =
   | keyof typeof en
   | keyof typeof more
+  | keyof typeof navigation
   | keyof typeof forecast
   | keyof typeof oversight
   | keyof typeof speech
@@ -39,6 +41,7 @@ const loaders = {
   en: {
     first: () => import('./en.json'),
     more: () => import('./more/en.json'),
+    navigation: () => import('./navigation/en.json'),
     forecast: () => import('./forecast/en.json'),
     oversight: () => import('./oversight/en.json'),
     quality: () => import('./quality/en.json'),
@@ -52,6 +55,7 @@ const loaders = {
   ru: {
     first: () => import('./ru.json'),
     more: () => import('./more/ru.json'),
+    navigation: () => import('./navigation/ru.json'),
     forecast: () => import('./forecast/ru.json'),
     oversight: () => import('./oversight/ru.json'),
     quality: () => import('./quality/ru.json'),

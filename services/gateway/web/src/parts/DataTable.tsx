@@ -25,6 +25,8 @@ export interface Column<T> {
   figure?: boolean;
   /** Left out at phone width. */
   wide?: boolean;
+  /** Left out beside a side pane on a laptop. */
+  minor?: boolean;
 }
 
 interface Props<T> {
@@ -70,7 +72,8 @@ export function DataTable<T extends object>(props: Props<T>): ReactNode {
   const element = useRef<HTMLTableElement>(null);
   useRowKeys(element);
   const drawn = useDrawn(element, rows.length, props.onEnd);
-  const kind = (column: Column<T>) => [column.figure && 'r', column.wide && 'wide'].filter(Boolean).join(' ');
+  const kind = (column: Column<T>) =>
+    [column.figure && 'r', column.wide && 'wide', column.minor && 'minor'].filter(Boolean).join(' ');
   return (
     <table ref={element} className="data" aria-label={props.label} aria-rowcount={rows.length + 1}>
       <thead>

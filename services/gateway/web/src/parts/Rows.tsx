@@ -4,6 +4,8 @@ import { DataTable, type Column } from './DataTable';
 
 interface Props<T> {
   title: string;
+  /** `h1` when the table is the whole page. */
+  heading?: 'h1' | 'h2';
   /** What stands there instead of an empty table. */
   none: string;
   columns: Column<T>[];
@@ -12,10 +14,17 @@ interface Props<T> {
 }
 
 /** A table under its heading. */
-export function Rows<T extends object>({ title, none, columns, rows, id }: Props<T>): ReactNode {
+export function Rows<T extends object>({
+  title,
+  heading: Heading = 'h2',
+  none,
+  columns,
+  rows,
+  id,
+}: Props<T>): ReactNode {
   return (
     <section>
-      <h2>{title}</h2>
+      <Heading>{title}</Heading>
       {rows.length > 0 ? (
         <DataTable label={title} columns={columns} rows={rows} id={id} />
       ) : (

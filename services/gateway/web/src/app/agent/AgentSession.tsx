@@ -1,17 +1,24 @@
+import './phonePlace.css';
+
 import { useQuery } from '@tanstack/react-query';
 import { Link, useMatches } from '@tanstack/react-router';
 import { useEffect, type ReactNode } from 'react';
 
 import { desk, drafts, KEEP_MS, useAgent } from '../../api/desk/desk';
 import { RETRY_MS } from '../../api/desk/wrapUpDrafts';
+import { listeningQuery } from '../../api/floor';
 import { useText } from '../../i18n/text';
 import { CallBar, ContactBar } from '../../pages/desk/call/CallBar';
 import { useLine } from '../../pages/desk/call/line';
-import { contactSlots } from '../../pages/staff/activity';
-import { useMay } from '../session';
+import { ListeningBar } from '../../pages/floor/ListeningBar';
+import { contactSlots, slotState, takesCalls } from '../../pages/staff/activity';
+import { HeaderPhone } from '../../phone/HeaderPhone';
+import { usePhone } from '../../phone/store';
+import { useClientFilter } from '../client';
+import { may, useMay, useSession } from '../session';
 
-/** The agent's session, whatever page is open: it keeps the lease, saves unsaved notes, and shows the present contact. */
-export function AgentSession({ agentId }: { agentId: string }): ReactNode {
+/** The agent's session, whatever page is open: it keeps the lease, saves unsaved notes, and fills the header's phone. */
+export function AgentSession({ agentId, hasPhone }: { agentId: string; hasPhone: boolean }): ReactNode {
   const t = useText();
   const { agent, error } = useAgent(agentId, useMay('supervise'));
   const sessionId = agent?.sessionId ?? '';
@@ -30,13 +37,29 @@ export function AgentSession({ agentId }: { agentId: string }): ReactNode {
     select: (matches) => matches.some((it) => it.routeId === '/desk' && (it.search.agent ?? agentId) === agentId),
   });
   const line = useLine(agent);
-  const slot = contactSlots(agent)[0];
-  if (atDesk) return null;
-  const back = (
-    <Link to="/desk" search={{ agent: agentId }}>
-      {t('desk.back')}
-    </Link>
+  const slots = contactSlots(agent);
+  const slot = slots.find((it) => slotState(it) === 'ringing') ?? slots[0];
+  const [who, client, phone] = [useSession(), useClientFilter(), usePhone()];
+  const monitoring = useQuery(listeningQuery(who.agentId === agentId && may(who, 'monitor') ? agentId : ''));
+  const listening = monitoring.data;
+  // The phone's own buttons take over when the gateway knows nothing of its call, or when its fault needs the bar's room.
+  const unknown = !(line ?? listening) || (line?.error ?? error ?? monitoring.error);
+  const direct = hasPhone && Boolean(phone.call && (unknown || (!atDesk && (phone.trouble ?? phone.warning))));
+  const bar = () => {
+    if (listening) return <ListeningBar call={listening} supervisor={agentId} />;
+    if (atDesk) return null;
+    const back = (
+      <Link to="/desk" search={{ agent: agentId, client }} className="bar-link" title={t('desk.back')}>
+        {t('desk.back')}
+      </Link>
+    );
+    if (line) return <CallBar of={{ ...line, error: line.error ?? error }}>{back}</CallBar>;
+    return slot && <ContactBar of={slot}>{back}</ContactBar>;
+  };
+  return (
+    <>
+      {hasPhone && <HeaderPhone agentId={agentId} offered={Boolean(agent && takesCalls(agent))} controls={direct} />}
+      {!direct && bar()}
+    </>
   );
-  if (line) return <CallBar of={{ ...line, error: line.error ?? error }}>{back}</CallBar>;
-  return slot && <ContactBar of={slot}>{back}</ContactBar>;
 }

@@ -5,7 +5,7 @@ import { useText } from '../../i18n/text';
 import { useLanguage } from './Language';
 import { applyTheme, chosenTheme, THEMES, type Theme as Chosen } from '../theme';
 
-/** Language and theme, where there is room for both. */
+/** Language and theme. */
 export function Preferences(): ReactNode {
   return (
     <div className="preferences">
@@ -15,7 +15,7 @@ export function Preferences(): ReactNode {
   );
 }
 
-export function Languages(): ReactNode {
+function Languages(): ReactNode {
   const t = useText();
   const { language, choose } = useLanguage();
   return (
@@ -36,7 +36,7 @@ export function Languages(): ReactNode {
   );
 }
 
-export function Theme(): ReactNode {
+function Theme(): ReactNode {
   const t = useText();
   const [theme, setTheme] = useState(chosenTheme);
   const dress = (next: Chosen) => {

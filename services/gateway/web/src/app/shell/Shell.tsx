@@ -8,18 +8,16 @@ import { chosenLanguage, languageOf } from '../../i18n/languages';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { session, type Signed as By } from '../../session/key';
+import { ALL_CLIENTS } from '../client';
 import { Header } from './Header';
 import { useLanguage } from './Language';
 import { useSeatedAgents } from '../agent/seat';
-import { may } from '../session';
 import { UsualZone } from '../zone';
 
 // Readers who are signed in do without it.
 const SignIn = lazy(() => import('../signIn/SignIn').then((it) => ({ default: it.SignIn })));
 const KeyInLink = lazy(() => import('../signIn/KeyInLink').then((it) => ({ default: it.KeyInLink })));
 const AgentSession = lazy(() => import('../agent/AgentSession').then((it) => ({ default: it.AgentSession })));
-const PhoneDock = lazy(() => import('../../phone').then((it) => ({ default: it.PhoneDock })));
-const ListeningBar = lazy(() => import('../../pages/floor/ListeningBar').then((it) => ({ default: it.ListeningBar })));
 
 /** The frame of every page. Without a session it shows the sign-in instead, under the same address. */
 export function Shell(): ReactNode {
@@ -37,7 +35,11 @@ export function Shell(): ReactNode {
 function Signed({ by }: { by: By }): ReactNode {
   const t = useText();
   const { whole, show } = useLanguage();
-  const first = useMatches({ select: (matches) => matches.at(-1)?.routeId === '/$company/' });
+  const first = useMatches({
+    select: (matches) => matches.some((it) => it.routeId === '/$company/' && it.params.company !== ALL_CLIENTS),
+  });
+  const [loaded, setLoaded] = useState<typeof import('../navigation')>();
+  useEffect(() => void import('../navigation').then(setLoaded), []);
   const known = useQuery({ ...sessionQuery(by), refetchInterval: ({ state }) => (state.data ? false : 2000) });
   const seated = useSeatedAgents(known.data);
   const own = languageOf(known.data?.language);
@@ -46,29 +48,32 @@ function Signed({ by }: { by: By }): ReactNode {
   }, [own, show]);
   // Whether there is a cookie, the gateway alone can tell.
   if (by.by === 'cookie' && known.isPending && !known.failureReason) return null;
+  const parts = whole && loaded;
   const zone = known.data?.timeZone;
   return (
     <UsualZone value={zone && knownZone(zone) ? zone : ownZone()}>
       <a className="skip" href="#main">
         {t('shell.skip')}
       </a>
-      <Header session={known.data} />
-      <Suspense>{whole && seated[0] && <PhoneDock agentId={seated[0]} />}</Suspense>
-      <Suspense>{whole && seated.map((it) => <AgentSession key={it} agentId={it} />)}</Suspense>
-      <Suspense>
-        {whole && known.data?.agentId && may(known.data, 'monitor') && <ListeningBar supervisor={known.data.agentId} />}
-      </Suspense>
-      {known.data ? (
-        (whole || first) && (
+      <Header
+        client={parts && <parts.ClientFilter />}
+        phone={
           <Suspense>
-            <Outlet />
+            {whole && seated.map((it, index) => <AgentSession key={it} agentId={it} hasPhone={index === 0} />)}
           </Suspense>
-        )
-      ) : (
-        <main id="main" className="page">
-          <Late of={known} />
-        </main>
-      )}
+        }
+        search={parts && <parts.Find />}
+      />
+      {parts && (known.data || known.failureReason) ? <parts.Navigation /> : <div className="navigation" />}
+      <div className="content">
+        {known.data ? (
+          <Suspense>{first ? <Outlet /> : parts && <parts.ClientGate />}</Suspense>
+        ) : (
+          <main id="main" className="page">
+            <Late of={known} />
+          </main>
+        )}
+      </div>
     </UsualZone>
   );
 }

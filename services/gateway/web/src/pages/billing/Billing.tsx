@@ -8,6 +8,7 @@ import { overviewQuery } from '../../api/billing/billing';
 import type { Dispute } from '../../api/billing/disputes';
 import type { Issued } from '../../api/billing/invoices';
 import { useNames } from '../../api/names';
+import { useClientFilter } from '../../app/client';
 import { useNow } from '../../app/now';
 import { useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
@@ -19,7 +20,7 @@ import { isCredit, stands } from '../../report/billing/bill';
 import { useDocumentText } from '../../report/billing/useDocumentText';
 import { CancelInvoice, CreditInvoice, IssueInvoice, MarkPaid } from './InvoiceActions';
 
-/** The open disputes and one month's invoices of all clients. */
+/** The open disputes and one month's invoices of all clients, or of the chosen one. */
 export function Billing(): ReactNode {
   const t = useText();
   useTitle(t('nav.billing'));
@@ -37,7 +38,18 @@ export function Billing(): ReactNode {
   );
   const month = /^\d{4}-(0[1-9]|1[0-2])$/.test(search.month ?? '') ? (search.month ?? '') : (months[0] ?? '');
   const read = useQuery(overviewQuery(month));
-  const overview = read.data;
+  const client = useClientFilter();
+  const overview =
+    read.data && client
+      ? {
+          ...read.data,
+          // These are sums over all clients.
+          receivables: [],
+          openDisputes: read.data.openDisputes.filter((it) => it.companyId === client),
+          invoices: read.data.invoices.filter((it) => it.companyId === client),
+          uninvoicedCompanyIds: read.data.uninvoicedCompanyIds.filter((it) => it === client),
+        }
+      : read.data;
   // Until the chosen month is there, the page must not offer to issue the invoices of the previous one.
   const ofMonth = overview?.month === month ? overview : undefined;
   const unissued = ofMonth?.uninvoicedCompanyIds.toSorted((one, other) => name(one).localeCompare(name(other))) ?? [];

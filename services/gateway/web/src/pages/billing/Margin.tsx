@@ -6,9 +6,9 @@ import type { ReactNode } from 'react';
 
 import { marginQuery, type Margin as Read } from '../../api/billing/margin';
 import { absent } from '../../api/problem';
+import { useClient } from '../../app/client';
 import { Missing } from '../../app/routes/Missing';
 import { useNow } from '../../app/now';
-import { useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dayOf } from '../../format/time';
 import { Text, useFormats, useText } from '../../i18n/text';
@@ -22,11 +22,10 @@ const MONTH_COUNT = 36;
 export function Margin(): ReactNode {
   const t = useText();
   const { zone, month } = useFormats();
-  const { companies } = useSession();
+  const company = useClient();
   const search = useSearch({ from: '/administrator/margin' });
   const navigate = useNavigate({ from: '/margin' });
   useTitle(t('nav.margin'));
-  const company = companies.find((it) => it.companyId === search.client)?.companyId ?? companies[0]?.companyId ?? '';
   const today = dayOf(useNow(60_000), zone);
   const present = today.toString().slice(0, 7);
   const months = Array.from({ length: MONTH_COUNT }, (_, back) =>
@@ -39,16 +38,6 @@ export function Margin(): ReactNode {
     <main id="main" className="page">
       <h1>{t('nav.margin')}</h1>
       <div className="controls">
-        <label>
-          {t('shell.client')}
-          <select value={company} onChange={(event) => change({ client: event.target.value })}>
-            {companies.map((it) => (
-              <option key={it.companyId} value={it.companyId}>
-                {it.companyName}
-              </option>
-            ))}
-          </select>
-        </label>
         <label>
           {t('step.month')}
           <select value={search.month ?? present} onChange={(event) => change({ month: event.target.value })}>

@@ -1,26 +1,27 @@
 import './campaigns.css';
 
 import { useQuery } from '@tanstack/react-query';
-import { Link, useParams } from '@tanstack/react-router';
+import { Link, Navigate, useSearch } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { campaignsQuery, type CampaignStatus, type CampaignView } from '../../api/campaigns/campaigns';
 import { useNames } from '../../api/names';
+import { useClient } from '../../app/client';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
-import { DoNotCall } from './doNotCall/DoNotCall';
-import { FindNumber } from './FindNumber';
+import { WithFindNumber } from './FindNumber';
 import { constraintOf, needsAttention, useCampaignWords, wordOf } from './words';
 
-/** The campaigns and the do-not-call lists of one client, or of all clients. */
+/** The campaigns of one client, or of all clients. */
 export function Campaigns(): ReactNode {
   const t = useText();
   const word = useCampaignWords();
   const { number } = useFormats();
-  const { company = '' } = useParams({ strict: false });
+  const company = useClient();
+  const { list } = useSearch({ strict: false });
   const name = useNames(company);
   const [leads, configures] = [useMay('leads'), useMay('configure')];
   const read = useQuery(campaignsQuery(company));
@@ -83,16 +84,9 @@ export function Campaigns(): ReactNode {
           id={(it) => `${it.companyId} ${it.campaign?.campaignId}`}
         />
       )}
-      {leads && <DoNotCall company={company} />}
     </main>
   );
-  if (!leads || !company) return page;
-  return (
-    <div className="split">
-      {page}
-      <aside className="campaign-aside" aria-label={t('campaign.find.title')}>
-        <FindNumber company={company} campaign="" />
-      </aside>
-    </div>
-  );
+  // Bookmarks of a do-not-call list have this page's address.
+  if (list && leads) return <Navigate to="/do-not-call" search={{ client: company || undefined, list }} replace />;
+  return leads ? <WithFindNumber company={company}>{page}</WithFindNumber> : page;
 }

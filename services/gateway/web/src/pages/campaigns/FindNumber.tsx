@@ -136,3 +136,17 @@ function Verdict({ of }: { of: LeadExplanation }): ReactNode {
     </section>
   );
 }
+
+/** A page with the search in all campaigns of a client beside it. Without a client it is the page alone. */
+export function WithFindNumber({ company, children }: { company: string; children: ReactNode }): ReactNode {
+  const t = useText();
+  if (!company) return children;
+  return (
+    <div className="split">
+      {children}
+      <aside className="campaign-aside" aria-label={t('campaign.find.title')}>
+        <FindNumber key={company} company={company} campaign="" />
+      </aside>
+    </div>
+  );
+}

@@ -5,7 +5,7 @@ import type { Named } from '../../parts/Choice';
 
 interface Props {
   /** Its name in the address. */
-  name: 'client' | 'site' | 'channel' | 'team' | 'skill' | 'state';
+  name: 'site' | 'channel' | 'team' | 'skill' | 'state';
   label: string;
   /** The choice that filters nothing. */
   any: string;

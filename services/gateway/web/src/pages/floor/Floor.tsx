@@ -2,14 +2,13 @@ import '../staff/staff.css';
 import './floor.css';
 
 import { useQuery } from '@tanstack/react-query';
-import { Link, useSearch } from '@tanstack/react-router';
+import { useSearch } from '@tanstack/react-router';
 import { memo, useMemo, useSyncExternalStore, type ReactNode } from 'react';
 
 import { alertsQuery, rosterQuery } from '../../api/floor';
 import { namesQuery } from '../../api/names';
 import { allAgents } from '../../api/operator';
 import { useNow } from '../../app/now';
-import { useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
@@ -77,13 +76,6 @@ function Overview(): ReactNode {
           </h2>
           <div className="acts">
             <PageFilters />
-            <Link
-              to="/wallboard"
-              search={{ client: search.client, team: search.team, site: search.site }}
-              className="small"
-            >
-              {t('board.title')}
-            </Link>
           </div>
         </div>
         <Late of={figures} />
@@ -95,7 +87,6 @@ function Overview(): ReactNode {
 
 const PageFilters = memo(function PageFilterList(): ReactNode {
   const t = useText();
-  const { companies } = useSession();
   const roster = useQuery(rosterQuery).data;
   // A session may name a site that no agent's definition has.
   const sessionSites = useSyncExternalStore(allAgents.listen, () =>
@@ -105,12 +96,8 @@ const PageFilters = memo(function PageFilterList(): ReactNode {
     .filter(Boolean)
     .toSorted();
   const channels = [...new Set(roster?.queues.map((it) => channelName(it.channel)))];
-  const clients = companies
-    .map((it) => ({ id: it.companyId, name: it.companyName }))
-    .toSorted((one, other) => one.name.localeCompare(other.name));
   return (
     <>
-      <Filter name="client" label={t('floor.clientFilter')} any={t('shell.clients')} of={clients} />
       <Filter
         name="site"
         label={t('floor.site')}

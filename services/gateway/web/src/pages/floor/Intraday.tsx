@@ -1,10 +1,10 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { Link, useNavigate, useSearch } from '@tanstack/react-router';
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
 import { intradayQuery } from '../../api/reports/intraday';
+import { useClient } from '../../app/client';
 import { useNow } from '../../app/now';
-import { useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { QUARTER_MS } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
@@ -20,12 +20,10 @@ const WHAT_IF = [-20, -10, -5, -3, -2, -1, 0, 1, 2, 3, 5, 10, 20];
 /** Whether there are enough agents until tonight: contacts forecast and offered, agents needed and present. */
 export function Intraday(): ReactNode {
   const t = useText();
-  const { companies: all } = useSession();
+  const company = useClient();
   const search = useSearch({ from: '/operator/intraday' });
   const navigate = useNavigate({ from: '/intraday' });
   useTitle(t('nav.intraday'));
-  const companies = all.toSorted((one, other) => one.companyName.localeCompare(other.companyName));
-  const company = companies.find((it) => it.companyId === search.client) ?? companies[0];
   const added = WHAT_IF.find((it) => it === Number(search.add)) ?? 0;
   const change = (next: typeof search) => void navigate({ search: (old) => ({ ...old, ...next }), replace: true });
   return (
@@ -33,17 +31,6 @@ export function Intraday(): ReactNode {
       <div className="heading">
         <h1>{t('nav.intraday')}</h1>
         <div className="acts">
-          <select
-            aria-label={t('shell.client')}
-            value={company?.companyId ?? ''}
-            onChange={(event) => change({ client: event.target.value })}
-          >
-            {companies.map((it) => (
-              <option key={it.companyId} value={it.companyId}>
-                {it.companyName}
-              </option>
-            ))}
-          </select>
           <select
             aria-label={t('intraday.whatIf')}
             value={added}
@@ -55,12 +42,9 @@ export function Intraday(): ReactNode {
               </option>
             ))}
           </select>
-          <Link to="/schedule/forecast" search={{ client: company?.companyId }}>
-            {t('nav.forecast')}
-          </Link>
         </div>
       </div>
-      {company && <Day key={company.companyId} company={company.companyId} added={added} />}
+      <Day key={company} company={company} added={added} />
     </main>
   );
 }

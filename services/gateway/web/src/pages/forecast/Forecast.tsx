@@ -2,13 +2,14 @@ import './forecast.css';
 
 import { startOfWeek } from '@internationalized/date';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { useNamed, useNames } from '../../api/names';
 import { adjustmentsQuery, forecastQuery, type Forecast } from '../../api/reports/forecast';
+import { useClient } from '../../app/client';
 import { useNow } from '../../app/now';
-import { useMayPlanGroups, useSession } from '../../app/session';
+import { useMayPlanGroups } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dateOf, dayOf, startOfDay } from '../../format/time';
 import { Text, useFormats, useText } from '../../i18n/text';
@@ -35,33 +36,11 @@ export function ClientForecast(): ReactNode {
 
 /** The planners' view of each client's forecast. */
 export function PlannerForecast(): ReactNode {
-  const t = useText();
+  const company = useClient();
   const search = useSearch({ from: '/operator/schedule/forecast' });
   const navigate = useNavigate({ from: '/schedule/forecast' });
   const select = (next: typeof search) => void navigate({ search: (old) => ({ ...old, ...next }), replace: true });
-  const companies = useSession().companies.toSorted((one, other) => one.companyName.localeCompare(other.companyName));
-  const company = (companies.find((it) => it.companyId === search.client) ?? companies[0])?.companyId;
-  if (!company)
-    return (
-      <main id="main" className="page">
-        <h1>{t('forecast.noClient')}</h1>
-      </main>
-    );
-  return (
-    <Page company={company} planner selection={search} select={select}>
-      <select
-        aria-label={t('shell.client')}
-        value={company}
-        onChange={({ target }) => select({ client: target.value, queue: undefined })}
-      >
-        {companies.map((it) => (
-          <option key={it.companyId} value={it.companyId}>
-            {it.companyName}
-          </option>
-        ))}
-      </select>
-    </Page>
-  );
+  return <Page key={company} company={company} planner selection={search} select={select} />;
 }
 
 interface Props {
@@ -69,11 +48,9 @@ interface Props {
   planner: boolean;
   selection: Selection;
   select: (next: Selection) => void;
-  /** Further controls. */
-  children?: ReactNode;
 }
 
-function Page({ company, planner, selection: { week, queue }, select, children }: Props): ReactNode {
+function Page({ company, planner, selection: { week, queue }, select }: Props): ReactNode {
   const t = useText();
   const plans = useMayPlanGroups();
   useTitle(t('nav.forecast'));
@@ -92,7 +69,6 @@ function Page({ company, planner, selection: { week, queue }, select, children }
     <main id="main" className="page forecast">
       <div className="heading">
         <div className="acts">
-          {children}
           <select
             aria-label={t('forecast.queue')}
             value={queue ?? ''}
@@ -114,7 +90,6 @@ function Page({ company, planner, selection: { week, queue }, select, children }
           </button>
         </div>
         <div className="acts">
-          {planner && plans && <Link to="/schedule/what-if">{t('whatIf.title')}</Link>}
           <Adjust company={company} planner={planner} day={(monday.compare(today) > 0 ? monday : today).toString()} />
         </div>
       </div>

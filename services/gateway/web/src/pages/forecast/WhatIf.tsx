@@ -1,7 +1,7 @@
 import './forecast.css';
 
 import { useMutation, useQuery } from '@tanstack/react-query';
-import { Link, useNavigate, useSearch } from '@tanstack/react-router';
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import type { FormEvent, ReactNode } from 'react';
 
 import { useNamed, useNames } from '../../api/names';
@@ -64,13 +64,12 @@ export function WhatIf(): ReactNode {
             </select>
           )}
         </div>
-        <Link to="/schedule/forecast">{t('nav.forecast')}</Link>
       </div>
       <h1>{t('whatIf.title')}</h1>
       <Late of={read} />
       {read.data && <p className="lead quiet">{t(group ? 'whatIf.lead' : 'whatIf.noGroup')}</p>}
-      {group && <Play key={group.staffGroupId} group={group} day={search.day ?? today} />}
-      <Sharing day={search.day ?? today} />
+      {group && <Play key={group.staffGroupId} group={group} day={search.day ?? search.week ?? today} />}
+      <Sharing day={search.day ?? search.week ?? today} />
     </main>
   );
 }

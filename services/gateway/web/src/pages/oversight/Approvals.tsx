@@ -1,3 +1,5 @@
+import './oversight.css';
+
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
@@ -11,7 +13,6 @@ import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Late } from '../../parts/Late';
-import { AgreementTabs } from './AgreementTabs';
 
 /** The changes that wait for the client, old and new side by side, and those that were decided. */
 export function Approvals(): ReactNode {
@@ -26,7 +27,6 @@ export function Approvals(): ReactNode {
   const asked = list(scopes?.map((scope) => t('approvals.scope', { scope }).toLowerCase()) ?? []);
   return (
     <main id="main" className="page oversight">
-      <AgreementTabs company={company} />
       <h1>{read.data ? t('approvals.waiting', { count: pending.length }) : t('approvals.title')}</h1>
       <Late of={read} />
       {scopes && (

@@ -1,3 +1,5 @@
+import './oversight.css';
+
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
@@ -12,7 +14,6 @@ import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
-import { AgreementTabs } from './AgreementTabs';
 
 /** Which agents may serve a client, and until when. */
 export function Certifications(): ReactNode {
@@ -37,7 +38,6 @@ export function Certifications(): ReactNode {
   const exam = read.data?.examTitle ? read.data : undefined;
   return (
     <main id="main" className="page oversight">
-      <AgreementTabs company={company} />
       <h1>
         {exam
           ? t('certifications.count', { count: exam.agents.filter((it) => it.valid).length })

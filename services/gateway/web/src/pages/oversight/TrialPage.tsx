@@ -1,3 +1,5 @@
+import './oversight.css';
+
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
@@ -13,7 +15,6 @@ import { Action } from '../../parts/Action';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { DayField } from '../../parts/DateField';
 import { Late } from '../../parts/Late';
-import { AgreementTabs } from './AgreementTabs';
 import { Comment, Defects } from './Defects';
 
 const VERDICTS = ['TRIAL_VERDICT_GO_ON', 'TRIAL_VERDICT_EXTEND', 'TRIAL_VERDICT_STOP'] as const;
@@ -30,7 +31,6 @@ export function TrialPage(): ReactNode {
   const met = trial?.criteria.filter((it) => it.met).length ?? 0;
   return (
     <main id="main" className="page oversight">
-      <AgreementTabs company={company} />
       <h1>{trial ? t('trial.met', { met, count: trial.criteria.length }) : t('trial.title')}</h1>
       <Late of={read} />
       {read.data && !trial && <p className="lead quiet">{t('trial.none')}</p>}

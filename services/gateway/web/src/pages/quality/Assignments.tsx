@@ -1,10 +1,10 @@
 import './quality.css';
 
 import { useQuery } from '@tanstack/react-query';
-import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { assignmentsQuery, drawSample } from '../../api/quality/evaluations';
+import { useClientFilter } from '../../app/client';
 import { Missing } from '../../app/routes/Missing';
 import { useMay, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
@@ -18,16 +18,9 @@ import { useRefreshing } from './hooks';
 export function Assignments(): ReactNode {
   const t = useText();
   useTitle(t('nav.evaluations'));
-  const [{ companies }, refreshing, evaluates, kpis] = [
-    useSession(),
-    useRefreshing(),
-    useMay('evaluate'),
-    useMay('kpis'),
-  ];
-  const read = useQuery({ ...assignmentsQuery(), enabled: evaluates });
+  const [{ companies }, client, refreshing] = [useSession(), useClientFilter(), useRefreshing()];
+  const { evaluates, read, appealed, waiting } = useAssignments();
   if (!evaluates) return <Missing />;
-  const appealed = read.data?.filter((it) => it.state === 'EVALUATION_STATE_APPEALED') ?? [];
-  const waiting = read.data?.filter((it) => it.state !== 'EVALUATION_STATE_APPEALED');
   return (
     <main id="main" className="page quality">
       <div className="heading">
@@ -40,7 +33,7 @@ export function Assignments(): ReactNode {
         >
           <label>
             {t('shell.client')}
-            <select name="company">
+            <select name="company" defaultValue={client}>
               {companies.map((it) => (
                 <option key={it.companyId} value={it.companyId}>
                   {it.companyName}
@@ -50,17 +43,36 @@ export function Assignments(): ReactNode {
           </label>
         </Action>
       </div>
-      <p className="marks">
-        {kpis && <Link to="/quality/kpis">{t('kpi.title')}</Link>}
-        {companies.map((it) => (
-          <Link key={it.companyId} to="/$company/quality" params={{ company: it.companyId }}>
-            {it.companyName}
-          </Link>
-        ))}
-      </p>
       <Late of={read} />
       {appealed.length > 0 && <Evaluations title={t('scoring.appeals')} none="" rows={appealed} />}
       {waiting && <Evaluations title={t('scoring.toScore')} none={t('scoring.nothingToScore')} rows={waiting} />}
     </main>
   );
+}
+
+/** The appeals alone. */
+export function Appeals(): ReactNode {
+  const t = useText();
+  useTitle(t('scoring.appeals'));
+  const { evaluates, read, appealed } = useAssignments();
+  if (!evaluates) return <Missing />;
+  return (
+    <main id="main" className="page">
+      <Evaluations
+        heading="h1"
+        title={t('scoring.appeals')}
+        none={read.data ? t('scoring.noAppeals') : ''}
+        rows={appealed}
+      />
+      <Late of={read} />
+    </main>
+  );
+}
+
+function useAssignments() {
+  const [evaluates, client] = [useMay('evaluate'), useClientFilter()];
+  const read = useQuery({ ...assignmentsQuery(), enabled: evaluates });
+  const shown = read.data?.filter((it) => !client || it.companyId === client);
+  const appealed = shown?.filter((it) => it.state === 'EVALUATION_STATE_APPEALED') ?? [];
+  return { evaluates, read, appealed, waiting: shown?.filter((it) => it.state !== 'EVALUATION_STATE_APPEALED') };
 }

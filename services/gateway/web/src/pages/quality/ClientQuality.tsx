@@ -5,7 +5,6 @@ import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router'
 import type { ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
-import { calibrationsQuery } from '../../api/quality/evaluations';
 import {
   evaluationsQuery,
   figureContactsQuery,
@@ -37,7 +36,7 @@ export function ClientQuality(): ReactNode {
   const month = search.month ?? months[0] ?? '';
   const read = useQuery(figuresQuery(company, month));
   const list = useInfiniteQuery(evaluationsQuery(company, month, search.agent ?? ''));
-  const [name, calibrates, kpis] = [useNames(company), useMay('calibrate'), useMay('kpis')];
+  const [name, kpis] = [useNames(company), useMay('kpis')];
   return (
     <main id="main" className="page quality">
       <div className="heading">
@@ -63,7 +62,6 @@ export function ClientQuality(): ReactNode {
           {t('scoring.more')}
         </button>
       )}
-      {calibrates && <Calibrations company={company} />}
       {kpis && <Contests company={company} />}
     </main>
   );
@@ -254,42 +252,5 @@ function Breakdowns({ company, of }: { company: string; of: QualityFigures }): R
         ]}
       />
     </>
-  );
-}
-
-function Calibrations({ company }: { company: string }): ReactNode {
-  const t = useText();
-  const [name, { dayTime, number }] = [useNames(company), useFormats()];
-  const read = useQuery(calibrationsQuery(company));
-  if (!read.data) return <Late of={read} />;
-  return (
-    <Rows
-      title={t('calibration.list')}
-      none={t('calibration.none')}
-      rows={read.data}
-      id={(it) => it.calibrationId}
-      columns={[
-        {
-          id: 'opened',
-          title: t('disputes.opened'),
-          cell: ({ contactId: contact, calibrationId: calibration, openedAtMs }) => (
-            <Link
-              to="/$company/quality/$contact/calibrations/$calibration"
-              params={{ company, contact, calibration }}
-              data-row=""
-            >
-              {dayTime(openedAtMs)}
-            </Link>
-          ),
-        },
-        { id: 'agent', title: t('column.agent'), cell: (it) => name(it.agentId) },
-        {
-          id: 'state',
-          title: t('term.state'),
-          cell: (it) => t(it.closed ? 'calibration.closed' : 'calibration.takesScores'),
-        },
-        { id: 'count', title: t('calibration.participants'), cell: (it) => number(it.participantCount), figure: true },
-      ]}
-    />
   );
 }

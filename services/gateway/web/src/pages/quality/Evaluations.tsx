@@ -25,11 +25,13 @@ export function EvaluationLink(props: {
 /** A table of evaluations: of one company, or without one of all. */
 export function Evaluations({
   title,
+  heading,
   none,
   rows,
   company = '',
 }: {
   title: string;
+  heading?: 'h1';
   none: string;
   rows: Evaluation[];
   company?: string;
@@ -74,5 +76,7 @@ export function Evaluations({
     ],
     [t, dayTime, name, share],
   );
-  return <Rows title={title} none={none} columns={columns} rows={rows} id={(it) => it.evaluationId} />;
+  return (
+    <Rows heading={heading} title={title} none={none} columns={columns} rows={rows} id={(it) => it.evaluationId} />
+  );
 }

@@ -86,7 +86,7 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
     <div className="split schedule">
       <main id="main" className="pane">
         <div className="heading">
-          <div className="controls">
+          <div className="acts">
             {children}
             {roster && (
               <>
@@ -101,19 +101,11 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
               </>
             )}
           </div>
-          <div className="controls">
-            <Link to="/schedule/forecast" search={{ week: week.week }}>
-              {t('roster.forecast')}
-            </Link>
+          <div className="acts">
             {plans && (
-              <>
-                <Link to="/schedule/what-if" search={{ group: week.staff_group_id, day: week.week }}>
-                  {t('roster.whatIf')}
-                </Link>
-                <Link to="/schedule" search={{ ...search, view: editing ? undefined : 'edit' }}>
-                  {t(editing ? 'roster.view' : 'roster.edit')}
-                </Link>
-              </>
+              <Link to="/schedule" search={{ ...search, view: editing ? undefined : 'edit' }}>
+                {t(editing ? 'roster.view' : 'roster.edit')}
+              </Link>
             )}
           </div>
         </div>
@@ -131,7 +123,7 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
           </Suspense>
         )}
       </main>
-      <aside className="now pane" aria-label={t('roster.aside')}>
+      <aside className="moving pane" aria-label={t('roster.aside')}>
         <AdherenceNow group={week.staff_group_id} />
         {worst && roster?.publishedAtMs !== '0' && (
           <CoverOffer key={`${week.staff_group_id} ${worst.fromMs}`} group={week.staff_group_id} of={worst} />

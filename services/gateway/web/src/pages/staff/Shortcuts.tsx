@@ -6,6 +6,14 @@ import type { MessageId } from '../../i18n/languages';
 import { useText } from '../../i18n/text';
 import { typing } from '../../parts/rowKeys';
 
+type Shortcut = [keys: string, meaning: MessageId];
+
+const OF_NAVIGATION: Shortcut[] = [
+  ['/', 'find.label'],
+  ['G, 1…0', 'shell.groupKey'],
+  ['\\', 'shell.foldKey'],
+];
+
 /** A key by its position, as `Alt+T` or `Shift+Slash`, so that every keyboard layout has the same shortcuts. */
 export function shortcutOf(event: Pick<KeyboardEvent, 'code' | 'altKey' | 'shiftKey' | 'ctrlKey' | 'metaKey'>): string {
   const held = [event.ctrlKey && 'Ctrl', event.metaKey && 'Meta', event.altKey && 'Alt', event.shiftKey && 'Shift'];
@@ -47,7 +55,7 @@ export function useShortcuts(): void {
  * Makes the page's shortcuts work, and lists them. A shortcut activates the control whose `data-key` names it, so it is
  * available exactly when the control is.
  */
-export function Shortcuts({ of }: { of: [keys: string, meaning: MessageId][] }): ReactNode {
+export function Shortcuts({ of }: { of: Shortcut[] }): ReactNode {
   const t = useText();
   useShortcuts();
   return (
@@ -58,7 +66,7 @@ export function Shortcuts({ of }: { of: [keys: string, meaning: MessageId][] }):
       <section id="shortcuts" popover="auto" className="shortcuts" aria-label={t('shortcuts.title')}>
         <h2>{t('shortcuts.title')}</h2>
         <dl className="pairs">
-          {of.map(([keys, meaning]) => (
+          {[...of, ...OF_NAVIGATION].map(([keys, meaning]) => (
             <div key={keys}>
               <dt>{t(meaning)}</dt>
               <dd>

@@ -23,9 +23,10 @@ export function PoorAudio(): ReactNode {
     name(row.agentId) || (row.trunkId ? t('audio.namedTrunk', { name: trunkName(row.trunkId) }) : t('audio.noTrunk'));
   const named = poor.slice(0, NAMED_MAX).map((it) => `${peer(it)} (MOS ${mos(it.quality?.mosHundredths ?? 0)})`);
   if (poor.length > NAMED_MAX) named.push(t('audio.more', { count: poor.length - NAMED_MAX }));
+  if (poor.length === 0) return null;
   return (
     <p className="small foot">
-      {poor.length > 0 && <span className="missed">{t('audio.poorLately', { peers: list(named) })} </span>}
+      <span className="missed">{t('audio.poorLately', { peers: list(named) })} </span>
       <Link to="/audio-quality">{t('audio.title')}</Link>
     </p>
   );

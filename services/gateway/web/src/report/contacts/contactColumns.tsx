@@ -23,12 +23,17 @@ export function useContactColumns(company: string): Column<Contact>[] {
         id: 'arrived',
         title: t('column.arrived'),
         cell: (it) => (
-          <Link to="/$company/calls/$contact" params={{ company, contact: it.contactId }} data-row="">
+          <Link
+            to="/$company/calls/$contact"
+            params={{ company, contact: it.contactId }}
+            data-row=""
+            className="unbroken"
+          >
             {moment(it.arrivedAtMs)}
           </Link>
         ),
       },
-      { id: 'caller', title: t('column.caller'), cell: caller },
+      { id: 'caller', title: t('column.caller'), cell: (it) => <span className="unbroken">{caller(it)}</span> },
       { id: 'origin', title: t('column.origin'), cell: (it) => translated(t, ORIGINS, it.origin), wide: true },
       {
         id: 'queue',

@@ -46,6 +46,7 @@ export function useTallyColumns(company: string, first: string): Column<Row>[] {
       by: (row: Row) => row.tally[id] ?? -1,
       figure: true,
       wide: !['entered', 'abandoned', 'serviceLevel'].includes(id),
+      minor: ['handled', 'transferRate', 'outbound'].includes(id),
     });
     const level = (value: number, { short }: Row) => (
       <b className={short ? 'short' : ''}>

@@ -86,7 +86,7 @@ export function Agents(): ReactNode {
         <div className="acts filters">
           <DraftInput
             type="search"
-            data-key="Slash"
+            data-key="F"
             aria-label={search}
             placeholder={search}
             value={q}

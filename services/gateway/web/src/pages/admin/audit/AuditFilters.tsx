@@ -1,7 +1,6 @@
 import type { FocusEvent, FormEvent, ReactNode } from 'react';
 
 import { useNow } from '../../../app/now';
-import { useSession } from '../../../app/session';
 import { dateOf, dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { Choice } from '../../../parts/Choice';
@@ -31,7 +30,6 @@ export function AuditFilters(props: { search: AuditSearch; change: (next: AuditS
   const { search, change } = props;
   const t = useText();
   const { zone } = useFormats();
-  const { companies } = useSession();
   const today = dayOf(useNow(60_000), zone);
   const [from, to] = [dateOf(search.from), dateOf(search.to)];
   const apply = (form: HTMLFormElement) => {
@@ -45,7 +43,6 @@ export function AuditFilters(props: { search: AuditSearch; change: (next: AuditS
     apply(event.currentTarget);
   };
   const leave = ({ currentTarget: { form } }: FocusEvent<HTMLInputElement>) => form && apply(form);
-  const clients = companies.map((it) => ({ id: it.companyId, name: it.companyName }));
   const actions = Object.entries(ACTIONS).map(([id, name]) => ({ id, name: t(name) }));
   return (
     <form className="controls" role="search" onSubmit={submit}>
@@ -56,7 +53,6 @@ export function AuditFilters(props: { search: AuditSearch; change: (next: AuditS
         onChange={(first, last) => change({ from: first.toString(), to: last.toString() })}
       />
       <Choice title={t('audit.what')} of={actions} value={search.action} pick={(action) => change({ action })} />
-      <Choice title={t('shell.client')} of={clients} value={search.client} pick={(client) => change({ client })} />
       <label>
         {t('audit.who')}
         <input key={search.actor} name="actor" type="search" size={18} defaultValue={search.actor} onBlur={leave} />

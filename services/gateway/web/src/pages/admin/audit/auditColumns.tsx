@@ -23,9 +23,9 @@ export function useAuditColumns(): Column<Audited>[] {
     });
     const word = (of: Record<string, Parameters<typeof t>[0]>, it: string) => (of[it] ? t(of[it]) : it);
     return [
-      column('at', t('audit.when'), (it) => moment(it.atMs)),
+      column('at', t('audit.when'), (it) => <span className="unbroken">{moment(it.atMs)}</span>),
       column('who', t('audit.who'), (it) => (
-        <Link to="/setup/audit" search={{ actor: it.actor }} data-row="" className="token">
+        <Link to="/setup/audit" search={{ actor: it.actor }} data-row="" className="token unbroken" title={it.actor}>
           {it.actor || '–'}
         </Link>
       )),
@@ -56,7 +56,7 @@ function Subject({ of: { companyId, subject } }: { of: Entry }): ReactNode {
   const name = useNames();
   if (!companyId || !subject.startsWith('ctc_')) return <span className="token">{name(subject) || '–'}</span>;
   return (
-    <Link to="/$company/calls/$contact" params={{ company: companyId, contact: subject }} className="token">
+    <Link to="/$company/calls/$contact" params={{ company: companyId, contact: subject }} className="token unbroken">
       {subject}
     </Link>
   );

@@ -1,14 +1,12 @@
-import '../../client/reports/reports.css';
-
 import { useState, type ReactNode } from 'react';
 
+import { useClient } from '../../../app/client';
 import { useTitle } from '../../../app/title';
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
 import { partsOf, slug, textOf, titleOf, unused, type Fields } from '../changes/edits';
 import { ReviewButton } from '../changes/Review';
 import {
-  Options,
   Problems,
   ReferenceField,
   SelectField,
@@ -28,9 +26,7 @@ import { CampaignFields } from './CampaignFields';
 /** The definitions of a client's campaigns, one at a time. */
 export function CampaignSetup(): ReactNode {
   const t = useText();
-  const [{ client }, go] = useAddress();
-  const clients = useSetup().items('company');
-  const chosen = clients.find((it) => (client ? it.key === client : it.value.campaigns)) ?? clients[0];
+  const chosen = useSetup().item('company', useClient());
   useTitle(t('nav.campaigns'));
   return (
     <main id="main" className="page">
@@ -39,21 +35,11 @@ export function CampaignSetup(): ReactNode {
         <ReviewButton />
       </div>
       {chosen && (
-        <>
-          <div className="controls">
-            <label>
-              {t('column.client')}
-              <select value={chosen.key} onChange={({ target }) => go({ client: target.value, id: '' })}>
-                <Options of={clients.map((it) => [it.key, titleOf(it)])} />
-              </select>
-            </label>
-          </div>
-          <Form key={chosen.key} item={chosen}>
-            <Editable of={chosen}>
-              <Campaigns />
-            </Editable>
-          </Form>
-        </>
+        <Form key={chosen.key} item={chosen}>
+          <Editable of={chosen}>
+            <Campaigns />
+          </Editable>
+        </Form>
       )}
     </main>
   );
@@ -74,13 +60,13 @@ function Campaigns(): ReactNode {
   const open = (next: Fields[], at: number) => {
     if (next !== own) bound.set(next.length > 0 ? next : undefined);
     setPosition(at);
-    go({ client: item.key, id: textOf(next[at]?.id) });
+    go({ id: textOf(next[at]?.id) });
   };
   const all = items('company').flatMap((it) => partsOf(it.value.campaigns));
   const id = unused(`cpg_${slug(titleOf(item)) || 'campaign'}`, (key) => all.some((it) => it.id === key));
   const blank = { id, queue: useChoices('queue')[0]?.key, purpose: 'sales', caller_id: useChoices('number')[0]?.key };
   return (
-    <div className="campaign-form">
+    <div className="campaign-form foot">
       <div className="acts">
         {own.map((it, at) => (
           // oxlint-disable-next-line react/no-array-index-key -- ids can be edited

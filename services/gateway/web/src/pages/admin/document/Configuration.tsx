@@ -34,7 +34,7 @@ export function Configuration(): ReactNode {
     if (file) change({ fileName: file.name, text: await file.text() });
   };
   const applied = (next: string) => {
-    void queries.invalidateQueries({ queryKey: [DIRECTORY] });
+    for (const key of [DIRECTORY, 'session']) void queries.invalidateQueries({ queryKey: [key] });
     setRevision(next);
     planning.mutate();
   };

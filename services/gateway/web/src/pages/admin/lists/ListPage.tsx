@@ -94,12 +94,14 @@ export function ItemList({ kind, chosen }: { kind: Kind; chosen?: Item }): React
   const t = useText();
   const { number } = useFormats();
   const { items, name, read } = useSetup();
-  const [{ q = '' }, go] = useAddress();
+  const [{ q = '', client: filter }, go] = useAddress();
   const frame = useRef<HTMLDivElement>(null);
   const [all, agents] = [items(kind), items('agent')];
   const query = q.toLowerCase();
-  const found = all.filter((it) =>
-    `${titleOf(it)} ${phone(it.key)} ${name(it.companyId)}`.toLowerCase().includes(query),
+  const found = all.filter(
+    (it) =>
+      (!filter || !it.companyId || it.companyId === filter || it.key === chosen?.key) &&
+      `${titleOf(it)} ${phone(it.key)} ${name(it.companyId)}`.toLowerCase().includes(query),
   );
   const clients = ['', ...items('company').map((it) => it.key)];
   const rows = clients.flatMap((client): (Item | string)[] => {
@@ -129,7 +131,7 @@ export function ItemList({ kind, chosen }: { kind: Kind; chosen?: Item }): React
     <>
       <DraftInput
         type="search"
-        data-key="Slash"
+        data-key="F"
         aria-label={search}
         placeholder={search}
         value={q}

@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react';
 
+import { useClientFilter } from '../../../app/client';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { Failed, Refusal } from '../../../parts/Why';
@@ -70,6 +71,7 @@ interface Props {
 
 /** Asks for what the id of a new definition depends on, and adds it to the change set. */
 export function NewItem({ kind, client, title, done }: Props): ReactNode {
+  const filter = useClientFilter();
   const t = useText();
   const setup = useSetup();
   const words = useWords();
@@ -117,7 +119,7 @@ export function NewItem({ kind, client, title, done }: Props): ReactNode {
       {OF_CLIENT.has(kind) && !client && (
         <label>
           {words.kind('company')}
-          <select name="client" required>
+          <select name="client" required defaultValue={filter}>
             <Options of={optionsOf(setup.items('company'))} />
           </select>
         </label>

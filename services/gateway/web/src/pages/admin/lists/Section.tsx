@@ -39,6 +39,8 @@ const OF_OPERATOR: Record<string, [MessageId, () => ReactNode]> = {
   settings: ['setup.nav.settings', OperatorForm],
 };
 
+export const SECTION_NAMES = Object.keys({ ...LISTS, ...OF_OPERATOR });
+
 /** The sections that are a list with a form, or a part of the operator. */
 export function Section(): ReactNode {
   const { section } = useParams({ from: '/administrator/setup/$section' });

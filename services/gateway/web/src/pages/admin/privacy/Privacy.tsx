@@ -2,7 +2,7 @@ import '../../client/reports/reports.css';
 import './privacy.css';
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import { Link, useNavigate, useSearch } from '@tanstack/react-router';
+import { Link } from '@tanstack/react-router';
 import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
 
 import {
@@ -14,6 +14,7 @@ import {
   type Erasure,
   type Found,
 } from '../../../api/admin/privacy';
+import { useClient } from '../../../app/client';
 import { Missing } from '../../../app/routes/Missing';
 import { may, useSession } from '../../../app/session';
 import { useTitle } from '../../../app/title';
@@ -29,40 +30,22 @@ import { Person } from './Person';
 export function Privacy(): ReactNode {
   const t = useText();
   const session = useSession();
-  const { client } = useSearch({ from: '/administrator/setup/privacy' });
-  const navigate = useNavigate({ from: '/setup/privacy' });
+  const client = useClient();
   useTitle(t('privacy.title'));
   if (!may(session, 'privacy')) return <Missing />;
-  const company = session.companies.find((it) => it.companyId === client) ?? session.companies[0];
-  const clients = (
-    <label>
-      {t('shell.client')}
-      <select
-        value={company?.companyId}
-        onChange={({ target }) => void navigate({ search: { client: target.value }, replace: true })}
-      >
-        {session.companies.map((it) => (
-          <option key={it.companyId} value={it.companyId}>
-            {it.companyName}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
+  const company = session.companies.find((it) => it.companyId === client);
   return (
     <main id="main" className="page privacy">
       <div className="heading">
         <h1>{t('privacy.title')}</h1>
       </div>
-      <p className="lead">{t(company ? 'privacy.lead' : 'privacy.noClients')}</p>
-      {company && (
-        <OfClient key={company.companyId} id={company.companyId} name={company.companyName} choice={clients} />
-      )}
+      <p className="lead">{t('privacy.lead')}</p>
+      {company && <OfClient key={company.companyId} id={company.companyId} name={company.companyName} />}
     </main>
   );
 }
 
-function OfClient({ id, name, choice }: { id: string; name: string; choice: ReactNode }): ReactNode {
+function OfClient({ id, name }: { id: string; name: string }): ReactNode {
   const t = useText();
   const { list, number } = useFormats();
   const queries = useQueryClient();
@@ -95,7 +78,6 @@ function OfClient({ id, name, choice }: { id: string; name: string; choice: Reac
   return (
     <>
       <form className="controls" role="search" onSubmit={submit}>
-        {choice}
         <label>
           {t('privacy.address')}
           <input

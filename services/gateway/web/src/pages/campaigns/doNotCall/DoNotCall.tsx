@@ -34,7 +34,7 @@ function ChosenList({ scope, scopes }: { scope: Scope; scopes: Scope[] }): React
   };
   return (
     <section className="do-not-call" aria-label={t('campaign.doNotCall.title')}>
-      <h2>{t('campaign.doNotCall.title')}</h2>
+      <h1>{t('campaign.doNotCall.title')}</h1>
       {file ? (
         <FileUpload file={file} scopes={scopes} initial={scope} done={show} />
       ) : (

@@ -28,7 +28,7 @@ export function DoNotCallSummary(): ReactNode {
       <div className="heading">
         <div>
           <h2>
-            <Link to="/$company/campaigns" params={{ company }} activeOptions={{ exact: true }}>
+            <Link to="/do-not-call" search={{ client: company }}>
               {ofClient.data
                 ? t('campaign.doNotCall.summary', { count: ofClient.data.count, name, own: own.data?.count ?? 0 })
                 : t('campaign.doNotCall.title')}

@@ -14,7 +14,6 @@ import { useFormats, useText } from '../../../i18n/text';
 import { DayField } from '../../../parts/DateField';
 import { Late } from '../../../parts/Late';
 import { useTermText } from '../../../report/figures/useTermText';
-import { AgreementTabs } from '../../oversight/AgreementTabs';
 import { asOfMs } from '../reports/period';
 import { Contract } from './Contract';
 
@@ -33,7 +32,6 @@ export function Agreement(): ReactNode {
   const change = (day: string | undefined) => void navigate({ search: (old) => ({ ...old, on: day }), replace: true });
   return (
     <main id="main" className="page agreement">
-      <AgreementTabs company={company} />
       <h1>{t('agreement.title')}</h1>
       <div className="controls">
         <DayField label={t('agreement.on')} value={on ?? dayOf(now, zone).toString()} onChange={change} />

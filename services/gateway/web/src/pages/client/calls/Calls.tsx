@@ -1,7 +1,7 @@
 import '../reports/reports.css';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { lazy, Suspense, useCallback, useMemo, type ReactNode } from 'react';
 
 import { contactsQuery, newestQuery } from '../../../api/reports/reporting';
@@ -27,14 +27,13 @@ export function Calls(): ReactNode {
   const { company } = useParams({ from: '/$company/calls' });
   const search = useSearch({ from: '/$company/calls' });
   const navigate = useNavigate({ from: '/$company/calls' });
-  useTitle(t('nav.calls'));
+  useTitle(t('nav.contacts'));
   const filter = useMemo(() => filterOf(search, zone), [search, zone]);
   const columns = useContactColumns(company);
   const read = useInfiniteQuery(contactsQuery(company, filter));
   const rows = useMemo(() => read.data?.pages.flatMap((page) => page.contacts) ?? [], [read.data]);
   const total = Number(read.data?.pages[0]?.totalCount ?? 0);
   const mayExport = useMay('export');
-  const mayListen = useMay('listen');
   const { fromMs, toMs } = boundsOf(search, zone);
   const over = toMs !== null && toMs < read.dataUpdatedAt;
   const newest = useQuery(newestQuery(company, NEWEST_COUNT, over ? 0 : NEWEST_MS, filter)).data;
@@ -48,17 +47,12 @@ export function Calls(): ReactNode {
   return (
     <main id="main" className="page">
       <div className="heading">
-        <h1>{total > 0 ? t('calls.total', { count: total, calls: number(total) }) : t('nav.calls')}</h1>
+        <h1>{total > 0 ? t('calls.total', { count: total, calls: number(total) }) : t('nav.contacts')}</h1>
         <div className="acts">
           {count > 0 && (
             <button type="button" onClick={() => void read.refetch()}>
               {t('calls.new', { count })}
             </button>
-          )}
-          {mayListen && (
-            <Link to="/$company/calls/speech" params={{ company }}>
-              {t('speech.title')}
-            </Link>
           )}
           {mayExport && total > 0 && (
             <Suspense>
@@ -72,7 +66,7 @@ export function Calls(): ReactNode {
       {read.data && rows.length === 0 ? (
         <NoCalls company={company} search={search} change={change} />
       ) : (
-        <DataTable label={t('nav.calls')} columns={columns} rows={rows} id={(it) => it.contactId} onEnd={more} />
+        <DataTable label={t('nav.contacts')} columns={columns} rows={rows} id={(it) => it.contactId} onEnd={more} />
       )}
     </main>
   );

@@ -60,19 +60,25 @@ function useColumns(company: string): Column<Issued>[] {
       },
       figure: true,
       wide,
+      minor: wide,
     });
     return [
       {
         id: 'number',
         title: t('invoices.number'),
         cell: (it) => (
-          <Link to="/$company/invoices/$month" params={{ company, month: it.invoiceId }} data-row="">
+          <Link
+            to="/$company/invoices/$month"
+            params={{ company, month: it.invoiceId }}
+            data-row=""
+            className="unbroken"
+          >
             {it.number}
           </Link>
         ),
       },
       { id: 'month', title: t('invoices.what'), cell: (it) => text.title(it) },
-      { id: 'issued', title: t('invoices.issued'), cell: (it) => calendarDay(it.issuedOn), wide: true },
+      { id: 'issued', title: t('invoices.issued'), cell: (it) => calendarDay(it.issuedOn), wide: true, minor: true },
       { id: 'state', title: t('term.state'), cell: (it) => <State of={it} />, wide: true },
       sum('net', (it) => it.netMicros),
       sum('tax', (it) => it.taxMicros),

@@ -20,7 +20,13 @@ export function useItemColumns(company: string, currency: string, sorted: boolea
         id: 'ended',
         title: t('column.ended'),
         cell: (item) => (
-          <Link to="." search={(old) => ({ ...old, item: item.itemId })} data-row="" resetScroll={false}>
+          <Link
+            to="."
+            search={(old) => ({ ...old, item: item.itemId })}
+            data-row=""
+            className="unbroken"
+            resetScroll={false}
+          >
             {moment(item.occurredAtMs)}
           </Link>
         ),

@@ -21,14 +21,20 @@ export function CallBar({ of, children }: { of: Line; children: ReactNode }): Re
   useShortcuts();
   return (
     <section className="call-bar" aria-label={t('desk.present')}>
-      <b role="status">
-        <StateMark of={slot ? slotState(slot) : 'talking'} />
-        {of.error ? t('desk.reconnecting') : status}
-      </b>
-      <span role="timer">
-        <Since at={call?.sinceMs ?? 0} />
-      </span>
-      {slot ? `${name(slot.companyId)} · ${name(slot.queueId)}` : name(call?.otherAgentId ?? '')}
+      <div className="bar-text">
+        <div className="cut">
+          <b role="status">
+            <StateMark of={slot ? slotState(slot) : 'talking'} />
+            {of.error ? t('desk.reconnecting') : status}
+          </b>{' '}
+          <span role="timer">
+            <Since at={call?.sinceMs ?? 0} />
+          </span>
+        </div>
+        <p className="cut">
+          {slot ? `${name(slot.companyId)} · ${name(slot.queueId)}` : name(call?.otherAgentId ?? '')}
+        </p>
+      </div>
       <div className="acts call-controls">
         {of.ringing ? (
           <Answer of={of} />
@@ -52,11 +58,15 @@ export function ContactBar({ of, children }: { of: Slot; children: ReactNode }):
   const status = useSlotStatus();
   return (
     <section className="call-bar" aria-label={t('desk.present')}>
-      <b role="status">
-        <StateMark of={slotState(of)} />
-        {status(of)}
-      </b>
-      {name(of.companyId)} · {name(of.queueId)}
+      <div className="bar-text">
+        <b role="status" className="cut">
+          <StateMark of={slotState(of)} />
+          {status(of)}
+        </b>
+        <p className="cut">
+          {name(of.companyId)} · {name(of.queueId)}
+        </p>
+      </div>
       {children}
     </section>
   );

@@ -2,6 +2,7 @@
 
 import { useEffect, useState, type MouseEvent, type ReactNode } from 'react';
 
+import { passing } from '../../../api/problem';
 import { useText } from '../../../i18n/text';
 import { Command } from '../Command';
 import { useScreenPop } from '../contact/screenPop';
@@ -54,7 +55,9 @@ export function Mute({ of: { call, control, browserPhone } }: { of: Line }): Rea
 export function Hold({ of }: { of: Line }): ReactNode {
   const t = useText();
   const { call, control, browserPhone } = of;
-  const toggle = () => {
+  const toggle = ({ detail: clickCount }: MouseEvent) => {
+    // In the header Hold takes the place of Answer, which may have been double-clicked.
+    if (clickCount > 1) return undefined;
     if (call?.heldByPhone && browserPhone) return browserPhone.setHeld(false);
     return control.send(call?.held ? 'retrieve' : 'hold');
   };
@@ -87,7 +90,11 @@ export function HangUp({ of }: { of: Line }): ReactNode {
     setArmed(!clicked && !armed);
     if (!clicked && !armed) return;
     if (!of.ringing) await saveDraft(of);
-    await of.control.send('hangUp');
+    await of.control.send('hangUp').catch((error: unknown) => {
+      // The browser phone can end its call without a gateway.
+      if (!of.browserPhone || !passing(error)) throw error;
+      of.browserPhone.hangUp();
+    });
   };
   const title = t(armed ? 'control.again' : of.ringing ? 'desk.decline' : 'control.hangUp');
   return (

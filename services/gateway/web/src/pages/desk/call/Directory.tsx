@@ -81,7 +81,7 @@ export function Directory({ title, help, agentId, contactId = '', digital, actio
     <DockPane title={title} close={close}>
       <input
         type="search"
-        data-key="Slash"
+        data-key="F"
         aria-label={label}
         placeholder={label}
         maxLength={SEARCH_LENGTH_MAX}

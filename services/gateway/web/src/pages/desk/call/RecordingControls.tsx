@@ -42,7 +42,7 @@ export function RecordingControls({ of: { call, control } }: { of: Line }): Reac
         />
       )}
       {allowed.includes('RECORDING_ACTION_END') && (
-        <Command title={t('recording.end')} act={() => control.record('RECORDING_ACTION_END')} />
+        <Command title={t('recording.end')} className="unhinted" act={() => control.record('RECORDING_ACTION_END')} />
       )}
     </>
   );

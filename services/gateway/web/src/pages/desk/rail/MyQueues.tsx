@@ -17,10 +17,7 @@ export function MyQueues({ agentId }: { agentId: string }): ReactNode {
   const read = useQuery(agentQueuesQuery(agentId));
   const queues = read.data?.queues.toSorted((one, other) => other.waitingCount - one.waitingCount) ?? [];
   if (read.data && queues.length === 0) return null;
-  const title = (id: string) => {
-    const [client = ''] = name(names?.find((it) => it.id === id)?.companyId ?? '').split(' ');
-    return name(id).startsWith(client) ? name(id) : `${client} · ${name(id)}`;
-  };
+  const client = (id: string) => name(names?.find((it) => it.id === id)?.companyId ?? '');
   return (
     <section className="my-queues" aria-label={t('desk.myQueues')}>
       <div className="spread">
@@ -30,10 +27,13 @@ export function MyQueues({ agentId }: { agentId: string }): ReactNode {
       <ul className={read.error ? 'small quiet' : 'small'}>
         {queues.slice(0, SHOWN_COUNT_MAX).map(({ queueId, waitingCount, longestWaitingSinceMs }) => (
           <li key={queueId}>
-            <span className="cut">{title(queueId)}</span>
+            <span className="cut">{name(queueId)}</span>
             <span>{waitingCount}</span>
             <span>
               <Since at={read.error ? 0 : longestWaitingSinceMs} />
+            </span>
+            <span className="cut quiet" title={client(queueId)}>
+              {client(queueId)}
             </span>
           </li>
         ))}

@@ -9,7 +9,7 @@ import { useNames } from '../../../api/names';
 import { useSeatedAgents } from '../../../app/agent/seat';
 import { useSession } from '../../../app/session';
 import { useText } from '../../../i18n/text';
-import { PhonePanel, usePhone } from '../../../phone';
+import { usePhone } from '../../../phone';
 import { takesCalls } from '../../staff/activity';
 import { Shortcuts } from '../../staff/Shortcuts';
 import { DayFigures } from './DayFigures';
@@ -17,7 +17,7 @@ import { MyQueues } from './MyQueues';
 import { Presence } from './Presence';
 import { WorkList } from './WorkList';
 
-/** What is always in view: the agent's state, work, queues, day and phone. */
+/** What is always in view: the agent's state, work, queues and day. */
 export function Rail({ outdated, ...work }: ComponentProps<typeof WorkList> & { outdated: boolean }): ReactNode {
   const t = useText();
   const name = useNames();
@@ -47,7 +47,6 @@ export function Rail({ outdated, ...work }: ComponentProps<typeof WorkList> & { 
               {t(agent.reachable ? 'desk.phoneReady' : 'desk.noPhone')}
             </p>
           )}
-          {takesCalls(agent) && own && <PhonePanel agentId={agentId} />}
           <Shortcuts
             of={[
               ['Alt A', 'control.answer'],

@@ -80,7 +80,7 @@ export function Agents(): ReactNode {
           </span>
           <Shortcuts
             of={[
-              ['/', 'agents.search'],
+              ['f', 'agents.search'],
               ['j k', 'shortcuts.rows'],
               ['Enter', 'shortcuts.open'],
               ['x', 'shortcuts.select'],
@@ -200,7 +200,7 @@ function Search({ text, change }: { text: string; change: (text: string) => void
     <input
       ref={field}
       type="search"
-      data-key="Slash"
+      data-key="F"
       aria-label={t('agents.search')}
       placeholder={t('agents.searchBy')}
       onChange={({ target }) => {

@@ -7,7 +7,7 @@ import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { Failed } from '../../../parts/Why';
 import { usePhone } from '../../../phone';
-import { ListeningStatus } from '../ListeningBar';
+import { ListeningStatus } from '../ListeningStatus';
 
 /** Listen, whisper, barge and take over. The pressed button shows what the media node does, not what was requested. */
 export function Monitor({

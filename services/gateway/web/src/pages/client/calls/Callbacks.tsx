@@ -1,23 +1,22 @@
-import type { UseQueryResult } from '@tanstack/react-query';
-import { Link } from '@tanstack/react-router';
+import { useQuery } from '@tanstack/react-query';
+import { Link, useParams } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
 import { useNames } from '../../../api/names';
-import type { Callback } from '../../../api/queries';
+import { callbacksQuery, type Callback } from '../../../api/queries';
+import { useTitle } from '../../../app/title';
 import { maskedPhone } from '../../../format/names';
 import { useFormats, useText } from '../../../i18n/text';
 import type { Column } from '../../../parts/DataTable';
 import { Late } from '../../../parts/Late';
 import { Rows } from '../../../parts/Rows';
 
-interface Props {
-  company: string;
-  read: UseQueryResult<{ callbacks: Callback[] }>;
-}
-
 /** The callbacks that callers were promised and have not had. */
-export function Callbacks({ company, read }: Props): ReactNode {
+export function Callbacks(): ReactNode {
   const t = useText();
+  const { company } = useParams({ from: '/$company/callbacks' });
+  const read = useQuery(callbacksQuery(company));
+  useTitle(t('nav.callbacks'));
   const { moment } = useFormats();
   const queueName = useNames(company);
   const columns = useMemo(
@@ -38,8 +37,9 @@ export function Callbacks({ company, read }: Props): ReactNode {
     [t, moment, company, queueName],
   );
   return (
-    <>
+    <main id="main" className="page">
       <Rows
+        heading="h1"
         title={t('live.callbacks')}
         none={read.data ? t('live.noCallbacks') : ''}
         columns={columns}
@@ -47,7 +47,7 @@ export function Callbacks({ company, read }: Props): ReactNode {
         id={idOf}
       />
       <Late of={read} />
-    </>
+    </main>
   );
 }
 

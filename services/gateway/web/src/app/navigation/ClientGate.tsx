@@ -1,0 +1,43 @@
+import { Link, Navigate, Outlet, useMatches, useParams } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+
+import type { MessageId } from '../../i18n/languages';
+import { useText } from '../../i18n/text';
+import { ALL_CLIENTS, useClient } from '../client';
+import { useMay } from '../session';
+import { useTitle } from '../title';
+import { useClientsByName } from './ClientFilter';
+import { addressOf, type Address } from './places';
+import { usePlace } from './usePlace';
+
+/** The open page. If it shows one client and none is chosen, the question which one takes its place. */
+export function ClientGate(): ReactNode {
+  const { page, query } = usePlace();
+  const { company } = useParams({ strict: false });
+  const path = useMatches({ select: (matches) => matches.at(-1)?.pathname ?? '' });
+  const client = useClient();
+  const missing = company ? company === ALL_CLIENTS : page?.client === 'required' && !client;
+  if (!page || !missing) return <Outlet />;
+  const address = (id: string) => addressOf(company ? path.replace(ALL_CLIENTS, '$company') : path, id, query);
+  return client ? <Navigate {...address(client)} replace /> : <Question title={page.name} address={address} />;
+}
+
+function Question({ title, address }: { title: MessageId; address: (client: string) => Address }): ReactNode {
+  const t = useText();
+  const [clients, configures] = [useClientsByName(), useMay('configure')];
+  useTitle(t(title));
+  return (
+    <main id="main" className="page">
+      <h1>{t(title)}</h1>
+      <p className="lead">{t(clients.length > 0 ? 'shell.whichClient' : 'shell.noClients')}</p>
+      <div className="client-choice">
+        {clients.map((it) => (
+          <Link key={it.companyId} {...address(it.companyId)}>
+            {it.companyName}
+          </Link>
+        ))}
+        {clients.length === 0 && configures && <Link to="/setup/clients">{t('setup.client.add')}</Link>}
+      </div>
+    </main>
+  );
+}
