@@ -3,6 +3,7 @@ import type { Page } from '@playwright/test';
 
 import { OTHER_HOST } from './support/chromium';
 import { expect, readOnlyTest, test } from './support/fixtures';
+import { entriesOf, openPage } from './support/navigation';
 import { fail, timeOut } from './support/outage';
 import { CLIENT_KEY, FORMULA, HELIO, HOSTILE, MARKUP, QUIET, TASKS } from './support/scene';
 
@@ -51,7 +52,7 @@ readOnlyTest(
   },
 );
 
-readOnlyTest('tabs follow from the role, also when every service is late', async ({ signIn }) => {
+readOnlyTest('pages follow from the role, also when every service is late', async ({ signIn }) => {
   for (const [role, has, lacks] of [
     ['administrator', ['Floor', 'Intraday', 'Desk', 'Billing', 'Margin'], []],
     ['supervisor', ['Floor', 'Intraday', 'Desk'], ['Billing', 'Margin']],
@@ -59,11 +60,9 @@ readOnlyTest('tabs follow from the role, also when every service is late', async
     ['manager', ['Overview', 'Invoices', 'Disputes', 'Exports'], ['Desk', 'Floor']],
   ] as const) {
     const page = await signIn(role, '/', { prepare: (it) => timeOut(it, /\/v1\//) });
-    const links = page.getByRole('navigation', { name: 'Main' }).getByRole('link');
-    await links.first().waitFor();
-    const tabs = await links.allTextContents();
+    const names = new Set((await entriesOf(page)).map((it) => it.name));
     expect(
-      [...has, ...lacks].filter((it) => tabs.includes(it)),
+      [...has, ...lacks].filter((it) => names.has(it)),
       role,
     ).toEqual(has);
     await page.close();
@@ -113,15 +112,15 @@ readOnlyTest('names stay text @short', async ({ signIn }) => {
 
 readOnlyTest('a client whose first call is still to come reads so on every page', async ({ signIn }) => {
   const page = await signIn('administrator', `/${QUIET}`);
-  for (const [tab, said] of [
-    ['Overview', 'No contacts today yet'],
-    ['Live', 'No contact is waiting.'],
-    ['Reports', 'No contacts in this period.'],
-    ['Calls', 'No contacts yet.'],
-    ['Invoices', 'Nothing is charged yet.'],
-    ['Agreement', 'No contract is in force on this day.'],
+  for (const [group, name, said] of [
+    ['Reports', 'Overview', 'No contacts today yet'],
+    ['Floor', 'Live', 'No contact is waiting.'],
+    ['Reports', 'Reports', 'No contacts in this period.'],
+    ['Contacts', 'All contacts', 'No contacts yet.'],
+    ['Billing', 'Invoices', 'Nothing is charged yet.'],
+    ['Clients', 'Agreement', 'No contract is in force on this day.'],
   ] as const) {
-    await page.getByRole('navigation').getByRole('link', { name: tab, exact: true }).click();
+    await openPage(page, group, name);
     await expect(page.getByText(said).first()).toBeVisible();
   }
 });

@@ -5,6 +5,7 @@ import type { Cluster } from './support/cluster';
 import { submit } from './support/dialog';
 import { euros, followCounts } from './support/figures';
 import { expect, test } from './support/fixtures';
+import { openPage, railOf } from './support/navigation';
 import type { Phones } from './support/phones';
 import { HELIO, HOSTILE, MARKUP, MIRA, REFUNDS, SUPPORT, TASKS, today, VERA } from './support/scene';
 import { until } from './support/until';
@@ -56,8 +57,8 @@ test('a manager gets from the overview to a recording by keyboard; a reader is n
 }) => {
   const contact = await answeredCall(cluster, phones);
   const page = await signIn('manager');
-  await page.locator('h1').waitFor();
-  await pressUntil(page, 'Tab', 'Calls');
+  await railOf(page).waitFor();
+  await pressUntil(page, 'Tab', 'Contacts');
   await page.keyboard.press('Enter');
   await page.locator(`tbody a[data-row][href$="${contact}"]`).waitFor();
   await pressUntil(page, 'j', contact);
@@ -69,7 +70,7 @@ test('a manager gets from the overview to a recording by keyboard; a reader is n
   await until('the audit log has it', async () =>
     JSON.stringify(await cluster.get('/v1/audit')).includes('recording_heard'),
   );
-  await page.getByRole('link', { name: 'Overview' }).click();
+  await openPage(page, 'Reports', 'Overview');
   await page.getByRole('search').waitFor();
   await page.keyboard.press('Shift+Slash');
   await expect(page.getByRole('region', { name: 'Keyboard shortcuts' })).toBeVisible();
@@ -99,7 +100,8 @@ test('each of today’s figures opens as many calls, and the month’s cost lead
   const running = () => cluster.get('/v1/companies/{company_id}/invoices/running', { company_id });
   await until('the call is charged', async () => (await running()).totalMicros === '600000');
 
-  const page = await signIn('manager');
+  // At this width the table of queues has all its columns.
+  const page = await signIn('manager', '/', { viewport: { width: 1600, height: 900 } });
   await page.getByRole('heading', { name: 'Today: 2 contacts' }).waitFor();
   await expect(page.locator('.key span', { hasText: '1 abandoned' })).toBeVisible();
   await page.getByRole('table', { name: 'Today by queue' }).waitFor();

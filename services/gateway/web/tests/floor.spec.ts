@@ -26,7 +26,7 @@ test('a supervisor finds one agent of 5,000 by keyboard, listens, whispers, barg
   await page.getByRole('heading', { name: '52 of 5,004 signed in' }).waitFor();
   const rows = page.getByRole('table', { name: 'Agents' }).locator('tbody tr');
   expect(await rows.count(), 'only the rows in view are drawn').toBeLessThan(60);
-  await page.keyboard.press('Slash');
+  await page.keyboard.press('KeyF');
   await page.keyboard.type('schneider vera');
   await page.getByText('1 agent', { exact: true }).waitFor();
   await expect(rows).toContainText('Helio Mobile · Technical support');

@@ -1,10 +1,11 @@
 // Each page in both languages, themes and widths: no error, no breach of the content policy, no finding of axe, nothing cut off.
-import type { Page } from '@playwright/test';
 
 import type { Api } from './support/api';
 import { expectAccessible } from './support/axe';
 import { AURORA, lastInvoice } from './support/figures';
 import { expect, test } from './support/fixtures';
+import { LAPTOP, layoutFaults } from './support/layout';
+import { settled, watchRequests } from './navigation/requests';
 
 /** An address, and a control that opens a dialog there. */
 type View = string | [at: string, opener: string];
@@ -23,7 +24,10 @@ async function clientPages(api: Api): Promise<View[]> {
     `/cmp_aurora/days/${to}`,
     `/cmp_aurora/calls/${contactId}`,
     ['/cmp_aurora/calls/speech', '.range button'],
+    '/cmp_aurora/callbacks',
     '/cmp_aurora/quality',
+    '/cmp_aurora/calibrations',
+    '/do-not-call',
     `/cmp_aurora/invoices/${invoice.month}?line=${encodeURIComponent(lineId)}&item=${itemId}`,
     `/cmp_aurora/invoices/${invoice.month}/reconciliation?row=report%2Fhold`,
     '/cmp_aurora/invoices',
@@ -51,20 +55,22 @@ const STAFF_PAGES: View[] = [
   '/setup/campaigns?client=cmp_cygnus',
   '/setup/rules',
   '/queues/que_aurora-bookings',
-  '/intraday',
+  '/intraday?client=cmp_aurora',
   '/schedule',
   '/schedule?view=edit',
-  '/schedule/forecast',
+  '/schedule/forecast?client=cmp_aurora',
   '/schedule/what-if',
   '/quality',
+  '/quality/appeals',
   '/quality/kpis',
+  '/all/calls',
   '/desk?agent=agt_anna',
   '/my-day?agent=agt_hugo',
   '/setup/agents?id=agt_anna',
   '/setup/import',
   '/setup/queues?id=que_aurora-bookings',
   '/setup/clients?id=cmp_aurora',
-  '/setup/integrations',
+  '/setup/integrations?client=cmp_aurora',
   '/setup/settings',
   '/setup/revisions',
   '/setup/document',
@@ -72,7 +78,7 @@ const STAFF_PAGES: View[] = [
   '/setup/audit',
   '/cmp_aurora/agreement/certifications',
   '/admin/billing',
-  '/margin',
+  '/margin?client=cmp_aurora',
 ];
 
 const PAGES = [
@@ -87,23 +93,11 @@ const VIEWS = [
   ['ru', { width: 1440, colorScheme: 'dark' }],
 ] as const;
 
-/** Makes the page say whether its requests have ended, streams apart, and none has followed them. */
-const watchRequests = (page: Page) =>
-  page.addInitScript(() => {
-    const { fetch } = window;
-    let [openCount, endedAt] = [0, 0];
-    Object.assign(window, { settled: () => openCount === 0 && performance.now() - endedAt > 200 });
-    window.fetch = (...of) => {
-      openCount++;
-      return fetch(...of).finally(() => ([openCount, endedAt] = [openCount - 1, performance.now()]));
-    };
-  });
-
 for (const [language, view] of VIEWS) {
   for (const [name, visitor, list] of PAGES) {
     test(`the ${name} pages are accessible in ${language}`, async ({ cluster, signIn }) => {
       test.slow();
-      const page = await signIn(visitor, '/nowhere', { language, prepare: watchRequests });
+      const page = await signIn(visitor, '/nowhere', { language, viewport: LAPTOP, prepare: watchRequests });
       const heading = page.locator('h1').first();
       await heading.waitFor();
       for (const [at = '', opener] of (await list(cluster)).map((it) => [it].flat())) {
@@ -111,13 +105,14 @@ for (const [language, view] of VIEWS) {
           await page.goto(at);
           // An empty page passes every check.
           await heading.waitFor();
-          await page.waitForFunction(() => (window as unknown as { settled: () => boolean }).settled());
+          await settled(page);
           await expect(page.locator('html')).toHaveAttribute('lang', language);
           // Names are the same in every language.
           const title = await heading.innerText();
           if (!/^(Trunkline|Aurora)/.test(title)) expect(/[а-яё]/i.test(title), title).toBe(language === 'ru');
           if (visitor === 'manager')
             expect(await page.locator('body').innerText()).not.toMatch(/\b(agt|que|cmp|ctr)_|undefined|NaN/);
+          expect.soft(await layoutFaults(page), at).toEqual([]);
           await expectAccessible(page, view);
           if (opener && language === 'en') {
             await page.locator(opener).first().click();

@@ -5,6 +5,8 @@ import type { Page } from '@playwright/test';
 import { expectAccessible } from './support/axe';
 import type { Cluster } from './support/cluster';
 import { expect, test, type SignIn } from './support/fixtures';
+import { LAPTOP, layoutFaults } from './support/layout';
+import { railOf } from './support/navigation';
 import { OLGA, REFUNDS, VERA } from './support/scene';
 
 const FLOW = 'flw_portal-h2';
@@ -61,6 +63,8 @@ async function strongestHz(): Promise<number> {
 const hears = (page: Page, hz: number) => expect.poll(() => page.evaluate(strongestHz)).toBe(hz);
 const phoneOf = (page: Page) => page.getByRole('region', { name: 'Browser phone' });
 const press = (page: Page, name: string) => phoneOf(page).getByRole('button', { name, exact: true }).click();
+/** At the desk the call's controls are in the page, and the header does not repeat them. */
+const control = (page: Page, name: string) => page.getByRole('main').getByRole('button', { name, exact: true });
 const playing = (hz: number) => ({ prepare: (page: Page) => page.context().addInitScript(probe, hz) });
 
 /** Opens the desk of a person, and switches the phone on. */
@@ -96,18 +100,18 @@ test('a visitor and an agent hear each other, through a reload, a second tab and
 }) => {
   const agent = await seatVera(cluster, signIn);
   const visitor = await visit(signIn);
-  await press(agent, 'Answer');
+  await control(agent, 'Answer').click();
   await hears(agent, VISITOR_HZ);
   await hears(visitor, AGENT_HZ);
   await expectAccessible(visitor);
   const { contactId } = await cluster.slot(VERA.id, 'TALKING');
 
-  await press(agent, 'Mute');
+  await control(agent, 'Mute').click();
   await hears(visitor, 0);
   await agent.reload();
   await hears(agent, VISITOR_HZ);
-  await expect(phoneOf(agent).getByRole('button', { name: 'Mute' })).toHaveAttribute('aria-pressed', 'true');
-  await press(agent, 'Mute');
+  await expect(control(agent, 'Mute')).toHaveAttribute('aria-pressed', 'true');
+  await control(agent, 'Mute').click();
   await hears(visitor, AGENT_HZ);
 
   const tab = await agent.context().newPage();
@@ -123,7 +127,7 @@ test('a visitor and an agent hear each other, through a reload, a second tab and
   await expect.poll(() => tab.evaluate('probe.connections.at(-1).getSenders()[0].track?.readyState')).toBe('live');
   await hears(visitor, AGENT_HZ);
   expect((await cluster.slot(VERA.id, 'TALKING')).contactId).toBe(contactId);
-  await press(tab, 'Hang up');
+  await control(tab, 'Hang up').click();
   await expect(visitor.getByRole('status')).toContainText('The call has ended');
 });
 
@@ -133,8 +137,8 @@ test('an agent who answers in a pause of the cluster gets the call, and it outla
 }) => {
   const agent = await seatVera(cluster, signIn);
   const visitor = await visit(signIn);
-  await expect(phoneOf(agent).getByRole('button', { name: 'Answer', exact: true })).toBeVisible();
-  await cluster.pause(() => press(agent, 'Answer'));
+  await expect(control(agent, 'Answer')).toBeEnabled();
+  await cluster.pause(() => control(agent, 'Answer').click());
   await hears(agent, VISITOR_HZ);
   const { contactId } = await cluster.slot(VERA.id, 'TALKING');
 
@@ -161,6 +165,31 @@ test('a call rings, is answered and ends while no gateway answers', async ({ clu
   await cluster.slot(VERA.id, 'TALKING');
   await press(agent, 'Hang up');
   await expect.poll(() => caller.inCall).toBe(false);
+});
+
+test('away from the desk the header answers, mutes and hangs up, and at the desk it repeats nothing', async ({
+  cluster,
+  signIn,
+}) => {
+  const agent = await seatVera(cluster, signIn);
+  await agent.setViewportSize(LAPTOP);
+  const myDay = railOf(agent).getByRole('link', { name: 'My day' });
+  await myDay.click();
+  const visitor = await visit(signIn);
+  const header = agent.getByRole('banner');
+  await header.getByRole('button', { name: 'Answer' }).click();
+  await hears(visitor, AGENT_HZ);
+  await header.getByRole('button', { name: 'Mute' }).click();
+  await hears(visitor, 0);
+  expect(await layoutFaults(agent)).toEqual([]);
+  await expectAccessible(agent);
+  await header.getByRole('link', { name: 'Back to the desk' }).click();
+  await expect(control(agent, 'Mute')).toHaveAttribute('aria-pressed', 'true');
+  await expect(header.getByRole('button')).toHaveText(['Settings']);
+  await myDay.click();
+  await agent.route('**/*:hangUp', (route) => route.abort());
+  await header.getByRole('button', { name: 'Hang up' }).click();
+  await expect(visitor.getByRole('status')).toContainText('The call has ended');
 });
 
 test('the microphone test comes back from the node, and after sleep the phone waits for its person', async ({
@@ -192,8 +221,8 @@ test.describe('with Opus', () => {
   test('a supervisor listens in the browser, which answers by itself', async ({ cluster, signIn }) => {
     const agent = await seatVera(cluster, signIn);
     await visit(signIn);
-    await press(agent, 'Answer');
-    await press(agent, 'Mute');
+    await control(agent, 'Answer').click();
+    await control(agent, 'Mute').click();
     await hears(agent, VISITOR_HZ);
     const supervisor = await withPhone(signIn, OLGA.login, 1000);
     const { contactId } = await cluster.slot(VERA.id, 'TALKING');

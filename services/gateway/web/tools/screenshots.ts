@@ -44,13 +44,13 @@ test('the set-up', async ({ signIn }) => {
 test('the desk', async ({ signIn }) => {
   const page = await signIn('agent');
   for (const name of ['Start shift', 'Use this browser', 'Available']) await page.getByRole('button', { name }).click();
-  await page.getByRole('main').getByRole('button', { name: 'Answer' }).last().click();
+  await page.getByRole('main').getByRole('button', { name: 'Answer' }).click();
   await page.getByLabel('Booking changed').check();
   await page.getByRole('textbox', { name: 'Note' }).fill('Wants to fly on 16 January instead of the 9th, same hotel.');
   await page.getByRole('button', { name: 'Transfer' }).click();
   await page.getByRole('searchbox').fill('travel');
   await save(page, 'desk');
-  await page.getByRole('button', { name: 'Hang up' }).last().click();
+  await page.getByRole('main').getByRole('button', { name: 'Hang up' }).click();
   await page.getByRole('button', { name: 'End shift' }).click();
   await expect(page.getByRole('button', { name: 'Start shift' })).toBeVisible();
 });

@@ -1,7 +1,8 @@
-// Each limited role opens every tab that it is offered, and the pages that the tabs link to. The gateway refuses none of their requests.
+// Each limited role opens every page of its navigation, and the pages that those link to. The gateway refuses none of their requests.
 import type { Page } from '@playwright/test';
 
 import { expect, test } from '../support/fixtures';
+import { railOf } from '../support/navigation';
 import { CHATS, CLIENT_KEY, HELIO, HOSTILE, REFUNDS, SUPPORT, TASKS } from '../support/scene';
 import { until } from '../support/until';
 
@@ -33,6 +34,9 @@ operator:
 const campaign = (id: string, name: string, queue: string) =>
   `    campaigns: [{ id: cpg_${id}, name: ${name}, queue: ${queue}, purpose: sales, mode: preview, caller_id: '${SUPPORT.number}' }]\n`;
 
+/** Without a client these pages only ask for one. */
+const NEEDS_CLIENT = new Set(['/intraday', '/schedule/forecast', '/do-not-call']);
+
 /** Opens the pages, and all that they link to. Returns the paths, and what was refused or showed another client. */
 async function crawl(page: Page, paths: string[]): Promise<{ paths: string[]; faults: string[] }> {
   const faults = new Set<string>();
@@ -50,8 +54,10 @@ async function crawl(page: Page, paths: string[]): Promise<{ paths: string[]; fa
     if ([403, 404].includes(it.status())) faults.add(`${new URL(page.url()).pathname}: ${new URL(it.url()).pathname}`);
   });
   for (const path of paths) {
-    await page.goto(path);
+    await page.goto(NEEDS_CLIENT.has(path) ? `${path}?client=${HELIO}` : path);
     await page.locator('main').first().waitFor();
+    await railOf(page).waitFor({ state: 'attached' });
+    if (path === '/floor' || path === '/desk') await railOf(page).locator('[aria-current]').click();
     // A page asks in several rounds. If the machine pauses, a late round is missed, which fails nothing.
     let askedBefore = -1;
     const settled = () => waiting.size === 0 && askedBefore === askedCount;

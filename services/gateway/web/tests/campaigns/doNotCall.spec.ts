@@ -72,7 +72,7 @@ test('a campaign and the operator have their own lists, and a limited supervisor
   await submit(limited, 'Take off');
   await expect(limited.getByText('1 number', { exact: true })).toBeVisible();
 
-  await page.goto('/campaigns');
+  await page.goto('/do-not-call');
   await button(page, 'Add to do-not-call').click();
   await page.getByRole('dialog').getByRole('textbox').fill('+493023125113');
   await submit(page, 'Add to do-not-call');

@@ -13,7 +13,7 @@ const SCRIPT = `    scripts:
 
 test('one key leaves the message, keeps what was typed, and frees the agent', async ({ cluster, signIn, phones }) => {
   await cluster.apply(withCampaign(cluster).replace('Renewals', 'Draft').replace('    scripts:\n', SCRIPT));
-  const setup = await signIn('administrator', '/setup/campaigns');
+  const setup = await signIn('administrator', `/setup/campaigns?client=${HELIO}`);
   // The new name shows when the dialler has this revision.
   await setup.getByLabel('Name', { exact: true }).fill('Renewals');
   await setup.getByLabel('Upload').nth(1).setInputFiles({ name: 'Offer.wav', mimeType: 'audio/wav', buffer: wav() });
