@@ -198,8 +198,8 @@ test('a consultation and transfer is one contact with two agents, its final resu
   await expect(page.locator('.said', { hasText: MARKUP })).toBeVisible();
 });
 
-test('a callback is on the live page until it is cancelled', async ({ cluster, signIn }) => {
-  const page = await signIn('manager', `/${HELIO}/live`, { prepare: (it) => it.clock.install() });
+test('a callback is listed until it is cancelled', async ({ cluster, signIn }) => {
+  const page = await signIn('manager', `/${HELIO}/callbacks`, { prepare: (it) => it.clock.install() });
   const dueAtMs = String(Date.now() + 3_600_000);
   const callback = { company_id, queueId: SUPPORT.id, number: '+49 171 39200 98', dueAtMs, author: 'portal test' };
   const { contactId } = await cluster.post('/v1/companies/{company_id}/callbacks', callback);

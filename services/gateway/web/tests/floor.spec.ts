@@ -4,6 +4,7 @@ import type { Cluster } from './support/cluster';
 import { submit } from './support/dialog';
 import { expect, readOnlyTest, test } from './support/fixtures';
 import { addLargeFloor, LARGE_SETTINGS, seatLargeFloor } from './support/largeFloor';
+import { clientFilterOf } from './support/navigation';
 import { timeOut } from './support/outage';
 import { FORMULA, HELIO, HOSTILE, MARKUP, MIRA, OLGA, SUPPORT, TASKS, VERA } from './support/scene';
 import { until } from './support/until';
@@ -87,7 +88,7 @@ test('one supervisor acknowledges an alert for all, and an added agent gets the 
   await page.getByRole('list', { name: 'Alerts' }).getByRole('link', { name: 'Add agents' }).click();
   // The alert proposes agents who serve this client already, and Tom serves none.
   await page.waitForURL(/add=/);
-  await page.getByLabel('Filter by client').selectOption('');
+  await clientFilterOf(page).selectOption('');
   await page.getByLabel('Select Tom').check();
   await page.getByRole('button', { name: 'Add to queue' }).click();
   await submit(page, 'Add to queue');

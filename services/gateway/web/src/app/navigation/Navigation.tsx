@@ -35,7 +35,7 @@ export function Navigation(): ReactNode {
     <>
       <button
         type="button"
-        className="bare menu-button"
+        className="bare navigation-button"
         aria-label={t('shell.menu')}
         aria-expanded={menuOpen}
         onClick={() => setMenuOpen(!menuOpen)}

@@ -16,7 +16,7 @@ export interface Place {
 }
 
 /** Values of a query that name something of one client. */
-const OF_ONE_CLIENT = new Set(['queue', 'agent', 'term', 'result', 'reason', 'list', 'id', 'able', 'add', 'asof']);
+const OF_ONE_CLIENT = new Set(['queue', 'agent', 'term', 'result', 'reason', 'list', 'id', 'asof']);
 
 export const placesOf = (groups: Group[]): Place[] =>
   groups.flatMap((group) => group.pages.map((page) => ({ group, page })));
