@@ -6,12 +6,12 @@ import type { Line } from './line';
 
 const STATES = { CALL_RECORDING_UNSPECIFIED: 'off', CALL_RECORDING_RUNNING: 'on', CALL_RECORDING_PAUSED: 'paused' };
 
-/** Only one of these is allowed at a time. */
-const TOGGLES = [
-  ['RECORDING_ACTION_PAUSE', 'recording.pause', 'pause'],
-  ['RECORDING_ACTION_RESUME', 'recording.resume', 'record'],
-  ['RECORDING_ACTION_BEGIN', 'recording.begin', 'record'],
-] as const;
+/** The action for each state. The media node also allows pausing a paused recording. */
+const TOGGLES = {
+  CALL_RECORDING_RUNNING: ['RECORDING_ACTION_PAUSE', 'recording.pause', 'pause'],
+  CALL_RECORDING_PAUSED: ['RECORDING_ACTION_RESUME', 'recording.resume', 'record'],
+  CALL_RECORDING_UNSPECIFIED: ['RECORDING_ACTION_BEGIN', 'recording.begin', 'record'],
+} as const;
 
 /** The recording's state as the media node has it. */
 export function RecordingState({ of: { call, error } }: { of: Line }): ReactNode {
@@ -29,10 +29,10 @@ export function RecordingState({ of: { call, error } }: { of: Line }): ReactNode
 export function RecordingControls({ of: { call, control } }: { of: Line }): ReactNode {
   const t = useText();
   const allowed = call?.recordingActions ?? [];
-  const toggle = TOGGLES.find(([action]) => allowed.includes(action));
+  const toggle = call && TOGGLES[call.recording];
   return (
     <>
-      {toggle && (
+      {toggle && allowed.includes(toggle[0]) && (
         <Command
           title={t(toggle[1])}
           icon={toggle[2]}
