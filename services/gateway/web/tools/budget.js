@@ -39,7 +39,7 @@ for (const id of ['chat.html', 'case.html']) {
   rows.push(['visitor page', id, kB([...scripts, ...styles])]);
 }
 for (const [id, chunk] of Object.entries(manifest)) {
-  if (!chunk.isDynamicEntry || !/^src\/(pages|parts)\//.test(id) || id === FIRST) continue;
+  if (!chunk.isDynamicEntry || !/^src\/(pages|parts|app\/navigation)\//.test(id) || id === FIRST) continue;
   const { scripts } = closure(id);
   rows.push(['further page', id, kB([...scripts].filter((it) => !first.scripts.has(it)))]);
 }
