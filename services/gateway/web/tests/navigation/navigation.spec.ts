@@ -43,6 +43,13 @@ readOnlyTest('a user with one client is not asked, and an agent has a flat rail 
   await expect(columnOf(agent)).toHaveCount(0);
 });
 
+readOnlyTest('an unknown client in the address is reported, and does not empty the floor', async ({ signIn }) => {
+  const page = await signIn('supervisor', '/floor?client=cmp_gone');
+  await page.getByRole('link', { name: 'Open without it' }).click();
+  await expect(page).toHaveURL('/floor');
+  await expect(page.getByRole('main')).toContainText('Technical support');
+});
+
 readOnlyTest('the keys work in a Russian layout, and not while typing', async ({ signIn }) => {
   const page = await signIn('supervisor', `/floor?client=${HELIO}`, { language: 'ru' });
   const press = (key: string, code: string) => page.locator('body').dispatchEvent('keydown', { key, code });

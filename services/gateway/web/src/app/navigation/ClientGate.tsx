@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import type { MessageId } from '../../i18n/languages';
 import { useText } from '../../i18n/text';
 import { ALL_CLIENTS, useClient } from '../client';
-import { useMay } from '../session';
+import { useMay, useSession } from '../session';
 import { useTitle } from '../title';
 import { useClientsByName } from './ClientFilter';
 import { addressOf, type Address } from './places';
@@ -16,6 +16,11 @@ export function ClientGate(): ReactNode {
   const { company } = useParams({ strict: false });
   const path = useMatches({ select: (matches) => matches.at(-1)?.pathname ?? '' });
   const client = useClient();
+  const known = useSession().companies.some((it) => it.companyId === query.client);
+  // The page would be empty under "All clients". The audit log outlives a client.
+  if (page?.client && !company && query.client && !known && page.to !== '/setup/audit') {
+    return <UnknownClient title={page.name} unfiltered={addressOf(path, undefined, query)} />;
+  }
   const missing = company ? company === ALL_CLIENTS : page?.client === 'required' && !client;
   if (!page || !missing) return <Outlet />;
   const address = (id: string) => addressOf(company ? path.replace(ALL_CLIENTS, '$company') : path, id, query);
@@ -38,6 +43,19 @@ function Question({ title, address }: { title: MessageId; address: (client: stri
         ))}
         {clients.length === 0 && configures && <Link to="/setup/clients">{t('setup.client.add')}</Link>}
       </div>
+    </main>
+  );
+}
+
+function UnknownClient({ title, unfiltered }: { title: MessageId; unfiltered: Address }): ReactNode {
+  const t = useText();
+  useTitle(t(title));
+  return (
+    <main id="main" className="page">
+      <h1>{t(title)}</h1>
+      <p className="lead">
+        {t('shell.unknownClient')} <Link {...unfiltered}>{t('shell.dropClient')}</Link>
+      </p>
     </main>
   );
 }
