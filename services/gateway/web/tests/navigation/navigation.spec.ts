@@ -85,6 +85,9 @@ readOnlyTest('the search finds set-up items, and keeps a number while it asks fo
   await searchOf(page).press('Enter');
   await page.getByRole('link', { name: 'Helio Mobile' }).click();
   await expect(page).toHaveURL(`/${HELIO}/calls?caller=0171`);
+  await searchOf(page).fill('ctc_import-a2e5-0001');
+  await searchOf(page).press('Enter');
+  await expect(page).toHaveURL(`/${HELIO}/calls/ctc_import-a2e5-0001`);
 });
 
 readOnlyTest('a phone has one menu, and paper and wallboards have no navigation', async ({ signIn }) => {

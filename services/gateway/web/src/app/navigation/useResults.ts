@@ -7,7 +7,7 @@ import { useSetupIndex, type SearchResult } from './setupIndex';
 import { usePlace } from './usePlace';
 
 const RESULT_COUNT_MAX = 20;
-const CONTACT_ID = /^ctc_\w+$/;
+const CONTACT_ID = /^ctc_[\w-]+$/;
 const PHONE_NUMBER = /^[+(]*\d[\d\s()-]*$/;
 
 /** Finds contacts by number or id, pages by name, and in the set-up its items. `scope` says which of these apply. */
