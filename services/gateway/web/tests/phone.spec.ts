@@ -187,6 +187,10 @@ test('away from the desk the header answers, mutes and hangs up, and at the desk
   await expect(control(agent, 'Mute')).toHaveAttribute('aria-pressed', 'true');
   await expect(header.getByRole('button')).toHaveText(['Settings']);
   await myDay.click();
+  await agent.locator('[popovertarget="account"]').click();
+  for (const name of ['Sign out', 'Sign out, stay on shift'])
+    await agent.getByRole('button', { name, exact: true }).click();
+  await expect(agent.getByText('Finish the call first.')).toBeVisible();
   await agent.route('**/*:hangUp', (route) => route.abort());
   await header.getByRole('button', { name: 'Hang up' }).click();
   await expect(visitor.getByRole('status')).toContainText('The call has ended');

@@ -25,6 +25,7 @@ test('the visitor’s agent gets a call in the browser phone once it is availabl
   await expect(work).toContainText(/(Good|Poor) connection/);
   await work.getByRole('button', { name: 'Hang up' }).click();
   await cluster.slot('agt_anna', 'WRAP_UP');
+  await page.getByRole('button', { name: 'Finish wrap-up' }).waitFor();
   await page.getByRole('button', { name: 'End shift' }).click();
   await expect(page.getByRole('heading', { name: 'Your shift has not started' })).toBeVisible();
 });

@@ -51,7 +51,7 @@ test('the desk', async ({ signIn }) => {
   await page.getByRole('searchbox').fill('travel');
   await save(page, 'desk');
   await page.getByRole('main').getByRole('button', { name: 'Hang up' }).click();
-  await page.getByRole('main').getByRole('button', { name: 'Hang up' }).waitFor({ state: 'hidden' });
+  await page.getByRole('button', { name: 'Finish wrap-up' }).waitFor();
   await page.getByRole('button', { name: 'End shift' }).click();
   await expect(page.getByRole('button', { name: 'Start shift' })).toBeVisible();
 });

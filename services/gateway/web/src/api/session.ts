@@ -51,16 +51,18 @@ export const sessionQuery = (by: Signed) =>
   });
 
 /** Ends the session: a person's everywhere, a key's in this tab. Without an answer the cookie stays, and so does the session. */
-export async function signOut(): Promise<void> {
+export async function signOut(leavePage: () => Promise<void>): Promise<void> {
   const { by } = session.now();
   if (by !== 'cookie') {
     session.leave();
+    await leavePage();
     return;
   }
   // The page has asked about the shift.
   const response = await fetchSigned(new Request('/session?shift=keep', { method: 'DELETE' }));
   const { signOutAt = '' } = response.status === 200 ? ((await response.json()) as { signOutAt?: string }) : {};
   session.leave(response.ok || response.status === 401 ? null : 'end');
+  await leavePage();
   // The identity provider has a session of its own.
   if (/^https?:/.test(signOutAt)) location.assign(signOutAt);
 }

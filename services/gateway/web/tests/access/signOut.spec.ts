@@ -17,6 +17,7 @@ test('signing out asks about the shift, and ending it gives an open chat back @s
   await pressSignOut(elsewhere);
   await button(elsewhere, 'Sign out, stay on shift').click();
   await elsewhere.getByLabel('Login').waitFor();
+  await expect(elsewhere).toHaveURL('/');
   expect((await cluster.agent(VERA.id)).sessionId).not.toBe('');
 
   await cluster.post('/v1/agents/{agent_id}:goReady', { agent_id: VERA.id });
@@ -60,5 +61,21 @@ test('an agent can sign out while agent-state is away', async ({ signIn }) => {
   await page.route(/\/v1\/agents:watch/, (route) => route.abort());
   await pressSignOut(page);
   await button(page, 'Sign out, stay on shift').click();
+  await expect(page.getByLabel('Login')).toBeVisible();
+});
+
+test('a sign-out waits for the end of a campaign’s stand-by', async ({ cluster, signIn }) => {
+  await cluster.post('/v1/agents/{agent_id}:signIn', { agent_id: VERA.id });
+  const page = await signIn('agent', '/my-day');
+  await pressSignOut(page);
+  await button(page, 'End shift and sign out').waitFor();
+  const slots = [{ campaignId: 'cpg_a', contactId: '', activity: 'AGENT_ACTIVITY_RESERVED' }];
+  const agents = [{ ...(await cluster.agent(VERA.id)), slots, next: { presence: 'PRESENCE_WANTED_SIGNED_OUT' } }];
+  await page.route(/agents:watch\?agentIds=[^&]+$/, (route) =>
+    route.fulfill({ body: `data: ${JSON.stringify({ agents })}\n\n` }),
+  );
+  await button(page, 'End shift and sign out').click();
+  await expect(page.getByText('A last campaign call may still reach you.')).toBeVisible();
+  agents.pop();
   await expect(page.getByLabel('Login')).toBeVisible();
 });

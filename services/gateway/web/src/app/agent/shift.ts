@@ -2,6 +2,7 @@
 
 import { messages } from '../../api/events';
 import type { Agent } from '../../api/operator';
+import { standsBy } from '../../pages/staff/activity';
 
 export { endShift } from '../../api/desk/desk';
 export { inCall } from '../../pages/staff/activity';
@@ -17,4 +18,13 @@ export async function agentsOnShift(agentIds: string[]): Promise<Agent[]> {
     return agents.filter((it) => it.sessionId && agentIds.includes(it.agentId));
   }
   throw new Error('the stream ended without a message');
+}
+
+/** Resolves when no agent stands by for a campaign. A stand-by outlasts the end of a shift while a ringing call depends on it. */
+export async function afterStandBy(agentIds: string[], onWait: () => void): Promise<Agent[]> {
+  const agents = await agentsOnShift(agentIds);
+  if (!agents.some((it) => it.next && it.slots.some(standsBy))) return agents;
+  onWait();
+  await new Promise((resolve) => setTimeout(resolve, 1000));
+  return afterStandBy(agentIds, onWait);
 }

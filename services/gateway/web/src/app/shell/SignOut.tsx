@@ -1,9 +1,11 @@
 import { useMutation } from '@tanstack/react-query';
+import { useNavigate } from '@tanstack/react-router';
 import { useState, type ReactNode } from 'react';
 
 import { signOut } from '../../api/session';
 import { useText } from '../../i18n/text';
 import { Failed, Refusal } from '../../parts/Why';
+import { usePhone } from '../../phone/store';
 import { takeSeat, useSeatedAgents } from '../agent/seat';
 import { useSession } from '../session';
 
@@ -11,28 +13,33 @@ import { useSession } from '../session';
 export function SignOut(): ReactNode {
   const t = useText();
   const seated = useSeatedAgents(useSession());
+  const [navigate, { call }] = [useNavigate(), usePhone()];
+  const [standingBy, setStandingBy] = useState(false);
   const [asking, setAsking] = useState(false);
   const leaving = useMutation({
     mutationFn: async (shift: 'ask' | 'end' | 'keep') => {
+      // Signing out switches this tab's phone off.
+      if (shift === 'keep' && call) throw new Refusal(t('signOut.inCall'));
       if (seated.length > 0 && shift !== 'keep') {
-        const { agentsOnShift, endShift, inCall } = await import('../agent/shift');
+        const { afterStandBy, agentsOnShift, endShift, inCall } = await import('../agent/shift');
         const agents = await agentsOnShift(seated);
         if (agents.length > 0 && shift === 'ask') return setAsking(true);
         if (agents.some(inCall)) throw new Refusal(t('signOut.inCall'));
         await Promise.all(agents.map(endShift));
-        // A campaign's stand-by ends only when no ringing call depends on it, and until then needs this tab's phone.
-        if ((await agentsOnShift(seated)).some((it) => it.slots.some((slot) => slot.campaignId)))
-          throw new Refusal(t('signOut.standBy'));
+        const left = await afterStandBy(seated, () => setStandingBy(true));
+        if (left.some(inCall)) throw new Refusal(t('signOut.inCall'));
       }
-      await signOut();
+      // The next person may have no right to this page.
+      await signOut(() => navigate({ to: '/', search: { client: undefined, zone: undefined } }));
       return takeSeat('');
     },
     // A shared computer must be safe to leave while agent-state is away.
     onError: () => setAsking(seated.length > 0),
+    onSettled: () => setStandingBy(false),
   });
   return (
     <>
-      {asking && <p role="status">{t('signOut.question')}</p>}
+      {asking && <p role="status">{t(standingBy ? 'signOut.standBy' : 'signOut.question')}</p>}
       {/* The second click of a double click is no answer. */}
       <button
         type="button"
