@@ -1,0 +1,1 @@
+export{n as EarlierState}from"./Corrections-ikZ7BPB1.js";

@@ -1,1 +1,0 @@
-import{dt as e}from"./parts-BBPUcJin.js";import{Z as t}from"./setup-B_nE2HJq.js";import{z as n}from"./packages-B7i1z_h9.js";var r=n();function i(){let n=e();return r.jsxs(r.Fragment,{children:[r.jsx(t,{name:`first`,label:n(`roster.firstDay`),isRequired:!0}),r.jsx(t,{name:`last`,label:n(`roster.lastDay`)})]})}export{i as t};

@@ -1,1 +1,0 @@
-export{t as ListeningBar}from"./ListeningBar-BZUJlssL.js";

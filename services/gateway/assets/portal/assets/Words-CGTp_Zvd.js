@@ -1,1 +1,0 @@
-import{dt as e}from"./parts-BBPUcJin.js";import{i as t}from"./exportText-ocsveBCQ.js";import{z as n}from"./packages-B7i1z_h9.js";var r=n();function i(n){let i=e();return r.jsxs(`label`,{children:[n.title,r.jsx(`select`,{name:n.name,onChange:e=>n.pick?.(e.target.value),children:n.of.map(e=>r.jsx(`option`,{value:e,children:t(i,e)},e))})]})}export{i as t};

@@ -1,1 +1,0 @@
-import"./store-DgwxuBGj.js";export{n as PhoneDock}from"./phone-wwHTCpbJ.js";

@@ -1,0 +1,1 @@
+export{r as signIn}from"./signIn-CZFr-hXk.js";

@@ -1,1 +1,0 @@
-export{n as signIn}from"./signIn-DoxI6piK.js";
