@@ -41,6 +41,14 @@ test('the set-up', async ({ signIn }) => {
   await save(await signIn('administrator', '/setup/queues?id=que_aurora-bookings'), 'admin');
 });
 
+test('a campaign’s lists', async ({ signIn }) => {
+  const page = await signIn('supervisor', '/campaigns');
+  await page.getByRole('link', { name: 'Winter renewals' }).click();
+  await page.getByRole('link', { name: 'Lists', exact: true }).click();
+  await page.getByRole('link', { name: /^Recycle/ }).click();
+  await save(page, 'campaign-lists');
+});
+
 test('the desk', async ({ signIn }) => {
   const page = await signIn('agent');
   for (const name of ['Start shift', 'Use this browser', 'Available']) await page.getByRole('button', { name }).click();
