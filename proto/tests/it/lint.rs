@@ -114,6 +114,7 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.directory.v1.Fee.name", "what a contract calls it"),
     ("trunkline.directory.v1.Number.number", "a client company's own number"),
     ("trunkline.directory.v1.Operator.name", "a company, not a person"),
+    ("trunkline.directory.v1.SetUpClusterRequest.operator_name", "a company, not a person"),
     ("trunkline.directory.v1.PayRule.name", "what the operator calls it"),
     ("trunkline.directory.v1.PlanDirectoryRequest.file_name", "a document of the operator's"),
     ("trunkline.directory.v1.Price.name", "what a contract calls it"),
