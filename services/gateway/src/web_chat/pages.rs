@@ -21,7 +21,7 @@ use crate::{Gateway, page};
 const CACHED_BRIEFLY: &str = "public, max-age=300";
 /// Pictures are fetched with the visitor's token, and shown from memory.
 const FRAME_POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
-                            img-src data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors";
+                            img-src data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'self'";
 
 pub(super) async fn loader(headers: HeaderMap) -> Response {
     let mut response = page::answer("chat.js", &headers, CACHED_BRIEFLY);
@@ -29,16 +29,15 @@ pub(super) async fn loader(headers: HeaderMap) -> Response {
     response
 }
 
-/// The chat frame, which only the inbox's origins may embed.
+/// The chat frame, which only the inbox's origins and the portal's preview may embed.
 pub(super) async fn frame(
     State(gateway): State<Arc<Gateway>>,
     Path(inbox_id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let origins = read_inbox(&gateway, &inbox_id, |_, chat, _| chat.origins.join(" "))?;
-    let ancestors = if origins.is_empty() { "'none'" } else { origins.as_str() };
-    let policy =
-        HeaderValue::try_from(format!("{FRAME_POLICY} {ancestors}")).map_err(|_| Problem::nothing())?;
+    let policy = HeaderValue::try_from(format!("{FRAME_POLICY} {origins}").trim_end())
+        .map_err(|_| Problem::nothing())?;
     let mut response = page::answer("chat.html", &headers, "no-cache");
     response.headers_mut().insert(CONTENT_SECURITY_POLICY, policy);
     Ok(response)

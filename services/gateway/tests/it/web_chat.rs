@@ -49,7 +49,7 @@ async fn only_the_origins_of_an_inbox_may_embed_its_chat() {
         assert_eq!(answer.json()["textLengthMax"], 4_000);
     }
     let policy = &scene.get("", "/chat/inb_site").await.headers["content-security-policy"];
-    assert!(policy.ends_with("; frame-ancestors https://shop.example"), "{policy}");
+    assert!(policy.ends_with("; frame-ancestors 'self' https://shop.example"), "{policy}");
     for path in ["/chat/inb_app", "/chat/inb_app/config", "/chat/inb_none", "/chat/x/config"] {
         assert_eq!(scene.get("", path).await.status, 404, "{path}");
     }
