@@ -125,5 +125,10 @@ async fn sign_in(
         keys.directory().person(login, now).is_some_and(|it| it.password_hash == hash)
     };
     caught_up(known).await;
+    if !known() {
+        let detail =
+            "the password is set, but this gateway does not know it yet: sign in with it in a moment";
+        return Err(Problem::new(StatusCode::SERVICE_UNAVAILABLE, "NOT_READY", detail));
+    }
     entered(gateway, &head.headers, login, address)
 }
