@@ -9,7 +9,7 @@ import { LiveNow } from './LiveNow';
 import { LiveLevel } from './LiveLevel';
 import { Waits } from './Waits';
 
-/** This minute: the counts, who waits, and the callers that gave up within the hour. */
+/** This minute: the counts, the waiting contacts, and the callers that gave up within the hour. */
 export function Live(): ReactNode {
   const t = useText();
   const { company } = useParams({ from: '/$company/live' });
