@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use lettre::message::header::{ContentTransferEncoding, ContentType};
-use lettre::message::{Attachment, Body, Mailbox, MultiPart, SinglePart};
+use lettre::message::{Attachment, Body, Mailbox, MessageBuilder, MultiPart, SinglePart};
 use lettre::transport::smtp::authentication::Credentials;
 use lettre::transport::smtp::client::{Certificate, Tls, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
@@ -54,7 +54,7 @@ impl std::fmt::Debug for MailServer {
     }
 }
 
-/// The e-mail that carries the file. Each recipient gets a separate one: recipients do not see each other, and one wrong address
+/// An e-mail without its attachment. Each recipient gets a separate one: recipients do not see each other, and one wrong address
 /// does not block delivery to the others.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Email {
@@ -96,6 +96,12 @@ pub enum MailError {
 }
 
 impl MailError {
+    /// Whether the server refused the mailbox for good (RFC 5321 §4.2.2), and may take mail for others. A refused login is no such case.
+    pub fn refuses_recipient(&self) -> bool {
+        let Self::Server(error) = self else { return false };
+        error.status().is_some_and(|it| matches!(u16::from(it), 501 | 550..=556))
+    }
+
     pub(super) fn passing(&self) -> bool {
         match self {
             Self::Io { .. } | Self::TimedOut(_) => true,
@@ -153,6 +159,22 @@ impl MailServer {
         self.send_within(SEND_TIME_MAX + upload, self.message(letter, parcel)?).await
     }
 
+    /// Sends a mail without an attachment.
+    pub async fn send_text(&self, letter: &Email, time_max: Duration) -> Result<(), MailError> {
+        let message = self.headers(letter)?.singlepart(SinglePart::plain(letter.text.clone()))?;
+        self.send_within(time_max, message).await
+    }
+
+    fn headers(&self, letter: &Email) -> Result<MessageBuilder, MailError> {
+        let from = self.sender()?;
+        let id = format!("<{}@{}>", letter.id, from.email.domain());
+        Ok(Message::builder()
+            .from(from)
+            .to(Mailbox::new(None, letter.to.clone()))
+            .subject(letter.subject.clone())
+            .message_id(Some(id)))
+    }
+
     async fn send_within(&self, time_max: Duration, message: Message) -> Result<(), MailError> {
         let transport = self.transport()?;
         let sent = tokio::time::timeout(time_max, transport.send(message)).await;
@@ -166,7 +188,6 @@ impl MailServer {
         if byte_count > ATTACHMENT_BYTES_MAX {
             return Err(MailError::TooLarge(byte_count));
         }
-        let from = self.sender()?;
         let content = std::fs::read(&parcel.path).map_err(failed)?;
         // Base64 always: servers change the line ends of text.
         let content = Body::new_with_encoding(content, ContentTransferEncoding::Base64)
@@ -174,15 +195,9 @@ impl MailServer {
         let media_type =
             ContentType::parse(parcel.media_type).map_err(|_| failed(io::ErrorKind::InvalidInput.into()))?;
         let attachment = Attachment::new(parcel.key.file_name().to_owned()).body(content, media_type);
-        let id = format!("<{}@{}>", letter.id, from.email.domain());
-        let message = Message::builder()
-            .from(from)
-            .to(Mailbox::new(None, letter.to.clone()))
-            .subject(letter.subject.clone())
-            .message_id(Some(id))
-            .multipart(
-                MultiPart::mixed().singlepart(SinglePart::plain(letter.text.clone())).singlepart(attachment),
-            )?;
+        let message = self.headers(letter)?.multipart(
+            MultiPart::mixed().singlepart(SinglePart::plain(letter.text.clone())).singlepart(attachment),
+        )?;
         Ok(message)
     }
 

@@ -4,6 +4,7 @@ use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 use std::path::Path;
+use std::time::Duration;
 
 use trunkline_exports::{DeliveryError, Email, ExportFile, Key, MailServer, Security, Target, deliver};
 
@@ -68,6 +69,10 @@ async fn a_mail_server_gets_the_file_over_tls_and_a_stranger_none() {
     let refused = send(&strange, "anna@example.com", &parcel).await.unwrap_err().failure();
     assert!(refused.passing && refused.reason.contains("certificate"), "{refused:?}");
     assert_eq!(fs::read_dir(dir.path().join("mails")).unwrap().count(), 1);
+
+    known.send_text(&letter("ben@example.com"), Duration::from_secs(60)).await.unwrap();
+    let mail = fs::read_to_string(dir.path().join("mails/1.eml")).unwrap();
+    assert!(mail.contains("Guten Morgen") && !mail.contains("attachment"), "{mail}");
 }
 
 /// Replies `answer` to the first command that begins with `command`, and accepts all others.
@@ -114,4 +119,17 @@ async fn what_a_server_refuses_for_now_is_tried_again_and_what_it_refuses_for_ev
     // Nothing listens on the discard port, and the system gives it to no other test.
     let away = server("127.0.0.1", 9, Security::None);
     assert!(send(&away, "anna@example.com", &parcel).await.unwrap_err().passing());
+}
+
+#[tokio::test]
+async fn a_refused_mailbox_is_told_from_a_failure_that_concerns_every_mail() {
+    for (command, answer, expected) in [
+        ("RCPT", "550 no such mailbox", true),
+        ("MAIL", "530 authentication required", false),
+        ("MAIL", "451 slow down", false),
+    ] {
+        let server = server("127.0.0.1", refusing(command, answer), Security::None);
+        let error = server.send_text(&letter("anna@example.com"), Duration::from_secs(60)).await.unwrap_err();
+        assert_eq!(error.refuses_recipient(), expected, "{answer}");
+    }
 }
