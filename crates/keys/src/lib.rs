@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `fields.rs` | seals and opens the personal fields of facts |
 //! | `sealed_log.rs` | checks that no append has such a field in the clear |
+//! | `secrets.rs` | seals and opens the secrets that administrators type in |
 //! | `erasure.rs` | destroys keys, and has each service do its part of an erasure |
 //! | `finished.rs`, `pack.rs` | spare a start the erasures that a service has finished, and a request for each record |
 //! | `cache.rs` | the trees in a process's memory, with which calls go on during an outage |
@@ -28,6 +29,7 @@ mod pack;
 #[cfg(test)]
 mod rotation_tests;
 mod sealed_log;
+mod secrets;
 #[cfg(test)]
 mod tests;
 mod transit;

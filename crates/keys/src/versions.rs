@@ -169,12 +169,17 @@ impl KeyObjects {
         path: &str,
         sealed: &[u8],
     ) -> Result<Option<Vec<u8>>, KeyStoreError> {
-        let open = || self.versions(company).values().rev().find_map(|it| it.open(path, sealed));
+        let open = || self.open_cached(company, path, sealed);
         if let Some(plain) = open() {
             return Ok(Some(plain));
         }
         self.read_versions_of(company).await?;
         Ok(open())
+    }
+
+    /// As [`Self::open`], with the versions in memory.
+    pub fn open_cached(&self, company: &str, path: &str, sealed: &[u8]) -> Option<Vec<u8>> {
+        self.versions(company).values().rev().find_map(|it| it.open(path, sealed))
     }
 
     /// Opens every company key, and compares them with `named`. Returns their fingerprints by name.
