@@ -27,11 +27,12 @@ async fn founded_at(log: &SharedLog) -> Option<i64> {
 }
 
 /// Keeps the gauges until shutdown begins. Without `backup.place` there are none. While the place is away, the ages go on growing.
-/// Until a time is known, its age is the cluster's, which no restart resets.
+/// Until a time is known, its age is the cluster's, which no restart resets. `report` gets the time of the last backup after each read.
 pub async fn export(
     config: BackupConfig,
     (log, cluster): (SharedLog, String),
     telemetry: Telemetry,
+    report: impl Fn(Option<i64>),
     clock: Clock,
     shutdown: Shutdown,
 ) {
@@ -51,6 +52,7 @@ pub async fn export(
                 }
             };
             _ = tokio::time::timeout(READ_EVERY, read).await;
+            report(times[0]);
             if founded.is_none() && times.contains(&None) {
                 founded = tokio::time::timeout(READ_EVERY, Box::pin(founded_at(&log))).await.ok().flatten();
             }

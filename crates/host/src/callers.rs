@@ -159,6 +159,10 @@ const TABLE: &[(&str, &[Row])] = &[
         // The gateway answers these itself.
         (&[], &["ListNames", "ListCompanyNames"]),
     ]),
+    // Likewise.
+    ("trunkline.directory.v1.SetupService", &[(&[], &["GetSetupStatus", "SendInvitation", "StoreSecret"])]),
+    ("trunkline.directory.v1.SecretService", &[(&[Gateway], &["ListSecrets", "RemoveSecret", "RecordSecret"])]),
+    ("trunkline.directory.v1.BackupStatusService", &[(&[Gateway], &["GetBackupStatus"])]),
     ("trunkline.directory.v1.StoreIdentityService", &[
         (&[AgentState, Channels, Dialler, Media, Quality, Reporting], &["RecordStore"]),
     ]),
@@ -259,6 +263,7 @@ const TABLE: &[(&str, &[Row])] = &[
             "CreateExport", "ListExports", "GetExportFile", "DeleteExport", "CreateSchedule", "ListSchedules", "DeleteSchedule",
         ]),
     ]),
+    ("trunkline.reporting.v1.SetupSupportService", &[(&[Gateway], &["DescribeSetupSupport", "SealSecret", "SendMail"])]),
     ("trunkline.reporting.v1.DemandService", &[(&[Workforce], &["GetDemand"])]),
     ("trunkline.workforce.v1.ForecastService", &[
         (&[Gateway], &[

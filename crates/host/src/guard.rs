@@ -41,8 +41,13 @@ use crate::{callers, free_text};
 
 /// The paths that a company's key may use begin with this.
 const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
-/// RPCs that only gateways may call, because they would admit an unknown client.
-const ADMIT_PERSON: &str = "/trunkline.directory.v1.AccessService/AdmitPerson";
+/// Internal RPCs that act for an administrator. They need an operator's key also in a cluster without certificates.
+const PRIVILEGED: [&str; 4] = [
+    "/trunkline.directory.v1.AccessService/AdmitPerson",
+    "/trunkline.directory.v1.SecretService/RecordSecret",
+    "/trunkline.reporting.v1.SetupSupportService/SealSecret",
+    "/trunkline.reporting.v1.SetupSupportService/SendMail",
+];
 /// How much later than others this process may learn of a new key.
 const KNOWN_WITHIN: Duration = Duration::from_millis(500);
 /// The pause before the directory log is read again after a failure.
@@ -285,7 +290,7 @@ pub(crate) fn rpc_kinds(schemas: &[u8]) -> BTreeMap<String, Kind> {
     };
     let mut kinds: BTreeMap<_, _> =
         rpc_options(schemas).into_iter().map(|(path, options)| (path, kind(options))).collect();
-    kinds.insert(ADMIT_PERSON.to_owned(), Kind::Change(RequiredKey::Operator));
+    kinds.extend(PRIVILEGED.map(|path| (path.to_owned(), Kind::Change(RequiredKey::Operator))));
     kinds
 }
 
@@ -391,7 +396,12 @@ mod tests {
             (APPLY, Some(Kind::Change(RequiredKey::Operator))),
             (SIGN_IN, Some(Kind::Change(RequiredKey::Operator))),
             (ADD_VOTER, Some(Kind::Change(RequiredKey::Operator))),
-            (ADMIT_PERSON, Some(Kind::Change(RequiredKey::Operator))),
+            ("/trunkline.directory.v1.AccessService/AdmitPerson", Some(Kind::Change(RequiredKey::Operator))),
+            ("/trunkline.directory.v1.SecretService/RecordSecret", Some(Kind::Change(RequiredKey::Operator))),
+            (
+                "/trunkline.reporting.v1.SetupSupportService/SendMail",
+                Some(Kind::Change(RequiredKey::Operator)),
+            ),
             (TAKE, Some(Kind::Change(RequiredKey::Operator))),
             (OPEN, Some(Kind::Change(RequiredKey::Company))),
             (LIST_AGENTS, Some(Kind::Question)),

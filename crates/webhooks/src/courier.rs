@@ -41,20 +41,16 @@ impl Postponed {
     }
 }
 
-/// The content of a webhook's secret file.
+/// A webhook's secret.
 pub(crate) enum Credential {
     Signing(Secrets),
     Bitrix24Code(String),
 }
 
-/// Reads a webhook's secret file; an error is a reason for the operator.
+/// Reads a webhook's secret; an error is a reason for the operator.
 pub(crate) async fn credential(context: &Context, webhook: &Webhook) -> Result<Credential, String> {
     let name = format!("{}.secret", webhook.webhook_id);
-    if context.secret_dir.as_os_str().is_empty() {
-        return Err(format!("channels.secret_dir is not set, so there is no file {name}"));
-    }
-    let text = tokio::fs::read_to_string(context.secret_dir.join(&name)).await;
-    let text = text.map_err(|error| format!("could not read {name} in channels.secret_dir: {error}"))?;
+    let text = context.secrets.read(&name).await.map_err(|error| error.to_string())?;
     match (&webhook.bitrix24, text.trim()) {
         (None, _) => {
             Secrets::parse(&text).map(Credential::Signing).map_err(|error| format!("{name}: {error}"))

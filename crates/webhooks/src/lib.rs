@@ -18,7 +18,6 @@ mod signature;
 mod store;
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -62,13 +61,18 @@ pub trait PersonalData: Send + Sync + 'static {
     ) -> Result<Option<MessageContent>, String>;
 }
 
+#[async_trait]
+pub trait SecretSource: Send + Sync + 'static {
+    /// The secret with a name such as `whk_crm.secret`. An error names it, and is a reason for the operator.
+    async fn read(&self, name: &str) -> std::io::Result<String>;
+}
+
 pub struct Context {
     pub platform: Platform,
     pub sender: Sender,
     /// A store that all processes share. Webhooks use its folder `webhooks`.
     pub store: Arc<dyn Place>,
-    /// The directory with the files `<webhook id>.secret`.
-    pub secret_dir: PathBuf,
+    pub secrets: Arc<dyn SecretSource>,
     pub personal_data: Arc<dyn PersonalData>,
 }
 

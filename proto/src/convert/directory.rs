@@ -26,13 +26,15 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 22 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 23 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
     ContractRestored { contract_id }
     RevisionCommented { comment }
     AudioStored { sha256, samples }
+    SecretStored { name, sealed, author | stored_at as stored_at_ms }
+    SecretRemoved { name, author }
     PassKeyMinted { secret | minted_at as minted_at_ms }
     PassEnded { pass_id | expires_at as expires_at_ms }
     AlertsAcknowledged { kind, queue_ids, agent_ids, author | expires_at as expires_at_ms }
@@ -89,6 +91,7 @@ facts! {
 /// Version 20: wrap-up codes put numbers on the do-not-call list; an older reader would call them again.
 /// Version 21: campaigns have a pool of caller ids; an older directory would drop it with its next revision.
 /// Version 22: campaigns have settings for answering machines; an older directory would drop them likewise.
+/// Version 23: secrets are typed in, and agents may lack a SIP account; an older directory would refuse every further change.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -98,6 +101,8 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::SecretStored { .. } | DirectoryFact::SecretRemoved { .. } => 23,
+        DirectoryFact::AgentDefined(it) if it.sip_user.is_empty() => 23,
         DirectoryFact::CompanyDefined(it)
             if it.campaigns.iter().any(|it| it.machine_detection_off || !it.machine_prompt.is_empty()) =>
         {

@@ -105,6 +105,8 @@ pub(super) fn directory(fact: &Fact) -> String {
         Fact::CertificationRevoked { company_id, agent_id, .. } => {
             format!("{} no longer certified for {}", short(agent_id), short(company_id))
         }
+        Fact::SecretStored { name, .. } => format!("secret {name} stored"),
+        Fact::SecretRemoved { name, .. } => format!("secret {name} removed"),
         Fact::PassKeyMinted { .. } => "passes are signed with a new key".to_owned(),
         Fact::PassEnded { .. } => "a person signed out".to_owned(),
         Fact::AlertsAcknowledged { kind, queue_ids, agent_ids, .. } => {

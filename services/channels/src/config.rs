@@ -31,7 +31,7 @@ pub struct ChannelsConfig {
     pub s3_access_key_id: String,
     /// The secret access key for the bucket.
     pub s3_secret_access_key: Secret,
-    /// The folder with the secrets of inboxes and webhooks, one a file, as `inb_mail.password`. Without it, `secrets` in the data
+    /// The folder with the secrets of inboxes and webhooks that are not typed in, one a file, as `inb_mail.password`. Without it, `secrets` in the data
     /// directory.
     pub secret_dir: PathBuf,
     /// The private networks, as `10.1.0.0/16`, in which mail servers, providers, bots and webhooks may be. Public addresses always may.

@@ -17,20 +17,21 @@ use trunkline_runtime_host::cell_host::ServiceContext;
 use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_places::Place;
-use trunkline_webhooks::{PersonalData, Sender, Webhooks};
+use trunkline_webhooks::{PersonalData, SecretSource, Sender, Webhooks};
 
 use crate::config::ChannelsConfig;
 use crate::content::ContentStore;
 use crate::inboxes::Inboxes;
+use crate::secrets::SecretReader;
 
 /// How long a timeline waits for a customer's calls.
 const CALLS_TIME_MAX: Duration = Duration::from_secs(2);
 
 pub(crate) struct Context {
     host: ServiceContext,
-    pub config: ChannelsConfig,
     pub place: Option<Arc<dyn Place>>,
     pub inboxes: Inboxes,
+    pub secrets: Arc<dyn SecretSource>,
     /// `None` without a place.
     pub webhooks: Option<Webhooks>,
     pub dialler: OwnerClient,
@@ -58,6 +59,7 @@ impl Context {
         let configured = addresses(&platform.endpoints.reporting);
         let reporting = host.owners(Identity::Reporting, "reports", configured, DEADLINE_DEFAULT);
         let sender = Sender::new(config.networks().map_err(io::Error::other)?)?;
+        let secrets = Arc::new(SecretReader { host: host.clone(), dir: config.secret_dir.clone() });
         let webhooks = place.clone().map(|store| {
             let values = WebhookValues {
                 content: ContentStore::new(Some(Arc::clone(&store)), &host.platform),
@@ -68,13 +70,13 @@ impl Context {
                 platform: host.platform.clone(),
                 sender,
                 store,
-                secret_dir: config.secret_dir.clone(),
+                secrets: secrets.clone(),
                 personal_data: Arc::new(values),
             })
         });
         let inboxes = Inboxes::new(&config, &host.platform)?;
         let dialler = host.owners(Identity::Dialler, "dialler", Vec::new(), DEADLINE_DEFAULT);
-        Ok(Self { host, config, place, inboxes, webhooks, dialler, reporting })
+        Ok(Self { host, place, inboxes, secrets, webhooks, dialler, reporting })
     }
 
     /// The latest calls from and to a number, newest first.

@@ -26,6 +26,7 @@ mod port;
 mod recipients;
 mod recovery;
 mod reservations;
+mod secrets;
 mod service;
 mod watchers;
 

@@ -196,11 +196,17 @@ impl Port {
         Ok(inbox.ok_or(Rejection::UnknownInbox)?)
     }
 
+    /// The encrypted values that were typed in for an inbox.
+    pub fn sealed_secrets(&self, inbox_id: &InboxId) -> Vec<String> {
+        let prefix = format!("{inbox_id}.");
+        self.context().with_directory(|directory, _| {
+            directory.secrets().filter(|it| it.0.starts_with(&prefix)).map(|it| it.1.sealed.clone()).collect()
+        })
+    }
+
     /// A secret of an inbox. It is read at each use, so that a rotation needs no restart.
     pub async fn secret(&self, inbox_id: &InboxId, name: &str) -> io::Result<String> {
-        let text =
-            tokio::fs::read_to_string(self.context().config.secret_dir.join(format!("{inbox_id}.{name}")))
-                .await?;
+        let text = self.context().secrets.read(&format!("{inbox_id}.{name}")).await?;
         Ok(text.trim().to_owned())
     }
 

@@ -193,15 +193,15 @@ impl AccessService for Access {
         };
         let (login, pass_id) = (login_of(&it.login), self.platform.mint.name());
         let signed = self.read(move |keys, now| {
-            keys.directory().person(&login, now)?;
+            let person = keys.directory().person(&login, now)?.clone();
             let (kind, expires_at) = (PassKind::Password, now + valid);
             let pass = SessionToken { kind, pass_id, login, minted_at: now, expires_at };
-            Some((keys.sign(&pass)?, expires_at))
+            Some((keys.sign(&pass)?, expires_at, person))
         });
         let unknown = || status_of(RejectionKind::NotFound, "PERSON_UNKNOWN", "no person has this login");
-        let (link, expires_at) = signed.await?.ok_or_else(unknown)?;
-        let path = format!("/welcome#{link}");
-        Ok(Response::new(pb::InvitePersonResponse { path, expires_at_ms: expires_at.0 }))
+        let (link, expires_at, person) = signed.await?.ok_or_else(unknown)?;
+        let (path, person) = (format!("/welcome#{link}"), Some(self.person_view(&person)));
+        Ok(Response::new(pb::InvitePersonResponse { path, expires_at_ms: expires_at.0, person }))
     }
 
     async fn sign_person_out(

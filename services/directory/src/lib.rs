@@ -7,13 +7,16 @@ mod access;
 mod alerts;
 mod approvals;
 mod audit;
+mod backup_status;
 mod configuration;
 mod owner;
+mod secrets;
 mod service;
 mod setup;
 mod stores;
 mod traffic;
 pub mod trial;
 
+pub use backup_status::BackupStatus;
 pub use service::{DirectoryConfig, DirectoryError, run};
 pub use setup::SetupLink;

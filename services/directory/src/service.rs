@@ -10,10 +10,12 @@ use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::access_service_server::AccessServiceServer;
 use trunkline_directory_api::v1::alert_service_server::AlertServiceServer;
 use trunkline_directory_api::v1::approval_service_server::ApprovalServiceServer;
+use trunkline_directory_api::v1::backup_status_service_server::BackupStatusServiceServer;
 use trunkline_directory_api::v1::campaign_settings_service_server::CampaignSettingsServiceServer;
 use trunkline_directory_api::v1::certification_service_server::CertificationServiceServer;
 use trunkline_directory_api::v1::configuration_service_server::ConfigurationServiceServer;
 use trunkline_directory_api::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
+use trunkline_directory_api::v1::secret_service_server::SecretServiceServer;
 use trunkline_directory_api::v1::store_identity_service_server::StoreIdentityServiceServer;
 use trunkline_directory_api::v1::traffic_service_server::TrafficServiceServer;
 use trunkline_directory_rules::{self as core, ApplyRevision};
@@ -32,7 +34,9 @@ use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use crate::access::{Access, AccessRequest};
 use crate::alerts::AlertApi;
 use crate::audit::{self, AuditDoor, Auditor};
+use crate::backup_status::BackupStatus;
 use crate::owner::{self, State};
+use crate::secrets::SecretApi;
 use crate::setup::SetupLink;
 use crate::stores::StoreIdentityApi;
 use crate::traffic::Sites;
@@ -86,6 +90,7 @@ pub enum DirectoryError {
 pub fn run(
     config: DirectoryConfig,
     setup_link: SetupLink,
+    backup_status: BackupStatus,
     listener: std::net::TcpListener,
     platform: Platform,
     shutdown: Shutdown,
@@ -117,6 +122,8 @@ pub fn run(
             .add_service(CertificationServiceServer::new(api.clone()))
             .add_service(DirectoryServiceServer::new(api).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX))
             .add_service(AccessServiceServer::new(access))
+            .add_service(SecretServiceServer::new(SecretApi { gate: gate.clone() }))
+            .add_service(BackupStatusServiceServer::new(backup_status))
             .add_service(AlertServiceServer::new(alerts))
             .add_service(StoreIdentityServiceServer::new(stores))
             .add_service(TrafficServiceServer::new(sites))

@@ -17,6 +17,7 @@ mod page;
 mod problem;
 mod provider_webhook;
 mod server;
+mod setup;
 mod shift_feed;
 mod surface;
 mod upstream;
@@ -208,6 +209,11 @@ impl Gateway {
         let mut answer = match route.service {
             Service::Gateway if route.rpc.parent_service().name() == "FloorService" => {
                 Box::pin(floor::answer(self, visitor.scope.as_deref(), route, &request)).await?
+            }
+            Service::Gateway if route.rpc.parent_service().name() == "SetupService" => {
+                let answer = Box::pin(setup::answer(self, visitor, route, &request)).await?;
+                self.audit.call(&visitor.actor, route, &request, Some(&answer));
+                answer
             }
             Service::Gateway => api::display_names::answer(self, visitor, route, &request).await?,
             _ => {

@@ -42,7 +42,9 @@ impl Service {
     fn of(rpc: &MethodDescriptor) -> Option<Self> {
         let service = rpc.parent_service();
         match service.package_name() {
-            "trunkline.directory.v1" if service.name() == "NameService" => Some(Service::Gateway),
+            "trunkline.directory.v1" if matches!(service.name(), "NameService" | "SetupService") => {
+                Some(Service::Gateway)
+            }
             "trunkline.floor.v1" => Some(Service::Gateway),
             "trunkline.agent_state.v1" => Some(Service::AgentState),
             // The process that owns the directory owns the audit log too.

@@ -20,6 +20,7 @@ mod publisher;
 mod rebuild;
 mod rows;
 mod service;
+mod setup_support;
 mod store;
 mod story;
 mod summary;
@@ -41,6 +42,7 @@ use trunkline_reporting_api::v1::report_store_service_server::{
 use trunkline_reporting_api::v1::reported_work_service_server::ReportedWorkServiceServer;
 use trunkline_reporting_api::v1::reporting_service_server::ReportingServiceServer;
 use trunkline_reporting_api::v1::script_service_server::ScriptServiceServer;
+use trunkline_reporting_api::v1::setup_support_service_server::SetupSupportServiceServer;
 use trunkline_reporting_api::v1::{RebuildReportStoreRequest, RebuildReportStoreResponse};
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::shutdown::Shutdown;
@@ -60,6 +62,7 @@ use crate::hosting::{ActiveStore, HostedReports};
 use crate::privacy::PrivacyApi;
 use crate::publisher::Revisions;
 use crate::service::{ReportingApi, ScriptApi};
+use crate::setup_support::SetupSupportApi;
 use crate::store::{DatabaseError, ReportSchema, Store};
 use crate::summary::ServedReports;
 pub use crate::summary::summary_of_file;
@@ -135,7 +138,7 @@ pub fn run(
             ReportingApi::new(book.clone(), log, &platform, clock, config.clone(), published, awaited);
         let source =
             Arc::new(exports::ReportSource::new(reports.clone(), book.clone(), platform.clock.clone()));
-        let (exports, files) =
+        let (exports, files, mail) =
             exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;
         let audit = platform.audit_trail("privacy", &shutdown);
         let privacy = PrivacyApi::new(reports.clone(), files, audit, &platform);
@@ -159,6 +162,10 @@ pub fn run(
             .add_service(PrivacyServiceServer::new(privacy))
             .add_service(StoreServiceServer::new(admin.clone()))
             .add_service(ReportStoreServiceServer::new(RebuildApi(admin)))
+            .add_service(SetupSupportServiceServer::new(SetupSupportApi {
+                keys: platform.keys.clone(),
+                mail,
+            }))
             .add_service(exports);
         let routes = platform.audit_direct_calls("reporting", routes, &shutdown);
         let active = Mutex::new(ActiveStore::new(store, catch_up, folds));

@@ -409,7 +409,7 @@ async fn the_metrics_are_the_ages_of_the_last_backup_and_of_its_check_or_else_of
         };
         let own = (site.log.clone(), CLUSTER.to_owned());
         tokio::select! {
-            () = Box::pin(super::age::export(config, own, telemetry.clone(), site.clock.0.clone(), Shutdown::new())) => {}
+            () = Box::pin(super::age::export(config, own, telemetry.clone(), drop, site.clock.0.clone(), Shutdown::new())) => {}
             () = set => {}
         }
         ages()

@@ -7,7 +7,7 @@ use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// Where customers write to a company. It has one of `web_chat`, `email`, `telegram`, `whatsapp`, `sms` and `api`. Its secrets
-    /// are files in `channels.secret_dir`.
+    /// are [typed in, or files](configure/secrets.md).
     Inbox at "companies[].inboxes[]" {
         /// Its id. An id keeps its kind and its company.
         id: Text = NEEDED, "`inb_…`";

@@ -8,7 +8,7 @@ use crate::keys::{NEEDED, NOTHING, parts};
 parts! {
     /// An endpoint for the company's events. [Integrations](configure/integrations.md) describes payloads, secrets and retries.
     Webhook at "companies[].webhooks[]" {
-        /// Its id. Its secret is the file `ID.secret` in `channels.secret_dir`.
+        /// Its id. Its secret `ID.secret` is [typed in, or a file](configure/secrets.md).
         id: Text = NEEDED, "`whk_…`";
         /// What the portal calls it.
         name: Option<Text> = NOTHING, "text";

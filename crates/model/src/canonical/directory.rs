@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 730677
+    checksum 516208
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -215,6 +215,7 @@ crate::canonical! {
             CalendarPinned { company_id, calendar_id, pinned }, CertificationGranted(it),
             CertificationRevoked { company_id, agent_id, author, revoked_at },
             AlertsAcknowledged { kind, queue_ids, agent_ids, author, expires_at },
+            SecretStored { name, sealed, author, stored_at }, SecretRemoved { name, author },
             TrafficMoved { shares, percent_per_minute, at_once, author, moved_at }
         }
         Due { Monthly, Once }

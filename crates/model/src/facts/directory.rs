@@ -120,6 +120,9 @@ facts! {
             author: String,
             expires_at: Timestamp,
         },
+        /// A secret of an inbox, a trunk or a webhook was typed in. It belongs to no revision.
+        SecretStored { name: String, sealed: String, author: String, stored_at: Timestamp },
+        SecretRemoved { name: String, author: String },
         /// The sites' shares of new calls and of agents' phones changed.
         TrafficMoved {
             shares: Vec<SiteShare>,
@@ -518,6 +521,8 @@ impl DirectoryFact {
             | Self::RevisionCommented { .. }
             | Self::AudioStored { .. }
             | Self::PassKeyMinted { .. }
+            | Self::SecretStored { .. }
+            | Self::SecretRemoved { .. }
             | Self::AlertsAcknowledged { .. }
             | Self::PassEnded { .. }
             | Self::ChangeProposed(_)

@@ -273,6 +273,8 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             secret("pages", &if it.pages.is_empty() { String::new() } else { format!("{:?}", it.pages) }),
         ],
         DirectoryFact::PassKeyMinted { .. }
+        | DirectoryFact::SecretStored { .. }
+        | DirectoryFact::SecretRemoved { .. }
         | DirectoryFact::PassEnded { .. }
         | DirectoryFact::ChangeProposed(_)
         | DirectoryFact::ProposalDecided { .. }

@@ -10,6 +10,7 @@ pub(super) mod names;
 mod ownership;
 pub(super) mod proposals;
 mod retired;
+pub(super) mod secrets;
 mod staff_groups;
 pub(super) mod supervision;
 
@@ -66,6 +67,7 @@ pub struct Directory {
     traffic: Option<Traffic>,
     proposals: proposals::Proposals,
     certifications: certifications::Certifications,
+    secrets: BTreeMap<String, secrets::StoredSecret>,
     pub(super) revocations: Revocations,
     /// Every agent that ever had this SIP user.
     by_sip_user: BTreeMap<String, BTreeSet<AgentId>>,
@@ -433,14 +435,21 @@ impl Directory {
                 }
             }
             DirectoryFact::OperatorDefined(it) => self.operators.put(key, since, Some(it.clone())),
-            DirectoryFact::CompanyDefined(it) => self.companies.put(key, since, Some(it.clone())),
+            DirectoryFact::CompanyDefined(it) => {
+                for webhook in &it.webhooks {
+                    self.claim_secrets(webhook.webhook_id.as_str(), &it.company_id);
+                }
+                self.companies.put(key, since, Some(it.clone()));
+            }
             DirectoryFact::SkillDefined(it) => self.skills.put(key, since, Some(it.clone())),
             DirectoryFact::CalendarDefined(it) => self.calendars.put(key, since, Some(it.clone())),
             DirectoryFact::QueueDefined(it) => self.queues.put(key, since, Some(it.clone())),
             DirectoryFact::FlowDefined(it) => self.flows.put(key, since, Some(it.clone())),
             DirectoryFact::NumberDefined(it) => self.numbers.put(key, since, Some(it.clone())),
             DirectoryFact::AgentDefined(it) => {
-                self.by_sip_user.entry(it.sip_user.clone()).or_default().insert(it.agent_id.clone());
+                if !it.sip_user.is_empty() {
+                    self.by_sip_user.entry(it.sip_user.clone()).or_default().insert(it.agent_id.clone());
+                }
                 self.agents.put(key, since, Some(it.clone()));
             }
             DirectoryFact::ContractDefined(it) => {
@@ -456,7 +465,10 @@ impl Directory {
             DirectoryFact::BlocklistEntryDefined(it) => self.blocklist.put(key, since, Some(it.clone())),
             DirectoryFact::PersonDefined(it) => self.revocations.define_person(&mut self.people, since, it),
             DirectoryFact::ScriptDefined(it) => self.scripts.put(key, since, Some(it.clone())),
-            DirectoryFact::InboxDefined(it) => self.inboxes.put(key, since, Some(it.clone())),
+            DirectoryFact::InboxDefined(it) => {
+                self.claim_secrets(it.inbox_id.as_str(), &it.company_id);
+                self.inboxes.put(key, since, Some(it.clone()));
+            }
             DirectoryFact::CannedReplyDefined(it) => self.canned_replies.put(key, since, Some(it.clone())),
             DirectoryFact::TeamDefined(it) => self.teams.put(key, since, Some(it.clone())),
             DirectoryFact::PromptDefined(it) => self.prompts.put(key, since, Some(it.clone())),
@@ -468,6 +480,10 @@ impl Directory {
             | DirectoryFact::CalendarPinned { .. }
             | DirectoryFact::CertificationGranted(_)
             | DirectoryFact::CertificationRevoked { .. } => self.take_oversight(fact),
+            DirectoryFact::SecretStored { name, sealed, author, stored_at } => {
+                self.store_secret(name, sealed, author, *stored_at)
+            }
+            DirectoryFact::SecretRemoved { name, .. } => drop(self.secrets.remove(name)),
             // Session tokens concern only the gateways. These facts change no definition.
             DirectoryFact::PassKeyMinted { .. }
             | DirectoryFact::RevisionCommented { .. }

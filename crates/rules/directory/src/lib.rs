@@ -46,6 +46,7 @@ pub use fold::Directory;
 pub use fold::certifications::CertificationRecord;
 pub use fold::names::{DisplayName, Names, WrapUpCodeName};
 pub use fold::proposals::{ProposalDecision, ProposalRecord};
+pub use fold::secrets::{IDENTITY_SECRET_BYTES_MIN, SecretRejection, StoredSecret, check_secret};
 pub use fold::supervision::Supervision;
 pub use invoice_fonts::BUILT_IN_CHARACTERS;
 pub use notices::{notices, past_holidays};

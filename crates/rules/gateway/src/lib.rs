@@ -3,6 +3,7 @@
 mod acknowledgements;
 mod alerts;
 mod ids;
+mod invitation;
 mod roster;
 mod scope;
 #[cfg(test)]
@@ -13,5 +14,6 @@ pub use alerts::{
     AgentActivity, AgentStatus, Alert, AlertRules, AlertSubject, Breach, QueueLevel, QueueStatus, group,
 };
 pub use ids::{IdKind, IdPlace, Limit, Resolver};
+pub use invitation::Invitation;
 pub use roster::{Roster, RosterAgent, RosterQueue, SkillProfile};
 pub use scope::{AgentOffer, ContactParties, ContactUse, OfferRefusal, SupervisorScope, serves};

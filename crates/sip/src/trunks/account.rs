@@ -22,6 +22,10 @@ impl std::fmt::Debug for Account {
 }
 
 impl Account {
+    pub fn new(user: String, password: String) -> Self {
+        Self { user, password }
+    }
+
     /// The account of a trunk. The password is the text of the file with the trunk's id, which may be replaced at any
     /// time. `None` without an account or a password.
     pub fn read(dir: &Path, trunk: &Trunk) -> Option<Self> {

@@ -205,7 +205,7 @@ impl World {
             platform,
             sender: Sender::new(vec![Network::parse("127.0.0.1").unwrap()]).unwrap(),
             store: Arc::new(Folder::new(self.dir.path())),
-            secret_dir: self.dir.path().to_owned(),
+            secrets: Arc::new(SecretFiles(self.dir.path().to_owned())),
             personal_data: self.known.clone(),
         });
         let until = START + Millis::from_secs(365 * 86_400);
@@ -256,5 +256,15 @@ impl Process {
             found.into_inner().webhooks.into_iter().next().filter(|it| it.state == state)
         })
         .await
+    }
+}
+
+struct SecretFiles(std::path::PathBuf);
+
+#[async_trait::async_trait]
+impl trunkline_webhooks::SecretSource for SecretFiles {
+    async fn read(&self, name: &str) -> std::io::Result<String> {
+        std::fs::read_to_string(self.0.join(name))
+            .map_err(|_| std::io::Error::other(format!("could not read {name}")))
     }
 }

@@ -1,4 +1,4 @@
-//! Teams, limited supervisors, alert thresholds and uploads.
+//! Teams, limited supervisors, alert thresholds, uploads and secrets.
 
 use trunkline_model::facts::{
     Agent, AlertThresholds, AudioSamples, Company, DirectoryFact, Lending, Operator, Person, Prompt, Role,
@@ -102,6 +102,21 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
                 expires_at: super::NOON,
             },
             "alerts acknowledged: 1 of LongBreak",
+        ),
+        (
+            "",
+            DirectoryFact::SecretStored {
+                name: "inb_help.password".to_owned(),
+                sealed: "5e".repeat(32),
+                author: "ada".to_owned(),
+                stored_at: super::NOON,
+            },
+            "secret inb_help.password stored",
+        ),
+        (
+            "",
+            DirectoryFact::SecretRemoved { name: "inb_help.password".to_owned(), author: "ada".to_owned() },
+            "secret inb_help.password removed",
         ),
     ]
 }

@@ -7,6 +7,7 @@ use serde_json::Value;
 use tonic::Status;
 use trunkline_channels_api::v1::Visitor;
 use trunkline_channels_rules::address;
+use trunkline_directory_rules::IDENTITY_SECRET_BYTES_MIN;
 use trunkline_model::facts::{Inbox, WebChatInbox};
 use trunkline_model::vocabulary::{InboxId, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
@@ -15,8 +16,6 @@ use super::text;
 use crate::port::Port;
 
 const TOKEN_BYTES_MAX: usize = 4_096;
-/// A shorter secret could be guessed from one token (RFC 7518 §3.2).
-const SECRET_BYTES_MIN: usize = 32;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct VisitorIdentity {
@@ -44,10 +43,13 @@ pub(super) async fn of(
         let address = address::of_visitor(&text("visitor_token", &visitor.visitor_token, 22..=128)?);
         return Ok(VisitorIdentity { address, name: String::new(), expires_at: None });
     }
-    let secret =
-        port.secret(&inbox.inbox_id, "identity_secret").await.ok().filter(|it| it.len() >= SECRET_BYTES_MIN);
+    let secret = port
+        .secret(&inbox.inbox_id, "identity_secret")
+        .await
+        .ok()
+        .filter(|it| it.len() >= IDENTITY_SECRET_BYTES_MIN);
     let Some(secret) = secret else {
-        tracing::warn!(inbox_id = %inbox.inbox_id, "the file identity_secret is missing, or has fewer than 32 bytes");
+        tracing::warn!(inbox_id = %inbox.inbox_id, "identity_secret is missing, or has fewer than 32 bytes");
         return Err(refused("this chat cannot check signed identities"));
     };
     verify(&visitor.identity_token, &secret, &inbox.inbox_id, port.platform().clock.now()).map_err(refused)

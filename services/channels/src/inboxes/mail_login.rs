@@ -55,7 +55,7 @@ impl<'a> MailCredentials<'a> {
         let stored =
             port.content().inbox_state(inbox, REFRESH_STATE).await.map_err(not_stored)?.unwrap_or_default();
         let stored = String::from_utf8_lossy(&stored);
-        // A token that the operator has put into the file since wins over the stored one.
+        // A token that the operator has given since wins over the stored one.
         let replaced = stored
             .split_once('\n')
             .filter(|(first, _)| given.as_deref() == Some(*first))

@@ -65,10 +65,11 @@ impl Inboxes {
 
     /// Runs the inboxes of a cell. Dropping the future ends their tasks.
     pub(crate) async fn run(self, port: Port) {
-        let mut running: BTreeMap<InboxId, (Inbox, AbortOnDropHandle<()>)> = BTreeMap::new();
+        let mut running: BTreeMap<InboxId, (_, AbortOnDropHandle<()>)> = BTreeMap::new();
         loop {
-            let mut defined: BTreeMap<InboxId, Inbox> =
-                port.inboxes().into_iter().map(|it| (it.inbox_id.clone(), it)).collect();
+            // A secret that was typed in changes its inbox: the task signs in with it at once, also during a back-off.
+            let with_secrets = |it: Inbox| (it.inbox_id.clone(), (port.sealed_secrets(&it.inbox_id), it));
+            let mut defined: BTreeMap<InboxId, _> = port.inboxes().into_iter().map(with_secrets).collect();
             // A task ends only by a panic or an unreadable index. It begins again, as the task of a changed inbox does.
             let stale: Vec<InboxId> = running
                 .iter()
@@ -83,9 +84,9 @@ impl Inboxes {
                 }
             }
             defined.retain(|id, _| !running.contains_key(id));
-            for (inbox_id, inbox) in defined {
+            for (inbox_id, (secrets, inbox)) in defined {
                 let task = tokio::spawn(serve(self.task(&port, inbox.clone())));
-                running.insert(inbox_id, (inbox, AbortOnDropHandle::new(task)));
+                running.insert(inbox_id, ((secrets, inbox), AbortOnDropHandle::new(task)));
             }
             self.health.publish();
             tokio::time::sleep(DEFINITIONS_INTERVAL).await;

@@ -28,15 +28,13 @@ impl InboxTask {
         self.port.platform().clock.now()
     }
 
-    /// Reads a secret anew each time, so that a replaced file takes effect without a restart.
+    /// Reads a secret anew each time, so that a replaced one takes effect without a restart.
     pub async fn secret(&self, name: &str) -> Result<String, ProviderError> {
         let inbox_id = &self.inbox.inbox_id;
         match self.port.secret(inbox_id, name).await {
             Ok(secret) if !secret.is_empty() => Ok(secret),
             Ok(_) => Err(ProviderError::misconfigured(format!("the file {inbox_id}.{name} is empty"))),
-            Err(error) => Err(ProviderError::misconfigured(format!(
-                "could not read {inbox_id}.{name} in channels.secret_dir: {error}"
-            ))),
+            Err(error) => Err(ProviderError::misconfigured(error.to_string())),
         }
     }
 

@@ -2,7 +2,10 @@
 
 use expect_test::expect;
 use trunkline_directory_rules::{ApplyRevision, Directory, plan};
+use trunkline_model::facts::DirectoryFact::{CompanyDefined, InboxDefined, SecretStored};
+use trunkline_model::facts::{Company, Inbox};
 use trunkline_model::kernel::{Decider, replay};
+use trunkline_model::samples;
 
 use crate::common::world::NOW;
 use crate::common::{problems, read};
@@ -91,4 +94,41 @@ fn a_plan_names_what_changes_and_an_inbox_keeps_its_kind() {
         refused.iter().any(|it| it.reason.ends_with("its leads and opt-outs are in cell 0")),
         "{refused:?}"
     );
+}
+
+#[test]
+fn a_secret_stays_with_the_company_of_its_inbox_or_webhook() {
+    let wanted = read(EVERY_KEY).wanted;
+    let (inbox, company) = (&wanted.inboxes[0].wanted, &wanted.companies[0].wanted);
+    let other = || samples::id("cmp_other");
+    for (name, defined, taken) in [
+        (
+            format!("{}.token", inbox.inbox_id),
+            InboxDefined(inbox.clone()),
+            InboxDefined(Inbox { company_id: other(), ..inbox.clone() }),
+        ),
+        (
+            format!("{}.secret", company.webhooks[0].webhook_id),
+            CompanyDefined(company.clone()),
+            CompanyDefined(Company { company_id: other(), ..company.clone() }),
+        ),
+    ] {
+        let stored = SecretStored {
+            name: name.clone(),
+            sealed: "00".to_owned(),
+            author: "ada".to_owned(),
+            stored_at: NOW,
+        };
+        for (facts, kept) in [
+            ([&stored, &defined, &defined], true),
+            ([&defined, &stored, &defined], true),
+            ([&stored, &defined, &taken], false),
+            ([&defined, &stored, &taken], false),
+        ] {
+            let mut directory = Directory::default();
+            directory.evolve(&samples::revision(1, NOW.0));
+            facts.into_iter().for_each(|it| directory.evolve(it));
+            assert_eq!(directory.secret(&name).is_some(), kept, "{name}");
+        }
+    }
 }

@@ -26,6 +26,7 @@ const FORWARDED_FOR: &str = "x-forwarded-for";
 const ACCESS: &str = "AccessService";
 const CONFIGURATION: &str = "ConfigurationService";
 const CAMPAIGN_SETTINGS: &str = "CampaignSettingsService";
+const SECRETS: &str = "SecretService";
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Peer(pub(crate) SocketAddr);
@@ -112,7 +113,9 @@ impl Gateway {
             agent_masking::uncover(message, &keys);
         }
         let Caller::Person(person) = &visitor.caller else {
-            if [ACCESS, CONFIGURATION, CAMPAIGN_SETTINGS].contains(&route.rpc.parent_service().name()) {
+            if [ACCESS, CONFIGURATION, CAMPAIGN_SETTINGS, SECRETS]
+                .contains(&route.rpc.parent_service().name())
+            {
                 number_masking::sign_unsigned(message, &visitor.actor.name);
             }
             return Ok(());

@@ -122,6 +122,7 @@ mod tests {
                 "IssueInvoice AnswerDispute GetMargin ApplyDirectory ListPeople ListAuditEntries AddVoter",
                 [No; 5],
             ),
+            ("StoreSecret ListSecrets RemoveSecret SendInvitation GetSetupStatus", [No; 5]),
         ] {
             for rpc in rpcs.split(' ') {
                 let route = surface.routes.iter().find(|it| it.rpc.name() == rpc).unwrap();

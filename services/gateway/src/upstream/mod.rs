@@ -348,6 +348,25 @@ impl Upstreams {
         Box::pin(self.owners(Service::Directory)?.ask(None, self.time_max, ask)).await
     }
 
+    /// Sends a client's request to any process of a service that can answer it, with the client's credential.
+    pub(crate) async fn on_behalf<R: Clone, A, F>(
+        &self,
+        service: Service,
+        (route, key): (&Route, Option<&HeaderValue>),
+        message: R,
+        send: impl Fn(Channel, Request<R>) -> F,
+    ) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        let ask = |channel: Channel, _: Duration| {
+            let mut request = Request::new(message.clone());
+            show(&mut request, key);
+            send(channel, request)
+        };
+        Box::pin(self.owners(service)?.ask(None, self.time_max(route.long_running), ask)).await
+    }
+
     /// Asks reporting for a report on behalf of a client.
     pub(crate) async fn report(
         &self,
@@ -399,7 +418,10 @@ fn text(message: &DynamicMessage, field: &str) -> String {
 }
 
 /// An answer of a generated client, as the output of a route.
-fn dynamic(output: MessageDescriptor, answer: &impl prost::Message) -> Result<DynamicMessage, Status> {
+pub(crate) fn dynamic(
+    output: MessageDescriptor,
+    answer: &impl prost::Message,
+) -> Result<DynamicMessage, Status> {
     let mut message = DynamicMessage::new(output);
     message.transcode_from(answer).map_err(|error| Status::internal(error.to_string()))?;
     Ok(message)

@@ -38,6 +38,8 @@ struct MonitoredTrunk {
     cseq: u32,
     /// The length of a registration that is asked for, in s. The carrier may raise it with 423.
     expires_s: i64,
+    /// The last [`Node::sealed_password`] that this node could use.
+    password: Option<(String, String)>,
 }
 
 /// Monitors the trunks until the node ends. `component` says which of them do not answer.
@@ -85,19 +87,59 @@ pub(crate) async fn unregister(node: &Node) {
 }
 
 impl Node {
-    /// The account of a trunk, if it has one with a password.
+    /// The account of a trunk, if it has one with a password: the one that was typed in, or else the file. Never waits for the key store.
     pub fn account(&self, trunk: &Trunk) -> Option<Account> {
-        Account::read(&self.config.trunk_password_dir, trunk)
+        let Some((name, sealed)) = self.sealed_password(trunk) else {
+            return Account::read(&self.config.trunk_password_dir, trunk);
+        };
+        Some(Account::new(trunk.user.clone(), self.platform.keys.open_cached_secret(&name, &sealed)?))
+    }
+
+    /// The name and the encrypted value of the password that was typed in for a trunk's account.
+    fn sealed_password(&self, trunk: &Trunk) -> Option<(String, String)> {
+        let name = format!("{}.password", trunk.trunk_id);
+        let sealed = self.directory.read().secret(&name)?.sealed.clone();
+        (!trunk.user.is_empty()).then_some((name, sealed))
     }
 }
 
 impl MonitoredTrunk {
     fn new(node: &Node, trunk: Trunk, now: Timestamp) -> Self {
         let call_id = node.stack.unique();
-        Self { trunk, ping_at: now, register_at: now, call_id, cseq: 0, expires_s: EXPIRES_S_DEFAULT }
+        Self {
+            trunk,
+            ping_at: now,
+            register_at: now,
+            call_id,
+            cseq: 0,
+            expires_s: EXPIRES_S_DEFAULT,
+            password: None,
+        }
+    }
+
+    /// Loads the key of a new password, and has the account registered with it at once.
+    async fn follow_password(&mut self, node: &Node, now: Timestamp) {
+        let password = node.sealed_password(&self.trunk);
+        if password == self.password {
+            return;
+        }
+        if let Some((name, sealed)) = &password {
+            let opened = node.platform.keys.open_secret(name, sealed).await.map_err(|it| it.to_string());
+            if let Err(reason) =
+                opened.and_then(|it| it.ok_or_else(|| "its key is lost: type it in again".to_owned()))
+            {
+                // As often as the trunk is pinged.
+                if self.ping_at <= now {
+                    warn!(trunk_id = %self.trunk.trunk_id, reason, "could not decrypt the password of a trunk's account");
+                }
+                return;
+            }
+        }
+        (self.password, self.register_at) = (password, now);
     }
 
     async fn poll(&mut self, node: &Node, now: Timestamp) {
+        self.follow_password(node, now).await;
         let stops = node.draining.load(Ordering::Acquire);
         if self.trunk.registers && !stops && self.register_at <= now {
             let next = self.register(node).await;

@@ -29,7 +29,7 @@ pub struct ExportsConfig {
     pub s3_access_key_id: String,
     /// The key for the buckets.
     pub s3_secret_access_key: Secret,
-    /// The server that takes mails. Without it, schedules cannot name recipients.
+    /// The server that takes mails. Without it, schedules cannot name recipients, and invitations cannot be mailed.
     pub mail_host: String,
     /// Its port.
     pub mail_port: u16,

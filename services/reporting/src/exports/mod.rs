@@ -29,6 +29,7 @@ mod translation;
 
 use std::sync::Arc;
 
+use trunkline_exports::MailServer;
 use trunkline_reporting_api::v1::export_service_server::ExportServiceServer;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
@@ -51,7 +52,7 @@ pub(crate) async fn start(
     platform: &Platform,
     caught_up: Component,
     shutdown: &Shutdown,
-) -> Result<(ExportServiceServer<ExportApi>, ExportFiles), ExportStoreError> {
+) -> Result<(ExportServiceServer<ExportApi>, ExportFiles, Option<MailServer>), ExportStoreError> {
     let targets = Arc::new(Targets::new(config).map_err(ExportStoreError::Settings)?);
     let (dir, limits) = (platform.data_dir.join("reporting").join("exports"), config.limits());
     let (clock, mint) = (platform.clock.clone(), platform.mint.clone());
@@ -66,7 +67,8 @@ pub(crate) async fn start(
         shutdown.clone(),
     );
     shutdown.spawn("reporting/exports", run);
-    Ok((ExportServiceServer::new(ExportApi::new(desk.clone(), source, targets)), ExportFiles(desk)))
+    let mail = targets.mail.clone();
+    Ok((ExportServiceServer::new(ExportApi::new(desk.clone(), source, targets)), ExportFiles(desk), mail))
 }
 
 #[derive(Clone)]

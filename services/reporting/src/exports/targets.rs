@@ -12,7 +12,7 @@ use super::record::{Destination, ExportRecord, Outcome};
 /// Where files can go.
 pub(super) struct Targets {
     places: BTreeMap<String, Place>,
-    mail: Option<MailServer>,
+    pub mail: Option<MailServer>,
 }
 
 enum Place {

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
-use trunkline_directory::SetupLink;
+use trunkline_directory::{BackupStatus, SetupLink};
 use trunkline_media::Media;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
@@ -239,7 +239,7 @@ pub(crate) async fn run(
         endpoints,
         standalone,
     };
-    let link = SetupLink::new(&platform.mint);
+    let (link, backup_status) = (SetupLink::new(&platform.mint), BackupStatus::default());
     let (link_path, link_offers) = (link.path(), link.offers());
     let mut sip = None;
     let mut drain = Drain::new();
@@ -257,10 +257,11 @@ pub(crate) async fn run(
         }
         if *service == Service::Directory && original.is_none() {
             let (backup, clock) = (config.backup.clone(), platform.clock.clone());
-            let own = (platform.log.clone(), cluster.clone());
+            let (own, status) = ((platform.log.clone(), cluster.clone()), backup_status.clone());
+            let report = move |at| status.report(at);
             stage.spawn(
                 "backup metrics",
-                trunkline_backup::export_ages(backup, own, telemetry.clone(), clock, stage.clone()),
+                trunkline_backup::export_ages(backup, own, telemetry.clone(), report, clock, stage.clone()),
             );
         }
         if *service == Service::Directory
@@ -305,7 +306,14 @@ pub(crate) async fn run(
             (Service::Reporting, _) => run!(trunkline_reporting, reporting),
             (Service::Directory, _) => {
                 let (config, listener) = (config.directory.clone(), listeners.take(*service)?);
-                let run = trunkline_directory::run(config, link.clone(), listener, platform, shutdown);
+                let run = trunkline_directory::run(
+                    config,
+                    link.clone(),
+                    backup_status.clone(),
+                    listener,
+                    platform,
+                    shutdown,
+                );
                 start(&stage, name, &failed, run);
             }
             (Service::Dialler, _) => run!(trunkline_dialler, dialler),

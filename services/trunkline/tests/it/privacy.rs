@@ -137,7 +137,7 @@ fn records(data: &Path) -> Vec<Record> {
 
 /// Those records, and every personal value in them that the key store still opens. A search of the files would miss them, because
 /// segments and archive pieces are not plain text.
-fn readable(data: &Path) -> String {
+pub(crate) fn readable(data: &Path) -> String {
     let (fields, records) = (stored_fields(trunkline_schemas::DESCRIPTOR), records(data));
     now(async || {
         let (keys, mut values) = (KeyStore::local(data).unwrap(), String::new());

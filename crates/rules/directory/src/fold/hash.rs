@@ -37,6 +37,10 @@ impl Directory {
         self.revocations.hash_into(&mut hasher);
         self.proposals.hash_into(&mut hasher);
         self.certifications.hash_into(&mut hasher);
+        for (name, secret) in &self.secrets {
+            hasher.canonical_v1(name);
+            hasher.canonical_v1(&secret.sealed);
+        }
         hasher.finish()
     }
 }

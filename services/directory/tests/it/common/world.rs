@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use tonic::Status;
 use tonic::transport::Channel;
-use trunkline_directory::{DirectoryConfig, SetupLink};
+use trunkline_directory::{BackupStatus, DirectoryConfig, SetupLink};
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_directory_rules::Directory;
@@ -90,6 +90,7 @@ impl World {
         let run = trunkline_directory::run(
             DirectoryConfig::default(),
             setup_link.clone(),
+            BackupStatus::default(),
             listener,
             platform.clone(),
             shutdown.clone(),

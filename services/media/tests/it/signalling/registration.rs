@@ -11,7 +11,7 @@ use trunkline_media::sip::fields::split_list;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_media::sip::outbound::contact_of;
 use trunkline_model::facts::{AgentFact, DirectoryFact, Operator, Trunk};
-use trunkline_model::vocabulary::Cell;
+use trunkline_model::vocabulary::{Cell, Timestamp};
 use trunkline_runtime_log::ReadFrom;
 use trunkline_runtime_log::facts::FactReader;
 
@@ -204,7 +204,7 @@ async fn bindings_are_bounded_listed_and_taken_back() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_registers_at_a_carrier_with_its_password_and_takes_that_back_when_it_stops() {
     let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
-    let world = World::new().await;
+    let world = World::with_key_store().await;
     let trunk = Trunk {
         user: "northwind".to_owned(),
         registers: true,
@@ -217,7 +217,7 @@ async fn a_node_registers_at_a_carrier_with_its_password_and_takes_that_back_whe
     let config = MediaConfig { trunk_password_dir: passwords.path().to_owned(), ..world.config() };
     let node = world.start(config).await;
     carrier.peer = node.sip;
-    let register = async || {
+    let register = async |password: &str| {
         let asked = carrier.request(Method::Register).await;
         let challenge = Message::response(&asked, 401, "carrier")
             .with("WWW-Authenticate", "Digest realm=\"carrier\", nonce=\"n\", qop=\"auth\"");
@@ -225,12 +225,28 @@ async fn a_node_registers_at_a_carrier_with_its_password_and_takes_that_back_whe
         let proved = carrier.request(Method::Register).await;
         let proof = proved.value("authorization").unwrap_or_default();
         assert!(proof.contains("username=\"northwind\""), "{proved:?}");
+        let cnonce = proof.split_once("cnonce=\"").unwrap().1.split('"').next().unwrap();
+        let [ha1, ha2] =
+            [format!("northwind:carrier:{password}"), format!("REGISTER:{}", proved.uri().unwrap())]
+                .map(|it| hash(false, &it));
+        assert!(
+            proof.contains(&hash(false, &format!("{ha1}:n:00000001:{cnonce}:auth:{ha2}"))),
+            "{password}: {proof}"
+        );
         carrier.respond(&proved, 200, false).await;
         (proved.value("contact").unwrap().to_owned(), proved.value("expires").unwrap().to_owned())
     };
-    let (contact, expires) = register().await;
+    let (contact, expires) = register("hush").await;
     assert_eq!(expires, "600");
+
+    // A password that is typed in replaces the file at once.
+    let (name, author) = ("trk_carrier.password".to_owned(), "ada".to_owned());
+    let sealed = world.keys().seal_secret(&name, "typed").await.unwrap();
+    world
+        .revise(4, vec![DirectoryFact::SecretStored { name, sealed, author, stored_at: Timestamp(0) }])
+        .await;
+    assert_eq!(register("typed").await, (contact.clone(), expires));
     node.shutdown.begin();
-    assert_eq!(register().await, (contact, "0".to_owned()));
+    assert_eq!(register("typed").await, (contact, "0".to_owned()));
     node.served.await.unwrap().unwrap();
 }

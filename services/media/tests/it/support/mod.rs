@@ -144,7 +144,7 @@ impl World {
     }
 
     /// A process's handle of the key store.
-    fn keys(&self) -> KeyStore {
+    pub fn keys(&self) -> KeyStore {
         if !self.sealed {
             return KeyStore::default();
         }

@@ -247,3 +247,37 @@ fn a_backup_in_a_bucket_is_verified_and_restored() {
         settings.map(|it| ["--set", it]).as_flattened(),
     );
 }
+
+#[test]
+fn the_status_of_the_set_up_has_the_last_backup_and_no_invitation_goes_without_a_mail_server() {
+    let dir = TempDir::new().unwrap();
+    let (data, place) = (dir.path().join("data"), dir.path().join("backup"));
+    std::fs::create_dir(&place).unwrap();
+    let cluster = Cluster::start(&data, &[]);
+    cluster.apply_text(
+        dir.path(),
+        &format!("{DOCUMENT}people: [{{ login: ada@example.com, name: Ada, role: administrator }}]"),
+    );
+    let status = until("the key", || cluster.get("/v1/setup"));
+    let flags = ["keyStoreConfigured", "mailConfigured", "backupConfigured"].map(|it| status[it] == true);
+    assert_eq!(flags, [true, false, false]);
+    for (login, portal, reason) in [
+        ("ada", "https://portal.example", "NO_MAIL_SERVER"),
+        ("ben", "https://portal.example", "PERSON_UNKNOWN"),
+        ("ada", "https://portal.example\nand", "portal_address"),
+    ] {
+        let path = format!("/v1/people/{login}@example.com:sendInvitation");
+        let refusal = cluster.post(&path, &json!({ "portalAddress": portal })).unwrap_err();
+        assert!(refusal.contains(reason), "{refusal}");
+    }
+
+    let (flag, setting) = (cluster.data(), format!("backup.place=file://{}", place.display()));
+    cluster.stop();
+    let backup = told(&trunkline(&["backup", "--data", &flag, "--set", &setting]));
+    assert_eq!(backup.0, Some(0), "{backup:?}");
+    let cluster = Cluster::start(&data, &["--set", &setting]);
+    until("the backup", || {
+        let status = cluster.get("/v1/setup")?;
+        hold(status["backupConfigured"] == true && text(&status, "backed_up_at_ms").len() > 1, &status)
+    });
+}

@@ -44,7 +44,7 @@ fn update(update_id: u64, chat_id: i64, mut message: Value) -> Value {
 }
 
 /// A Bot API server that keeps updates until a poll acknowledges them, and throttles the first reply.
-fn telegram(updates: &Arc<Mutex<Vec<Value>>>) -> Provider {
+pub(super) fn telegram(updates: &Arc<Mutex<Vec<Value>>>) -> Provider {
     let (updates, throttled) = (Arc::clone(updates), AtomicBool::new(false));
     Provider::start(move |request, _| {
         let result = match (request.path.rsplit('/').next().unwrap(), request.json()) {
