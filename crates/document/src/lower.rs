@@ -3,6 +3,7 @@
 //! An invalid value is replaced by a placeholder, so that all problems are found in one pass; a document with a problem never
 //! leaves this module.
 
+mod agents;
 mod oversight;
 mod quality;
 mod rostering;
@@ -14,16 +15,14 @@ use std::str::FromStr;
 use serde_saphyr::{Location, Spanned};
 use trunkline_directory_rules::{DesiredState, Located, Problem};
 use trunkline_model::facts::{
-    Agent, AlertThresholds, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number,
-    NumberPlan, Operator, Prompt, Queue, Skill, Team, WrapUpMode,
+    AlertThresholds, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number, NumberPlan,
+    Operator, Prompt, Queue, Skill, Team, WrapUpMode,
 };
-use trunkline_model::vocabulary::{
-    Cell, Channel, ChannelRule, CompanyId, IdError, Millis, PhoneNumber, RecordingRule, Share,
-};
+use trunkline_model::vocabulary::{Cell, CompanyId, IdError, Millis, PhoneNumber, RecordingRule, Share};
 
 use super::numbers;
 use super::schema::{self, DocumentSchema, Text};
-use super::secrets::{KeptSecrets, sip_digests};
+use super::secrets::KeptSecrets;
 use super::terms::Retention;
 use super::{Document, PlacedProblem, Places, scalars};
 
@@ -491,76 +490,6 @@ impl Lower {
             number: self.number_of(at, &node.number),
             company_id: company_id.clone(),
             flow_id: self.id(at, "flow", &node.flow),
-        }
-    }
-
-    pub(super) fn agent(&mut self, at: &str, node: &schema::Agent) -> Agent {
-        let sip_user = self.text(at, "sip_user", &node.sip_user);
-        let (sip_ha1_md5, sip_ha1_sha256) = self.digests(at, node, &sip_user);
-        Agent {
-            agent_id: self.id(at, "id", &node.id),
-            name: self.text(at, "name", &node.name),
-            cell: Cell(self.whole(at, "cell", node.cell.as_ref(), "a cell: 0, 1, 2, …")),
-            site_id: node.site.as_ref().map(|node| self.id(at, "site", node)),
-            skills: self.texts(&format!("{at}.skills"), &node.skills),
-            sip_user,
-            sip_ha1_md5,
-            sip_ha1_sha256,
-            team_id: node.team.as_ref().map(|node| self.id(at, "team", node)),
-            staff_number: self.optional_text(at, "staff_number", node.staff_number.as_ref()),
-            team_company_id: node.team_company.as_ref().map(|node| self.id(at, "team_company", node)),
-            channels: unplaced(self.all(&format!("{at}.channels"), &node.channels, Self::channel_rule)),
-            pay_rule: self.optional_text(at, "pay", node.pay.as_ref()),
-            work_rule_id: node.work_rules.as_ref().map(|node| self.id(at, "work_rules", node)),
-            week_ms: self.span_or(at, "weekly_hours", node.weekly_hours.as_ref(), Millis::ZERO),
-        }
-    }
-
-    fn channel_rule(&mut self, at: &str, node: &schema::ChannelRule) -> ChannelRule {
-        let by = node.interrupted_by.iter().enumerate();
-        ChannelRule {
-            channel: self.channel(format!("{at}.channel"), &node.channel),
-            capacity: match &node.capacity {
-                None => 1,
-                node => self.whole(at, "capacity", node.as_ref(), "how many at once: 1, 2, …"),
-            },
-            interrupted_by: by
-                .map(|(place, node)| self.channel(format!("{at}.interrupted_by[{place}]"), node))
-                .collect(),
-        }
-    }
-
-    pub(super) fn channel(&mut self, at: String, node: &Text) -> Channel {
-        self.read(at, node, Channel::default(), |text| {
-            Channel::ALL.into_iter().find(|channel| channel.as_str() == text).ok_or_else(|| {
-                let channels = Channel::ALL.map(Channel::as_str).join(", ");
-                format!("`{text}` is not a channel: expected one of {channels}")
-            })
-        })
-    }
-
-    /// The digests of the password, or those the document gives instead (RFC 7616 §3.4.2: `user:realm:password`).
-    fn digests(&mut self, at: &str, node: &schema::Agent, sip_user: &str) -> (String, String) {
-        match (&node.sip_password, &node.sip_ha1_md5, &node.sip_ha1_sha256) {
-            (Some(password), None, None) => {
-                self.places.put(format!("{at}.sip_password"), password.referenced);
-                if password.value.is_empty() {
-                    self.problem(format!("{at}.sip_password"), "a password cannot be empty");
-                }
-                sip_digests(sip_user, &password.value)
-            }
-            (None, None, None) if node.keep_secret => {
-                self.kept_secrets.0.insert(at.to_owned());
-                ("0".repeat(32), "0".repeat(64))
-            }
-            (None, Some(md5), Some(sha256)) => {
-                (self.text(at, "sip_ha1_md5", md5), self.text(at, "sip_ha1_sha256", sha256))
-            }
-            _ => {
-                let reason = "an agent has either sip_password, or both sip_ha1_md5 and sip_ha1_sha256";
-                self.problem(at.to_owned(), reason);
-                (String::new(), String::new())
-            }
         }
     }
 

@@ -167,7 +167,7 @@ parts! {
         caller_id: Option<Text> = NOTHING, "telephone number";
         /// How the carrier writes numbers, when not with `+` and the country code.
         number_plan: Option<Spanned<TrunkPlan>> = NOTHING, "keys";
-        /// The name of the account, when the carrier asks for a password. The password is in the settings of the media nodes.
+        /// The name of the account, when the carrier asks for a password. Secret: `password`.
         user: Option<Text> = NOTHING, "text";
         /// Whether the account registers, so that the carrier sends its calls there.
         registers: Option<Text> = "no", "`yes` or `no`";
@@ -385,9 +385,9 @@ parts! {
         site: Option<Text> = NOTHING, "`sit_…`";
         /// What it can do, at a level of 1 to 10; without one, at the highest.
         skills: Vec<Text> = NOTHING, "list of `skl_german 7`";
-        /// The user name of its telephone.
-        sip_user: Text = NEEDED, "1 to 64 of A-Z, a-z, 0-9, `.`, `_`, `-`";
-        /// The password of its telephone. Only digests of it are stored. Needed, unless both digests or `keep_secret` are given.
+        /// The user name of its telephone. Needed, unless its `channels` lack `voice`.
+        sip_user: Option<Text> = NOTHING, "1 to 64 of A-Z, a-z, 0-9, `.`, `_`, `-`";
+        /// The password of its telephone. Only digests of it are stored. Needed with `sip_user`, unless both digests or `keep_secret` are given.
         sip_password: Option<Text> = NOTHING, "text";
         /// Instead of the password: MD5 of `USER:trunkline:PASSWORD`.
         sip_ha1_md5: Option<Text> = NOTHING, "32 hex digits";

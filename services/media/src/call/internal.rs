@@ -153,7 +153,8 @@ impl InternalTask {
             .read()
             .agent(other, self.node.now())
             .map(|it| (shown(&it.name), it.sip_user.clone()));
-        let (name, user) = known.unwrap_or_else(|| (String::new(), "anonymous".to_owned()));
+        let (name, user) = known.unwrap_or_default();
+        let user = if user.is_empty() { "anonymous".to_owned() } else { user };
         let auto_answer = if party == Caller { AutoAnswer::Requested } else { AutoAnswer::No };
         let call = PhoneCall {
             uris: self.node.phones_of(agent_id),

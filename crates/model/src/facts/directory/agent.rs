@@ -1,7 +1,7 @@
 //! The definition of an agent.
 
 use crate::vocabulary::{
-    AgentId, Cell, ChannelRule, CompanyId, Millis, SiteId, SkillLevel, TeamId, WorkRuleId,
+    AgentId, Cell, Channel, ChannelRule, CompanyId, Millis, SiteId, SkillLevel, TeamId, WorkRuleId,
 };
 
 /// A person who serves contacts.
@@ -12,7 +12,7 @@ pub struct Agent {
     pub cell: Cell,
     pub site_id: Option<SiteId>,
     pub skills: Vec<SkillLevel>,
-    /// User part of its phone's address and digest user name.
+    /// User part of its phone's address and digest user name. Empty, like the digests, for an agent without a SIP account.
     pub sip_user: String,
     /// MD5 of `user:realm:password`, hex (RFC 7616 §3.4.2), for phones that support only MD5.
     pub sip_ha1_md5: String,
@@ -53,5 +53,9 @@ impl Agent {
             work_rule_id: None,
             week_ms: Millis::ZERO,
         }
+    }
+
+    pub fn takes_calls(&self) -> bool {
+        self.channels.is_empty() || self.channels.iter().any(|it| it.channel == Channel::Voice)
     }
 }

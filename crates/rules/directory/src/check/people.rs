@@ -2,6 +2,7 @@
 
 use super::Check;
 use crate::Problem;
+use trunkline_model::facts::Agent;
 use trunkline_model::vocabulary::Channels;
 
 const SIP_USER_LEN_MAX: usize = 64;
@@ -10,20 +11,15 @@ impl Check<'_> {
     pub(super) fn agents(&mut self) {
         let agents = &self.wanted.agents;
         self.unique(agents, "id", "agent", |it| it.agent_id.to_string());
-        self.unique(agents, "sip_user", "SIP user", |it| it.sip_user.clone());
+        let with_account: Vec<_> =
+            agents.iter().filter(|it| !it.wanted.sip_user.is_empty()).cloned().collect();
+        self.unique(&with_account, "sip_user", "SIP user", |it| it.sip_user.clone());
         for placed in agents {
             let (path, agent) = (&placed.path, &placed.wanted);
             self.name(path, &agent.name);
             self.cell(path, agent.cell);
             self.skills_of(&format!("{path}.skills"), &agent.skills);
-            let plain = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'_' | b'-');
-            let user = &agent.sip_user;
-            if user.is_empty() || user.len() > SIP_USER_LEN_MAX || !user.bytes().all(plain) {
-                let reason = format!("a SIP user is 1 to {SIP_USER_LEN_MAX} of A-Z, a-z, 0-9, `.`, `_`, `-`");
-                self.problem(format!("{path}.sip_user"), reason);
-            }
-            self.digest(format!("{path}.sip_ha1_md5"), &agent.sip_ha1_md5, 32);
-            self.digest(format!("{path}.sip_ha1_sha256"), &agent.sip_ha1_sha256, 64);
+            self.sip_account(path, agent);
             if let Err(error) = Channels::new(agent.channels.iter().cloned()) {
                 self.problem(format!("{path}.channels"), error.to_string());
             }
@@ -33,6 +29,25 @@ impl Check<'_> {
                 self.same_cell(path, company_cell, agent.cell);
             }
         }
+    }
+
+    fn sip_account(&mut self, path: &str, agent: &Agent) {
+        let (user, at) = (&agent.sip_user, format!("{path}.sip_user"));
+        if user.is_empty() {
+            if agent.takes_calls() {
+                self.problem(at, "an agent that takes calls needs a `sip_user`");
+            }
+            return;
+        }
+        let plain = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'_' | b'-');
+        if user.len() > SIP_USER_LEN_MAX || !user.bytes().all(plain) {
+            self.problem(
+                at,
+                format!("a SIP user is 1 to {SIP_USER_LEN_MAX} of A-Z, a-z, 0-9, `.`, `_`, `-`"),
+            );
+        }
+        self.digest(format!("{path}.sip_ha1_md5"), &agent.sip_ha1_md5, 32);
+        self.digest(format!("{path}.sip_ha1_sha256"), &agent.sip_ha1_sha256, 64);
     }
 
     pub(super) fn api_keys(&mut self) {

@@ -11,6 +11,7 @@ mod peers;
 pub(crate) mod provider;
 mod rehearsals;
 mod results;
+mod secrets;
 mod stores;
 mod threads;
 
@@ -45,7 +46,7 @@ impl Centre {
              \x20     - {{ id: que_chat, name: Chat, channel: chat, offer_timeout: 60s, reoffer_after: 1s }}\n\
              \x20     - {{ id: que_experts, name: Experts, channel: chat, offer_timeout: 60s, reoffer_after: 1s }}\n\
              \x20   inboxes: [{}]\n\
-             agents:\n  - id: agt_1\n    name: One\n    sip_user: \"2001\"\n    sip_password: test-2001\n\
+             agents:\n  - id: agt_1\n    name: One\n\
              \x20   channels: [{{ channel: email, capacity: 25 }}, {{ channel: chat, capacity: 25 }}]\n\
              api_keys: [{{ name: operator, key_sha256: 0ff86987c8ca08303de41f67acd9dda633b6ac174e05534d0d365f8299ae30fc }}]\n",
             inboxes.join(", ")
