@@ -1,6 +1,7 @@
 //! Turns a spreadsheet of agents into edits. A refused row blocks no other, an empty cell changes nothing, and no agent is
 //! removed.
 
+mod channels;
 mod names;
 mod sheet;
 
@@ -10,7 +11,7 @@ use serde_json::{Map, Value, json};
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_rules::DesiredState;
 use trunkline_model::facts::{Agent, DirectoryFact, Person};
-use trunkline_model::vocabulary::{AgentId, LEVEL_MAX, SiteId};
+use trunkline_model::vocabulary::{AgentId, Channel, LEVEL_MAX, SiteId};
 
 use names::Catalogue;
 pub(crate) use names::slug;
@@ -232,7 +233,7 @@ impl<'a> Import<'a> {
         // An agent with another staff number, address or extension is another person of that name.
         let differs = |agent: &Agent| {
             !row.get("id").is_empty()
-                || !row.get("extension").is_empty()
+                || (!row.get("extension").is_empty() && !agent.sip_user.is_empty())
                 || (!row.get("staff_number").is_empty() && !agent.staff_number.is_empty())
                 || (!row.get("email").is_empty() && self.people.contains_key(&agent.agent_id))
         };
@@ -310,14 +311,11 @@ impl<'a> Import<'a> {
             }
         }
         let mut skills: Vec<(&str, u8)> = Vec::new();
-        for entry in row.get("skills").split([',', ';', '|', '\n']).map(str::trim).filter(|it| !it.is_empty())
-        {
-            let (name, level) = if self.skills.find(entry).is_empty() {
-                split_level(entry)
-            } else {
-                (entry, Some(LEVEL_MAX))
-            };
+        for entry in entries(row.get("skills")) {
+            let (name, level) =
+                if self.skills.find(entry).is_empty() { split_number(entry) } else { (entry, None) };
             let skill_id = look_up(&self.skills, row, "skills", name);
+            let level = level.map_or(Some(LEVEL_MAX), |it| u8::try_from(it).ok());
             match level.filter(|it| (1..=LEVEL_MAX).contains(it)) {
                 Some(_) if skills.iter().any(|it| it.0 == skill_id) => {}
                 Some(level) => skills.push((skill_id, level)),
@@ -345,6 +343,7 @@ impl<'a> Import<'a> {
         let known = self.known(row, &name);
         self.identifiers(row, known);
         let mut keys = self.keys(row, &name);
+        let channels = channels::read(row, known.map_or(&[], |it| &it.channels));
         let identified = IDENTIFIERS.iter().any(|it| !row.get(it).is_empty());
         let own = match known {
             Some(agent) => Some(("agent", agent.agent_id.to_string())),
@@ -384,6 +383,15 @@ impl<'a> Import<'a> {
         let used = IDENTIFIERS.into_iter().map(|it| (it, row.identifier(it))).filter(|it| !it.1.is_empty());
         self.rows.extend(used.chain(own).map(|key| (key, number)));
         let password = row.get("password");
+        let takes_calls = match &channels {
+            Some(rules) => rules.iter().any(|it| it.channel == Channel::Voice),
+            None => known.is_none_or(Agent::takes_calls),
+        };
+        let has_extension = keys.contains_key("sip_user") || known.is_some_and(|it| !it.sip_user.is_empty());
+        if !has_extension && (takes_calls || !password.is_empty()) {
+            keys.insert("sip_user".to_owned(), self.free_extension().into());
+        }
+        keys.extend(channels.map(|it| ("channels".to_owned(), it.iter().map(channels::json).collect())));
         let mut previous = Map::new();
         let agent_id = match known {
             Some(agent) => {
@@ -395,9 +403,6 @@ impl<'a> Import<'a> {
                 agent.agent_id.to_string()
             }
             None => {
-                if !keys.contains_key("sip_user") {
-                    keys.insert("sip_user".to_owned(), self.free_extension().into());
-                }
                 let agent_id = self.new_id(row.get("id"), &name);
                 keys.insert("id".to_owned(), agent_id.as_str().into());
                 agent_id
@@ -482,15 +487,20 @@ fn look_up<'a>(catalogue: &Catalogue<'a>, row: &mut RowReader<'_>, field: &str, 
     ""
 }
 
-/// Splits `German 7`, `German: 7` or `German (7)`. Without a number the level is the highest.
-fn split_level(entry: &str) -> (&str, Option<u8>) {
+/// The entries of a cell that holds a list.
+fn entries(cell: &str) -> impl Iterator<Item = &str> {
+    cell.split([',', ';', '|', '\n']).map(str::trim).filter(|it| !it.is_empty())
+}
+
+/// Splits `German 7`, `German: 7` or `German (7)`.
+fn split_number(entry: &str) -> (&str, Option<u32>) {
     let inner = entry.trim_end_matches(')');
     let stem = inner.trim_end_matches(|it: char| it.is_ascii_digit());
     let name = stem.trim_end_matches([' ', ':', '=', '(']);
     if stem == inner || name == stem || name.is_empty() {
-        return (entry, Some(LEVEL_MAX));
+        return (entry, None);
     }
-    (name, inner[stem.len()..].parse().ok())
+    (name, Some(inner[stem.len()..].parse().unwrap_or(u32::MAX)))
 }
 
 /// The code and the cause when the value of an identifier has the wrong form.

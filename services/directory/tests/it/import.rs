@@ -5,7 +5,7 @@ use serde_json::json;
 use trunkline_directory_api::v1 as pb;
 
 use crate::common::GOOD;
-use crate::common::portal::add;
+use crate::common::portal::{add, change};
 use crate::common::world::{Process, World};
 
 const PLAIN: &str = "Staff no.,Full name,Work mail,Team,Location,Skills,Ext.,Comment\n\
@@ -131,4 +131,29 @@ async fn a_file_that_is_no_table_or_too_long_is_refused() {
         let request = pb::PlanAgentImportRequest { content: content.to_vec().into(), ..Default::default() };
         assert_eq!(process.portal().plan_agent_import(request).await.unwrap_err().message(), reason);
     }
+}
+
+#[tokio::test]
+async fn channels_are_imported_and_only_an_agent_that_takes_calls_needs_an_extension() {
+    let world = World::new();
+    let process = configured(&world).await;
+    let table =
+        "ФИО;Каналы\nAda;Чат (3), эл. почта\nBo;chat\nAnna;calls\nCy;fax\nDi;звонки 2\nEd;chat 99999999999\n";
+    let plan = read(&process, table.as_bytes(), Vec::new()).await;
+    let codes: Vec<_> = plan.rows.iter().flat_map(|it| &it.problems).map(|it| it.code.as_str()).collect();
+    assert_eq!(codes, ["CHANNEL_UNKNOWN", "CAPACITY_INVALID", "CAPACITY_INVALID"]);
+    let added: Vec<_> = plan.edits.iter().map(|it| (it.key.as_str(), it.json.contains("sip_user"))).collect();
+    assert_eq!(added, [("agt_ada", false), ("agt_bo", false)]);
+    process.apply_edits(plan.edits, &[]).await;
+    assert_eq!(read(&process, table.as_bytes(), Vec::new()).await.edits, []);
+    assert_eq!(crate::common::told(&process.document(0).await), "");
+
+    let voice = change("agent agt_ada", &json!({ "channels": [{ "channel": "voice" }] }));
+    let problems = process.plan_edits(vec![voice]).await.problems;
+    assert!(format!("{problems:?}").contains("an agent that takes calls needs a `sip_user`"), "{problems:?}");
+    let edits = read(&process, b"Name;Channels\nAda;voice, chat\n", Vec::new()).await.edits;
+    expect![[r#"{"channels":[{"capacity":1,"channel":"voice","interrupted_by":[]},{"capacity":3,"channel":"chat","interrupted_by":[]}],"sip_user":"1002"}"#]].assert_eq(&edits[0].json);
+    process.apply_edits(edits, &[]).await;
+    let chat = json!({ "channels": [{ "channel": "chat" }], "sip_user": null });
+    process.apply_edits(vec![change("agent agt_ada", &chat)], &[]).await;
 }

@@ -10,7 +10,7 @@ const COLUMN_COUNT_MAX: usize = 200;
 const TITLE_ROW_COUNT_MAX: usize = 20;
 
 /// Each field with the headings that stand for it, as [`folded`] makes them.
-pub(super) const FIELDS: [(&str, &str); 11] = [
+pub(super) const FIELDS: [(&str, &str); 12] = [
     ("id", "agentid"),
     (
         "staff_number",
@@ -23,6 +23,7 @@ pub(super) const FIELDS: [(&str, &str); 11] = [
     ("team", "team teamname group gruppe группа команда"),
     ("site", "site location office standort площадка"),
     ("skills", "skills skill skillsandlevels навыки навыкииуровни"),
+    ("channels", "channels channel kanale kanal каналы канал"),
     ("extension", "extension ext sipuser durchwahl nebenstelle добавочныи внутренниномер внутреннииномер"),
     ("password", "password sippassword phonepassword passwort пароль"),
 ];
