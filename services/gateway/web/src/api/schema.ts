@@ -5481,6 +5481,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/people/{login}:sendInvitation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Mails the link of InvitePerson to the person's login, and answers when the mail server has taken it. Refusals are NO_MAIL_SERVER,
+         * @description Mails the link of InvitePerson to the person's login, and answers when the mail server has taken it. Refusals are NO_MAIL_SERVER,
+         *     NO_MAIL_ADDRESS, PASSWORDS_OFF, MAIL_REFUSED (for this recipient) and MAIL_FAILED (other recipients would fail too).
+         */
+        post: operations["SendInvitation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/people/{login}:signOut": {
         parameters: {
             query?: never;
@@ -5783,6 +5804,70 @@ export interface paths {
          * @description Lists the rule sets in effect, and the presets.
          */
         get: operations["ListRuleSets"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/secrets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the secrets by name, without their values.
+         * @description Lists the secrets by name, without their values.
+         */
+        get: operations["ListSecrets"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/secrets/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Encrypts and stores a secret. It counts at once, in place of a file on the server. No request returns it.
+         * @description Encrypts and stores a secret. It counts at once, in place of a file on the server. No request returns it.
+         */
+        put: operations["StoreSecret"];
+        post?: never;
+        /**
+         * Removes a secret. A file on the server counts again, if there is one.
+         * @description Removes a secret. A file on the server counts again, if there is one.
+         */
+        delete: operations["RemoveSecret"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/setup": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Says what the cluster's settings provide.
+         * @description Says what the cluster's settings provide.
+         */
+        get: operations["GetSetupStatus"];
         put?: never;
         post?: never;
         delete?: never;
@@ -10231,6 +10316,22 @@ export interface components {
             /** @description With all its differences. */
             revision?: components["schemas"]["trunkline.directory.v1.Revision"];
         };
+        /** @description What the settings provide. */
+        "trunkline.directory.v1.GetSetupStatusResponse": {
+            /**
+             * Format: int64
+             * @description Unix time of the last good backup there, read every 30 s; zero when none is known.
+             */
+            backedUpAtMs: string;
+            /** @description Whether `backup.place` is set. */
+            backupConfigured: boolean;
+            /** @description Whether secrets can be stored. */
+            keyStoreConfigured: boolean;
+            /** @description Whether invitations can be mailed. */
+            mailConfigured: boolean;
+            /** @description `gateway.public_address`; may be empty. */
+            publicAddress: string;
+        };
         /** @description The division. Without shares, every site takes what it gets. */
         "trunkline.directory.v1.GetTrafficResponse": {
             /** @description By how many percents shares change in a minute. */
@@ -10273,6 +10374,8 @@ export interface components {
             expiresAtMs: string;
             /** @description What follows the address of the portal, as `/welcome#pass-…`. It works once: a new password makes it void. */
             path: string;
+            /** @description The person as it is now. */
+            person?: components["schemas"]["trunkline.directory.v1.PersonView"];
         };
         /** @description The keys. */
         "trunkline.directory.v1.ListApiKeysResponse": {
@@ -10362,6 +10465,13 @@ export interface components {
             nextPageToken: string;
             /** @description Each with its first five differences, or with that of the definition asked for. */
             revisions: components["schemas"]["trunkline.directory.v1.Revision"][];
+        };
+        /** @description The secrets. */
+        "trunkline.directory.v1.ListSecretsResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description By name. */
+            secrets: components["schemas"]["trunkline.directory.v1.SecretView"][];
         };
         "trunkline.directory.v1.Minimum": {
             afterCredits: boolean;
@@ -10678,6 +10788,8 @@ export interface components {
         };
         /** @description The person is removed. */
         "trunkline.directory.v1.RemovePersonResponse": Record<string, never>;
+        /** @description The secret counts no more. */
+        "trunkline.directory.v1.RemoveSecretResponse": Record<string, never>;
         "trunkline.directory.v1.RetryDelays": {
             /** Format: int64 */
             abandonedMs: string;
@@ -10833,6 +10945,35 @@ export interface components {
             text: string;
             title: string;
         };
+        /** @description A secret without its value. */
+        "trunkline.directory.v1.SecretView": {
+            /** @description The login, or the name of the API key, that stored it. */
+            author: string;
+            /** @description As in StoreSecretRequest. */
+            name: string;
+            /**
+             * Format: int64
+             * @description Unix time.
+             */
+            storedAtMs: string;
+        };
+        /** @description A person to invite by e-mail. */
+        "trunkline.directory.v1.SendInvitationRequest": {
+            /** @description The language for a person without one: `ru`, or else English. */
+            language?: string;
+            /** @description The login of the person, an e-mail address. */
+            login?: string;
+            /** @description The portal's origin, as `https://portal.example`. It counts only without `gateway.public_address`. */
+            portalAddress?: string;
+        };
+        /** @description The mail server has taken the invitation. */
+        "trunkline.directory.v1.SendInvitationResponse": {
+            /**
+             * Format: int64
+             * @description Unix time at which the link ends.
+             */
+            expiresAtMs: string;
+        };
         /** @description A cell of a spreadsheet. */
         "trunkline.directory.v1.SheetCell": {
             /** @description Its column, from 1. */
@@ -10845,8 +10986,8 @@ export interface components {
         /** @description A column of a spreadsheet. */
         "trunkline.directory.v1.SheetColumn": {
             /**
-             * @description One of `id`, `staff_number`, `name`, `first_name`, `last_name`, `email`, `team`, `site`, `skills`, `extension` and
-             *     `password`; empty for a column that is not imported.
+             * @description One of `id`, `staff_number`, `name`, `first_name`, `last_name`, `email`, `team`, `site`, `skills`, `channels`, `extension`
+             *     and `password`; empty for a column that is not imported.
              */
             field: string;
             /** @description Its heading. */
@@ -10903,6 +11044,15 @@ export interface components {
             /** @description SHA-256 of the samples, hex. */
             sha256: string;
         };
+        /** @description A secret to store. */
+        "trunkline.directory.v1.StoreSecretRequest": {
+            /** @description The id of an inbox, trunk or webhook and the secret's purpose, as `inb_help.password`. Its owner may be defined later. */
+            name?: string;
+            /** @description One line of at most 8,192 bytes; white space around it is dropped. Several `whsec_…` are separated by white space. */
+            value?: string;
+        };
+        /** @description The secret counts. */
+        "trunkline.directory.v1.StoreSecretResponse": Record<string, never>;
         "trunkline.directory.v1.Surcharge": {
             /** Format: int32 */
             basisPoints: number;
@@ -26460,6 +26610,42 @@ export interface operations {
             };
         };
     };
+    SendInvitation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The login of the person, an e-mail address. */
+                login: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.SendInvitationRequest"];
+            };
+        };
+        responses: {
+            /** @description The mail server has taken the invitation. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.SendInvitationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     SignPersonOut: {
         parameters: {
             query?: never;
@@ -26955,6 +27141,140 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.dialler.v1.ListRuleSetsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListSecrets: {
+        parameters: {
+            query?: {
+                /** @description How many secrets, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The secrets. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListSecretsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    StoreSecret: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The id of an inbox, trunk or webhook and the secret's purpose, as `inb_help.password`. Its owner may be defined later. */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.StoreSecretRequest"];
+            };
+        };
+        responses: {
+            /** @description The secret counts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.StoreSecretResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RemoveSecret: {
+        parameters: {
+            query?: {
+                /** @description The author of the change; the login, or the name of the key, when empty. */
+                author?: string;
+            };
+            header?: never;
+            path: {
+                /** @description As in StoreSecretRequest. */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The secret counts no more. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.RemoveSecretResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetSetupStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What the settings provide. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetSetupStatusResponse"];
                 };
             };
             /** @description What went wrong. */
