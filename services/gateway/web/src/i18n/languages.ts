@@ -14,6 +14,7 @@ import type quality from './quality/en.json';
 import type setup from './setup/en.json';
 import type speech from './speech/en.json';
 import type staff from './staff/en.json';
+import type start from './start/en.json';
 
 export type MessageId =
   | keyof typeof en
@@ -24,6 +25,7 @@ export type MessageId =
   | keyof typeof speech
   | keyof typeof quality
   | keyof typeof staff
+  | keyof typeof start
   | keyof typeof setup
   | keyof typeof reconciliation
   | keyof typeof roster
@@ -46,6 +48,7 @@ const loaders = {
     oversight: () => import('./oversight/en.json'),
     quality: () => import('./quality/en.json'),
     staff: () => import('./staff/en.json'),
+    start: () => import('./start/en.json'),
     setup: () => import('./setup/en.json'),
     speech: () => import('./speech/en.json'),
     reconciliation: () => import('./reconciliation/en.json'),
@@ -60,6 +63,7 @@ const loaders = {
     oversight: () => import('./oversight/ru.json'),
     quality: () => import('./quality/ru.json'),
     staff: () => import('./staff/ru.json'),
+    start: () => import('./start/ru.json'),
     setup: () => import('./setup/ru.json'),
     speech: () => import('./speech/ru.json'),
     reconciliation: () => import('./reconciliation/ru.json'),
