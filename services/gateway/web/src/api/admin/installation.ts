@@ -12,7 +12,12 @@ export const installationQuery = queryOptions({
   queryFn: async ({ signal }) => {
     const response = await fetchSigned(new Request('/v1/setup', { signal }));
     if (!response.ok) throw await Problem.of(response);
-    return (await response.json()) as { publicAddress: string; backupConfigured: boolean; backedUpAtMs: string };
+    return (await response.json()) as {
+      publicAddress: string;
+      mailConfigured: boolean;
+      backupConfigured: boolean;
+      backedUpAtMs: string;
+    };
   },
   refetchInterval: unlessAbsent(POLL_MS),
 });
