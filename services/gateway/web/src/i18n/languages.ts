@@ -2,6 +2,7 @@
 
 import type { MessageFormatElement } from 'react-intl';
 
+import type credentials from './credentials/en.json';
 import type dialler from './dialler/en.json';
 import type en from './en.json';
 import type forecast from './forecast/en.json';
@@ -29,6 +30,7 @@ export type MessageId =
   | keyof typeof setup
   | keyof typeof reconciliation
   | keyof typeof roster
+  | keyof typeof credentials
   | keyof typeof dialler;
 /** Parsed when the portal is built (tools/messages.js), so that no browser has to. */
 export type Messages = Record<MessageId, MessageFormatElement[]>;
@@ -53,6 +55,7 @@ const loaders = {
     speech: () => import('./speech/en.json'),
     reconciliation: () => import('./reconciliation/en.json'),
     roster: () => import('./roster/en.json'),
+    credentials: () => import('./credentials/en.json'),
     dialler: () => import('./dialler/en.json'),
   },
   ru: {
@@ -68,6 +71,7 @@ const loaders = {
     speech: () => import('./speech/ru.json'),
     reconciliation: () => import('./reconciliation/ru.json'),
     roster: () => import('./roster/ru.json'),
+    credentials: () => import('./credentials/ru.json'),
     dialler: () => import('./dialler/ru.json'),
   },
 };

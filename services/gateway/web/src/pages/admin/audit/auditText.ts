@@ -78,11 +78,14 @@ export const ACTIONS: Record<string, MessageId> = {
   person_changed: 'audit.personChanged',
   person_removed: 'audit.personRemoved',
   person_invited: 'audit.personInvited',
+  invitation_sent: 'audit.invitationSent',
   person_signed_out: 'audit.personSignedOut',
   key_added: 'audit.keyAdded',
   key_rotated: 'audit.keyRotated',
   key_revoked: 'audit.keyRevoked',
   key_used: 'audit.keyUsed',
+  secret_stored: 'audit.secretStored',
+  secret_removed: 'audit.secretRemoved',
 };
 
 export const ACTORS: Record<string, MessageId> = {
