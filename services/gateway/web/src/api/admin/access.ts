@@ -5,6 +5,7 @@ import { queryOptions } from '@tanstack/react-query';
 import { api, body } from '../client';
 import { unlessAbsent } from '../problem';
 import type { components } from '../schema';
+import { createInvitation } from './invitations';
 
 type Schemas = components['schemas'];
 export type Person = Schemas['trunkline.directory.v1.PersonView'];
@@ -12,6 +13,9 @@ export type Key = Schemas['trunkline.directory.v1.ApiKeyView'];
 export type Role = Person['role'];
 /** What can be said of a person. */
 export type Particulars = Pick<Person, 'name' | 'role' | 'companies' | 'teams' | 'agentId' | 'language' | 'subject'>;
+
+/** Whether the person has neither a password nor an identity provider. */
+export const needsInvitation = (of: Person): boolean => !of.protected && !of.subject;
 
 const QUIET_MS = 30_000;
 
@@ -39,7 +43,7 @@ export const signPersonOut = (login: string) =>
 
 /** The address at which the person chooses a password, once. */
 export async function invite(login: string): Promise<string> {
-  const { path } = await body(api.POST('/v1/people/{login}:invite', { params: person(login), body: {} }));
+  const { path } = await createInvitation(login);
   return location.origin + path;
 }
 

@@ -5,6 +5,7 @@ import type { ReactNode } from 'react';
 import { changePerson, invite, peopleQuery, removePerson, signPersonOut, type Person } from '../../../api/admin/access';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
+import { InviteButton } from './InviteButton';
 import type { Secret } from './Once';
 import { particularsIn, PersonFields, ROLES } from './PersonFields';
 
@@ -31,6 +32,7 @@ export function ChosenPerson({ of, show }: { of: Person; show: (secret: Secret) 
         >
           <PersonFields of={of} />
         </Action>
+        {!of.subject && <InviteButton title={t('invite.some')} logins={[of.login]} />}
         <Action
           title={t('people.invite')}
           effect={t('people.inviteEffect')}

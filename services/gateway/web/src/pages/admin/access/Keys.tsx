@@ -8,8 +8,8 @@ import { dateOf, startOfDay } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import type { Column } from '../../../parts/DataTable';
-import { DayField } from '../../../parts/DateField';
 import { Late } from '../../../parts/Late';
+import { DayField } from '../../../parts/LazyDateField';
 import { Rows } from '../../../parts/Rows';
 import type { Secret } from './Once';
 

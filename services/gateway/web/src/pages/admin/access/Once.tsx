@@ -1,4 +1,4 @@
-import { useState, type ReactNode } from 'react';
+import { useRef, useState, type ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 
@@ -12,8 +12,12 @@ export interface Secret {
 export function Once({ of, done }: { of: Secret; done: () => void }): ReactNode {
   const t = useText();
   const [copied, setCopied] = useState('');
+  const field = useRef<HTMLInputElement>(null);
   const copy = async () => {
-    await navigator.clipboard.writeText(of.text);
+    field.current?.select();
+    // A page served over plain HTTP has no Clipboard API.
+    if (navigator.clipboard) await navigator.clipboard.writeText(of.text);
+    else if (!document.execCommand('copy')) return;
     setCopied(of.text);
   };
   return (
@@ -22,7 +26,14 @@ export function Once({ of, done }: { of: Secret; done: () => void }): ReactNode 
         <b>{of.title}</b> {t('once.lead')}
       </p>
       <div className="acts">
-        <input readOnly aria-label={of.title} value={of.text} onFocus={(event) => event.target.select()} />
+        <input
+          ref={field}
+          readOnly
+          autoComplete="off"
+          aria-label={of.title}
+          value={of.text}
+          onFocus={(event) => event.target.select()}
+        />
         <button type="button" className="main" onClick={() => void copy()}>
           {t(copied === of.text ? 'once.copied' : 'once.copy')}
         </button>

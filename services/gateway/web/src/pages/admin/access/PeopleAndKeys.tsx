@@ -11,6 +11,7 @@ import { useTitle } from '../../../app/title';
 import { useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { ChosenPerson } from './ChosenPerson';
+import { InviteButton } from './InviteButton';
 import { Keys } from './Keys';
 import { AddPerson, People } from './People';
 import { Once, type Secret } from './Once';
@@ -28,7 +29,10 @@ export function PeopleAndKeys(): ReactNode {
     <main id="main" className="page access">
       <div className="heading">
         <h1>{t('nav.keys')}</h1>
-        <AddPerson show={setSecret} />
+        <div className="acts">
+          <InviteButton title={t('invite.all')} />
+          <AddPerson show={setSecret} />
+        </div>
       </div>
       <Late of={read} />
       {secret && <Once of={secret} done={() => setSecret(null)} />}
