@@ -1,7 +1,8 @@
 /** The forms of inboxes and canned replies. */
 
-import type { ReactNode } from 'react';
+import { lazy, Suspense, type ReactNode } from 'react';
 
+import { usePublicAddress } from '../../../api/admin/installation';
 import { useText } from '../../../i18n/text';
 import { partOf, textOf, type Fields } from '../changes/edits';
 import { useWords } from '../changes/words';
@@ -19,8 +20,11 @@ import {
 } from '../fields/Fields';
 import { More, OwnProblems, Rows, Section } from '../fields/Groups';
 import { Part, useBound, usePlace } from '../fields/scope';
+import { SecretField } from '../secrets/SecretField';
 import { channelOf, kindOf, secretsOf, type InboxKind } from './inboxKinds';
 import { QueuesField } from './SmallForms';
+
+const ChatEmbed = lazy(() => import('../start/ChatEmbed'));
 
 const TRANSPORTS: Record<InboxKind, () => ReactNode> = {
   web_chat: WebChatFields,
@@ -54,13 +58,12 @@ export function InboxForm(): ReactNode {
           <Transport />
           <OwnProblems />
         </Part>
-        <p className="whole small quiet">
-          {t('setup.inbox.secrets', {
-            files: secretsOf(value)
-              .map((it) => `${key}.${it}`)
-              .join(', '),
-          })}
-        </p>
+        <Suspense>{kind === 'web_chat' && <ChatEmbed inboxId={key} />}</Suspense>
+      </Section>
+      <Section title={t('secret.title')}>
+        {secretsOf(value).map((it) => (
+          <SecretField key={it} ownerId={key} kind={it} />
+        ))}
       </Section>
       <More keys="bot continue_within customer_idle agent_idle">
         <SpanField k="continue_within" unit="days" fallback={kind === 'email' ? 30 : 3} />
@@ -70,6 +73,7 @@ export function InboxForm(): ReactNode {
           <TextField k="name" required />
           <SpanField k="silence" fallback={15} />
           <TextField k="url" required wide />
+          <SecretField ownerId={key} kind="bot_secret" />
         </OptionalPart>
       </More>
     </>
@@ -90,7 +94,7 @@ function OptionalPart({ k, blank, children }: { k: string; blank: Fields; childr
 }
 
 function useWebhookUrl(): string {
-  return `${location.origin}/inboxes/${usePlace().item.key}/webhook`;
+  return `${usePublicAddress()}/inboxes/${usePlace().item.key}/webhook`;
 }
 
 function WebChatFields(): ReactNode {

@@ -1,9 +1,9 @@
 /** The parts of the operator: break reasons, trunks, and all the rest. */
 
-import type { ReactNode } from 'react';
+import { lazy, Suspense, type ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
-import { partsOf, unused } from '../changes/edits';
+import { partsOf, textOf, unused } from '../changes/edits';
 import { AddressFields } from '../fields/Address';
 import { CountField, SpanField, TextField, TextsField, TickField, WordField, ZoneField } from '../fields/Fields';
 import { Rows, Section } from '../fields/Groups';
@@ -12,6 +12,8 @@ import { Part, useBound } from '../fields/scope';
 import { AlertFields } from './QueueForm';
 import { RosterFields } from './RosterFields';
 import { StaffGroups } from './SharingFields';
+
+const SecretField = lazy(() => import('../secrets/SecretField').then((it) => ({ default: it.SecretField })));
 
 /** An id that no row of a list has. */
 function useNewId(k: string, stem: string): string {
@@ -45,7 +47,7 @@ export function Trunks(): ReactNode {
         add={t('setup.trunks.add')}
         blank={{ id: useNewId('trunks', 'trk_carrier'), address: '' }}
       >
-        {() => (
+        {(trunk) => (
           <>
             <TextField k="address" placeholder="sip.example.net:5060" required />
             <TextField k="caller_id" type="tel" />
@@ -53,6 +55,9 @@ export function Trunks(): ReactNode {
             <TextField k="number" type="tel" />
             <CountField k="weight" fallback={0} />
             <TickField k="registers" on="yes" />
+            <Suspense>
+              <SecretField ownerId={textOf(trunk.id)} kind="password" />
+            </Suspense>
           </>
         )}
       </Rows>

@@ -1,6 +1,7 @@
 /** The kinds of inboxes, as the keys of the operator's document. */
 
 import { partOf, type Fields } from '../changes/edits';
+import type { SecretKind } from '../secrets/kinds';
 
 /** The keys with which an inbox of each kind begins. */
 export const BLANK_INBOXES = {
@@ -22,9 +23,9 @@ export const kindOf = (inbox: Fields): InboxKind => INBOX_KINDS.find((it) => inb
 export const channelOf = (kind: InboxKind): string | undefined =>
   kind === 'api' ? undefined : kind === 'email' ? 'email' : 'chat';
 
-/** The endings of the files that hold the secrets of an inbox. */
-export function secretsOf(inbox: Fields): string[] {
-  const secrets: Record<InboxKind, string[]> = {
+/** The secrets of an inbox's transport. */
+export function secretsOf(inbox: Fields): SecretKind[] {
+  const secrets: Record<InboxKind, SecretKind[]> = {
     web_chat: ['identity_secret'],
     email: partOf(inbox.email).oauth ? ['client_secret', 'refresh_token'] : ['password'],
     telegram: ['token'],
@@ -32,5 +33,5 @@ export function secretsOf(inbox: Fields): string[] {
     sms: ['password'],
     api: ['webhook_secret'],
   };
-  return [...secrets[kindOf(inbox)], ...(inbox.bot ? ['bot_secret'] : [])];
+  return secrets[kindOf(inbox)];
 }

@@ -6,6 +6,9 @@ import { partsOf, slug, textOf, titleOf, unused, type Fields } from '../changes/
 import { CountField, ReferenceField, TextField, TickField, type Option } from '../fields/Fields';
 import { ChipsField, Rows } from '../fields/Groups';
 import { Part, usePlace } from '../fields/scope';
+import { useDraft } from '../secrets/drafts';
+import { secretName } from '../secrets/kinds';
+import { SecretField } from '../secrets/SecretField';
 
 const EVENTS = [
   'contact.created',
@@ -40,12 +43,17 @@ export function WebhookFields(): ReactNode {
 
 function Webhook({ of }: { of: Fields }): ReactNode {
   const t = useText();
+  const unsaved = useDraft(secretName(textOf(of.id), 'secret')) !== '';
   const example = of.bitrix24 ? 'https://example.bitrix24.ru/rest/1/' : 'https://crm.example.net/events';
   return (
     <>
       <TextField k="name" />
-      <TextField k="id" required hint={t('setup.webhook.secret', { file: `${textOf(of.id)}.secret` })} />
+      {/* The secret is named after the id, so a new id would hide what is typed. */}
+      <fieldset disabled={unsaved}>
+        <TextField k="id" required hint={t('setup.webhook.secret')} />
+      </fieldset>
       <TextField k="url" type="url" placeholder={example} required wide />
+      {of.id && <SecretField ownerId={textOf(of.id)} kind={of.bitrix24 ? 'bitrix24_code' : 'secret'} />}
       {(!of.bitrix24 || of.events) && <ChipsField k="events" options={EVENTS} empty={t('setup.webhook.allEvents')} />}
       {(!of.bitrix24 || of.personal_data) && <TickField k="personal_data" />}
       <TickField k="bitrix24" on={{ default_user: 1 }} />
