@@ -1,9 +1,9 @@
 import { Link } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { add, idOf, isFields, partsOf, slug, textOf, titleOf, wordsOf, type Fields, type Item } from '../changes/edits';
+import { add, idOf, isFields, partsOf, slug, textOf, titleOf, wordsOf, type Item } from '../changes/edits';
 import { useWords } from '../changes/words';
 import {
   DraftInput,
@@ -20,9 +20,8 @@ import { More, Section } from '../fields/Groups';
 import { Form, useBound, usePlace } from '../fields/scope';
 import { serves, SkillsField } from '../fields/Skills';
 import { Editable, ItemActions, Kept, Tag } from '../lists/ItemParts';
+import { capacitiesOf, CHANNELS, channelsPatch, freeExtensions, hasVoice, rulesOf } from './channels';
 
-const CHANNELS = ['voice', 'chat', 'email', 'task'];
-const CAPACITY_MAX = 25;
 const NAMED_COUNT_MAX = 8;
 
 export function AgentForm({ of, sites, close }: { of: Item; sites: string[]; close: () => void }): ReactNode {
@@ -59,9 +58,7 @@ export function AgentForm({ of, sites, close }: { of: Item; sites: string[]; clo
               show={(it) => wordsOf(textOf(it))}
               read={(it) => `sit_${slug(it)}`}
             />
-            <TextField k="sip_user" required />
-            <TextField k="sip_password" type="password" placeholder={of.saved ? t('setup.agent.unchanged') : ''} />
-            <p className="whole small quiet">{t('setup.agent.phone')}</p>
+            <PhoneFields />
           </div>
           <div className="block pair">
             <SkillsField k="skills" />
@@ -89,6 +86,23 @@ export function AgentForm({ of, sites, close }: { of: Item; sites: string[]; clo
       </Form>
       <Kept />
     </section>
+  );
+}
+
+/** The SIP account. An agent without calls needs none, and may give up an existing one. */
+function PhoneFields(): ReactNode {
+  const t = useText();
+  const { value, saved } = usePlace().item;
+  const calls = hasVoice(value);
+  if (!calls && !value.sip_user && !saved?.sip_user && !value.sip_password) return null;
+  return (
+    <>
+      <TextField k="sip_user" required={calls} />
+      {(calls || value.sip_password) && (
+        <TextField k="sip_password" type="password" placeholder={saved?.sip_user ? t('setup.agent.unchanged') : ''} />
+      )}
+      <p className="whole small quiet">{t(calls ? 'setup.agent.phone' : 'setup.agent.noPhone')}</p>
+    </>
   );
 }
 
@@ -131,20 +145,17 @@ function Channels(): ReactNode {
   const t = useText();
   const { option } = useWords();
   const bound = useBound('channels');
-  const rules = bound.value ? partsOf(bound.value) : [{ channel: 'voice' } as Fields];
-  const calls = rules.some((it) => it.channel === 'voice');
-  const store = (next: Fields[]) => bound.set(next.length === 1 && next[0]?.channel === 'voice' ? undefined : next);
+  const { item } = usePlace();
+  const { items, update } = useSetup();
+  const [rules, calls] = [rulesOf(item.value), hasVoice(item.value)];
+  const [refused, setRefused] = useState(false);
   const choose = (channel: string, count: number) => {
-    const others = rules.filter((it) => it.channel !== channel);
-    const rule = { ...rules.find((it) => it.channel === channel), channel, capacity: count > 1 ? count : undefined };
-    const next = count > 0 ? [...others, rule] : others;
-    if (next.length > 0)
-      store(
-        next.toSorted((one, other) => CHANNELS.indexOf(textOf(one.channel)) - CHANNELS.indexOf(textOf(other.channel))),
-      );
+    const patch = channelsPatch(item, { [channel]: count }, freeExtensions(items('agent')));
+    setRefused(!patch);
+    if (patch) update(item, patch);
   };
   const interrupt = (on: boolean) =>
-    store(
+    bound.set(
       rules.map((it) =>
         it.channel === 'voice' ? it : Object.assign({}, it, { interrupted_by: on ? ['voice'] : undefined }),
       ),
@@ -153,10 +164,7 @@ function Channels(): ReactNode {
     <Section title={t('setup.agent.atOnce')}>
       {CHANNELS.map((channel) => {
         const rule = rules.find((it) => it.channel === channel);
-        const counts = Array.from({ length: channel === 'voice' ? 2 : CAPACITY_MAX + 1 }, (_, count): Option => [
-          String(count),
-          t('setup.agent.upTo', { count }),
-        ]);
+        const counts = capacitiesOf(channel).map((count): Option => [String(count), t('setup.agent.upTo', { count })]);
         return (
           <label key={channel} className="entry">
             <span className="caption small quiet">{option(channel)}</span>
@@ -178,6 +186,11 @@ function Channels(): ReactNode {
           />
           {t('setup.agent.interrupt')}
         </label>
+      )}
+      {refused && (
+        <p role="alert" className="whole small missed">
+          {t('setup.agent.lastChannel')}
+        </p>
       )}
       <Problems of={bound.all} />
     </Section>

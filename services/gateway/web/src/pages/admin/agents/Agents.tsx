@@ -1,12 +1,12 @@
 import { Link } from '@tanstack/react-router';
 import { useVirtualizer } from '@tanstack/react-virtual';
-import { useMemo, useRef, useState, type ReactNode } from 'react';
+import { lazy, Suspense, useMemo, useRef, useState, type ReactNode } from 'react';
 
 import { useTitle } from '../../../app/title';
 import { useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { useSetup } from '../changes/context';
-import { idOf, remove, set, textOf, textsOf, titleOf, wordsOf, type Fields, type Item } from '../changes/edits';
+import { textOf, textsOf, titleOf, wordsOf, type Item } from '../changes/edits';
 import { ReviewButton } from '../changes/Review';
 import { useWords } from '../changes/words';
 import { DraftInput, Options, optionsOf, type Option } from '../fields/Fields';
@@ -17,6 +17,9 @@ import { csv, download } from '../lists/download';
 import { Tag } from '../lists/ItemParts';
 import { NewItem } from '../lists/NewItem';
 import { AgentForm } from './AgentForm';
+import { channelsText } from './channels';
+
+const BulkActions = lazy(() => import('./BulkActions'));
 
 const ROW_PX = 33;
 const hasSkill = (entry: string, skill: string) => entry.split(' ')[0] === skill;
@@ -51,7 +54,7 @@ export function Agents(): ReactNode {
     </select>
   );
   const save = () => {
-    const headings = ['Agent id', 'Staff number', 'Name', 'E-mail', 'Team', 'Site', 'Skills', 'Extension'];
+    const headings = ['Agent id', 'Staff number', 'Name', 'E-mail', 'Team', 'Site', 'Skills', 'Channels', 'Extension'];
     const rows = found.map(({ key, value }: Item) => {
       const skills = textsOf(value.skills)
         .map((it) => it.replace(/^\S+/, name))
@@ -64,6 +67,7 @@ export function Agents(): ReactNode {
         name(textOf(value.team)),
         name(textOf(value.site)),
         skills,
+        channelsText(value),
         value.sip_user,
       ].map(textOf);
     });
@@ -110,7 +114,7 @@ export function Agents(): ReactNode {
           )}
         </div>
         <Late of={read} />
-        {selected.length > 0 && <Bulk of={selected} />}
+        <Suspense>{selected.length > 0 && <BulkActions of={selected} />}</Suspense>
         <Table rows={found} chosen={id} ticked={ticked} setTicked={setTicked} />
         <p className="small quiet">
           {revision && all.length === 0 && `${t('setup.agents.none')} `}
@@ -134,7 +138,7 @@ interface TableProps {
 
 function Table({ rows, chosen, ticked, setTicked }: TableProps): ReactNode {
   const t = useText();
-  const { label, kind } = useWords();
+  const { label, kind, option } = useWords();
   const { name } = useSetup();
   const frame = useRef<HTMLDivElement>(null);
   const list = useVirtualizer({
@@ -164,6 +168,7 @@ function Table({ rows, chosen, ticked, setTicked }: TableProps): ReactNode {
             <th className="wide">{label('team')}</th>
             <th className="wide">{label('site')}</th>
             <th className="wide">{label('skills')}</th>
+            <th className="wide">{label('import_channels')}</th>
             <th className="r">{label('sip_user')}</th>
           </tr>
         </thead>
@@ -172,6 +177,7 @@ function Table({ rows, chosen, ticked, setTicked }: TableProps): ReactNode {
           {shown.flatMap(({ index }) =>
             rows.slice(index, index + 1).map((row) => {
               const [first = '', ...others] = textsOf(row.value.skills);
+              const channels = channelsText(row.value, option);
               return (
                 <tr key={row.key} aria-rowindex={index + 2} className={row.key === chosen ? 'open' : ''}>
                   <td>
@@ -194,6 +200,9 @@ function Table({ rows, chosen, ticked, setTicked }: TableProps): ReactNode {
                     {first.replace(/^\S+/, name)}{' '}
                     {others.length > 0 && <span className="quiet">{t('setup.andMore', { count: others.length })}</span>}
                   </td>
+                  <td className="wide" title={channels}>
+                    {channels}
+                  </td>
                   <td className="r">{textOf(row.value.sip_user)}</td>
                 </tr>
               );
@@ -202,39 +211,6 @@ function Table({ rows, chosen, ticked, setTicked }: TableProps): ReactNode {
           <tr aria-hidden="true" style={{ height: list.getTotalSize() - (shown.at(-1)?.end ?? 0) }} />
         </tbody>
       </table>
-    </div>
-  );
-}
-
-/** Edits all selected agents. */
-function Bulk({ of }: { of: Item[] }): ReactNode {
-  const t = useText();
-  const { items, change, saved } = useSetup();
-  const each = (patch: (skills: string[]) => Fields) =>
-    change((edits) =>
-      of
-        .filter((it) => it.change !== 'removed')
-        .forEach((it) => set(edits, saved.get(idOf(it)), it, patch(textsOf(it.value.skills)))),
-    );
-  const menu = (title: string, kind: 'team' | 'skill', patch: (id: string, skills: string[]) => Fields) => (
-    <select aria-label={title} value="" onChange={({ target: { value } }) => each((skills) => patch(value, skills))}>
-      <Options of={[['', title], ...optionsOf(items(kind))]} />
-    </select>
-  );
-  return (
-    <div className="acts selection">
-      <b>{t('setup.agents.selected', { count: of.length })}</b>
-      {menu(t('setup.agents.move'), 'team', (team) => ({ team }))}
-      {menu(t('setup.agents.give'), 'skill', (id, skills) =>
-        skills.some((it) => hasSkill(it, id)) ? {} : { skills: [...skills, id] },
-      )}
-      {menu(t('setup.agents.take'), 'skill', (id, skills) => {
-        const rest = skills.filter((it) => !hasSkill(it, id));
-        return { skills: rest.length > 0 ? rest : undefined };
-      })}
-      <button type="button" onClick={() => change((edits) => of.forEach((it) => remove(edits, it)))}>
-        {t('setup.remove')}
-      </button>
     </div>
   );
 }

@@ -10,6 +10,7 @@ import { useSetup } from '../changes/context';
 import { merge, wire } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { Options, type Option } from '../fields/Fields';
+import { csv, download } from '../lists/download';
 import { FilePicker } from '../prompts/PromptField';
 import { ReadyRows, RefusedRows } from './ImportRows';
 
@@ -24,6 +25,7 @@ const FIELDS = [
   'team',
   'site',
   'skills',
+  'channels',
   'extension',
   'password',
   'id',
@@ -92,6 +94,7 @@ export function Import(): ReactNode {
     change((next) => merge(next, saved, of.edits as ReturnType<typeof wire>));
     setReviewing(true);
   };
+  const saveTemplate = () => download('agents-template.csv', csv([t('setup.import.templateHeadings').split(', ')]));
   const fields: Option[] = [
     ['', t('setup.import.skipped')],
     ...FIELDS.map((it): Option => [it, label(`import_${it}`)]),
@@ -110,6 +113,9 @@ export function Import(): ReactNode {
             <FilePicker className="drop" accept={FILES} pick={(file) => void open(file)}>
               {t(read.isFetching ? 'setup.import.reading' : 'setup.import.drop')}
             </FilePicker>
+            <button type="button" className="link" onClick={saveTemplate}>
+              {t('setup.import.template')}
+            </button>
           </>
         )}
         {plan && <RefusedRows of={plan} correct={correct} />}

@@ -9,16 +9,20 @@ import { useSetup } from '../changes/context';
 import { add, textOf, textsOf, type Fields, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { csv, download } from '../lists/download';
+import { channelsText } from './channels';
 
 type Row = ImportPlan['rows'][number];
 
 const REFUSED_COUNT_MAX = 100;
 const FIRST_COUNT = 8;
+const WIDE_KEYS = ['team', 'site', 'skills', 'channels'];
 
 const CAUSES: Record<string, MessageId> = {
   TEAM_UNKNOWN: 'setup.cause.team',
   SKILL_UNKNOWN: 'setup.cause.skill',
   LEVEL_INVALID: 'setup.cause.level',
+  CHANNEL_UNKNOWN: 'setup.cause.channel',
+  CAPACITY_INVALID: 'setup.cause.capacity',
   EMAIL_INVALID: 'setup.cause.email',
   EXTENSION_INVALID: 'setup.cause.extension',
   DIGITS_LOST: 'setup.cause.digits',
@@ -135,29 +139,29 @@ export function RefusedRows({ of, correct }: { of: ImportPlan; correct: (cell: S
 
 export function ReadyRows({ of }: { of: ImportPlan }): ReactNode {
   const t = useText();
-  const { kind, label } = useWords();
+  const { kind, label, option } = useWords();
   const { item, name } = useSetup();
   const [limit, setLimit] = useState(FIRST_COUNT);
   const rows = of.rows.filter((it) => it.problems.length === 0);
   if (rows.length === 0) return null;
   const edits = new Map(of.edits.map((it) => [it.key, it.json]));
   const cell = (row: Row, key: string) => {
-    const words = ({ [key]: value }: Fields) =>
-      key === 'skills'
-        ? textsOf(value)
-            .map((it) => it.replace(/^\S+/, name))
-            .join(', ')
-        : name(textOf(value));
-    const [old, next] = [
-      words(item('agent', row.agentId)?.value ?? {}),
-      words(JSON.parse(edits.get(row.agentId) ?? '{}') as Fields),
-    ];
-    return old && next ? (
+    const words = (agent: Fields) => {
+      if (key === 'channels') return channelsText(agent, option);
+      if (key !== 'skills') return name(textOf(agent[key]));
+      return textsOf(agent.skills)
+        .map((it) => it.replace(/^\S+/, name))
+        .join(', ');
+    };
+    const known = item('agent', row.agentId)?.value;
+    const old = known && words(known);
+    const next = words({ ...known, ...(JSON.parse(edits.get(row.agentId) ?? '{}') as Fields) });
+    return old && old !== next ? (
       <>
         <del>{old}</del> <ins>{next}</ins>
       </>
     ) : (
-      next || old
+      next
     );
   };
   const changes: Record<string, MessageId> = {
@@ -180,9 +184,9 @@ export function ReadyRows({ of }: { of: ImportPlan }): ReactNode {
             <th>{t('setup.import.row')}</th>
             <th>{kind('agent')}</th>
             <th>{t('setup.import.change')}</th>
-            {['team', 'site', 'skills'].map((key) => (
+            {WIDE_KEYS.map((key) => (
               <th key={key} className="wide">
-                {label(key)}
+                {label(key === 'channels' ? 'import_channels' : key)}
               </th>
             ))}
             <th className="r">{label('sip_user')}</th>
@@ -194,7 +198,7 @@ export function ReadyRows({ of }: { of: ImportPlan }): ReactNode {
               <td className="quiet">{row.rowNumber}</td>
               <td>{cell(row, 'name')}</td>
               <td>{t(changes[row.change] ?? 'setup.import.unchanged')}</td>
-              {['team', 'site', 'skills'].map((key) => (
+              {WIDE_KEYS.map((key) => (
                 <td key={key} className="wide">
                   {cell(row, key)}
                 </td>
