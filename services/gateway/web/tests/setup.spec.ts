@@ -16,7 +16,7 @@ const section = (page: Page, name: string) =>
     .getByRole('link', { name: new RegExp(`^${name}`) })
     .click();
 
-/** Applies the pending changes, and closes the review where it covers the page. */
+/** Applies the pending changes. */
 async function apply(page: Page, revision: number) {
   await page.keyboard.press('Control+Enter');
   await button(page, /^Apply \d+ change/).click();

@@ -3,7 +3,7 @@ import './flows/flows.css';
 import './setup.css';
 
 import { Outlet } from '@tanstack/react-router';
-import { useEffect, type ReactNode } from 'react';
+import { useEffect, useState, type ReactNode } from 'react';
 
 import { SetupProvider, useSetup } from './changes/context';
 import { Review } from './changes/Review';
@@ -25,6 +25,14 @@ export function Setup(): ReactNode {
 /** The review over pages that do not show it themselves. */
 function Drawer(): ReactNode {
   const { reviewing, setReviewing } = useSetup();
+  const [outcome, setOutcome] = useState<string>();
+  // The confirmation stays until the next click or key.
+  useEffect(() => {
+    const listening = new AbortController();
+    for (const name of ['pointerdown', 'keydown'])
+      document.addEventListener(name, () => setOutcome(undefined), { signal: listening.signal, capture: true });
+    return () => listening.abort();
+  }, []);
   useEffect(() => {
     const open = (event: KeyboardEvent) => {
       if (event.code !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
@@ -38,5 +46,16 @@ function Drawer(): ReactNode {
   useEffect(() => {
     if (reviewing) document.querySelector<HTMLElement>('.drawer h2')?.focus();
   }, [reviewing]);
-  return reviewing && <Review close={() => setReviewing(false)} />;
+  const close = (applied?: string) => {
+    setReviewing(false);
+    setOutcome(applied);
+  };
+  return (
+    <>
+      {reviewing && <Review close={close} />}
+      <div className="applied-notice" aria-live="polite">
+        {outcome && <p>{outcome}</p>}
+      </div>
+    </>
+  );
 }

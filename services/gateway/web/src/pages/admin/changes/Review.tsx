@@ -47,7 +47,7 @@ function useDeltas(): Delta[] {
 }
 
 /** The pending changes, the server's checks, and the button that applies them. */
-export function Review({ close }: { close?: () => void }): ReactNode {
+export function Review({ close }: { close?: (outcome?: string) => void }): ReactNode {
   const t = useText();
   const queries = useQueryClient();
   const { edits, change, check, revision, effectiveAt, setEffectiveAt } = useSetup();
@@ -71,12 +71,14 @@ export function Review({ close }: { close?: () => void }): ReactNode {
       change((next) => edits.forEach((it, id) => next.get(id) === it && next.delete(id)));
       setEffectiveAt('');
       for (const queryKey of [['names'], ['session'], ['people']]) void queries.invalidateQueries({ queryKey });
-      return applied.revision;
+      return applied.revision === '0' ? t('setup.review.same') : t('config.applied', { revision: applied.revision });
     },
   });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
-    applying.mutate(String(new FormData(event.currentTarget).get('comment')));
+    applying.mutate(String(new FormData(event.currentTarget).get('comment')), {
+      onSuccess: (outcome) => close?.(outcome),
+    });
   };
   const ready = check.current && plan !== undefined && plan.problems.length + plan.conflicts.length === 0;
   const title = t('setup.review.title', { count: edits.size });
@@ -85,7 +87,7 @@ export function Review({ close }: { close?: () => void }): ReactNode {
       <div className="spread">
         <h2 tabIndex={-1}>{title}</h2>
         {close && (
-          <button type="button" className="link small" data-key="Escape" onClick={close}>
+          <button type="button" className="link small" data-key="Escape" onClick={() => close()}>
             {t('setup.close')}
           </button>
         )}
@@ -94,9 +96,7 @@ export function Review({ close }: { close?: () => void }): ReactNode {
         {edits.size > 0 ? t('setup.review.against', { revision }) : t('setup.review.empty')}
       </p>
       <p role="status" className={applying.data && edits.size === 0 ? 'finding good' : ''}>
-        {applying.data &&
-          edits.size === 0 &&
-          (applying.data === '0' ? t('setup.review.same') : t('config.applied', { revision: applying.data }))}
+        {edits.size === 0 && applying.data}
       </p>
       <div className="grows">
         <Differences of={deltas} undo={(it) => change((next) => next.delete(idOf(it)))} />
