@@ -74,12 +74,14 @@ function Row({ of, undo }: { of: Delta; undo?: (it: Delta) => void }): ReactNode
   const keys = compared
     ? Object.keys({ ...before, ...after }).filter((key) => key !== 'keep_secret' && !same(before[key], after[key]))
     : [];
-  const title = titleOfDelta(of);
+  // A contract has no name of its own.
+  const [title, owner] =
+    of.kind === 'contract' && of.companyId ? [name(of.companyId), ''] : [titleOfDelta(of), of.companyId];
   return (
     <li className={change}>
       <div>
         {words.kind(of.kind)} <b>{title}</b>
-        {of.companyId && `, ${name(of.companyId)}`}
+        {owner && `, ${name(owner)}`}
         {keys.map((key) => {
           const [old, next] = differing(before[key], after[key]).map((it) => words.value(key, it));
           return (
