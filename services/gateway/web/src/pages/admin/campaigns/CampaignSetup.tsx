@@ -12,6 +12,7 @@ import {
   SelectField,
   TextField,
   useChoices,
+  useTargetQueues,
   WordField,
   ZoneField,
   type Option,
@@ -64,7 +65,7 @@ function Campaigns(): ReactNode {
   };
   const all = items('company').flatMap((it) => partsOf(it.value.campaigns));
   const id = unused(`cpg_${slug(titleOf(item)) || 'campaign'}`, (key) => all.some((it) => it.id === key));
-  const blank = { id, queue: useChoices('queue')[0]?.key, purpose: 'sales', caller_id: useChoices('number')[0]?.key };
+  const blank = { id, queue: useTargetQueues()[0]?.key, purpose: 'sales', caller_id: useChoices('number')[0]?.key };
   return (
     <div className="campaign-form foot">
       <div className="acts">

@@ -6,7 +6,17 @@ import { useText } from '../../../i18n/text';
 import { partOf, textOf, type Fields } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { PromptField } from '../prompts/PromptField';
-import { CountField, Labelled, Options, optionsOf, SpanField, TextField, useChoices, WordField } from './Fields';
+import {
+  CountField,
+  Labelled,
+  Options,
+  optionsOf,
+  SpanField,
+  TextField,
+  useChoices,
+  useTargetQueues,
+  WordField,
+} from './Fields';
 import { Part, useBound } from './scope';
 
 const BLANK: Record<string, Fields> = {
@@ -30,7 +40,7 @@ export function DestinationField({ k, label, callback, steps, none }: Props): Re
   const t = useText();
   const words = useWords();
   const [bound, around, next] = [useBound(k), useBound(), useBound('next')];
-  const [queues, flows] = [optionsOf(useChoices('queue')), optionsOf(useChoices('flow'))];
+  const [queues, flows] = [optionsOf(useTargetQueues()), optionsOf(useChoices('flow'))];
   const to = partOf(bound.value);
   const kind = Object.keys(to)[0] ?? (none || next.value ? '' : 'end');
   const value = next.value ? `step ${textOf(next.value)}` : textOf(to.queue ?? to.flow) || kind;

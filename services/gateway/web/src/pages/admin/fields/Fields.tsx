@@ -248,13 +248,20 @@ export function useChoices(kind: Kind): Item[] {
     .filter((it) => !it.companyId || it.companyId === company);
 }
 
+/** The queues to which this definition can send a contact: those of its own channel, which is voice unless it names one. */
+export function useTargetQueues(): Item[] {
+  const { channel = 'voice' } = usePlace().item.value;
+  return useChoices('queue').filter((it) => (it.value.channel ?? 'voice') === channel);
+}
+
 /** Another definition. `none` is the text of the choice that names none. */
 export function ReferenceField({
   to,
   none,
   ...props
 }: FieldProps & { to: Kind; none?: string; action?: ReactNode }): ReactNode {
-  const options = optionsOf(useChoices(to));
+  const [all, queues] = [useChoices(to), useTargetQueues()];
+  const options = optionsOf(to === 'queue' ? queues : all);
   return <SelectField {...props} options={none ? [['', none], ...options] : options} />;
 }
 
