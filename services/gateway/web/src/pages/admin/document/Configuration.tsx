@@ -13,6 +13,7 @@ import { Apply } from './Apply';
 import { Editor, type EditorHandle } from './Editor';
 import { Faults } from './Faults';
 import { PlannedChanges } from './PlannedChanges';
+import { useDraft } from './useDraft';
 
 /** What a document would change, in words, before it is applied. */
 export function Configuration(): ReactNode {
@@ -20,8 +21,8 @@ export function Configuration(): ReactNode {
   useTitle(t('setup.nav.document'));
   const queries = useQueryClient();
   const editor = useRef<EditorHandle>(null);
-  const [{ fileName, text }, setDocument] = useState({ fileName: 'operator.yaml', text: '' });
   const [revision, setRevision] = useState('');
+  const [{ fileName, text }, setDocument] = useDraft(revision !== '');
   const [forced, setForced] = useState(false);
   const planning = useMutation({ mutationFn: () => planDirectory(fileName, text, forced) });
   const change = (next: { fileName?: string; text: string }) => {
