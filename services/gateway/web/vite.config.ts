@@ -22,7 +22,7 @@ const WITH_VISITORS = /\/src\/api\/(attachments|eventText|problem)\./;
 
 /** What all lists and forms of the set-up have. In one piece it packs better than in ten. A module that these import, and that imports them, belongs here too. */
 const SETUP =
-  /\/src\/(pages\/admin\/(changes\/(Differences|Review)|fields\/(Fields|fields|Groups|scope|Skills)|lists\/(address|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))|parts\/LazyDateField)\./;
+  /\/src\/(pages\/admin\/(changes\/(Differences|Review)|fields\/(Fields|fields|Groups|scope|Skills)|lists\/(address|blanks|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))|parts\/LazyDateField)\./;
 
 /** Small controls that the desk's panes share. In one piece they pack better. */
 const DESK_CONTROLS = /\/src\/pages\/desk\/(Command|CustomerRequested|Icon)\./;

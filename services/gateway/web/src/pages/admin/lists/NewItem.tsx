@@ -4,62 +4,19 @@ import { useClientFilter } from '../../../app/client';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { Failed, Refusal } from '../../../parts/Why';
-import { useSetup, type Setup } from '../changes/context';
-import { add, textOf, type Fields, type Kind } from '../changes/edits';
+import { useSetup } from '../changes/context';
+import { add, textOf, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { Options, optionsOf } from '../fields/Fields';
-import { BLANK_INBOXES, channelOf, INBOX_KINDS, type InboxKind } from '../forms/inboxKinds';
+import { INBOX_KINDS, type InboxKind } from '../forms/inboxKinds';
 import { AUDIO_FILES, FilePicker, useNewPrompt } from '../prompts/PromptField';
+import { blank, inboxParts } from './blanks';
 
 const OF_CLIENT = new Set<Kind>(['queue', 'flow', 'number', 'script', 'contract', 'inbox', 'canned_reply']);
 const NUMBERED = new Set<Kind>(['number', 'blocklist_entry']);
 const E164 = '\\+[0-9][0-9 \\(\\)\\-]{6,24}';
-const FIRST_EXTENSION = 1001;
 
 const digitsOf = (number: string) => number.replace('(0)', '').replaceAll(/[^+\d]/g, '');
-
-/** The values with which a new definition begins. */
-function blank({ items, name: nameOf, newId }: Setup, kind: Kind, name: string, client: string): Fields {
-  const first = (of: Kind) =>
-    items(of).find((it) => it.companyId === client && it.change !== 'removed' && !it.value.channel)?.key;
-  const id = newId(kind, client && name !== nameOf(client) ? `${client.slice(4)} ${name}` : name);
-  switch (kind) {
-    case 'company':
-      return { id, name, service_level_threshold: '20s' };
-    case 'queue':
-      return { id, name, offer_timeout: '20s', wrap_up: '30s' };
-    case 'flow':
-      return { id, name, queue: first('queue') };
-    case 'script':
-    case 'canned_reply':
-      return { id, title: name, text: '' };
-    case 'calendar':
-      return { id, name, time_zone: items('operator')[0]?.value.time_zone, open: ['mon-fri 09:00-18:00'] };
-    case 'number':
-      return { number: name, flow: first('flow') };
-    case 'blocklist_entry':
-      return { number: name, reason: '' };
-    case 'contract':
-      return { id, version: 1, prices: [{ name: '', measure: 'contact_time', price: '0.00 EUR per minute' }] };
-    case 'agent': {
-      const taken = new Set(items('agent').map((it) => it.value.sip_user));
-      let extension = FIRST_EXTENSION;
-      while (taken.has(String(extension))) extension++;
-      return { id, name, sip_user: String(extension) };
-    }
-    default:
-      return { id, name };
-  }
-}
-
-/** The keys of a new inbox, and the queue to add if its client has none of the right channel. */
-function inboxParts(setup: Setup, kind: InboxKind, name: string, client: string): [Fields, Fields | undefined] {
-  const channel = channelOf(kind) ?? 'chat';
-  const queues = setup.items('queue').filter((it) => it.companyId === client && it.change !== 'removed');
-  const queue = queues.find((it) => it.value.channel === channel)?.key;
-  const added = queue ? undefined : ({ ...blank(setup, 'queue', name, client), channel } as Fields);
-  return [{ queue: queue ?? added?.id, [kind]: BLANK_INBOXES[kind] }, added];
-}
 
 interface Props {
   kind: Kind;
@@ -89,25 +46,40 @@ export function NewItem({ kind, client, title, done }: Props): ReactNode {
   }
   const create = async (form: FormData) => {
     const text = (field: string) => String(form.get(field) ?? '').trim();
-    const [owner, number] = [client ?? text('client'), digitsOf(text('number'))];
+    const newClient = text('clientName') ? blank(setup, 'company', text('clientName'), '') : undefined;
+    const [owner, number] = [client ?? (textOf(newClient?.id) || text('client')), digitsOf(text('number'))];
     if (number && setup.item(kind === 'company' ? 'number' : kind, number)) throw new Refusal(t('setup.numberTaken'));
-    const name = NUMBERED.has(kind) ? number || 'withheld' : text('name') || setup.name(owner);
+    const name = NUMBERED.has(kind) ? number || 'withheld' : text('name') || text('clientName') || setup.name(owner);
     const fields = blank(setup, kind, name, owner);
     if (kind === 'contract')
       fields.prices = [{ name: t('setup.contract.firstPrice'), measure: 'contact_time', price: '0.00 EUR per minute' }];
     const key = kind === 'contract' ? `${textOf(fields.id)}/1` : textOf(fields.id) || name;
-    const [queue, flow] = [setup.newId('queue', name), setup.newId('flow', name)];
+    // A number needs a flow, and a flow needs a queue.
+    const lineOwner = kind === 'company' ? key : owner;
+    const needsFlow = kind === 'company' ? Boolean(number) : kind === 'number' && !fields.flow;
+    const flow = needsFlow ? blank(setup, 'flow', t('setup.mainFlow'), lineOwner) : kind === 'flow' && fields;
+    const queue = flow && !flow.queue && blank(setup, 'queue', t('setup.mainQueue'), lineOwner);
+    if (queue) flow.queue = queue.id;
     const [inbox, inboxQueue] = kind === 'inbox' ? inboxParts(setup, text('transport') as InboxKind, name, owner) : [];
     setup.change((edits) => {
+      if (newClient) add(edits, { kind: 'company', key: owner }, newClient);
       if (inboxQueue) add(edits, { kind: 'queue', key: textOf(inboxQueue.id) }, inboxQueue, owner);
       add(edits, { kind, key }, { ...fields, ...inbox }, owner);
-      if (kind !== 'company' || !number) return;
-      add(edits, { kind: 'queue', key: queue }, { ...blank(setup, 'queue', t('setup.mainQueue'), ''), id: queue }, key);
-      add(edits, { kind: 'flow', key: flow }, { id: flow, name: t('setup.mainFlow'), queue }, key);
-      add(edits, { kind: 'number', key: number }, { number, flow }, key);
+      if (queue) add(edits, { kind: 'queue', key: textOf(queue.id) }, queue, lineOwner);
+      if (!flow || !number) return;
+      add(edits, { kind: 'flow', key: textOf(flow.id) }, flow, lineOwner);
+      add(edits, { kind: 'number', key: number }, { number, flow: flow.id }, lineOwner);
     });
     done(key);
   };
+  if (kind === 'contract' && client) {
+    return (
+      <button type="button" onClick={() => void create(new FormData())}>
+        {title}
+      </button>
+    );
+  }
+  const clients = OF_CLIENT.has(kind) && !client ? optionsOf(setup.items('company')) : undefined;
   return (
     <Action
       title={title ?? t('setup.new')}
@@ -116,11 +88,17 @@ export function NewItem({ kind, client, title, done }: Props): ReactNode {
       shortcut={client ? undefined : 'N'}
       act={(_, form) => create(form)}
     >
-      {OF_CLIENT.has(kind) && !client && (
+      {clients?.length === 0 && (
+        <label>
+          {t('start.client.name')}
+          <input name="clientName" required pattern=".*\S.*" maxLength={100} autoComplete="off" />
+        </label>
+      )}
+      {clients && clients.length > 0 && (
         <label>
           {words.kind('company')}
           <select name="client" required defaultValue={filter}>
-            <Options of={optionsOf(setup.items('company'))} />
+            <Options of={clients} />
           </select>
         </label>
       )}
