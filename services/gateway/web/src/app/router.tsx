@@ -113,7 +113,12 @@ const setup = createRoute({
 const firstSection = createRoute({
   getParentRoute: () => setup,
   path: '/',
-  component: () => <Navigate to="/setup/agents" replace />,
+  component: () => <Navigate to="/setup/start" replace />,
+});
+const start = createRoute({
+  getParentRoute: () => setup,
+  path: '/start',
+  component: lazyRouteComponent(() => import('../pages/admin/start/Start'), 'Start'),
 });
 const section = createRoute({
   getParentRoute: () => setup,
@@ -179,6 +184,7 @@ const audit = createRoute({
 });
 const ofSetup = [
   firstSection,
+  start,
   section,
   agents,
   agentImport,

@@ -30,7 +30,7 @@ test('the printed link makes the first administrator, in Russian @short', async 
 
   await page.goto(link);
   await save.click();
-  await expect(page).toHaveURL('/setup/clients');
+  await expect(page).toHaveURL('/setup/start');
   await expect(page.getByRole('link', { name: 'ООО «Звонок»' })).toBeVisible();
   expect(await (await page.request.get('/session')).json()).toMatchObject({
     role: 'administrator',

@@ -74,7 +74,8 @@ readOnlyTest('the keys work in a Russian layout, and not while typing', async ({
 
 readOnlyTest('the search finds set-up items, and keeps a number while it asks for the client', async ({ signIn }) => {
   const page = await signIn('administrator', '/setup');
-  await expect(currentOf(page)).toHaveText('Agents4');
+  await expect(currentOf(page)).toHaveText('Start');
+  await expect(columnOf(page).getByRole('link', { name: 'Agents' })).toHaveText('Agents4');
   await searchOf(page).fill('technical');
   await page
     .getByRole('listbox')

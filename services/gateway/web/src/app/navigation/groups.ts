@@ -61,7 +61,8 @@ const OF_AGENT = [
 ];
 
 const SETUP = [
-  page('setup.nav.agents', '/setup/agents', { heading: 'setup.nav.people', details: ['/setup', '/setup/import'] }),
+  page('start.title', '/setup/start', { ...OPTIONAL, details: ['/setup'] }),
+  page('setup.nav.agents', '/setup/agents', { heading: 'setup.nav.people', details: ['/setup/import'] }),
   page('setup.nav.teams', '/setup/teams'),
   page('setup.nav.skills', '/setup/skills'),
   page('setup.nav.breaks', '/setup/breaks'),

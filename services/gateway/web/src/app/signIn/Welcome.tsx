@@ -43,7 +43,7 @@ export function Welcome(): ReactNode {
       await (first
         ? setUpCluster({ ...entered, link: location.hash.slice(1), language })
         : choosePassword(link, String(again)));
-      await navigate({ to: first ? '/setup/clients' : '/', replace: true });
+      await navigate({ to: first ? '/setup/start' : '/', replace: true });
     },
   });
   const choose = (event: FormEvent<HTMLFormElement>) => {
