@@ -2,23 +2,14 @@
 
 import { queryOptions, useQuery } from '@tanstack/react-query';
 
-import { fetchSigned } from '../client';
-import { Problem, unlessAbsent } from '../problem';
+import { api, body } from '../client';
+import { unlessAbsent } from '../problem';
 
 const POLL_MS = 30_000;
 
 export const installationQuery = queryOptions({
   queryKey: ['installation'],
-  queryFn: async ({ signal }) => {
-    const response = await fetchSigned(new Request('/v1/setup', { signal }));
-    if (!response.ok) throw await Problem.of(response);
-    return (await response.json()) as {
-      publicAddress: string;
-      mailConfigured: boolean;
-      backupConfigured: boolean;
-      backedUpAtMs: string;
-    };
-  },
+  queryFn: ({ signal }) => body(api.GET('/v1/setup', { signal })),
   refetchInterval: unlessAbsent(POLL_MS),
 });
 
