@@ -13,15 +13,23 @@ export const SECRET_DIR = path.join(import.meta.dirname, 'secrets');
 const SECRET = readFileSync(path.join(SECRET_DIR, `${SITE_INBOX}.identity_secret`), 'utf8').trim();
 
 /** Serves the site for the duration of `provide`, which gets its origin. */
-export async function withSite(gateway: string, provide: (origin: string) => Promise<void>): Promise<void> {
+export async function withSite(
+  gateway: string,
+  provide: (origin: string) => Promise<void>,
+  content = () => ({
+    line: `<script src="${gateway}/chat.js" data-inbox="${SITE_INBOX}" async></script>`,
+    language: 'en',
+  }),
+): Promise<void> {
   const server = createServer((_, response) => {
+    const { line, language } = content();
     response.writeHead(200, {
       'content-type': 'text/html; charset=utf-8',
       'content-security-policy': `default-src 'none'; img-src data:; script-src ${gateway}; connect-src ${gateway}; frame-src ${gateway}`,
     });
-    response.end(`<!doctype html><html lang="en"><title>Helio</title><link rel="icon" href="data:,">
+    response.end(`<!doctype html><html lang="${language}"><title>Helio</title><link rel="icon" href="data:,">
       <meta name="viewport" content="width=device-width"><h1>Helio</h1>
-      <script src="${gateway}/chat.js" data-inbox="${SITE_INBOX}" async></script>`);
+      ${line}`);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   try {
