@@ -41,6 +41,10 @@ test('the set-up', async ({ signIn }) => {
   await save(await signIn('administrator', '/setup/queues?id=que_aurora-bookings'), 'admin');
 });
 
+test('the checklist', async ({ signIn }) => {
+  await save(await signIn('administrator', '/setup/start'), 'start');
+});
+
 test('a campaign’s lists', async ({ signIn }) => {
   const page = await signIn('supervisor', '/campaigns');
   await page.getByRole('link', { name: 'Winter renewals' }).click();
