@@ -63,7 +63,8 @@ export function Agents(): ReactNode {
         key,
         value.staff_number,
         value.name,
-        logins.get(key),
+        // The import refuses a login that is no address.
+        logins.get(key)?.includes('@') ? logins.get(key) : '',
         name(textOf(value.team)),
         name(textOf(value.site)),
         skills,

@@ -75,7 +75,7 @@ export function RefusedRows({ of, correct }: { of: ImportPlan; correct: (cell: S
           {t('setup.import.download')}
         </button>
       </div>
-      <table className="data mending">
+      <table className="data import-rows mending">
         <thead>
           <tr>
             <th>{t('setup.import.row')}</th>
@@ -178,7 +178,7 @@ export function ReadyRows({ of }: { of: ImportPlan }): ReactNode {
           </button>
         )}
       </div>
-      <table className="data">
+      <table className="data import-rows">
         <thead>
           <tr>
             <th>{t('setup.import.row')}</th>
