@@ -16,7 +16,7 @@ import { session } from './session/key';
 const RELOADED = 'trunkline-reloaded';
 /** The page of a flow's call button is for visitors, and has neither the portal's frame nor a sign-in. */
 const calledFlow = /^\/call\/([\w-]+)$/.exec(location.pathname)?.[1];
-const CallPage = lazy(() => import('./phone/CallPage').then((it) => ({ default: it.CallPage })));
+const CallPage = lazy(() => import('./phone/button/CallPage').then((it) => ({ default: it.CallPage })));
 
 // A page that outlived an update asks for parts that are gone. It is loaded anew, once.
 window.addEventListener('vite:preloadError', (event) => {

@@ -8,7 +8,7 @@ import { useFormats, useText } from '../../../i18n/text';
 import { Failed } from '../../../parts/Why';
 import { DoubleClickGuard } from '../../../phone/doubleClick';
 import { usePhone } from '../../../phone/store';
-import { useVisitorCall, VisitorKeypad } from '../../../phone/visitorCall';
+import { useVisitorCall, VisitorKeypad } from '../../../phone/button/visitorCall';
 import { takesCalls } from '../../staff/activity';
 import { titleOf, type Item } from '../changes/edits';
 import { CallProgress } from './CallProgress';

@@ -1,12 +1,12 @@
-import './phone.css';
+import '../phone.css';
 
 import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
-import { useLanguage } from '../app/shell/Language';
-import { useText } from '../i18n/text';
-import { Since } from '../parts/Since';
-import { DoubleClickGuard } from './doubleClick';
+import { useLanguage } from '../../app/shell/Language';
+import { useText } from '../../i18n/text';
+import { Since } from '../../parts/Since';
+import { DoubleClickGuard } from '../doubleClick';
 import { askButton, useVisitorCall, VisitorKeypad } from './visitorCall';
 
 /** The page behind a "call us" button, alone or in a frame on the client's site. */

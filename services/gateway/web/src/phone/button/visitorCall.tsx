@@ -1,13 +1,13 @@
 /** A call to a call button, from this browser. */
 
-import './phone.css';
+import '../phone.css';
 
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 
-import { Problem } from '../api/problem';
-import { useText } from '../i18n/text';
-import { Link, type Command, type NodeState } from './link';
-import { permissionDenied, Sound } from './sound';
+import { Problem } from '../../api/problem';
+import { useText } from '../../i18n/text';
+import { Link, type Command, type NodeState } from '../link';
+import { permissionDenied, Sound } from '../sound';
 
 /** A visitor cannot reconnect, so the page waits for the network as long as the node does. */
 const LOST_AFTER_MS = 20_000;
