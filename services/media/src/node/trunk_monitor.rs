@@ -49,6 +49,10 @@ pub(crate) async fn run(node: Arc<Node>, component: Component) {
     loop {
         let now = node.now();
         let trunks = trunks_of(&node, now);
+        let removed = monitored.values().map(|it| it.trunk.clone()).filter(|old| {
+            !trunks.iter().any(|it| it.registers && (&it.address, &it.user) == (&old.address, &old.user))
+        });
+        unregister_trunks(&node, removed.collect()).await;
         node.trunks.lock().retain(&trunks);
         monitored.retain(|_, it| trunks.contains(&it.trunk));
         for trunk in trunks {
@@ -71,8 +75,12 @@ fn trunks_of(node: &Node, now: Timestamp) -> Vec<Trunk> {
 
 /// Removes this node's registrations, so that carriers send no calls to a node that stops.
 pub(crate) async fn unregister(node: &Node) {
+    unregister_trunks(node, trunks_of(node, node.now())).await;
+}
+
+async fn unregister_trunks(node: &Node, trunks: Vec<Trunk>) {
     let now = node.now();
-    let registered = trunks_of(node, now).into_iter().filter(|trunk| trunk.registers);
+    let registered = trunks.into_iter().filter(|trunk| trunk.registers);
     let left = registered.map(|trunk| async {
         let mut monitored = MonitoredTrunk::new(node, trunk, now);
         let contact = monitored.contact(node);

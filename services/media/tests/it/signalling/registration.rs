@@ -211,7 +211,7 @@ async fn a_node_registers_at_a_carrier_with_its_password_and_takes_that_back_whe
         ..Trunk::new(id("trk_carrier"), carrier.address.to_string())
     };
     let operator = Operator { trunks: vec![trunk], ..trunkline_model::samples::operator() };
-    world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
+    world.revise(3, vec![DirectoryFact::OperatorDefined(operator.clone())]).await;
     let passwords = tempfile::tempdir().unwrap();
     std::fs::write(passwords.path().join("trk_carrier"), "hush\n").unwrap();
     let config = MediaConfig { trunk_password_dir: passwords.path().to_owned(), ..world.config() };
@@ -246,6 +246,16 @@ async fn a_node_registers_at_a_carrier_with_its_password_and_takes_that_back_whe
         .revise(4, vec![DirectoryFact::SecretStored { name, sealed, author, stored_at: Timestamp(0) }])
         .await;
     assert_eq!(register("typed").await, (contact.clone(), expires));
+    for (revision, operator, expires) in
+        [(5, trunkline_model::samples::operator(), "0"), (6, operator, "600")]
+    {
+        world.revise(revision, vec![DirectoryFact::OperatorDefined(operator)]).await;
+        assert_eq!(
+            register("typed").await.1,
+            expires,
+            "a removed trunk is unregistered, and registers when it is back"
+        );
+    }
     node.shutdown.begin();
     assert_eq!(register("typed").await, (contact, "0".to_owned()));
     node.served.await.unwrap().unwrap();
