@@ -137,11 +137,10 @@ async fn a_file_that_is_no_table_or_too_long_is_refused() {
 async fn channels_are_imported_and_only_an_agent_that_takes_calls_needs_an_extension() {
     let world = World::new();
     let process = configured(&world).await;
-    let table =
-        "ФИО;Каналы\nAda;Чат (3), эл. почта\nBo;chat\nAnna;calls\nCy;fax\nDi;звонки 2\nEd;chat 99999999999\n";
+    let table = "ФИО;Каналы\nAda;Чат (3) и эл. почта\nBo;chat/task\nAnna;calls\nCy;fax\nDi;звонки 2\nEd;chat 99999999999\nFe;chat, chat 4\n";
     let plan = read(&process, table.as_bytes(), Vec::new()).await;
     let codes: Vec<_> = plan.rows.iter().flat_map(|it| &it.problems).map(|it| it.code.as_str()).collect();
-    assert_eq!(codes, ["CHANNEL_UNKNOWN", "CAPACITY_INVALID", "CAPACITY_INVALID"]);
+    assert_eq!(codes, ["CHANNEL_UNKNOWN", "CAPACITY_INVALID", "CAPACITY_INVALID", "CAPACITY_INVALID"]);
     let added: Vec<_> = plan.edits.iter().map(|it| (it.key.as_str(), it.json.contains("sip_user"))).collect();
     assert_eq!(added, [("agt_ada", false), ("agt_bo", false)]);
     process.apply_edits(plan.edits, &[]).await;
