@@ -89,4 +89,12 @@ test('an unsaved password is neither kept in the browser nor lost @short', async
   await submit(page, 'Remove');
   await expect(field).toContainText('None stored.');
   expect(await stored()).toEqual([]);
+
+  // A new trunk does not inherit the password of a removed one.
+  await field.getByLabel('Password').fill('again');
+  await button(field, 'Save').click();
+  await expect(button(field, 'Replace')).toBeVisible();
+  await button(page, 'Remove: Carriers 1').click();
+  await button(page, 'Add a trunk').click();
+  await expect(field).toContainText('None stored.');
 });

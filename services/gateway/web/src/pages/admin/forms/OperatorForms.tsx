@@ -8,7 +8,8 @@ import { AddressFields } from '../fields/Address';
 import { CountField, SpanField, TextField, TextsField, TickField, WordField, ZoneField } from '../fields/Fields';
 import { Rows, Section } from '../fields/Groups';
 import { MoneyField } from '../fields/Money';
-import { Part, useBound } from '../fields/scope';
+import { Part, useBound, usePlace } from '../fields/scope';
+import { useOwnerId } from '../secrets/useOwnerId';
 import { AlertFields } from './QueueForm';
 import { RosterFields } from './RosterFields';
 import { StaffGroups } from './SharingFields';
@@ -45,7 +46,7 @@ export function Trunks(): ReactNode {
         k="trunks"
         note={note}
         add={t('setup.trunks.add')}
-        blank={{ id: useNewId('trunks', 'trk_carrier'), address: '' }}
+        blank={{ id: useOwnerId('trk_carrier', [usePlace().item], 'trunks'), address: '' }}
       >
         {(trunk) => (
           <>

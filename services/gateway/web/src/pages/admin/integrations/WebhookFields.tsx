@@ -2,13 +2,14 @@ import type { ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { partsOf, slug, textOf, titleOf, unused, type Fields } from '../changes/edits';
+import { slug, textOf, titleOf, type Fields } from '../changes/edits';
 import { CountField, ReferenceField, TextField, TickField, type Option } from '../fields/Fields';
 import { ChipsField, Rows } from '../fields/Groups';
 import { Part, usePlace } from '../fields/scope';
 import { useDraft } from '../secrets/drafts';
 import { secretName } from '../secrets/kinds';
 import { SecretField } from '../secrets/SecretField';
+import { useOwnerId } from '../secrets/useOwnerId';
 
 const EVENTS = [
   'contact.created',
@@ -30,10 +31,7 @@ const EVENTS = [
 export function WebhookFields(): ReactNode {
   const t = useText();
   const { item } = usePlace();
-  const all = useSetup()
-    .items('company')
-    .flatMap((it) => partsOf(it.value.webhooks));
-  const id = unused(`whk_${slug(titleOf(item)) || 'crm'}`, (key) => all.some((it) => it.id === key));
+  const id = useOwnerId(`whk_${slug(titleOf(item)) || 'crm'}`, useSetup().items('company'), 'webhooks');
   return (
     <Rows k="webhooks" note={t('setup.webhook.note')} add={t('setup.webhook.add')} blank={{ id, url: '' }}>
       {(webhook) => <Webhook of={webhook} />}
