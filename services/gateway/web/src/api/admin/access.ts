@@ -42,9 +42,9 @@ export const signPersonOut = (login: string) =>
   body(api.POST('/v1/people/{login}:signOut', { params: person(login), body: {} }));
 
 /** The address at which the person chooses a password, once. */
-export async function invite(login: string): Promise<string> {
+export async function invite(login: string, portalAddress: string): Promise<string> {
   const { path } = await createInvitation(login);
-  return location.origin + path;
+  return portalAddress + path;
 }
 
 export const addKey = (of: { name: string; companyId: string; expiresAtMs: string }) =>

@@ -3,6 +3,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { changePerson, invite, peopleQuery, removePerson, signPersonOut, type Person } from '../../../api/admin/access';
+import { usePublicAddress } from '../../../api/admin/installation';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { InviteButton } from './InviteButton';
@@ -11,6 +12,7 @@ import { particularsIn, PersonFields, ROLES } from './PersonFields';
 
 /** One person, and what an administrator can do for it or with it. */
 export function ChosenPerson({ of, show }: { of: Person; show: (secret: Secret) => void }): ReactNode {
+  const address = usePublicAddress();
   const t = useText();
   const queries = useQueryClient();
   const then = async (deed: Promise<unknown>) => {
@@ -36,7 +38,7 @@ export function ChosenPerson({ of, show }: { of: Person; show: (secret: Secret) 
         <Action
           title={t('people.invite')}
           effect={t('people.inviteEffect')}
-          act={async () => show({ title: t('people.link', { name: of.name }), text: await invite(of.login) })}
+          act={async () => show({ title: t('people.link', { name: of.name }), text: await invite(of.login, address) })}
           signed={false}
         />
         <Action

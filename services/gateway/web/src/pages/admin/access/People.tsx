@@ -3,6 +3,7 @@ import { Link, useNavigate } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
 import { addPerson, invite, peopleQuery, type Person } from '../../../api/admin/access';
+import { usePublicAddress } from '../../../api/admin/installation';
 import { useNames } from '../../../api/names';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
@@ -59,6 +60,7 @@ export function People({ of, chosen }: { of: Person[]; chosen: string | undefine
 
 /** Makes a person, and the link with which the person chooses a password. */
 export function AddPerson({ show }: { show: (secret: Secret) => void }): ReactNode {
+  const address = usePublicAddress();
   const t = useText();
   const queries = useQueryClient();
   const navigate = useNavigate();
@@ -69,7 +71,8 @@ export function AddPerson({ show }: { show: (secret: Secret) => void }): ReactNo
     await queries.invalidateQueries(peopleQuery);
     await navigate({ to: '/setup/access', search: { person: login } });
     // Others sign in with their identity provider.
-    if (!particulars.subject) show({ title: t('people.link', { name: particulars.name }), text: await invite(login) });
+    if (!particulars.subject)
+      show({ title: t('people.link', { name: particulars.name }), text: await invite(login, address) });
   };
   return (
     <Action title={t('people.add')} act={(_, fields) => add(fields)} signed={false} main>
