@@ -12,8 +12,6 @@ export async function downloaded(page: Page, name: string): Promise<string> {
 }
 
 export async function applyChanges(page: Page, revision: number): Promise<void> {
-  // A focused button would take the key for itself.
-  await page.getByRole('heading', { level: 1 }).click();
   await page.keyboard.press('Control+Enter');
   await button(page, /^Apply \d+ change/).click();
   await expect(page.getByText(`Revision ${revision} is applied.`)).toBeVisible();

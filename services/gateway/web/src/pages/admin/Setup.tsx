@@ -36,12 +36,17 @@ function Drawer(): ReactNode {
   useEffect(() => {
     const open = (event: KeyboardEvent) => {
       if (event.code !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
+      // A focused button would take the key as a press.
+      if (event.target instanceof HTMLButtonElement) {
+        event.preventDefault();
+        event.stopPropagation();
+      }
       const shown = document.querySelector<HTMLElement>('.review h2');
       if (shown) shown.focus();
       else setReviewing(true);
     };
-    document.addEventListener('keydown', open);
-    return () => document.removeEventListener('keydown', open);
+    document.addEventListener('keydown', open, true);
+    return () => document.removeEventListener('keydown', open, true);
   }, [setReviewing]);
   useEffect(() => {
     if (reviewing) document.querySelector<HTMLElement>('.drawer h2')?.focus();
