@@ -1,10 +1,9 @@
 /** The defaults of new definitions. */
 
+import { freeExtensions } from '../agents/channels';
 import type { Setup } from '../changes/context';
 import type { Fields, Kind } from '../changes/edits';
 import { BLANK_INBOXES, channelOf, type InboxKind } from '../forms/inboxKinds';
-
-const FIRST_EXTENSION = 1001;
 
 /** The values with which a new definition begins. */
 export function blank({ items, name: nameOf, newId }: Setup, kind: Kind, name: string, client: string): Fields {
@@ -29,12 +28,8 @@ export function blank({ items, name: nameOf, newId }: Setup, kind: Kind, name: s
       return { number: name, reason: '' };
     case 'contract':
       return { id, version: 1, prices: [{ name: '', measure: 'contact_time', price: '0.00 EUR per minute' }] };
-    case 'agent': {
-      const taken = new Set(items('agent').map((it) => it.value.sip_user));
-      let extension = FIRST_EXTENSION;
-      while (taken.has(String(extension))) extension++;
-      return { id, name, sip_user: String(extension) };
-    }
+    case 'agent':
+      return { id, name, sip_user: freeExtensions(items('agent'))() };
     default:
       return { id, name };
   }
