@@ -12,7 +12,7 @@ import { until } from '../support/until';
 
 test.use({ seed: 'none' });
 
-/** How long one try of a step may take that a user would simply repeat. */
+/** How long to wait for a button that may vanish by itself. */
 const TRY = { timeout: 15_000 };
 
 const button = (within: Page | Locator, name: string | RegExp) => within.getByRole('button', { name, exact: true });
@@ -66,23 +66,16 @@ test('an empty cluster gets to an answered call, a chat and a running invoice', 
   await test.step('the call', async () => {
     await press('Начать смену, чтобы ответить');
     await expect(button(pane, 'Начать смену, чтобы ответить')).toBeHidden();
-    // A pause of the machine puts the phone to sleep or ends the call. The user then does what the pane offers.
-    await expect(async () => {
-      await pressIfShown(button(pane, 'Начать смену, чтобы ответить'));
-      await pressIfShown(button(pane, /^Позвонить/));
-      const [answer, answered] = [button(page.getByRole('banner'), 'Ответить'), pane.getByText('Ответ: Алёна Ёлкина')];
-      await answer.or(answered).first().waitFor(TRY);
-      await pressIfShown(answer);
-      await answered.waitFor(TRY);
-    }).toPass();
+    await expect(pane.getByText('Свободных операторов: 1')).toBeVisible();
+    await click(button(pane, 'Позвонить'));
+    await click(button(page.getByRole('banner'), 'Ответить'));
+    await expect(pane.getByText('Ответ: Алёна Ёлкина')).toBeVisible();
     const seconds = ((performance.now() - effort.startedAtMs) / 1000).toFixed(1);
     console.log(
       `from the link to an answered call: ${effort.clickCount} clicks, ${effort.fieldCount} fields, ${seconds} s`,
     );
-    await expect(async () => {
-      await pressIfShown(button(pane, 'Завершить'));
-      await pane.getByRole('link', { name: 'Открыть обращение' }).waitFor(TRY);
-    }).toPass();
+    await click(button(pane, 'Завершить'));
+    await expect(pane.getByRole('link', { name: 'Открыть обращение' })).toBeVisible();
   });
 
   let line = '';
