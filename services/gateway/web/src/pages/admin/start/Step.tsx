@@ -76,7 +76,7 @@ export function StepField({
   return (
     <label className="entry">
       <span className="small quiet">{label}</span>
-      <input required pattern=".*\S.*" maxLength={100} autoComplete="off" {...input} />
+      <input key={input.defaultValue} required pattern=".*\S.*" maxLength={100} autoComplete="off" {...input} />
     </label>
   );
 }

@@ -73,7 +73,7 @@ function Caller({ buttons, first }: { buttons: Item[]; first: Item }): ReactNode
           ))}
         </select>
       </label>
-      {queue && !queues.error && (
+      {queue && !queues.error && !inCall && (
         <p className={`finding ${queue.readyAgentCount > 0 ? 'good' : 'odd'}`}>
           {t('testCall.available', { count: queue.readyAgentCount })}
         </p>
