@@ -1,1 +1,0 @@
-export{n as EarlierState}from"./Corrections-ikZ7BPB1.js";
