@@ -5,11 +5,6 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::AgentId;
 
-/// The prefix of a masked agent id.
-const NUMBER: &str = "agt_no-";
-/// Stands for every agent that was never defined.
-const OTHER: &str = "agt_other";
-
 /// The number of every agent ever defined, from 1: it never changes and says nothing about the agent.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct AgentNumbers {
@@ -19,6 +14,11 @@ pub struct AgentNumbers {
 }
 
 impl AgentNumbers {
+    /// The prefix of a masked agent id.
+    pub const PREFIX: &str = "agt_no-";
+    /// Stands for every agent that was never defined.
+    pub const OTHER: &str = "agt_other";
+
     pub fn take(&mut self, fact: &DirectoryFact) {
         if let DirectoryFact::AgentDefined(agent) = fact
             && !self.numbers.contains_key(&agent.agent_id)
@@ -31,12 +31,12 @@ impl AgentNumbers {
     /// The masked id that a company sees for an agent, such as `agt_no-3`.
     pub fn cover(&self, agent_id: &str) -> String {
         let number = AgentId::parse(agent_id).ok().and_then(|it| self.numbers.get(&it));
-        number.map_or_else(|| OTHER.to_owned(), |number| format!("{NUMBER}{number}"))
+        number.map_or_else(|| Self::OTHER.to_owned(), |number| format!("{}{number}", Self::PREFIX))
     }
 
     /// The agent that a masked id stands for.
     pub fn uncover(&self, text: &str) -> Option<&AgentId> {
-        let number: usize = text.strip_prefix(NUMBER)?.parse().ok()?;
+        let number: usize = text.strip_prefix(Self::PREFIX)?.parse().ok()?;
         self.agents.get(number.checked_sub(1)?)
     }
 }

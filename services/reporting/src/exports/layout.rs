@@ -1,5 +1,6 @@
 //! Lays rows out for a file. Software gets ids and names under stable column names; people get names alone, in their language.
 
+use trunkline_directory_rules::AgentNumbers;
 use trunkline_exports::{Table, Value};
 
 use super::names::ExportNames;
@@ -86,10 +87,10 @@ impl Layout {
         if let Some(name) = self.names.by_id.get(id).filter(|it| !it.is_empty()) {
             return name.clone();
         }
-        if let Some(number) = id.strip_prefix("agt_no-") {
+        if let Some(number) = id.strip_prefix(AgentNumbers::PREFIX) {
             return format!("{} {number}", self.word("agent", "numbered").unwrap_or("Agent"));
         }
-        if id == "agt_other" {
+        if id == AgentNumbers::OTHER {
             return self.word("agent", "other").unwrap_or("Another agent").to_owned();
         }
         // Imported calls have agents and queues that were never defined. Their ids are made of the names in the file.
