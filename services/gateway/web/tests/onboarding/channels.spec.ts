@@ -14,7 +14,7 @@ test.describe('from nothing', () => {
     const buffer = Buffer.from((await downloaded(page, 'Download a template')) + rows.join('\r\n'));
     await page.getByLabel('Drop a spreadsheet here').setInputFiles({ name: 'staff.csv', mimeType: 'text/csv', buffer });
     await expect(page.getByRole('row', { name: 'Anna' })).toContainText('Calls, Chats 3');
-    for (const cause of ['There is no channel “fax”', 'and 1 for calls: chat 99']) {
+    for (const cause of ['There is no channel “fax”', 'or 1 for calls: chat 99']) {
       const cell = page.getByRole('row', { name: cause }).getByRole('textbox');
       await cell.fill('chat 2');
       await cell.press('Enter');
