@@ -5,7 +5,7 @@ import { api, body } from '../client';
 export const createInvitation = (login: string) =>
   body(api.POST('/v1/people/{login}:invite', { params: { path: { login } }, body: {} }));
 
-/** `language` counts for a person who has none. */
+/** `language` counts for a person without one. */
 export const sendInvitation = (login: string, language: string) =>
   body(
     api.POST('/v1/people/{login}:sendInvitation', {

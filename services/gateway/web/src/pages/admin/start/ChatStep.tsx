@@ -13,7 +13,7 @@ import { SectionLink, StepField, StepForm, useAdd, type StepProps } from './Step
 
 const ChatEmbed = lazy(() => import('./ChatEmbed'));
 
-/** An open chat does not keep calls from the agent, who may be the only one. */
+/** Calls interrupt chats, because a new cluster may have only one agent. */
 export const CHAT_RULE = { channel: 'chat', capacity: 3, interrupted_by: ['voice'] };
 
 export function ChatStep({ client, chat, agents, state }: StepProps): ReactNode {
