@@ -31,6 +31,7 @@ operator:
       name: Customer service
       queues: [que_aurora-bookings, que_aurora-changes, que_borealis-claims, que_cygnus-support]
       calendar: cal_holidays
+  sites: [{ id: sit_berlin, name: Berlin }, { id: sit_leipzig, name: Leipzig }, { id: sit_porto, name: Porto }]
   scorecards:
     - id: scd_standard
       title: Standard

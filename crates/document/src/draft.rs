@@ -47,9 +47,6 @@ fn around(
     time_zone: &str,
     contract: Located<trunkline_directory_rules::WantedContract>,
 ) -> DesiredState {
-    fn placed<T>(wanted: T) -> Located<T> {
-        Located { path: "around".to_owned(), wanted }
-    }
     let company_id = &draft.company_id;
     let tariff = draft.tariff.as_deref();
     let term = |name: &str| Term {
@@ -91,25 +88,7 @@ fn around(
     let queues = tariff.into_iter().flat_map(|it| &it.prices).flat_map(|it| &it.queues);
     let agent_id = "agt_one".parse().expect("a prefix and plain letters are an id");
     DesiredState {
-        operator: placed(Operator {
-            operator_id: "opr_draft".parse().expect("a prefix and plain letters are an id"),
-            name: "Draft".to_owned(),
-            time_zone: time_zone.to_owned(),
-            not_ready_reasons: Vec::new(),
-            waiting_count_max: 0,
-            trunks: Vec::new(),
-            number_zones: Vec::new(),
-            rule_sets: Vec::new(),
-            call_rules: Vec::new(),
-            agents_unnamed: false,
-            callers_shown: false,
-            sellers: Vec::new(),
-            rostering: trunkline_model::facts::Rostering::default(),
-            pay_rules: Vec::new(),
-            staff_groups: Vec::new(),
-            scorecards: Vec::new(),
-            alerts: AlertThresholds::default(),
-        }),
+        operator: draft_operator(time_zone),
         skills: Vec::new(),
         calendars: Vec::new(),
         companies: vec![placed(company)],
@@ -130,4 +109,32 @@ fn around(
         teams: Vec::new(),
         prompts: Vec::new(),
     }
+}
+
+/// An operator that defines nothing.
+pub(super) fn draft_operator(time_zone: &str) -> Located<Operator> {
+    placed(Operator {
+        operator_id: "opr_draft".parse().expect("a prefix and plain letters are an id"),
+        name: "Draft".to_owned(),
+        time_zone: time_zone.to_owned(),
+        not_ready_reasons: Vec::new(),
+        waiting_count_max: 0,
+        trunks: Vec::new(),
+        number_zones: Vec::new(),
+        rule_sets: Vec::new(),
+        call_rules: Vec::new(),
+        agents_unnamed: false,
+        callers_shown: false,
+        sellers: Vec::new(),
+        rostering: trunkline_model::facts::Rostering::default(),
+        pay_rules: Vec::new(),
+        staff_groups: Vec::new(),
+        scorecards: Vec::new(),
+        sites: Vec::new(),
+        alerts: AlertThresholds::default(),
+    })
+}
+
+fn placed<T>(wanted: T) -> Located<T> {
+    Located { path: "around".to_owned(), wanted }
 }

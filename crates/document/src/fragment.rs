@@ -2,10 +2,12 @@
 
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
-use trunkline_directory_rules::Problem;
+use trunkline_directory_rules::{Problem, form_problems};
+use trunkline_model::facts::quality::EvaluationForm;
 use trunkline_model::facts::{DefinitionKind, DirectoryFact};
 use trunkline_model::vocabulary::CompanyId;
 
+use super::draft::draft_operator;
 use super::lower::Lower;
 use super::print::escaped;
 use super::{parse, schema};
@@ -32,8 +34,7 @@ pub fn read_fragment(
 ) -> Result<Fragment, Vec<Problem>> {
     let refuse = |reason: &str| vec![Problem { path: at.to_owned(), reason: reason.to_owned(), other: None }];
     let company = || company_id.ok_or_else(|| refuse("it needs the company that it belongs to"));
-    // With a line for each key, the line of a problem names its key.
-    let text = escaped(&format!("{:#}", Value::Object(keys.clone())));
+    let text = text_of(keys);
     let (mut lower, mut dated) = (Lower::in_zone(zone), true);
     let fact = match kind {
         DefinitionKind::Operator => DirectoryFact::OperatorDefined(lower.operator(at, &shape(at, &text)?)),
@@ -74,6 +75,26 @@ pub fn read_fragment(
     let secret_kept = !lower.kept_secrets.0.is_empty();
     let (_, problems) = lower.done();
     if problems.is_empty() { Ok(Fragment { fact, dated, secret_kept }) } else { Err(problems) }
+}
+
+/// Reads and checks the draft of one evaluation form. The path of a problem is its place in the form.
+pub fn read_form(keys: &Map<String, Value>, company_id: &CompanyId) -> Result<EvaluationForm, Vec<Problem>> {
+    let read = || {
+        let mut lower = Lower::in_zone("UTC");
+        let form = lower.evaluation_form("", &shape("", &text_of(keys))?, company_id);
+        let (_, mut problems) = lower.done();
+        if problems.is_empty() {
+            problems = form_problems(draft_operator("UTC"), "", &form);
+        }
+        if problems.is_empty() { Ok(form) } else { Err(problems) }
+    };
+    let within = |it: Problem| Problem { path: it.path.trim_start_matches('.').to_owned(), ..it };
+    read().map_err(|problems| problems.into_iter().map(within).collect())
+}
+
+/// With a line for each key, the line of a problem names its key.
+fn text_of(keys: &Map<String, Value>) -> String {
+    escaped(&format!("{:#}", Value::Object(keys.clone())))
 }
 
 fn shape<T: DeserializeOwned>(at: &str, text: &str) -> Result<T, Vec<Problem>> {

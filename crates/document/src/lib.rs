@@ -32,7 +32,7 @@ use serde_saphyr::{DefaultMessageFormatter, Location, MessageFormatter};
 use trunkline_directory_rules::{DesiredState, Problem};
 
 pub use draft::read_contract;
-pub use fragment::read_fragment;
+pub use fragment::{read_form, read_fragment};
 pub use keys::{Key, NEEDED, NOTHING, Part};
 pub use print::print;
 pub use print::{excerpt, fields};

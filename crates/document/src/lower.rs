@@ -16,7 +16,7 @@ use serde_saphyr::{Location, Spanned};
 use trunkline_directory_rules::{DesiredState, Located, Problem};
 use trunkline_model::facts::{
     AlertThresholds, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number, NumberPlan,
-    Operator, Prompt, Queue, Skill, Team, WrapUpMode,
+    Operator, Prompt, Queue, Site, Skill, Team, WrapUpMode,
 };
 use trunkline_model::vocabulary::{Cell, CompanyId, IdError, Millis, PhoneNumber, RecordingRule, Share};
 
@@ -272,6 +272,7 @@ impl Lower {
             pay_rules: unplaced(self.all(&format!("{at}.pay"), &node.pay, Self::pay)),
             staff_groups: self.staff_groups(at, node),
             scorecards: self.scorecards(at, node),
+            sites: unplaced(self.all(&format!("{at}.sites"), &node.sites, Self::site)),
             alerts: self.alerts(at, node.alerts.as_ref()),
         }
     }
@@ -295,9 +296,14 @@ impl Lower {
         Team { team_id: self.id(at, "id", &node.id), name: self.text(at, "name", &node.name) }
     }
 
+    fn site(&mut self, at: &str, node: &schema::Site) -> Site {
+        Site { site_id: self.id(at, "id", &node.id), name: self.text(at, "name", &node.name) }
+    }
+
     pub(super) fn prompt(&mut self, at: &str, node: &schema::Prompt) -> Prompt {
         let audio = self.texts(&format!("{at}.audio"), &node.audio);
-        Prompt { name: self.text(at, "name", &node.name), music: node.music, audio }
+        let title = self.optional_text(at, "title", node.title.as_ref());
+        Prompt { name: self.text(at, "name", &node.name), title, music: node.music, audio }
     }
 
     fn not_ready_reason(&mut self, at: &str, node: &schema::NotReadyReason) -> NotReadyReason {

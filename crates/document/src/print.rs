@@ -89,9 +89,11 @@ fn definition(fact: &DirectoryFact, zone: &str) -> Option<Map> {
         DirectoryFact::CompanyDefined(it) => company(it),
         DirectoryFact::SkillDefined(it) => map.text("id", &it.skill_id).text("name", &it.name),
         DirectoryFact::TeamDefined(it) => map.text("id", &it.team_id).text("name", &it.name),
-        DirectoryFact::PromptDefined(it) => {
-            map.text("name", &it.name).flag("music", it.music).texts("audio", &it.audio)
-        }
+        DirectoryFact::PromptDefined(it) => map
+            .text("name", &it.name)
+            .nonempty("title", &it.title)
+            .flag("music", it.music)
+            .texts("audio", &it.audio),
         DirectoryFact::CalendarDefined(it) => calendar(it),
         DirectoryFact::QueueDefined(it) => queue::queue(it),
         DirectoryFact::FlowDefined(it) => queue::flow(it),
@@ -142,6 +144,10 @@ fn operator(it: &Operator) -> Map {
         .parts("pay", it.pay_rules.iter().map(contract::pay))
         .parts("scorecards", it.scorecards.iter().map(quality::scorecard))
         .parts("staff_groups", it.staff_groups.iter().map(staffing::group))
+        .parts(
+            "sites",
+            it.sites.iter().map(|it| Map::default().text("id", &it.site_id).text("name", &it.name)),
+        )
         .filled("alerts", alerts(&it.alerts))
 }
 

@@ -100,6 +100,8 @@ parts! {
         scorecards: Vec<Spanned<quality::Scorecard>> = NOTHING, "list";
         /// Groups of queues that share agents. Staffing and rosters are planned by group.
         staff_groups: Vec<Spanned<staffing::StaffGroup>> = NOTHING, "list";
+        /// The names of the agents' sites. A site that is not listed is shown by its id.
+        sites: Vec<Spanned<Site>> = NOTHING, "list, at most 1000";
         /// Work rules, shift templates and adherence.
         rosters: Option<Spanned<rostering::Rostering>> = NOTHING, "keys";
         /// When the floor raises alerts.
@@ -128,10 +130,20 @@ parts! {
         name: Text = NEEDED, "text";
     }
 
+    /// A place where agents work.
+    Site at "operator.sites[]" {
+        /// Its id.
+        id: Text = NEEDED, "`sit_…`";
+        /// Its name.
+        name: Text = NEEDED, "text";
+    }
+
     /// An uploaded prompt or music class. It takes precedence over a file of the same name on a media node.
     Prompt at "prompts[]" {
         /// The name by which flows and queues refer to it; `de/welcome` is `welcome` in German.
         name: Text = NEEDED, "prompt";
+        /// What the portal calls it. Without it, its name.
+        title: Option<Text> = NOTHING, "text";
         /// Whether it is music on hold.
         music: bool = "false", "`true` or `false`";
         /// The digests of the parts that the portal stored, in playing order.

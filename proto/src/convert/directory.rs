@@ -11,8 +11,8 @@ use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{
     Agent, AlertThresholds, ApiKey, AudioSamples, BlocklistEntry, Calendar, CallRule, Company, Contract,
     DefinitionKind, DirectoryFact, Flow, NotReadyReason, Number, NumberPlan, NumberZone, OpenDate,
-    OpeningSpan, Operator, Person, PricedPer, Prompt, Queue, Rewrite, Role, Script, SiteShare, Skill, Tariff,
-    Team, Trunk, WrapUpCode, WrapUpMode,
+    OpeningSpan, Operator, Person, PricedPer, Prompt, Queue, Rewrite, Role, Script, Site, SiteShare, Skill,
+    Tariff, Team, Trunk, WrapUpCode, WrapUpMode,
 };
 use trunkline_model::facts::{Bitrix24, Bitrix24User, CallButton, Webhook};
 use trunkline_model::vocabulary::{
@@ -22,11 +22,12 @@ use trunkline_model::vocabulary::{
 
 use super::exit::takes_messages;
 use super::plan::{of_first_kind, plain, selects_as_ever};
+use super::quality::has_choices_or_guidance;
 use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 23 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 24 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -92,6 +93,7 @@ facts! {
 /// Version 21: campaigns have a pool of caller ids; an older directory would drop it with its next revision.
 /// Version 22: campaigns have settings for answering machines; an older directory would drop them likewise.
 /// Version 23: secrets are typed in, and agents may lack a SIP account; an older directory would refuse every further change.
+/// Version 24: sites and prompts have names, and questions of forms have choices and guidance; an older directory would drop them.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -101,6 +103,10 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::OperatorDefined(it) if !it.sites.is_empty() => 24,
+        DirectoryFact::PromptDefined(it) if !it.title.is_empty() => 24,
+        DirectoryFact::CompanyDefined(it) if it.evaluation_forms.iter().any(has_choices_or_guidance) => 24,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 24) => 24,
         DirectoryFact::SecretStored { .. } | DirectoryFact::SecretRemoved { .. } => 23,
         DirectoryFact::AgentDefined(it) if it.sip_user.is_empty() => 23,
         DirectoryFact::CompanyDefined(it)
@@ -252,12 +258,15 @@ message!(Operator {
     sellers,
     staff_groups,
     scorecards,
+    sites,
     rostering,
     pay_rules,
     alerts
 });
+message!(Site { site_id, name });
+repeated!(Site);
 message!(Team { team_id, name });
-message!(Prompt { name, music, audio });
+message!(Prompt { name, title, music, audio });
 message!(Trunk {
     trunk_id,
     address,

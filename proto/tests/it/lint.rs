@@ -118,6 +118,7 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.directory.v1.WhatsAppTemplate.name", "a template, not a person"),
     ("trunkline.directory.v1.Prompt.name", "a prompt, not a person"),
     ("trunkline.directory.v1.StoreAudioResponse.sha256", "of a prompt, not of a secret"),
+    ("trunkline.directory.v1.Site.name", "a place, not a person"),
     ("trunkline.directory.v1.Team.name", "a team, not a person"),
     ("trunkline.directory.v1.Company.name", "a company, not a person"),
     ("trunkline.directory.v1.Fee.name", "what a contract calls it"),

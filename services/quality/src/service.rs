@@ -59,7 +59,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "quality",
         file: "rows",
-        version: 3,
+        version: 4,
         writes: &[LogName::Quality],
         reads: &[LogName::Contacts, LogName::Agents],
         single: false,

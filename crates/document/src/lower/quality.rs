@@ -1,8 +1,8 @@
 //! Evaluation forms, reasons for contact and scorecards in a configuration document.
 
 use trunkline_model::facts::quality::{
-    AnswerKind, ErrorClass, EvaluationForm, EvaluationGroup, EvaluationQuestion, KpiMetric, ReasonGroup,
-    Scorecard, ScorecardPart,
+    AnswerKind, ErrorClass, EvaluationChoice, EvaluationForm, EvaluationGroup, EvaluationQuestion, KpiMetric,
+    ReasonGroup, Scorecard, ScorecardPart,
 };
 use trunkline_model::vocabulary::CompanyId;
 
@@ -14,6 +14,18 @@ impl Lower {
     pub(super) fn evaluation_forms(&mut self, at: &str, node: &schema::Company) -> Vec<EvaluationForm> {
         // A malformed id is reported with the company.
         let Ok(company_id) = CompanyId::parse(&node.id.value) else { return Vec::new() };
+        let form = |it: &mut Self, at: &str, node: &quality::EvaluationForm| {
+            it.evaluation_form(at, node, &company_id)
+        };
+        unplaced(self.all(&format!("{at}.evaluation_forms"), &node.evaluation_forms, form))
+    }
+
+    pub(crate) fn evaluation_form(
+        &mut self,
+        at: &str,
+        node: &quality::EvaluationForm,
+        company_id: &CompanyId,
+    ) -> EvaluationForm {
         let group = |it: &mut Self, at: &str, node: &quality::EvaluationGroup| EvaluationGroup {
             title: it.text(at, "title", &node.title),
             weight: it.count_or_default(at, "weight", node.weight.as_ref(), 1),
@@ -23,12 +35,12 @@ impl Lower {
                 Self::evaluation_question,
             )),
         };
-        let form = |it: &mut Self, at: &str, node: &quality::EvaluationForm| EvaluationForm {
-            form_id: it.id(at, "id", &node.id),
+        EvaluationForm {
+            form_id: self.id(at, "id", &node.id),
             company_id: company_id.clone(),
-            title: it.text(at, "title", &node.title),
-            queues: it.texts(&format!("{at}.queues"), &node.queues),
-            shares: it
+            title: self.text(at, "title", &node.title),
+            queues: self.texts(&format!("{at}.queues"), &node.queues),
+            shares: self
                 .one_of(at, "weights", node.weights.as_ref(), &[false, true], |shares| {
                     if shares { "shares" } else { "multipliers" }
                 })
@@ -36,11 +48,10 @@ impl Lower {
             pass_basis_points: node
                 .pass
                 .as_ref()
-                .map_or(8_000, |node| it.read(format!("{at}.pass"), node, 0, scalars::percent)),
-            sample_count: it.count_or_default(at, "sample", node.sample.as_ref(), 2),
-            groups: unplaced(it.all(&format!("{at}.groups"), &node.groups, group)),
-        };
-        unplaced(self.all(&format!("{at}.evaluation_forms"), &node.evaluation_forms, form))
+                .map_or(8_000, |node| self.read(format!("{at}.pass"), node, 0, scalars::percent)),
+            sample_count: self.count_or_default(at, "sample", node.sample.as_ref(), 2),
+            groups: unplaced(self.all(&format!("{at}.groups"), &node.groups, group)),
+        }
     }
 
     fn evaluation_question(&mut self, at: &str, node: &quality::EvaluationQuestion) -> EvaluationQuestion {
@@ -49,13 +60,19 @@ impl Lower {
         }
         let condition_yes = node.if_yes.is_some();
         let condition = if condition_yes { "if_yes" } else { "if_no" };
+        let choice = |it: &mut Self, at: &str, node: &quality::EvaluationChoice| EvaluationChoice {
+            text: it.text(at, "text", &node.text),
+            point_count: it.count_or_default(at, "points", node.points.as_ref(), 0),
+        };
+        let choices = unplaced(self.all(&format!("{at}.choices"), &node.choices, choice));
+        let implied_points = choices.iter().map(|it| it.point_count).max().unwrap_or(1);
         EvaluationQuestion {
             key: self.text(at, "key", &node.key),
             text: self.text(at, "text", &node.text),
             answer: self
                 .one_of(at, "answer", node.answer.as_ref(), &AnswerKind::ALL, AnswerKind::as_str)
                 .unwrap_or(AnswerKind::Yes),
-            point_count_max: self.count_or_default(at, "points", node.points.as_ref(), 1),
+            point_count_max: self.count_or_default(at, "points", node.points.as_ref(), implied_points),
             optional: node.optional,
             critical: self.one_of(
                 at,
@@ -67,6 +84,8 @@ impl Lower {
             fatal: node.fatal,
             condition_key: self.optional_text(at, condition, node.if_yes.as_ref().or(node.if_no.as_ref())),
             condition_yes,
+            choices,
+            guidance: self.optional_text(at, "guidance", node.guidance.as_ref()),
         }
     }
 

@@ -2,8 +2,8 @@
 
 use trunkline_directory_rules::percent_text;
 use trunkline_model::facts::quality::{
-    ErrorClass, EvaluationForm, EvaluationGroup, EvaluationQuestion, KpiMetric, ReasonGroup, Scorecard,
-    ScorecardPart,
+    ErrorClass, EvaluationChoice, EvaluationForm, EvaluationGroup, EvaluationQuestion, KpiMetric,
+    ReasonGroup, Scorecard, ScorecardPart,
 };
 
 use super::tree::Map;
@@ -26,11 +26,16 @@ pub(super) fn form(it: &EvaluationForm) -> Map {
 }
 
 fn question(it: &EvaluationQuestion) -> Map {
+    let choice =
+        |it: &EvaluationChoice| Map::default().text("text", &it.text).number("points", it.point_count);
+    let implied_points = it.choices.iter().map(|it| it.point_count).max().unwrap_or(1);
     Map::default()
         .text("key", &it.key)
         .text("text", &it.text)
         .word("answer", it.answer.as_str(), "yes")
-        .count("points", it.point_count_max, 1)
+        .parts("choices", it.choices.iter().map(choice))
+        .nonempty("guidance", &it.guidance)
+        .count("points", it.point_count_max, implied_points.into())
         .flag("optional", it.optional)
         .optional("critical", it.critical.map(ErrorClass::as_str))
         .flag("fatal", it.fatal)

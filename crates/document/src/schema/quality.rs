@@ -40,9 +40,13 @@ parts! {
         key: Text = NEEDED, "1 to 40 of a-z, A-Z, 0-9, `-`, `_`";
         /// The question.
         text: Text = NEEDED, "text";
-        /// The answer that earns the points. With `scale`, the evaluator gives any number of them.
-        answer: Option<Text> = "yes", "`yes`, `no` or `scale`";
-        /// The points of the best answer.
+        /// The answer that earns the points. With `scale`, the evaluator gives any number of them; with `choice`, picks one of `choices`.
+        answer: Option<Text> = "yes", "`yes`, `no`, `scale` or `choice`";
+        /// The answers of a multiple-choice question.
+        choices: Vec<Spanned<EvaluationChoice>> = NOTHING, "list of 2 to 10";
+        /// How evaluators are to judge it. Agents and the client read it too.
+        guidance: Option<Text> = NOTHING, "text, at most 2000 characters";
+        /// The points of the best answer. A multiple-choice question has those of its best choice.
         points: Option<DocumentSchema> = "1", "1 to 20";
         /// Whether it may be answered with N/A.
         optional: bool = "false", "`true` or `false`";
@@ -54,6 +58,14 @@ parts! {
         if_yes: Option<Text> = NOTHING, "key of a question";
         /// It is asked only after a no to this earlier question.
         if_no: Option<Text> = NOTHING, "key of a question";
+    }
+
+    /// One answer of a multiple-choice question.
+    EvaluationChoice at "companies[].evaluation_forms[].groups[].questions[].choices[]" {
+        /// The answer.
+        text: Text = NEEDED, "text";
+        /// The points that it earns. No two choices of a question have the same.
+        points: Option<DocumentSchema> = "0", "0 to 20";
     }
 
     /// A topic of the reasons for which customers get in touch.

@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 516208
+    checksum 645497
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -61,9 +61,15 @@ crate::canonical! {
         EmailInbox {
             address, sender_name, imap_url, smtp_url, user, oauth, plus_addressing, fallback_charset, form_senders, signature
         }
+        EvaluationChoice { text, point_count }
         EvaluationForm { form_id, company_id, title, queues, shares, pass_basis_points, sample_count, groups }
         EvaluationGroup { title, weight, questions }
-        EvaluationQuestion { key, text, answer, point_count_max, optional, critical, fatal, condition_key, condition_yes }
+        EvaluationQuestion {
+            key, text, answer, point_count_max, optional, critical, fatal, condition_key, condition_yes; choices, guidance
+        } + {
+            "choices": (!choices.is_empty()).then_some(choices),
+            "guidance": (!guidance.is_empty()).then_some(guidance)
+        }
         Exam {
             exam_id, title, version, voluntary, drawn_count, pass_basis_points, time_limit_ms, pause_ms, validity_ms, grace_ms,
             questions
@@ -101,8 +107,8 @@ crate::canonical! {
         OpeningSpan { weekday, from_minute, to_minute }
         Operator {
             operator_id, name, time_zone, not_ready_reasons, waiting_count_max, trunks, number_zones, call_rules, agents_unnamed,
-            callers_shown, sellers, rostering, pay_rules, rule_sets, scorecards, staff_groups, alerts
-        }
+            callers_shown, sellers, rostering, pay_rules, rule_sets, scorecards, staff_groups, alerts; sites
+        } + { "sites": (!sites.is_empty()).then_some(sites) }
         OutsideNumber { number, trunk_id, ring_ms, otherwise }
         PayRule { name, price, paid, surcharges, surcharges_combined }
         Person { login, name, role, companies, teams, agent_id, language, password_hash, subject, kept, password_chosen }
@@ -112,7 +118,7 @@ crate::canonical! {
             length_ms_max, short_ms, short_count_max, free_ms, free_count, bands, band_rule, bands_count_free, boundary,
             passed_basis_points
         }
-        Prompt { name, music, audio }
+        Prompt { name, music, audio; title } + { "title": (!title.is_empty()).then_some(title) }
         Proposal { proposal_id, company_id, scopes, facts, hours, planned_at, proposed_at, digest }
         Queue {
             queue_id, company_id, name, required_skills, priority, offer_timeout_ms, wrap_up_ms, wait_ms_max, waiting_count_max,
@@ -141,6 +147,7 @@ crate::canonical! {
         ServiceLevel { threshold_ms, short_ms, abandons, flow_outs, callbacks }
         Share { guaranteed_agent_count, quota_agent_count, agent_count_max, waiting_count_max }
         ShiftTemplate { first_start_minute, last_start_minute, step_ms, length_ms, breaks, staff_group_ids }
+        Site { site_id, name }
         SiteShare { site, percent }
         Skill { skill_id, name }
         SmsInbox { url, account, sender, system_type, decimal_receipt_ids, webhook_url }
@@ -188,7 +195,7 @@ crate::canonical! {
     choices {
         Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy }
         AlertKind { LongWait, QueueStopped, InboxFailing, ServiceLevel, CertificationsEnding, Unreachable, LongBreak }
-        AnswerKind { Yes, No, Scale }
+        AnswerKind { Yes, No, Scale, Choice }
         ApprovalScope { Scripts, Hours, WrapUpCodes, Forms, Approvals }
         BandRule { Graduated, Volume }
         Boundary { Split, Start }

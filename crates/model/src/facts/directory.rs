@@ -26,7 +26,7 @@ pub use rostering::*;
 pub use screen_pop::{ScreenPop, ScreenPopError, ScreenPopVariable};
 pub use speech::{PhraseRule, SpeechSettings};
 pub use staffing::{ClientCentre, Lending, OverflowDirection, ServiceGoal, StaffGroup};
-pub use team::{AlertThresholds, Team};
+pub use team::{AlertThresholds, Site, Team};
 pub use webhook::{Bitrix24, Bitrix24User, EventType, Webhook};
 
 use super::{
@@ -240,6 +240,8 @@ pub struct Operator {
     pub scorecards: Vec<crate::facts::quality::Scorecard>,
     /// The groups of queues that are staffed together.
     pub staff_groups: Vec<StaffGroup>,
+    /// The names of sites. An agent's site need not be listed.
+    pub sites: Vec<Site>,
     pub alerts: AlertThresholds,
 }
 

@@ -44,6 +44,7 @@ pub fn operator() -> Operator {
         pay_rules: Vec::new(),
         staff_groups: Vec::new(),
         scorecards: Vec::new(),
+        sites: Vec::new(),
         alerts: AlertThresholds::default(),
     }
 }

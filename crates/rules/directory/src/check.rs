@@ -26,6 +26,8 @@ mod terms;
 use std::collections::BTreeMap;
 
 use crate::{DesiredState, Directory, Located, Problem, WantedContract};
+use trunkline_model::facts::Operator;
+use trunkline_model::facts::quality::EvaluationForm;
 use trunkline_model::vocabulary::{Cell, CompanyId, Millis, Timestamp};
 
 /// The longest name accepted, in bytes.
@@ -60,6 +62,21 @@ pub fn problems(wanted: &DesiredState, now: Timestamp) -> Vec<Problem> {
     Check { directory, wanted, effective_at: now, cell_count, alone: true, problems }.all()
 }
 
+/// The problems that an evaluation form has by itself, with paths below `at`. Its queues are not checked.
+pub fn form_problems(operator: Located<Operator>, at: &str, form: &EvaluationForm) -> Vec<Problem> {
+    let (directory, wanted) = (&Directory::default(), &DesiredState::new(operator));
+    let mut check = Check {
+        directory,
+        wanted,
+        effective_at: Timestamp(0),
+        cell_count: 1,
+        alone: true,
+        problems: Vec::new(),
+    };
+    check.evaluation_form(at, form);
+    check.problems
+}
+
 impl<'a> Check<'a> {
     fn all(mut self) -> Vec<Problem> {
         self.operator();
@@ -88,6 +105,7 @@ impl<'a> Check<'a> {
         self.integrations();
         self.inboxes();
         self.teams();
+        self.sites();
         self.load_sharing();
         self.alerts();
         self.prompts();

@@ -102,6 +102,10 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 list("pay", &it.pay_rules.iter().map(tariff::pay_text).collect::<Vec<_>>()),
                 list("scorecards", &it.scorecards.iter().map(quality::scorecard_text).collect::<Vec<_>>()),
                 list("staff_groups", &it.staff_groups.iter().map(staffing::group_text).collect::<Vec<_>>()),
+                list(
+                    "sites",
+                    &it.sites.iter().map(|it| format!("{} `{}`", it.site_id, it.name)).collect::<Vec<_>>(),
+                ),
                 field("alerts", alerts_text(&it.alerts)),
             ]
         }
@@ -142,7 +146,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
         DirectoryFact::SkillDefined(it) => vec![field("name", &it.name)],
         DirectoryFact::TeamDefined(it) => vec![field("name", &it.name)],
         DirectoryFact::PromptDefined(it) => {
-            vec![field("music", it.music), secret("audio", &it.audio.concat())]
+            vec![field("title", &it.title), field("music", it.music), secret("audio", &it.audio.concat())]
         }
         DirectoryFact::CalendarDefined(it) => {
             let open: Vec<String> = it.open.iter().map(opening_text).collect();

@@ -39,7 +39,7 @@ pub use approvals::{
 };
 pub use campaigns::{PRESETS, SUPERVISED_CAMPAIGN_KEYS, days_text, limit_text, preset};
 pub use check::campaigns::is_region;
-pub use check::problems;
+pub use check::{form_problems, problems};
 pub use describe::{percent_text, span_text};
 pub use document::{DesiredState, Located, Problem, WantedContract};
 pub use fold::Directory;

@@ -82,6 +82,7 @@ carry! {
         pay_rules(each, |it| it.name.clone()),
         scorecards(each, |it| it.scorecard_id.clone()),
         staff_groups(each, |it| it.staff_group_id.clone()),
+        sites(each, |it| it.site_id.clone()),
     }
     Company {
         company_id, name, cell, test, service_level_threshold_ms, share, personal_day_count, contact_day_count,
@@ -105,7 +106,7 @@ carry! {
     Rostering { work_rules(each, |it| it.work_rule_id.clone()), shift_templates, adherence }
     Skill { skill_id, name }
     Team { team_id, name }
-    Prompt { name, music, audio }
+    Prompt { name, title, music, audio }
     Calendar {
         calendar_id, name, time_zone, open,
         closed_dates(each, Clone::clone),

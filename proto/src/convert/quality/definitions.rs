@@ -1,8 +1,8 @@
 //! Converts evaluation forms, scorecards and reasons for contact.
 
 use trunkline_model::facts::quality::{
-    AnswerKind, ErrorClass, EvaluationForm, EvaluationGroup, EvaluationQuestion, KpiMetric, ReasonGroup,
-    Scorecard, ScorecardPart,
+    AnswerKind, ErrorClass, EvaluationChoice, EvaluationForm, EvaluationGroup, EvaluationQuestion, KpiMetric,
+    ReasonGroup, Scorecard, ScorecardPart,
 };
 use trunkline_model::facts::{DirectoryFact, Role};
 use trunkline_model::vocabulary::StepAction;
@@ -25,10 +25,14 @@ message!(EvaluationQuestion {
     critical,
     fatal,
     condition_key,
-    condition_yes
+    condition_yes,
+    choices,
+    guidance
 });
 repeated!(EvaluationQuestion);
-values!(AnswerKind as wire::AnswerKind [Yes, No, Scale]);
+message!(EvaluationChoice { text, point_count });
+repeated!(EvaluationChoice);
+values!(AnswerKind as wire::AnswerKind [Yes, No, Scale, Choice]);
 values!(ErrorClass as wire::ErrorClass [Customer, Business, Compliance]);
 message!(Scorecard { scorecard_id, title, parts, evaluation_count_min, bonus | teams as team_ids });
 repeated!(Scorecard);
@@ -65,6 +69,10 @@ pub(in crate::convert) fn defines_quality(fact: &DirectoryFact) -> bool {
         DirectoryFact::PersonDefined(it) => it.role == Role::Evaluator,
         _ => false,
     }
+}
+
+pub(in crate::convert) fn has_choices_or_guidance(form: &EvaluationForm) -> bool {
+    form.questions().any(|it| !it.choices.is_empty() || !it.guidance.is_empty())
 }
 
 pub fn evaluation_form(form: &EvaluationForm) -> Option<wire::EvaluationForm> {

@@ -9,14 +9,14 @@ use trunkline_model::facts::quality::{
     TermFigure,
 };
 
-pub(super) use self::definitions::defines_quality;
+pub(super) use self::definitions::{defines_quality, has_choices_or_guidance};
 pub use self::definitions::{evaluation_form, kpi_metric};
 pub use self::speech::{read_phrase_results, speech_parts};
 use super::{DecodeError, Field};
 use crate::quality::v1 as wire;
 
 facts! {
-    QualityFact as quality_fact, body Quality, schema version 1;
+    QualityFact as quality_fact, body Quality, schema version 2 by version_of;
     // Exams and trials.
     ExamBegun { company_id, agent_id, exam_id, exam_version, attempt_number, seed | deadline_at as deadline_at_ms }
     ExamSubmitted { company_id, agent_id, attempt_number, right_count, question_count, passed }
@@ -54,6 +54,14 @@ facts! {
     RecordingAnalysed { company_id, contact_id, recording, parts, transcript_requested }
     TranscriptStored { company_id, contact_id, recording, model, masked_count, phrases }
     TranscriptionFailed { company_id, contact_id, recording, reason }
+}
+
+/// Version 2: questions have choices and guidance; an older reader would refuse the form, or adopt it again without them.
+fn version_of(fact: &QualityFact) -> u32 {
+    match fact {
+        QualityFact::FormVersionAdopted { form, .. } if has_choices_or_guidance(form) => 2,
+        _ => 1,
+    }
 }
 
 message!(Assessment { answers, marks, feedback });

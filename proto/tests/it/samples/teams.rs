@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::{
     Agent, AlertThresholds, AudioSamples, Company, DirectoryFact, Lending, Operator, Person, Prompt, Role,
-    Rostering, StaffGroup, Team, WorkRules,
+    Rostering, Site, StaffGroup, Team, WorkRules,
 };
 use trunkline_model::samples;
 
@@ -77,10 +77,29 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
             "",
             DirectoryFact::PromptDefined(Prompt {
                 name: "calm".to_owned(),
+                title: String::new(),
                 music: true,
                 audio: vec!["ab".repeat(32)],
             }),
             "music calm defined",
+        ),
+        (
+            "titled",
+            DirectoryFact::PromptDefined(Prompt {
+                name: "privetstvie".to_owned(),
+                title: "Приветствие".to_owned(),
+                music: false,
+                audio: vec!["ab".repeat(32)],
+            }),
+            "prompt privetstvie defined",
+        ),
+        (
+            "sites",
+            DirectoryFact::OperatorDefined(Operator {
+                sites: vec![Site { site_id: id("sit_moskva"), name: "Москва".to_owned() }],
+                ..samples::operator()
+            }),
+            "operator opr_northwind defined, months in Europe/Berlin",
         ),
         (
             "",

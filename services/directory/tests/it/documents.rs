@@ -192,7 +192,7 @@ fn an_unknown_missing_or_repeated_key_is_told_with_its_place() {
         "  time_zone: Europe/Berlin\nskills",
         "  timezone: Europe/Berlin\nskills",
         expect![[r#"
-            4:3 unknown key `timezone`; known here: id, name, time_zone, number_plan, not_ready_reasons, waiting_count_max, trunks, number_zones, rule_sets, agents_may_call, agents_may_not_call, agent_names, sellers, callers_for_readers, pay, scorecards, staff_groups, rosters, alerts
+            4:3 unknown key `timezone`; known here: id, name, time_zone, number_plan, not_ready_reasons, waiting_count_max, trunks, number_zones, rule_sets, agents_may_call, agents_may_not_call, agent_names, sellers, callers_for_readers, pay, scorecards, staff_groups, sites, rosters, alerts
         "#]],
     );
     check(

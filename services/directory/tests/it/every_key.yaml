@@ -29,6 +29,7 @@ operator:
   agent_names: hidden
   callers_for_readers: shown
   alerts: { wait: 45s, service_level: 85.5 %, margin: 1 %, contacts_min: 4, break: 20m }
+  sites: [{ id: sit_athens, name: Αθήνα }]
   scorecards:
     - { id: scd_late, title: Late, teams: [tem_late], evaluations_min: 2, bonus: 300 EUR,
         parts: [{ metric: quality, floor: 70 %, target: 90.5 % }, { metric: results, weight: 10, floor: 30, target: 50, wrap_up_codes: [sold] }] }
@@ -89,6 +90,8 @@ companies:
               - { key: rude, text: Was rude, answer: "no", points: 2, critical: customer, fatal: true }
               - { key: sorry, text: Apologised, if_yes: rude, optional: true }
               - { key: tone, text: Tone, if_no: rude, answer: scale, points: 5 }
+              - { key: rate, text: Named the rate, answer: choice, guidance: "With all fees.\nPer year.",
+                  choices: [{ text: In full, points: 3 }, { text: Not at all }] }
     waiting_count_max: 70
     retention: { personal: 90d, contacts: 400d, recordings: 30d, hold: yes }
     invoicing:

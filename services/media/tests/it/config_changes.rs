@@ -106,7 +106,12 @@ fn upload(name: &str, music: bool, codes: &[u8]) -> Vec<DirectoryFact> {
         sha256: digest(code),
         samples: AudioSamples(Codec::Pcmu.decode(*code).to_le_bytes().repeat(800).into()),
     };
-    let prompt = Prompt { name: name.to_owned(), music, audio: codes.iter().map(digest).collect() };
+    let prompt = Prompt {
+        name: name.to_owned(),
+        title: String::new(),
+        music,
+        audio: codes.iter().map(digest).collect(),
+    };
     codes.iter().map(part).chain([DirectoryFact::PromptDefined(prompt)]).collect()
 }
 

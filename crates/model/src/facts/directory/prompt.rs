@@ -10,6 +10,8 @@ use crate::vocabulary::Millis;
 pub struct Prompt {
     /// The name by which flows and queues refer to it. `de/welcome` is `welcome` in German.
     pub name: String,
+    /// What the portal calls it; may be empty.
+    pub title: String,
     /// Whether it is music on hold.
     pub music: bool,
     /// The SHA-256 of each part of its audio, in hex and in playing order.

@@ -1,11 +1,18 @@
-//! Teams of agents, and the thresholds of the alerts that their supervisors get.
+//! Teams and sites of agents, and the thresholds of the alerts that their supervisors get.
 
-use crate::vocabulary::{Millis, TeamId};
+use crate::vocabulary::{Millis, SiteId, TeamId};
 
 /// A group of agents. An agent is in at most one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Team {
     pub team_id: TeamId,
+    pub name: String,
+}
+
+/// A place where agents work.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Site {
+    pub site_id: SiteId,
     pub name: String,
 }
 

@@ -51,6 +51,16 @@ pub struct EvaluationQuestion {
     pub fatal: bool,
     pub condition_key: String,
     pub condition_yes: bool,
+    /// The answers of [`AnswerKind::Choice`]. An answer is stored as its points, so no two have the same.
+    pub choices: Vec<EvaluationChoice>,
+    /// How evaluators are to judge it; may be empty.
+    pub guidance: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct EvaluationChoice {
+    pub text: String,
+    pub point_count: u16,
 }
 
 impl EvaluationQuestion {
@@ -66,6 +76,8 @@ impl EvaluationQuestion {
             fatal: false,
             condition_key: String::new(),
             condition_yes: false,
+            choices: Vec::new(),
+            guidance: String::new(),
         }
     }
 }
@@ -78,18 +90,25 @@ pub enum AnswerKind {
     No,
     /// Any whole number of points up to the maximum.
     Scale,
+    /// One of the question's choices.
+    Choice,
 }
 
 impl AnswerKind {
     /// Every kind, in declaration order.
-    pub const ALL: [Self; 3] = [Self::Yes, Self::No, Self::Scale];
+    pub const ALL: [Self; 4] = [Self::Yes, Self::No, Self::Scale, Self::Choice];
 
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Yes => "yes",
             Self::No => "no",
             Self::Scale => "scale",
+            Self::Choice => "choice",
         }
+    }
+
+    pub const fn yes_or_no(self) -> bool {
+        matches!(self, Self::Yes | Self::No)
     }
 }
 
@@ -139,11 +158,12 @@ crate::saved_records! {
     EvaluationForm { form_id, company_id, title, queues, shares, pass_basis_points, sample_count, groups }
     EvaluationGroup { title, weight, questions }
     EvaluationQuestion {
-        key, text, answer, point_count_max, optional, critical, fatal, condition_key, condition_yes
+        key, text, answer, point_count_max, optional, critical, fatal, condition_key, condition_yes, choices, guidance
     }
+    EvaluationChoice { text, point_count }
 }
 
 crate::saved_choices! {
-    AnswerKind { Yes, No, Scale }
+    AnswerKind { Yes, No, Scale, Choice }
     ErrorClass { Customer, Business, Compliance }
 }

@@ -1,6 +1,6 @@
 //! Rules about uploaded prompts, and the optional names of flows and calendars.
 
-use super::Check;
+use super::{Check, NAME_LEN_MAX};
 
 /// Parts of 30 s each: ten minutes.
 const PART_COUNT_MAX: usize = 20;
@@ -13,6 +13,9 @@ impl Check<'_> {
             let (path, prompt) = (&placed.path, &placed.wanted);
             self.name(path, &prompt.name);
             self.prompt(format!("{path}.name"), &prompt.name);
+            if prompt.title.len() > NAME_LEN_MAX {
+                self.problem(format!("{path}.title"), format!("a title has at most {NAME_LEN_MAX} bytes"));
+            }
             if !(1..=PART_COUNT_MAX).contains(&prompt.audio.len()) {
                 self.problem(
                     format!("{path}.audio"),

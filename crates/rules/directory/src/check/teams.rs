@@ -1,4 +1,4 @@
-//! Rules about teams, staff numbers and the thresholds of alerts.
+//! Rules about teams, sites, staff numbers and the thresholds of alerts.
 
 use std::collections::BTreeSet;
 
@@ -6,6 +6,7 @@ use super::{Check, NAME_LEN_MAX};
 use trunkline_model::facts::AlertThresholds;
 use trunkline_model::vocabulary::Millis;
 
+const SITE_COUNT_MAX: usize = 1_000;
 const WEEK: Millis = Millis(7 * 86_400_000);
 
 impl Check<'_> {
@@ -46,6 +47,23 @@ impl Check<'_> {
             for (index, team_id) in person.teams.iter().enumerate().filter(|(_, it)| !known.contains(it)) {
                 self.problem(format!("{path}.teams[{index}]"), format!("no team {team_id} is defined"));
             }
+        }
+    }
+
+    pub(super) fn sites(&mut self) {
+        let (operator, mut ids) = (&self.wanted.operator, BTreeSet::new());
+        if operator.wanted.sites.len() > SITE_COUNT_MAX {
+            self.problem(
+                format!("{}.sites", operator.path),
+                format!("at most {SITE_COUNT_MAX} sites have a name"),
+            );
+        }
+        for (index, site) in operator.wanted.sites.iter().enumerate() {
+            let at = format!("{}.sites[{index}]", operator.path);
+            if !ids.insert(&site.site_id) {
+                self.problem(format!("{at}.id"), format!("site {} is defined twice", site.site_id));
+            }
+            self.name(&at, &site.name);
         }
     }
 

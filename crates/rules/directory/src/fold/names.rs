@@ -1,4 +1,4 @@
-//! Display names of companies, queues, skills, agents and wrap-up codes. Reports outlive definitions, so removed ones
+//! Display names of definitions and wrap-up codes. Reports outlive definitions, so removed ones
 //! keep their last name.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Directory;
 use crate::rebase::Rebase;
 use crate::versions::Table;
-use trunkline_model::facts::{Agent, Queue, Team};
+use trunkline_model::facts::{Agent, Calendar, Queue, Team};
 use trunkline_model::vocabulary::{AgentId, Channel, Clause, CompanyId, SkillId, Timestamp, level_of};
 
-/// The name of a company, queue, skill or agent.
+/// The name of a definition.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DisplayName {
     pub id: String,
@@ -29,7 +29,7 @@ pub struct WrapUpCodeName {
 /// The names that one audience may read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Names {
-    /// Companies, queues, skills and agents, each kind by id.
+    /// Each kind by id.
     pub names: Vec<DisplayName>,
     /// By company and code.
     pub wrap_up_codes: Vec<WrapUpCodeName>,
@@ -38,7 +38,7 @@ pub struct Names {
 impl Directory {
     /// Every name of the operator.
     pub fn all_names(&self, at: Timestamp) -> Names {
-        self.with_teams(self.names(at, |_| true, |_| true, |_| true), at)
+        self.for_staff(self.names(at, |_| true, |_| true, |_| true), at)
     }
 
     /// For an agent's desktop: all colleagues and skills, and the companies that the agent can serve.
@@ -48,7 +48,7 @@ impl Directory {
             let served = self.last_queues(at).filter(|queue| qualifies(agent, queue));
             companies.extend(served.map(|queue| &queue.company_id).chain(&agent.team_company_id));
         }
-        self.with_teams(self.names(at, |it| companies.contains(it), |_| true, |_| true), at)
+        self.for_staff(self.names(at, |it| companies.contains(it), |_| true, |_| true), at)
     }
 
     /// For the operator's staff on the pages of one company: its own names, and all agents and skills.
@@ -73,10 +73,25 @@ impl Directory {
         self.names(at, |it| it == company_id, |it| skills.contains(it), |it| named && agents.contains(it))
     }
 
-    fn with_teams(&self, mut names: Names, at: Timestamp) -> Names {
+    /// Adds the names that only the operator's staff read: teams, calendars and sites.
+    fn for_staff(&self, mut names: Names, at: Timestamp) -> Names {
         let name =
             |it: &Team| DisplayName { id: String::new(), name: it.name.clone(), removed: false, queue: None };
         names.names.extend(last_names(&self.teams, at, |_| true, name));
+        let calendar = |it: &Calendar| DisplayName {
+            id: String::new(),
+            name: it.name.clone(),
+            removed: false,
+            queue: None,
+        };
+        names.names.extend(last_names(&self.calendars, at, |it| !it.name.is_empty(), calendar));
+        let sites = self.operator(at).into_iter().flat_map(|it| &it.sites);
+        names.names.extend(sites.map(|it| DisplayName {
+            id: it.site_id.to_string(),
+            name: it.name.clone(),
+            removed: false,
+            queue: None,
+        }));
         names
     }
 
@@ -101,6 +116,7 @@ impl Directory {
         names.extend(last_names(&self.queues, at, |it| company(&it.company_id), queue));
         names.extend(last_names(&self.skills, at, |it| skill(&it.skill_id), |it| plain(&it.name)));
         names.extend(last_names(&self.agents, at, |it| agent(&it.agent_id), |it| plain(&it.name)));
+        names.extend(last_names(&self.scripts, at, |it| company(&it.company_id), |it| plain(&it.title)));
         let mut meanings = BTreeMap::new();
         for (_, version) in self.companies.history(at).filter(|(_, it)| company(&it.company_id)) {
             meanings.extend(

@@ -20,7 +20,7 @@ use trunkline_model::vocabulary::{
 pub(crate) use self::record::fold;
 pub use self::record::{Appeal, Evaluation, EvaluationState, evaluation, form, of_period, open};
 pub(crate) use self::score::basis_points;
-pub use self::score::{Score, asked, checked};
+pub use self::score::{Score, asked, checked, fitting};
 use crate::contacts::DAY;
 use crate::decision::digest;
 use crate::restate::restate;

@@ -110,19 +110,11 @@ pub fn checked(
         let Some(question) = form.questions().find(|it| it.key == answer.key) else {
             return refuse("the form has no such question".to_owned());
         };
-        let best = question.point_count_max;
-        match (answer.point_count, question.answer) {
-            _ if answers[..index].iter().any(|it| it.key == answer.key) => {
-                return refuse("it is answered twice".to_owned());
-            }
-            (None, _) if !question.optional => return refuse("N/A is not allowed".to_owned()),
-            (Some(points), AnswerKind::Scale) if points > best => {
-                return refuse(format!("expected 0 to {best} points"));
-            }
-            (Some(points), AnswerKind::Yes | AnswerKind::No) if points != 0 && points != best => {
-                return refuse(format!("expected 0 or {best} points"));
-            }
-            _ => {}
+        if answers[..index].iter().any(|it| it.key == answer.key) {
+            return refuse("it is answered twice".to_owned());
+        }
+        if let Some(reason) = impossible(question, answer.point_count) {
+            return refuse(reason);
         }
     }
     let answer = |question: &EvaluationQuestion| match answers.iter().find(|it| it.key == question.key) {
@@ -130,4 +122,30 @@ pub fn checked(
         answer => answer.cloned().map(Ok),
     };
     asked(form, answers).into_iter().filter_map(answer).collect()
+}
+
+/// The answers that still fit a form that was edited after they were given, as [`checked`] returns them.
+pub fn fitting(form: &EvaluationForm, answers: &[QuestionAnswer]) -> Vec<QuestionAnswer> {
+    let possible = |question: &EvaluationQuestion| {
+        let answer = answers.iter().find(|it| it.key == question.key)?;
+        impossible(question, answer.point_count).is_none().then(|| answer.clone())
+    };
+    let answers: Vec<QuestionAnswer> = form.questions().filter_map(possible).collect();
+    asked(form, &answers).into_iter().filter_map(possible).collect()
+}
+
+/// Why a question cannot have an answer; `None` when it can.
+fn impossible(question: &EvaluationQuestion, point_count: Option<u16>) -> Option<String> {
+    let best = question.point_count_max;
+    match (point_count, question.answer) {
+        (None, _) if !question.optional => Some("N/A is not allowed".to_owned()),
+        (Some(points), AnswerKind::Scale) if points > best => Some(format!("expected 0 to {best} points")),
+        (Some(points), AnswerKind::Choice) if !question.choices.iter().any(|it| it.point_count == points) => {
+            Some(format!("no choice has {points} points"))
+        }
+        (Some(points), AnswerKind::Yes | AnswerKind::No) if points != 0 && points != best => {
+            Some(format!("expected 0 or {best} points"))
+        }
+        _ => None,
+    }
 }

@@ -1,5 +1,5 @@
 use super::*;
-use crate::evaluations::{Score, checked};
+use crate::evaluations::{Score, checked, fitting};
 
 /// Group A has weight 30 and three questions of a point. Group B has weight 70, a scale, a critical and a fatal question.
 fn example() -> EvaluationForm {
@@ -75,5 +75,45 @@ fn answers_must_fit_their_questions_and_a_hidden_question_has_none() {
     ] {
         let found = checked(&form, &answers(given), true).map_err(|it| it.to_string());
         assert_eq!(found, expected.map(answers).map_err(str::to_owned), "{given}");
+    }
+}
+
+fn price() -> EvaluationQuestion {
+    let choices =
+        [4, 1, 0].map(|point_count| EvaluationChoice { text: format!("{point_count}"), point_count }).into();
+    EvaluationQuestion {
+        answer: AnswerKind::Choice,
+        choices,
+        critical: Some(ErrorClass::Customer),
+        ..scale("price", 4)
+    }
+}
+
+#[test]
+fn a_choice_earns_its_points_and_any_but_the_best_is_a_critical_error() {
+    let form = form(vec![(1, vec![price()])]);
+    for (given, expected) in [
+        ("price=4", Ok((Some(10_000), Some(false)))),
+        ("price=1", Ok((Some(2_500), Some(true)))),
+        ("price=-", Ok((None, None))),
+        ("price=2", Err("question price: no choice has 2 points".to_owned())),
+    ] {
+        let score = checked(&form, &answers(given), true).map(|it| Score::of(&form, &it));
+        let found = score.map(|it| (it.value(), it.error(ErrorClass::Customer)));
+        assert_eq!(found.map_err(|it| it.to_string()), expected, "{given}");
+    }
+}
+
+#[test]
+fn a_draft_keeps_only_the_answers_that_still_fit_it() {
+    let sorry =
+        EvaluationQuestion { condition_key: "late".to_owned(), condition_yes: true, ..question("sorry") };
+    let form = form(vec![(1, vec![question("late"), sorry, price()])]);
+    for (given, expected) in [
+        ("price=1 sorry=1 late=1", "late=1 sorry=1 price=1"),
+        ("late=3 sorry=1 price=4", "price=4"),
+        ("removed=1 price=2 late=0", "late=0"),
+    ] {
+        assert_eq!(fitting(&form, &answers(given)), answers(expected), "{given}");
     }
 }

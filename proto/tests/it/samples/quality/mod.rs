@@ -42,6 +42,14 @@ pub fn definitions() -> Vec<Sample<DirectoryFact>> {
             "company cmp_aurora defined, answered within 20 s counts",
         ),
         (
+            "choices",
+            DirectoryFact::CompanyDefined(Company {
+                evaluation_forms: vec![form_with_choices()],
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
             "scorecards",
             DirectoryFact::OperatorDefined(operator),
             "operator opr_northwind defined, months in Europe/Berlin",
@@ -68,6 +76,21 @@ fn form() -> EvaluationForm {
         pass_basis_points: 8_500,
         sample_count: 2,
         groups: vec![EvaluationGroup { title: "Payment".to_owned(), weight: 5, questions: vec![question] }],
+    }
+}
+
+fn form_with_choices() -> EvaluationForm {
+    let choice = |text: &str, point_count| EvaluationChoice { text: text.to_owned(), point_count };
+    let question = EvaluationQuestion {
+        answer: AnswerKind::Choice,
+        point_count_max: 2,
+        choices: vec![choice("The total", 2), choice("No price", 0)],
+        guidance: "One total for all travellers".to_owned(),
+        ..EvaluationQuestion::new("price", "Quoted the price")
+    };
+    EvaluationForm {
+        groups: vec![EvaluationGroup { title: "Handling".to_owned(), weight: 1, questions: vec![question] }],
+        ..form()
     }
 }
 
@@ -103,6 +126,15 @@ fn evaluations() -> Vec<Sample<QualityFact>> {
             "",
             QualityFact::FormVersionAdopted { company_id: id("cmp_aurora"), version: 4, form: form() },
             "frm_voice is used in version 4",
+        ),
+        (
+            "choices",
+            QualityFact::FormVersionAdopted {
+                company_id: id("cmp_aurora"),
+                version: 5,
+                form: form_with_choices(),
+            },
+            "frm_voice is used in version 5",
         ),
         (
             "",

@@ -17,6 +17,8 @@ use super::{Check, NAME_LEN_MAX};
 const GROUP_COUNT_MAX: usize = 12;
 const QUESTION_COUNT_MAX: usize = 100;
 const POINT_COUNT_MAX: usize = 20;
+const CHOICE_COUNT_MAX: usize = 10;
+const GUIDANCE_LEN_MAX: usize = 2_000;
 const WHOLE: usize = 10_000;
 
 impl Check<'_> {
@@ -92,7 +94,7 @@ impl Check<'_> {
         self.count_within(path, "characters", text.trim().chars().count(), 1..=NAME_LEN_MAX);
     }
 
-    fn evaluation_form(&mut self, at: &str, form: &EvaluationForm) {
+    pub(super) fn evaluation_form(&mut self, at: &str, form: &EvaluationForm) {
         self.label_text(format!("{at}.title"), &form.title);
         if form.pass_basis_points as usize > WHOLE {
             self.problem(format!("{at}.pass"), "a score is at most 100 %");
@@ -128,22 +130,64 @@ impl Check<'_> {
             self.problem(format!("{at}.key"), format!("question {} is defined twice", it.key));
         }
         self.label_text(format!("{at}.text"), &it.text);
-        self.count_within(
-            format!("{at}.points"),
-            "points",
-            usize::from(it.point_count_max),
-            1..=POINT_COUNT_MAX,
-        );
-        if it.critical.is_some() && it.answer == AnswerKind::Scale {
-            self.problem(format!("{at}.critical"), "a critical question is answered with yes or no");
+        // The points of a multiple-choice question are those of its best choice, where a fault is reported.
+        if it.answer != AnswerKind::Choice {
+            self.count_within(
+                format!("{at}.points"),
+                "points",
+                usize::from(it.point_count_max),
+                1..=POINT_COUNT_MAX,
+            );
         }
-        let decides =
-            |other: &&EvaluationQuestion| other.key == it.condition_key && other.answer != AnswerKind::Scale;
+        if it.critical.is_some() && it.answer == AnswerKind::Scale {
+            self.problem(
+                format!("{at}.critical"),
+                "a critical question is answered with yes or no, or has choices",
+            );
+        }
+        self.count_within(
+            format!("{at}.guidance"),
+            "characters",
+            it.guidance.chars().count(),
+            0..=GUIDANCE_LEN_MAX,
+        );
+        self.choices(at, it);
+        let decides = |other: &&EvaluationQuestion| other.key == it.condition_key && other.answer.yes_or_no();
         if !it.condition_key.is_empty() && !earlier.iter().any(decides) {
             let key = if it.condition_yes { "if_yes" } else { "if_no" };
             self.problem(
                 format!("{at}.{key}"),
                 format!("no yes/no question {} comes before this one", it.condition_key),
+            );
+        }
+    }
+
+    fn choices(&mut self, at: &str, it: &EvaluationQuestion) {
+        if it.answer != AnswerKind::Choice {
+            if !it.choices.is_empty() {
+                self.problem(format!("{at}.choices"), "only a question with `answer: choice` has choices");
+            }
+            return;
+        }
+        self.count_within(format!("{at}.choices"), "choices", it.choices.len(), 2..=CHOICE_COUNT_MAX);
+        let mut seen = BTreeSet::new();
+        for (index, choice) in it.choices.iter().enumerate() {
+            let at = format!("{at}.choices[{index}]");
+            self.label_text(format!("{at}.text"), &choice.text);
+            self.count_within(
+                format!("{at}.points"),
+                "points",
+                usize::from(choice.point_count),
+                0..=POINT_COUNT_MAX,
+            );
+            if !seen.insert(choice.point_count) {
+                self.problem(format!("{at}.points"), "an earlier choice has the same points");
+            }
+        }
+        if let Some(best) = seen.last().filter(|best| **best != it.point_count_max) {
+            self.problem(
+                format!("{at}.points"),
+                format!("the best choice has {best} points: leave `points` out"),
             );
         }
     }
