@@ -4,6 +4,7 @@
 mod channels;
 mod names;
 mod sheet;
+mod sites;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,11 +12,12 @@ use serde_json::{Map, Value, json};
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_rules::DesiredState;
 use trunkline_model::facts::{Agent, DirectoryFact, Person};
-use trunkline_model::vocabulary::{AgentId, Channel, LEVEL_MAX, SiteId};
+use trunkline_model::vocabulary::{AgentId, Channel, LEVEL_MAX};
 
 use names::Catalogue;
 pub(crate) use names::slug;
 use sheet::{FIELDS, Sheet, field_of, folded};
+use sites::Sites;
 use trunkline_directory_document::{fields, sip_digests};
 
 /// Labels of a totals row below a table, as [`folded`] normalises them.
@@ -64,7 +66,7 @@ pub(super) fn plan(
         heading_row_number: ordinal(heading_row),
         columns: described.collect(),
         rows,
-        edits: import.edits,
+        edits: import.sites.edit().into_iter().chain(import.edits).collect(),
     })
 }
 
@@ -96,6 +98,7 @@ struct Import<'a> {
     columns: &'a [&'static str],
     teams: Catalogue<'a>,
     skills: Catalogue<'a>,
+    sites: Sites<'a>,
     /// Agents by the value of an identifier, and by `name`.
     agents: BTreeMap<(&'static str, String), Vec<&'a Agent>>,
     logins: BTreeSet<&'a str>,
@@ -180,6 +183,7 @@ impl<'a> Import<'a> {
             skills: Catalogue::new(
                 wanted.skills.iter().map(|it| (it.wanted.skill_id.as_str(), it.wanted.name.as_str())),
             ),
+            sites: Sites::new(&wanted.operator.wanted),
             agents,
             logins: wanted.people.iter().map(|it| it.wanted.login.as_str()).collect(),
             people,
@@ -205,6 +209,7 @@ impl<'a> Import<'a> {
             row.refuse("", "ROW_TOO_LONG", reason.to_owned(), "", String::new());
         } else if let Some((agent_id, change)) = self.read(number, &mut row) {
             (result.agent_id, result.change) = (agent_id, change.into());
+            self.sites.name(row.get("site"));
         }
         let shown = row.cells.iter().zip(self.columns);
         result.cells = shown
@@ -299,15 +304,9 @@ impl<'a> Import<'a> {
             keys.insert("team".to_owned(), look_up(&self.teams, row, "team", team).into());
         }
         if !site.is_empty() {
-            match SiteId::parse(site).or_else(|_| SiteId::from_name(&slug(site))) {
+            match self.sites.id_of(site) {
                 Ok(site_id) => drop(keys.insert("site".to_owned(), site_id.as_str().into())),
-                Err(_) => row.refuse(
-                    "site",
-                    "SITE_INVALID",
-                    "write the site in Latin letters".to_owned(),
-                    "",
-                    String::new(),
-                ),
+                Err(reason) => row.refuse("site", "SITE_INVALID", reason.to_owned(), "", String::new()),
             }
         }
         let mut skills: Vec<(&str, u8)> = Vec::new();

@@ -38,6 +38,7 @@ async fn a_table_is_read_alike_however_it_was_saved_and_a_second_import_changes_
     let process = configured(&world).await;
     let edits = read(&process, PLAIN.as_bytes(), Vec::new()).await.edits;
     expect![[r#"
+        Changed opr_northwind {"sites":[{"id":"sit_koln","name":"Köln"},{"id":"sit_moskva","name":"Москва"}]}
         Added agt_zoe-gross {"id":"agt_zoe-gross","name":"Zoë Groß","sip_user":"1799","site":"sit_koln","skills":["skl_german 7","skl_claims"],"staff_number":"NW-1","team":"tem_travel"}
         Added zoe@northwind.example {"agent":"agt_zoe-gross","login":"zoe@northwind.example","name":"Zoë Groß","role":"agent"}
         Added agt_vera-ilina {"id":"agt_vera-ilina","name":"Вера Ильина","sip_user":"1002","site":"sit_moskva","skills":["skl_german 3"],"staff_number":"NW-2"}

@@ -15,7 +15,8 @@ const RUSSIAN: &str = "a b v g d e zh z i y k l m n o p r s t u f kh ts ch sh sh
 /// Ids with their names, by the lower-case form of either.
 pub(super) struct Catalogue<'a>(BTreeMap<String, Vec<(&'a str, &'a str)>>);
 
-fn key(text: &str) -> String {
+/// A name without the differences of case, spacing and Unicode form.
+pub(super) fn key(text: &str) -> String {
     text.nfkc().collect::<String>().split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase()
 }
 
