@@ -7,19 +7,17 @@ use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::approval_service_server::ApprovalService;
 use trunkline_directory_api::v1::certification_service_server::CertificationService;
 use trunkline_directory_rules::{
-    CertificationChange, CertificationRejection, Change, DecideProposal, Directory, ProposalRecord,
-    ProposalRejection,
+    CertificationChange, CertificationRejection, DecideProposal, Directory, ProposalRecord, ProposalRejection,
 };
-use trunkline_model::facts::{ApprovalScope, Calendar, DefinitionKind, DirectoryFact, ProposalOutcome};
+use trunkline_model::facts::ProposalOutcome;
 use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, ProposalId, Timestamp};
-use trunkline_proto::convert::{approval_scope_number, proposal_outcome_number};
+use trunkline_proto::convert::approval_scope_number;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::telemetry;
 
-use crate::owner::State;
-use crate::service::{Api, OwnerRequest, author_of, change, comment_of};
-use trunkline_directory_document::excerpt;
+use crate::proposal_view::proposal_view;
+use crate::service::{Api, OwnerRequest, author_of, comment_of};
 
 /// How many ended proposals a list has.
 const ENDED_COUNT_MAX: usize = 100;
@@ -29,7 +27,7 @@ fn id<T: FromStr<Err = IdError>>(text: &str) -> Result<T, Status> {
         .map_err(|why: IdError| status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", why.to_string()))
 }
 
-fn unknown_company(company_id: &CompanyId) -> Status {
+pub(crate) fn unknown_company(company_id: &CompanyId) -> Status {
     status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", format!("no company {company_id} is defined"))
 }
 
@@ -55,7 +53,7 @@ fn certification_refused(rejection: CertificationRejection) -> Status {
 
 impl Api {
     /// The texts are the company, the proposal, its digest, the reason and the author.
-    async fn end_proposal(
+    pub(crate) async fn end_proposal(
         &self,
         traceparent: String,
         outcome: ProposalOutcome,
@@ -171,99 +169,6 @@ impl ApprovalService for Api {
         let texts = [&*it.company_id, &it.proposal_id, &it.digest, &it.reason, &it.author];
         let proposal = self.end_proposal(traceparent, ProposalOutcome::Withdrawn, texts).await?;
         Ok(Response::new(pb::WithdrawProposalResponse { proposal }))
-    }
-}
-
-/// Whether a scope covers a key of a definition.
-fn covers(scope: ApprovalScope, kind: DefinitionKind, key: &str) -> bool {
-    match scope {
-        ApprovalScope::Scripts => kind == DefinitionKind::Script,
-        ApprovalScope::Forms => kind == DefinitionKind::Company && key == "evaluation_forms",
-        ApprovalScope::WrapUpCodes => kind == DefinitionKind::Company && key == "wrap_up_codes",
-        ApprovalScope::Approvals => {
-            kind == DefinitionKind::Company && ["approvals", "exam", "trial"].contains(&key)
-        }
-        // A proposal states its hours apart from its definitions.
-        ApprovalScope::Hours => false,
-    }
-}
-
-/// Supervisors and readers see proposals, and must not learn the answers of an exam.
-fn without_questions(fact: &DirectoryFact) -> DirectoryFact {
-    let mut fact = fact.clone();
-    if let DirectoryFact::CompanyDefined(company) = &mut fact
-        && let Some(exam) = &mut company.exam
-    {
-        exam.questions.clear();
-    }
-    fact
-}
-
-fn proposal_view(state: &State, record: &ProposalRecord) -> pb::ProposalView {
-    let (proposal, decision) = (&record.proposal, record.decision.as_ref());
-    let zone = state.directory().operator(proposal.proposed_at).map_or("UTC", |it| it.time_zone.as_str());
-    let hours = |calendars: &[Calendar]| {
-        let keys = ["time_zone", "open", "closed_dates", "open_dates"];
-        let texts = calendars.iter().map(|it| match it.open.is_empty() && it.open_dates.is_empty() {
-            true => "open: never\n".to_owned(),
-            false => excerpt(&DirectoryFact::CalendarDefined(it.clone()), zone, |key| keys.contains(&key)),
-        });
-        texts.collect::<Vec<_>>().join("\n")
-    };
-    let text = |scope, key: &str, before, after| pb::ProposedText {
-        scope: approval_scope_number(scope),
-        key: key.to_owned(),
-        before,
-        after,
-    };
-    let mut texts: Vec<_> = proposal
-        .hours
-        .iter()
-        .map(|it| text(ApprovalScope::Hours, &it.key, hours(&it.before), hours(&it.after)))
-        .collect();
-    let mut other_changes = Vec::new();
-    for (fact, replaced) in proposal.facts.iter().zip(&record.replaced) {
-        let Some((kind, key)) = fact.subject() else { continue };
-        let sides = [
-            replaced.as_ref(),
-            Some(fact).filter(|it| !matches!(it, DirectoryFact::DefinitionRetired { .. })),
-        ];
-        let excerpts = |shown: &dyn Fn(&str) -> bool| {
-            sides.map(|it| it.map(|it| excerpt(&without_questions(it), zone, shown)).unwrap_or_default())
-        };
-        for scope in &proposal.scopes {
-            let [before, after] = excerpts(&|name| covers(*scope, kind, name));
-            if before != after {
-                texts.push(text(*scope, &key, before, after));
-            }
-        }
-        // The details of the other changes would name the operator's agents, skills and limits.
-        let [before, after] =
-            excerpts(&|name| !proposal.scopes.iter().any(|scope| covers(*scope, kind, name)));
-        let other = Change::between(sides[0], sides[1]).filter(|_| before != after);
-        other_changes.extend(other.map(|it| pb::Change { detail: String::new(), ..change(it) }));
-    }
-    // The comment on a revision that also changed others may be about them.
-    let alone = state.directory().proposals().filter(|it| it.revision == record.revision).count() == 1;
-    let revision = state.history.records().find(|it| it.number == record.revision);
-    pb::ProposalView {
-        proposal_id: proposal.proposal_id.to_string(),
-        digest: proposal.digest.clone(),
-        scopes: proposal.scopes.iter().copied().map(approval_scope_number).collect(),
-        author: record.author.clone(),
-        comment: revision
-            .filter(|it| alone && it.transitions.is_empty())
-            .map(|it| it.comment())
-            .unwrap_or_default(),
-        proposed_at_ms: proposal.proposed_at.0,
-        planned_at_ms: proposal.planned_at.map_or(0, |at| at.0),
-        texts,
-        other_changes,
-        outcome: decision.map_or(0, |it| proposal_outcome_number(it.outcome)),
-        decided_by: decision.map(|it| it.author.clone()).unwrap_or_default(),
-        reason: decision.map(|it| it.reason.clone()).unwrap_or_default(),
-        decided_at_ms: decision.map_or(0, |it| it.decided_at.0),
-        effective_at_ms: decision.filter(|it| it.outcome.applied()).map_or(0, |it| it.effective_at.0),
     }
 }
 

@@ -10,6 +10,7 @@ mod audit;
 mod backup_status;
 mod configuration;
 mod owner;
+mod proposal_view;
 mod secrets;
 mod service;
 mod setup;

@@ -58,6 +58,15 @@ async fn a_form_and_a_restore_wait_like_a_document_and_an_override_shows_its_rea
         also que_aurora
     "#]]
     .assert_eq(&texts.chain(others).collect::<String>());
+    let objects = proposal.texts.iter().map(|it| format!("{} → {}\n", it.before_json, it.after_json));
+    let names = proposal.names.iter().map(|it| format!("{} {}\n", it.id, it.name));
+    expect![[r#"
+        {"calendars":[{"closed_dates":["2026-12-25","2026-12-26"],"open":["mon-fri 08:00-18:00","sat 09:00-13:00"],"time_zone":"Europe/Berlin"}]} → {"calendars":[{"closed_dates":["2026-12-25","2026-12-26"],"open":["mon-fri 08:00-16:00"],"time_zone":"Europe/Berlin"}]}
+         → {"wrap_up_codes":[{"code":"sale"}]}
+        cmp_aurora Aurora Travel GmbH
+        flw_aurora Aurora bookings
+        que_aurora Aurora bookings
+    "#]].assert_eq(&objects.chain(names).collect::<String>());
 
     let mut client =
         ApprovalServiceClient::new(grpc::channel_with_deadline(&process.address, grpc::REQUEST_TIME_MAX));
