@@ -143,6 +143,10 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Quality], &["RecordExamPass"]),
     ]),
     ("trunkline.directory.v1.CampaignSettingsService", &[(&[Gateway], &["GetCampaignSettings", "ChangeCampaignSettings"])]),
+    ("trunkline.directory.v1.SettingsService", &[(&[Gateway], &[
+        "GetQualitySettings", "ChangeQualitySettings", "GetExamSettings", "ChangeExamSettings", "GetScorecardSettings",
+        "ChangeScorecardSettings", "GetPlanningSettings", "ChangePlanningSettings",
+    ])]),
     ("trunkline.directory.v1.ConfigurationService", &[
         (&[Gateway], &[
             "GetDocument", "ListDefinitions", "PlanChangeSet", "ApplyChangeSet", "ListRevisions", "GetRevision", "PlanRestore",
@@ -217,7 +221,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Reporting], &["ExportComments"]),
         (&[Gateway], &[
             "ListEvaluations", "GetEvaluation", "ListAssignments", "GetAssignment", "AssignEvaluation", "DrawSample",
-            "PreviewScore", "SubmitEvaluation", "CancelEvaluation", "DecideAppeal", "AddCoachingNote", "RaiseAppeal",
+            "PreviewForm", "PreviewScore", "SubmitEvaluation", "CancelEvaluation", "DecideAppeal", "AddCoachingNote", "RaiseAppeal",
         ]),
     ]),
     ("trunkline.quality.v1.CalibrationService", &[

@@ -131,7 +131,8 @@ mod tests {
             "the operator's or the company's own data",
             "AddPersonRequest AdmitPersonRequest ChangePersonRequest Edit ValuesEntry ListColumn SheetCell AddApiKeyRequest.name \
              RevokeApiKeyRequest.name RotateApiKeyRequest.name ChangeCampaignSettingsRequest document file_name \
-             RecordSecretRequest RemoveSecretRequest SealSecretRequest StoreSecretRequest SendInvitationRequest SendMailRequest",
+             RecordSecretRequest RemoveSecretRequest SealSecretRequest StoreSecretRequest SendInvitationRequest SendMailRequest \
+             SettingsChange.json SettingsChange.previous_json PreviewFormRequest.json",
         ),
         (
             "a date, or the name of something that is defined",

@@ -1,9 +1,9 @@
 //! `ConfigurationService`: reads the configuration and its history, and changes parts of it without a document.
 
-mod campaign;
 mod change_set;
 pub(crate) mod history;
 mod import;
+mod settings;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -13,7 +13,7 @@ use sha2::{Digest, Sha256};
 use tonic::{Request, Response, Status};
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::configuration_service_server::ConfigurationService;
-use trunkline_directory_rules::{DesiredState, Directory, Rejection, SkillChange};
+use trunkline_directory_rules::{ApplyRevision, DesiredState, Directory, Rejection, SkillChange};
 use trunkline_model::facts::{AudioSamples, DefinitionKind};
 use trunkline_model::kernel::Decider;
 use trunkline_model::vocabulary::{FlowId, LEVEL_MAX, PhoneNumber, SkillLevel, Timestamp};
@@ -81,7 +81,7 @@ impl Snapshot {
         &self,
         edits: &[pb::Edit],
         effective_at_ms: i64,
-    ) -> Result<(pb::ChangeSetPlan, Option<trunkline_directory_rules::ApplyRevision>), Status> {
+    ) -> Result<(pb::ChangeSetPlan, Option<ApplyRevision>), Status> {
         let effective_at = (effective_at_ms != 0).then_some(Timestamp(effective_at_ms));
         let (current, draft) = self.draft(edits, effective_at.unwrap_or(self.now).max(self.now))?;
         draft.plan(self, &current, effective_at).map_err(|it| rejected(&it))
@@ -120,9 +120,18 @@ impl Api {
         request: &pb::ApplyChangeSetRequest,
         traceparent: &str,
     ) -> Result<pb::ApplyChangeSetResponse, Status> {
-        let (author, comment) = (author_of(&request.author)?, comment_of(&request.comment)?);
         let (edits, effective_at_ms) = (request.edits.clone(), request.effective_at_ms);
-        let (plan, command) = self.compute(move |it| it.plan(&edits, effective_at_ms)).await?;
+        let planned = self.compute(move |it| it.plan(&edits, effective_at_ms)).await?;
+        self.apply_planned(request, planned, traceparent).await
+    }
+
+    async fn apply_planned(
+        &self,
+        request: &pb::ApplyChangeSetRequest,
+        (plan, command): (pb::ChangeSetPlan, Option<ApplyRevision>),
+        traceparent: &str,
+    ) -> Result<pb::ApplyChangeSetResponse, Status> {
+        let (author, comment) = (author_of(&request.author)?, comment_of(&request.comment)?);
         let Some(mut command) = command.filter(|_| !plan.differences.is_empty()) else {
             return Ok(pb::ApplyChangeSetResponse { revision: 0, plan: Some(plan), changes: Vec::new() });
         };

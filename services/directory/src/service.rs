@@ -16,6 +16,7 @@ use trunkline_directory_api::v1::certification_service_server::CertificationServ
 use trunkline_directory_api::v1::configuration_service_server::ConfigurationServiceServer;
 use trunkline_directory_api::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
 use trunkline_directory_api::v1::secret_service_server::SecretServiceServer;
+use trunkline_directory_api::v1::settings_service_server::SettingsServiceServer;
 use trunkline_directory_api::v1::store_identity_service_server::StoreIdentityServiceServer;
 use trunkline_directory_api::v1::traffic_service_server::TrafficServiceServer;
 use trunkline_directory_rules::{self as core, ApplyRevision};
@@ -114,6 +115,7 @@ pub fn run(
         let mut routes = Routes::builder();
         routes
             .add_service(CampaignSettingsServiceServer::new(api.clone()))
+            .add_service(SettingsServiceServer::new(api.clone()))
             .add_service(
                 ConfigurationServiceServer::new(api.clone())
                     .max_decoding_message_size(grpc::MESSAGE_BYTES_MAX),

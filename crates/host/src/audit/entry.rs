@@ -60,6 +60,14 @@ pub fn describe_call(request: &DynamicMessage, response: Option<&DynamicMessage>
             shown(&it, "lead_count")
         );
         entry.subject = shown(&it, "erasure_id");
+    } else if let Some(it) =
+        nested(response, "result").filter(|it| it.descriptor().name() == "SettingsResult")
+    {
+        let waits = if flag(&it, "waiting") { "; waits for approval" } else { "" };
+        entry.detail = format!("{}{waits}", text(&it, "summary")?);
+        if let Some(revision @ 1..) = number(&it, "revision") {
+            entry.subject = format!("revision {revision}");
+        }
     } else {
         entry.detail = describe_other(request, response).unwrap_or_default();
     }

@@ -35,7 +35,7 @@ pub use agent_numbers::AgentNumbers;
 pub use agent_skills::{SkillChange, SkillRevision};
 pub use approvals::{
     CERTIFICATION_WARNING, CertificationChange, CertificationRejection, DecideProposal, ProposalRejection,
-    company_of,
+    SettingsProposal, SettingsRejection, SettingsSection, company_of,
 };
 pub use campaigns::{PRESETS, SUPERVISED_CAMPAIGN_KEYS, days_text, limit_text, preset};
 pub use check::campaigns::is_region;

@@ -98,6 +98,8 @@ permissions! {
     WorkforceRead = "workforce.read",
     /// Change forecasts and rosters, decide leave and swaps, and excuse exceptions.
     WorkforcePlan = "workforce.plan",
+    /// Change staff groups, work rules, shift templates and the rules of adherence.
+    WorkforceConfigure = "workforce.configure",
     /// See an agent's own shifts, and request leave and swaps.
     ShiftsRequest = "shifts.request",
     /// Read a company's forecast.
@@ -118,6 +120,12 @@ permissions! {
     EvaluationsWrite = "evaluations.write",
     /// Take part in calibrations.
     CalibrationsScore = "calibrations.score",
+    /// Change a company's evaluation forms, contact reasons and phrases.
+    QualityConfigure = "quality.configure",
+    /// Read and change a company's exam, with its answers. Supervisors can be agents who take it, so they lack this.
+    ExamsWrite = "exams.write",
+    /// Change scorecards.
+    ScorecardsWrite = "scorecards.write",
     /// Read an agent's own evaluations and KPI, appeal, and enter contests.
     QualityOwn = "quality.own",
     /// Read the KPIs of agents, and contests.
@@ -242,6 +250,7 @@ impl Grant {
                     CallsMonitor,
                     WorkforceRead,
                     WorkforcePlan,
+                    WorkforceConfigure,
                     ShiftsRequest,
                     ForecastsRead,
                     ForecastsAnnounce,
@@ -249,6 +258,8 @@ impl Grant {
                     QualityRead,
                     EvaluationsWrite,
                     CalibrationsScore,
+                    QualityConfigure,
+                    ScorecardsWrite,
                     KpisRead,
                     ContestsWrite,
                 ],
@@ -264,6 +275,8 @@ impl Grant {
                     QualityRead,
                     EvaluationsWrite,
                     CalibrationsScore,
+                    QualityConfigure,
+                    ExamsWrite,
                 ],
                 scope: GrantScope::Everything,
             },

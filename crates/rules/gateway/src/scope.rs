@@ -142,13 +142,16 @@ impl SupervisorScope {
         self.team_limited
     }
 
-    /// Whether a permission of the role remains. Exports and invoices list the work of all teams, and cannot be cut down.
+    /// Whether a permission of the role remains. Exports and invoices list the work of all teams, and cannot be cut down. A
+    /// company's settings apply to all its teams, and the operator's to all companies.
     pub fn allows(&self, permission: Permission) -> bool {
         match permission {
-            Permission::StatusRead => false,
-            Permission::ExportsRead | Permission::ExportsWrite | Permission::InvoicesRead => {
-                !self.team_limited
-            }
+            Permission::StatusRead | Permission::WorkforceConfigure | Permission::ScorecardsWrite => false,
+            Permission::ExportsRead
+            | Permission::ExportsWrite
+            | Permission::InvoicesRead
+            | Permission::QualityConfigure
+            | Permission::ExamsWrite => !self.team_limited,
             _ => true,
         }
     }

@@ -86,7 +86,8 @@ const LAYERS: &[(&str, &str)] = &[
     ("services/directory", "directory-document media-rules tables"),
     ("services/gateway", "https"),
     ("services/media", "https media-audio media-sip rig"),
-    ("services/quality", "https speech"),
+    // It reads the draft of a form for its preview.
+    ("services/quality", "directory-document https speech"),
     ("services/reporting", "invariants workforce-rules exports work"),
     ("services/routing", ""),
     ("services/workforce", "exports replay tables solver"),

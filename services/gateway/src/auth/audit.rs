@@ -126,6 +126,13 @@ mod tests {
         assert_eq!(apply(json!({"revision": "5"})), applied);
         assert_eq!(apply(json!({"revision": "4"})), None, "nothing changed");
         assert_eq!(apply(json!({"revision": "5", "problems": [{"reason": "no"}]})), None);
+        let save = |result| {
+            let rpc = "directory.v1.SettingsService/ChangeQualitySettings";
+            noted(rpc, json!({"companyId": "cmp_a"}), json!({"result": result})).map(|it| it.1)
+        };
+        let proposed = save(json!({"revision": "5", "summary": "evaluation_forms", "waiting": true}));
+        assert_eq!(proposed.as_deref(), Some("cmp_a revision 5 evaluation_forms; waits for approval"));
+        assert_eq!(save(json!({"problems": [{"reason": "no"}]})), None);
     }
 
     #[test]

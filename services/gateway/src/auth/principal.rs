@@ -26,6 +26,7 @@ const FORWARDED_FOR: &str = "x-forwarded-for";
 const ACCESS: &str = "AccessService";
 const CONFIGURATION: &str = "ConfigurationService";
 const CAMPAIGN_SETTINGS: &str = "CampaignSettingsService";
+const SETTINGS: &str = "SettingsService";
 const SECRETS: &str = "SecretService";
 
 #[derive(Debug, Clone, Copy)]
@@ -113,7 +114,7 @@ impl Gateway {
             agent_masking::uncover(message, &keys);
         }
         let Caller::Person(person) = &visitor.caller else {
-            if [ACCESS, CONFIGURATION, CAMPAIGN_SETTINGS, SECRETS]
+            if [ACCESS, CONFIGURATION, CAMPAIGN_SETTINGS, SETTINGS, SECRETS]
                 .contains(&route.rpc.parent_service().name())
             {
                 number_masking::sign_unsigned(message, &visitor.actor.name);

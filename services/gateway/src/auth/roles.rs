@@ -122,6 +122,11 @@ mod tests {
                 "IssueInvoice AnswerDispute GetMargin ApplyDirectory ListPeople ListAuditEntries AddVoter",
                 [No; 5],
             ),
+            (
+                "ChangeQualitySettings PreviewForm ChangeScorecardSettings ChangePlanningSettings",
+                [All, No, No, No, No],
+            ),
+            ("GetExamSettings ChangeExamSettings", [No; 5]),
             ("StoreSecret ListSecrets RemoveSecret SendInvitation GetSetupStatus", [No; 5]),
         ] {
             for rpc in rpcs.split(' ') {

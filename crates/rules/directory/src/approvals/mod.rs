@@ -8,9 +8,11 @@ mod certify;
 mod decide;
 mod hold;
 mod scopes;
+mod settings;
 #[cfg(test)]
 mod tests;
 
 pub use certify::{CERTIFICATION_WARNING, CertificationChange, CertificationRejection};
 pub use decide::{DecideProposal, ProposalRejection};
 pub use scopes::company_of;
+pub use settings::{SettingsProposal, SettingsRejection, SettingsSection};

@@ -1,5 +1,7 @@
 //! Every way of changing the configuration waits for the client, and the client reads what it is asked.
 
+mod settings;
+
 use expect_test::expect;
 use serde_json::json;
 use trunkline_directory_api::v1 as pb;

@@ -2920,6 +2920,30 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/exam-settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a company's `exam`.
+         * @description Returns a company's `exam`.
+         */
+        get: operations["GetExamSettings"];
+        put?: never;
+        /**
+         * Changes a company's `exam`. Only an administrator makes an exam required or voluntary.
+         * @description Changes a company's `exam`. Only an administrator makes an exam required or voluntary.
+         */
+        post: operations["ChangeExamSettings"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/exports": {
         parameters: {
             query?: never;
@@ -3104,6 +3128,26 @@ export interface paths {
          * @description Withdraws a promotion.
          */
         post: operations["WithdrawPromotion"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forms:preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Checks the draft of a form, and scores some answers with it. Stores nothing.
+         * @description Checks the draft of a form, and scores some answers with it. Stores nothing.
+         */
+        post: operations["PreviewForm"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3566,6 +3610,30 @@ export interface paths {
         get: operations["GetQualityFigures"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/quality-settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a company's `evaluation_forms`, `contact_reasons` and `phrases`.
+         * @description Returns a company's `evaluation_forms`, `contact_reasons` and `phrases`.
+         */
+        get: operations["GetQualitySettings"];
+        put?: never;
+        /**
+         * Changes a company's `evaluation_forms`, `contact_reasons` and `phrases`.
+         * @description Changes a company's `evaluation_forms`, `contact_reasons` and `phrases`.
+         */
+        post: operations["ChangeQualitySettings"];
         delete?: never;
         options?: never;
         head?: never;
@@ -5401,8 +5469,9 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the names of the operator's companies, queues, skills, agents and wrap-up codes, including removed ones.
-         * @description Lists the names of the operator's companies, queues, skills, agents and wrap-up codes, including removed ones.
+         * Lists the names of the operator's companies, queues, skills, agents, teams, sites, calendars and wrap-up codes, including
+         * @description Lists the names of the operator's companies, queues, skills, agents, teams, sites, calendars and wrap-up codes, including
+         *     removed ones.
          */
         get: operations["ListNames"];
         put?: never;
@@ -5516,6 +5585,30 @@ export interface paths {
          * @description Ends all sessions of a person, at every gateway.
          */
         post: operations["SignPersonOut"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/planning-settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the operator's `staff_groups` and `rosters`.
+         * @description Returns the operator's `staff_groups` and `rosters`.
+         */
+        get: operations["GetPlanningSettings"];
+        put?: never;
+        /**
+         * Changes the operator's `staff_groups` and `rosters`.
+         * @description Changes the operator's `staff_groups` and `rosters`.
+         */
+        post: operations["ChangePlanningSettings"];
         delete?: never;
         options?: never;
         head?: never;
@@ -5806,6 +5899,30 @@ export interface paths {
         get: operations["ListRuleSets"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/scorecard-settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the operator's `scorecards`.
+         * @description Returns the operator's `scorecards`.
+         */
+        get: operations["GetScorecardSettings"];
+        put?: never;
+        /**
+         * Changes the operator's `scorecards`.
+         * @description Changes the operator's `scorecards`.
+         */
+        post: operations["ChangeScorecardSettings"];
         delete?: never;
         options?: never;
         head?: never;
@@ -10093,6 +10210,20 @@ export interface components {
             /** @description The campaign and the keys that were changed, in words. */
             summary: string;
         };
+        /** @description A change of the settings. */
+        "trunkline.directory.v1.ChangeExamSettingsRequest": {
+            /** @description The author of the change; the signed-in person, or the name of the key, when empty. */
+            author?: string;
+            /** @description The change. */
+            change?: components["schemas"]["trunkline.directory.v1.SettingsChange"];
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.ChangeExamSettingsResponse": {
+            /** @description What the change did. */
+            result?: components["schemas"]["trunkline.directory.v1.SettingsResult"];
+        };
         /** @description What a person is to be. */
         "trunkline.directory.v1.ChangePersonRequest": {
             /** @description As in AddPersonRequest. */
@@ -10121,6 +10252,44 @@ export interface components {
         "trunkline.directory.v1.ChangePersonResponse": {
             /** @description As it is now. */
             person?: components["schemas"]["trunkline.directory.v1.PersonView"];
+        };
+        /** @description A change of the settings. */
+        "trunkline.directory.v1.ChangePlanningSettingsRequest": {
+            /** @description The author of the change; the signed-in person, or the name of the key, when empty. */
+            author?: string;
+            /** @description The change. */
+            change?: components["schemas"]["trunkline.directory.v1.SettingsChange"];
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.ChangePlanningSettingsResponse": {
+            /** @description What the change did. */
+            result?: components["schemas"]["trunkline.directory.v1.SettingsResult"];
+        };
+        /** @description A change of the settings. */
+        "trunkline.directory.v1.ChangeQualitySettingsRequest": {
+            /** @description The author of the change; the signed-in person, or the name of the key, when empty. */
+            author?: string;
+            /** @description The change. */
+            change?: components["schemas"]["trunkline.directory.v1.SettingsChange"];
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.ChangeQualitySettingsResponse": {
+            /** @description What the change did. */
+            result?: components["schemas"]["trunkline.directory.v1.SettingsResult"];
+        };
+        /** @description A change of the settings. */
+        "trunkline.directory.v1.ChangeScorecardSettingsRequest": {
+            /** @description The author of the change; the signed-in person, or the name of the key, when empty. */
+            author?: string;
+            /** @description The change. */
+            change?: components["schemas"]["trunkline.directory.v1.SettingsChange"];
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.ChangeScorecardSettingsResponse": {
+            /** @description What the change did. */
+            result?: components["schemas"]["trunkline.directory.v1.SettingsResult"];
         };
         /** @description What a change set does. */
         "trunkline.directory.v1.ChangeSetPlan": {
@@ -10201,7 +10370,7 @@ export interface components {
             /** @description Whether its password or key changes too. */
             secretChanged: boolean;
         };
-        /** @description The name of a company, queue, skill or agent. */
+        /** @description The name of a definition. */
         "trunkline.directory.v1.DisplayName": {
             /**
              * @description The channel of a queue.
@@ -10238,6 +10407,10 @@ export interface components {
              */
             previousJson: string;
         };
+        "trunkline.directory.v1.EvaluationChoice": {
+            pointCount: number;
+            text: string;
+        };
         "trunkline.directory.v1.EvaluationForm": {
             companyId: string;
             formId: string;
@@ -10255,12 +10428,14 @@ export interface components {
         };
         "trunkline.directory.v1.EvaluationQuestion": {
             /** @enum {string} */
-            answer: "ANSWER_KIND_UNSPECIFIED" | "ANSWER_KIND_YES" | "ANSWER_KIND_NO" | "ANSWER_KIND_SCALE";
+            answer: "ANSWER_KIND_UNSPECIFIED" | "ANSWER_KIND_YES" | "ANSWER_KIND_NO" | "ANSWER_KIND_SCALE" | "ANSWER_KIND_CHOICE";
+            choices: components["schemas"]["trunkline.directory.v1.EvaluationChoice"][];
             conditionKey: string;
             conditionYes: boolean;
             /** @enum {string} */
             critical: "ERROR_CLASS_UNSPECIFIED" | "ERROR_CLASS_CUSTOMER" | "ERROR_CLASS_BUSINESS" | "ERROR_CLASS_COMPLIANCE";
             fatal: boolean;
+            guidance: string;
             key: string;
             optional: boolean;
             pointCountMax: number;
@@ -10311,10 +10486,30 @@ export interface components {
              */
             revision: string;
         };
+        /** @description The result. */
+        "trunkline.directory.v1.GetExamSettingsResponse": {
+            /** @description The settings. */
+            settings?: components["schemas"]["trunkline.directory.v1.Settings"];
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.GetPlanningSettingsResponse": {
+            /** @description The settings. */
+            settings?: components["schemas"]["trunkline.directory.v1.Settings"];
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.GetQualitySettingsResponse": {
+            /** @description The settings. */
+            settings?: components["schemas"]["trunkline.directory.v1.Settings"];
+        };
         /** @description The revision. */
         "trunkline.directory.v1.GetRevisionResponse": {
             /** @description With all its differences. */
             revision?: components["schemas"]["trunkline.directory.v1.Revision"];
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.GetScorecardSettingsResponse": {
+            /** @description The settings. */
+            settings?: components["schemas"]["trunkline.directory.v1.Settings"];
         };
         /** @description What the settings provide. */
         "trunkline.directory.v1.GetSetupStatusResponse": {
@@ -10422,7 +10617,7 @@ export interface components {
         };
         /** @description The operator's names. */
         "trunkline.directory.v1.ListNamesResponse": {
-            /** @description Companies, queues, skills and agents, each kind by id. */
+            /** @description The names, by id. */
             names: components["schemas"]["trunkline.directory.v1.DisplayName"][];
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
@@ -10728,6 +10923,11 @@ export interface components {
              * @description Unix time from which it is in force; zero unless it was approved or overridden.
              */
             effectiveAtMs: string;
+            /**
+             * @description The names of the definitions in `texts` and `other_changes`, also of those that exist only in the proposal. A contract and
+             *     a number have none.
+             */
+            names: components["schemas"]["trunkline.directory.v1.DisplayName"][];
             /** @description The company's other changes that wait with them, without details. */
             otherChanges: components["schemas"]["trunkline.directory.v1.Change"][];
             /**
@@ -10758,8 +10958,15 @@ export interface components {
         "trunkline.directory.v1.ProposedText": {
             /** @description The proposed text. */
             after: string;
+            /** @description `after` in the same form. */
+            afterJson: string;
             /** @description The present text, as a document has it; empty for none. Without hours, a flow is always open. */
             before: string;
+            /**
+             * @description `before` as a JSON object; empty for none. Hours are `{"calendars": […]}`, and a calendar without `open` and `open_dates`
+             *     is never open.
+             */
+            beforeJson: string;
             /** @description The id or number of the definition. */
             key: string;
             /**
@@ -10973,6 +11180,56 @@ export interface components {
              * @description Unix time at which the link ends.
              */
             expiresAtMs: string;
+        };
+        /** @description Some keys of a company or of the operator. Those with their default value are left out. */
+        "trunkline.directory.v1.Settings": {
+            /** @description The keys whose change waits for the company's approval. */
+            approvalKeys: string[];
+            /** @description The values in force. */
+            inForceJson: string;
+            /** @description The values that a change begins from: those of a pending proposal, or else those in force. */
+            json: string;
+            /** @description The last proposal about these keys, while it is pending or rejected. */
+            proposal?: components["schemas"]["trunkline.directory.v1.SettingsProposal"];
+        };
+        /** @description New values of some keys. They replace a pending proposal of these settings, and withdraw it if they are the values in force. */
+        "trunkline.directory.v1.SettingsChange": {
+            /** @description Why the change is made, for the history and the company's approval; at most 500 bytes. */
+            comment?: string;
+            /** @description The keys to set; null resets a key. Other keys keep their values. */
+            json?: string;
+            /** @description The values that the author saw, null for a default. If one has changed since, the request is refused with `SETTINGS_CHANGED`. */
+            previousJson?: string;
+        };
+        /** @description A change of settings that the company has not approved. */
+        "trunkline.directory.v1.SettingsProposal": {
+            /** @description The author of the change. */
+            author: string;
+            /** @description The proposed values. */
+            json: string;
+            /**
+             * Format: int64
+             * @description Unix time at which it was made.
+             */
+            proposedAtMs: string;
+            /** @description The reason for the rejection. */
+            reason: string;
+            /** @description The manager who rejected it; empty while it is pending. */
+            rejectedBy: string;
+        };
+        /** @description What a change of settings did. */
+        "trunkline.directory.v1.SettingsResult": {
+            /** @description Why nothing was applied. A `field` is a place in the settings, as `scorecards[0].title`. */
+            problems: components["schemas"]["trunkline.directory.v1.FieldProblem"][];
+            /**
+             * Format: uint64
+             * @description The new revision; zero when none was made.
+             */
+            revision: string;
+            /** @description The keys that were changed, in words; empty when nothing changed. */
+            summary: string;
+            /** @description Whether the change waits for the company's approval. */
+            waiting: boolean;
         };
         /** @description A cell of a spreadsheet. */
         "trunkline.directory.v1.SheetCell": {
@@ -12271,6 +12528,13 @@ export interface components {
             /** @description The evaluation, for the figures that rest on evaluations. */
             evaluationId: string;
         };
+        /** @description A fault of a draft. */
+        "trunkline.quality.v1.FormProblem": {
+            /** @description The place in the form, as `groups[0].questions[2].text`; empty for all of it. */
+            field: string;
+            /** @description The problem in words. */
+            reason: string;
+        };
         /** @description The result. */
         "trunkline.quality.v1.GetAssignmentResponse": {
             /** @description The evaluation. */
@@ -12578,6 +12842,28 @@ export interface components {
             forbidden: boolean;
             found: boolean;
             phrase: string;
+        };
+        /** @description The draft of a form, with answers to try. */
+        "trunkline.quality.v1.PreviewFormRequest": {
+            /** @description The answers so far. Those that do not fit the draft are left out. */
+            answers?: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description A JSON object with the keys of one of a document's `evaluation_forms`; at most 1 MiB. */
+            json?: string;
+        };
+        /** @description What the draft would do. */
+        "trunkline.quality.v1.PreviewFormResponse": {
+            /** @description The questions that are asked after these answers. */
+            askedKeys: string[];
+            /** @description The form; absent when there are problems, like the fields after it. */
+            form?: components["schemas"]["trunkline.directory.v1.EvaluationForm"];
+            /** @description Each group's share of the score when every question is answered. */
+            groupShareBasisPoints: number[];
+            /** @description Why the draft cannot be used. Its queues are checked only when it is saved. */
+            problems: components["schemas"]["trunkline.quality.v1.FormProblem"][];
+            /** @description The score, with unanswered questions left out. */
+            score?: components["schemas"]["trunkline.quality.v1.Score"];
         };
         /** @description Answers to a form. */
         "trunkline.quality.v1.PreviewScoreRequest": {
@@ -21896,6 +22182,74 @@ export interface operations {
             };
         };
     };
+    GetExamSettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetExamSettingsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangeExamSettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ChangeExamSettingsRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ChangeExamSettingsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListExports: {
         parameters: {
             query?: never;
@@ -22278,6 +22632,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.workforce.v1.WithdrawPromotionResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PreviewForm: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.PreviewFormRequest"];
+            };
+        };
+        responses: {
+            /** @description What the draft would do. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.PreviewFormResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -23121,6 +23511,74 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.quality.v1.GetQualityFiguresResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetQualitySettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetQualitySettingsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangeQualitySettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ChangeQualitySettingsRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ChangeQualitySettingsResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -26682,6 +27140,68 @@ export interface operations {
             };
         };
     };
+    GetPlanningSettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetPlanningSettingsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangePlanningSettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ChangePlanningSettingsRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ChangePlanningSettingsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListQueues: {
         parameters: {
             query?: {
@@ -27141,6 +27661,68 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.dialler.v1.ListRuleSetsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetScorecardSettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetScorecardSettingsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangeScorecardSettings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ChangeScorecardSettingsRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ChangeScorecardSettingsResponse"];
                 };
             };
             /** @description What went wrong. */

@@ -58,7 +58,7 @@ async fn sealed_comment(port: &Port, it: &Evaluation, comment: &str) -> Result<S
     Ok(comment)
 }
 
-fn answers(answers: Vec<api::QuestionAnswer>) -> Result<Vec<QuestionAnswer>, Status> {
+pub(super) fn answers(answers: Vec<api::QuestionAnswer>) -> Result<Vec<QuestionAnswer>, Status> {
     Ok(assessment(Some(api::Assessment { answers, ..api::Assessment::default() }))?.answers)
 }
 
@@ -201,6 +201,15 @@ impl EvaluationService for QualityApi {
             score: Some(views::score(&Score::of(&form, &answers))),
             asked_keys,
         }))
+    }
+
+    async fn preview_form(
+        &self,
+        request: Request<PreviewFormRequest>,
+    ) -> Result<Response<PreviewFormResponse>, Status> {
+        let request = request.into_inner();
+        let preview = tokio::task::spawn_blocking(move || super::preview::preview(request)).await;
+        preview.map_err(|_| Status::internal("the preview did not end"))?.map(Response::new)
     }
 
     async fn submit_evaluation(

@@ -4,6 +4,7 @@ mod calibrations;
 mod evaluations;
 mod figures;
 mod kpis;
+mod preview;
 mod views;
 
 use tonic::{Request, Status};
