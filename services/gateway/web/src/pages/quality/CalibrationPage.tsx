@@ -23,9 +23,10 @@ import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
 import { Failed } from '../../parts/Why';
 import { Conversation } from './Conversation';
-import { FormSheet, useChoices } from './FormSheet';
+import { FormSheet } from './FormSheet';
 import { useAuthor, useDraft, useRefreshing, useShare } from './hooks';
-import type { Seeker } from './Player';
+import type { Seeker } from './player/Player';
+import { useChoices } from './Questions';
 
 /** One contact that several people score. Each sees the others' answers once it is closed. */
 export function CalibrationPage(): ReactNode {
@@ -114,6 +115,7 @@ function Agreement({ of, form }: { of: Calibration; form: Form }): ReactNode {
     const given = entry?.assessment?.answers.find((it) => it.key === question.key);
     return (given && choices(question).find(([points]) => points === given.pointCount)?.[1]) ?? '–';
   };
+  const questions = form.groups.flatMap((it) => it.questions);
   const columns: Column<Question>[] = [
     { id: 'question', title: t('scoring.question'), cell: (it) => it.text },
     ...entries.map((entry) => ({
@@ -122,7 +124,8 @@ function Agreement({ of, form }: { of: Calibration; form: Form }): ReactNode {
       cell: (it: Question) => (
         <span className={said(entry, it) === said(entries[0], it) ? '' : 'short'}>{said(entry, it)}</span>
       ),
-      figure: true,
+      // The text of a choice must wrap, and a figure does not.
+      figure: questions.every((it) => it.choices.length === 0),
     })),
     {
       id: 'agreeing',
@@ -144,7 +147,7 @@ function Agreement({ of, form }: { of: Calibration; form: Form }): ReactNode {
       <DataTable
         label={t('calibration.agreeing')}
         columns={columns}
-        rows={form.groups.flatMap((it) => it.questions)}
+        rows={questions}
         id={(it) => it.key}
         total={{ question: t('calibration.totals'), ...Object.fromEntries(totals) }}
       />

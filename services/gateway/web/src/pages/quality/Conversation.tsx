@@ -5,7 +5,7 @@ import type { Assessment, Evaluation } from '../../api/quality/evaluations';
 import { useMay } from '../../app/session';
 import { useText } from '../../i18n/text';
 import { Transcript } from '../../report/threads/Transcript';
-import { Player, type Seeker } from './Player';
+import { Player, type Seeker } from './player/Player';
 
 interface Props {
   of: Pick<Evaluation, 'companyId' | 'contactId' | 'agentId' | 'threadId' | 'recordingCount'>;

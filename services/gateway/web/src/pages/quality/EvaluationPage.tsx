@@ -27,7 +27,7 @@ import { Conversation } from './Conversation';
 import { EvaluationLink, stateOf } from './Evaluations';
 import { FormSheet } from './FormSheet';
 import { useAuthor, useDraft, useRefreshing } from './hooks';
-import type { Seeker } from './Player';
+import type { Seeker } from './player/Player';
 import { CommentField, commentIn, Review, standing } from './Review';
 
 /** One evaluation beside its conversation. An evaluator scores it here, and a client reads it. */

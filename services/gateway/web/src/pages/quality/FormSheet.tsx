@@ -1,18 +1,11 @@
 import { useQuery } from '@tanstack/react-query';
-import { useId, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 
-import {
-  scoreQuery,
-  type Answer,
-  type Assessment,
-  type Form,
-  type Question,
-  type Score,
-} from '../../api/quality/evaluations';
+import { scoreQuery, type Assessment, type Form, type Question, type Score } from '../../api/quality/evaluations';
 import { duration } from '../../format/duration';
-import { useFormats, useText } from '../../i18n/text';
+import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
-import { useShare } from './hooks';
+import { Questions, Total } from './Questions';
 
 interface Props {
   form: Form;
@@ -34,7 +27,6 @@ export function FormSheet({ form, version, assessment, score: stored, edit, lock
   const score = edit ? preview.data?.score : stored;
   const asked = (it: Question) =>
     edit ? !it.conditionKey || preview.data?.askedKeys.includes(it.key) : answers.some(({ key }) => key === it.key);
-  const answer = (given: Answer) => edit?.({ answers: [...answers.filter((it) => it.key !== given.key), given] });
   const write = locked ? undefined : edit;
   const questions = form.groups.flatMap((it) => it.questions);
   return (
@@ -45,28 +37,7 @@ export function FormSheet({ form, version, assessment, score: stored, edit, lock
       </div>
       <Total form={form} score={score} />
       {edit && <Late of={preview} />}
-      {[...form.groups.entries()].map(([index, group]) => (
-        <section key={index} aria-label={group.title}>
-          <div className="heading">
-            <h3>{group.title}</h3>
-            <span className="small quiet">
-              {t(form.shares ? 'scoring.groupShare' : 'scoring.groupPoints', {
-                points: score?.groups[index]?.pointCount ?? 0,
-                most: score?.groups[index]?.pointCountMax ?? 0,
-                weight: group.weight,
-              })}
-            </span>
-          </div>
-          {group.questions.filter(asked).map((it) => (
-            <QuestionRow
-              key={it.key}
-              of={it}
-              given={answers.find(({ key }) => key === it.key)}
-              answer={edit && !locked?.includes(it.key) ? answer : undefined}
-            />
-          ))}
-        </section>
-      ))}
+      <Questions {...{ form, score, answers, asked, locked }} change={edit && ((it) => edit({ answers: it }))} />
       {[...marks.entries()].map(([index, mark]) => {
         const name = t('scoring.mark', { number: index + 1, at: duration(Number(mark.offsetMs)) });
         const change = (field: 'key' | 'comment', value: string) =>
@@ -131,88 +102,6 @@ export function FormSheet({ form, version, assessment, score: stored, edit, lock
       ) : (
         feedback && <p className="said">{feedback}</p>
       )}
-    </div>
-  );
-}
-
-function Total({ form, score }: { form: Form; score: Score | undefined }): ReactNode {
-  const t = useText();
-  const share = useShare();
-  const { shortPercent } = useFormats();
-  return (
-    <div className="total" role="status">
-      <b>{share(score?.basisPoints)}</b>
-      {score?.basisPoints !== undefined && (
-        <p className="small">
-          <span className={`outcome ${score.passed ? 'kept' : 'lost'}`}>
-            {t(score.passed ? 'scoring.passed' : 'scoring.failed', {
-              needed: shortPercent(form.passBasisPoints / 10_000),
-            })}
-          </span>
-          <br />
-          <span className="quiet">
-            {score.fatal
-              ? t('scoring.fatalError', { score: share(score.beforeFatalBasisPoints) })
-              : score.criticalBasisPoints !== undefined &&
-                t(score.errors.length > 0 ? 'scoring.criticalError' : 'scoring.noCriticalError', {
-                  score: share(score.criticalBasisPoints),
-                })}
-          </span>
-        </p>
-      )}
-    </div>
-  );
-}
-
-/** The answers that a question takes, as their points and words. N/A has no points. */
-export function useChoices(): (of: Question) => [number | undefined, string][] {
-  const t = useText();
-  return ({ answer, pointCountMax: best, optional }) => {
-    const yes = answer === 'ANSWER_KIND_NO' ? 0 : best;
-    const choices: [number | undefined, string][] =
-      answer === 'ANSWER_KIND_SCALE'
-        ? Array.from({ length: best + 1 }, (_, points) => [points, String(points)])
-        : [
-            [yes, t('scoring.yes')],
-            [best - yes, t('scoring.no')],
-          ];
-    return optional ? [...choices, [undefined, t('scoring.notApplicable')]] : choices;
-  };
-}
-
-function QuestionRow(props: {
-  of: Question;
-  given: Answer | undefined;
-  answer: ((given: Answer) => void) | undefined;
-}): ReactNode {
-  const { of, given, answer } = props;
-  const t = useText();
-  const id = useId();
-  const choices = useChoices()(of);
-  const remarks = [
-    of.critical !== 'ERROR_CLASS_UNSPECIFIED' &&
-      t('scoring.critical', { kind: of.critical.replace('ERROR_CLASS_', '') }),
-    of.fatal && t('scoring.fatal'),
-  ];
-  return (
-    <div className="question">
-      <div>
-        <span id={id}>{of.text}</span>
-        <p className="small quiet">{remarks.filter(Boolean).join(' · ')}</p>
-      </div>
-      <fieldset className="segments" aria-labelledby={id} disabled={!answer}>
-        {choices.map(([pointCount, word]) => (
-          <label key={word} className={pointCount === 0 && of.answer !== 'ANSWER_KIND_SCALE' ? 'failing' : undefined}>
-            <input
-              type="radio"
-              name={id}
-              checked={given !== undefined && given.pointCount === pointCount}
-              onChange={() => answer?.({ key: of.key, pointCount } as Answer)}
-            />
-            {word}
-          </label>
-        ))}
-      </fieldset>
     </div>
   );
 }

@@ -1,6 +1,6 @@
 /** Which agents are heard in each recording of a call. */
 
-import type { Fact } from '../../api/queries';
+import type { Fact } from '../../../api/queries';
 
 /** A recording and a conversation begin at slightly different times, so a shorter overlap means nothing. */
 const OVERLAP_MS_MIN = 1000;

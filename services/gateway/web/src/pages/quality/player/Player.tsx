@@ -1,18 +1,18 @@
-import '../../report/recordings/recordings.css';
+import '../../../report/recordings/recordings.css';
 
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useImperativeHandle, useRef, useState, type ReactNode, type Ref } from 'react';
 
-import { recordingOf } from '../../api/files';
-import { useNames } from '../../api/names';
-import { absent } from '../../api/problem';
-import type { Mark } from '../../api/quality/evaluations';
-import { contactQuery, type Fact } from '../../api/queries';
-import { duration } from '../../format/duration';
-import { useText } from '../../i18n/text';
-import { Late } from '../../parts/Late';
-import { marksOf, waveformOf } from '../../report/recordings/waveform';
-import { Transcript } from '../../report/speech/Transcript';
+import { recordingOf } from '../../../api/files';
+import { useNames } from '../../../api/names';
+import { absent } from '../../../api/problem';
+import type { Mark } from '../../../api/quality/evaluations';
+import { contactQuery, type Fact } from '../../../api/queries';
+import { duration } from '../../../format/duration';
+import { useText } from '../../../i18n/text';
+import { Late } from '../../../parts/Late';
+import { marksOf, waveformOf } from '../../../report/recordings/waveform';
+import { Transcript } from '../../../report/speech/Transcript';
 import { speakersOf } from './speakers';
 
 const BAR_COUNT = 240;
