@@ -53,6 +53,26 @@ test('a campaign’s lists', async ({ signIn }) => {
   await save(page, 'campaign-lists');
 });
 
+test('the form editor', async ({ signIn }) => {
+  const page = await signIn({ login: 'vera' }, '/cmp_aurora/forms?id=frm_aurora-voice');
+  await page.getByRole('button', { name: 'Quoted the full price', exact: true }).click();
+  await page.getByLabel('Answer', { exact: true }).selectOption('Multiple choice');
+  await page.getByRole('button', { name: 'Add a choice' }).click();
+  const choices = ['Total, with fee and fare difference', 'Only a part, or no total', 'No price, or a wrong one'];
+  for (const [at, text] of choices.entries()) {
+    await page.getByRole('textbox', { name: `Choice ${at + 1}`, exact: true }).fill(text);
+    await page.getByRole('textbox', { name: `Points: Choice ${at + 1}` }).fill(String(2 - at));
+  }
+  await page
+    .getByLabel(/^Guidance, which/)
+    .fill('The agent names one total for all travellers before the caller agrees.');
+  const preview = page.getByRole('complementary', { name: 'Preview' });
+  await preview.getByLabel('Only a part').check();
+  for (const answer of await preview.getByRole('radio', { name: /^(Yes|3)$/ }).all()) await answer.check();
+  await preview.evaluate((it) => it.scrollTo(0, 0));
+  await save(page, 'form-editor');
+});
+
 test('the desk', async ({ signIn }) => {
   const page = await signIn('agent');
   for (const name of ['Start shift', 'Use this browser', 'Available']) await page.getByRole('button', { name }).click();
