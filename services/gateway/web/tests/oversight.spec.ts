@@ -19,8 +19,8 @@ test('a manager approves a script and decides the trial, and an agent passes the
 
   const page = await signIn('manager');
   await page.getByRole('link', { name: '1 change waits for approval' }).click();
-  await expect(page.locator('del')).toContainText('customer number');
-  await expect(page.locator('ins')).toContainText('contract number');
+  await expect(page.locator('del')).toHaveText('customer');
+  await expect(page.locator('ins')).toHaveText('contract');
   await page.getByRole('button', { name: 'Approve: Scripts' }).click();
   await submit(page, 'Approve');
   await expect(page.locator('h1')).toHaveText('No change waits for approval');

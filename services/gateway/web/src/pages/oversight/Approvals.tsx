@@ -13,6 +13,8 @@ import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Late } from '../../parts/Late';
+import { Fold } from '../../report/changes/Sides';
+import { ProposedChanges } from './ProposedChanges';
 
 /** The changes that wait for the client, old and new side by side, and those that were decided. */
 export function Approvals(): ReactNode {
@@ -49,11 +51,12 @@ export function Approvals(): ReactNode {
 
 function ProposalArticle({ company, of }: { company: string; of: Proposal }): ReactNode {
   const t = useText();
-  const { dayTime, list } = useFormats();
+  const name = useNames(company);
+  const { dayTime } = useFormats();
   const pending = isPending(of);
   const [Heading, title] = [
     pending ? 'h2' : 'h3',
-    list(of.scopes.map((scope) => t('approvals.scope', { scope }))),
+    of.scopes.map((scope) => t('approvals.scope', { scope })).join(' · '),
   ] as const;
   const tone =
     of.outcome === 'PROPOSAL_OUTCOME_OVERRIDDEN'
@@ -78,70 +81,14 @@ function ProposalArticle({ company, of }: { company: string; of: Proposal }): Re
       )}
       {of.reason && <p className="said">{of.reason}</p>}
       {pending ? (
-        <Changes company={company} of={of} />
+        <ProposedChanges of={of} name={name} />
       ) : (
-        <details>
-          <summary>{t('approvals.show')}</summary>
-          <Changes company={company} of={of} />
-        </details>
+        <Fold title={t('approvals.show')}>
+          <ProposedChanges of={of} name={name} />
+        </Fold>
       )}
       {(pending || of.outcome === 'PROPOSAL_OUTCOME_REJECTED') && <Decisions company={company} of={of} about={title} />}
     </article>
-  );
-}
-
-function Changes({ company, of }: { company: string; of: Proposal }): ReactNode {
-  const t = useText();
-  const name = useNames(company);
-  const { list } = useFormats();
-  const others = of.otherChanges.map(
-    (it) => `${name(it.subjectKey)} (${t('change.subject', { kind: it.subjectKind })})`,
-  );
-  return (
-    <>
-      {of.texts.map(({ scope, key, before, after }) => {
-        const none = t(scope === 'APPROVAL_SCOPE_HOURS' ? 'approvals.always' : 'approvals.none');
-        // The flows that share a calendar have the same texts, which are shown once. A flow may have no name.
-        const alike = of.texts.filter((it) => it.scope === scope && it.before === before && it.after === after);
-        if (alike[0]?.key !== key) return null;
-        const places =
-          scope === 'APPROVAL_SCOPE_HOURS' ? [list(alike.map((it) => name(it.key).replace(/^[a-z]{3}_/, '')))] : [];
-        const about = [t('approvals.scope', { scope }), ...places].join(' · ');
-        return (
-          <div key={`${scope} ${key}`} className="sides">
-            <Side title={t('approvals.before', { about })} text={before || none} other={after} Mark="del" />
-            <Side title={t('approvals.after', { about })} text={after || none} other={before} Mark="ins" />
-          </div>
-        );
-      })}
-      {others.length > 0 && <p className="small quiet">{t('approvals.others', { changes: list(others) })}</p>}
-    </>
-  );
-}
-
-/** One side's text. The lines that the other side lacks are marked. */
-function Side({
-  title,
-  text,
-  other,
-  Mark,
-}: {
-  title: string;
-  text: string;
-  other: string;
-  Mark: 'del' | 'ins';
-}): ReactNode {
-  const shared = new Set(other.split('\n'));
-  const lines = text.trimEnd().split('\n');
-  return (
-    <div>
-      <p className="small quiet">{title}</p>
-      <pre>
-        {[...lines.entries()].map(([at, line]) =>
-          shared.has(line) ? <span key={at}>{line}</span> : <Mark key={at}>{line}</Mark>,
-        )}
-      </pre>
-    </div>
   );
 }
 

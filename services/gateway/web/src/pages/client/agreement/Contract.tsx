@@ -3,8 +3,8 @@ import type { ReactNode } from 'react';
 import type { Contracts, ContractVersion, Surcharge, Tariff } from '../../../api/billing/contracts';
 import { useFormats, useText } from '../../../i18n/text';
 import { useHolidayText } from '../../../report/holidayText';
+import { weeklyHoursTexts } from '../../../report/weeklyHours';
 import { Clauses, type Clause } from './Clauses';
-import { weeklyHours } from './hours';
 import { Prices } from './Prices';
 
 /** One version of a contract, whole: prices, surcharges, fees, minimum and service credits. */
@@ -34,14 +34,11 @@ export function Contract({ company, of, all }: { company: string; of: ContractVe
 
 function Surcharges({ of, calendars }: { of: Tariff; calendars: Contracts['calendars'] }): ReactNode {
   const t = useText();
-  const { weekdayName, shortPercent } = useFormats();
+  const formats = useFormats();
+  const { shortPercent } = formats;
   const holidayText = useHolidayText();
-  const weekday = (day: number) => weekdayName(day, 'short');
   const clause = (it: Surcharge): Clause => {
-    const hours = weeklyHours(it.hours).map(({ firstDay, lastDay, times }) => {
-      if (lastDay - firstDay === 6) return t('surcharge.daily', { times });
-      return `${weekday(firstDay)}${lastDay > firstDay ? `–${weekday(lastDay)}` : ''} ${times}`;
-    });
+    const hours = weeklyHoursTexts(it.hours, t, formats);
     const closed = calendars.find((calendar) => calendar.calendarId === it.calendarId)?.closedDates ?? [];
     const dates = [...new Set([...it.dates, ...closed])].toSorted().map(holidayText);
     return {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 
-import { weeklyHours } from './hours';
+import { weeklyHours } from './weeklyHours';
 
 const on = (days, fromMinute, toMinute) => days.map((weekday) => ({ weekday, fromMinute, toMinute }));
 

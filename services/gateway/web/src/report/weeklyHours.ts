@@ -1,6 +1,7 @@
-/** The weekly hours of a surcharge, as short as a contract would write them. */
+/** Weekly hours, as short as a contract would write them. */
 
-import type { Surcharge } from '../../../api/billing/contracts';
+import type { Surcharge } from '../api/billing/contracts';
+import type { Formats, useText } from '../i18n/text';
 
 export interface WeeklyHours {
   /** ISO weekdays, 1 for Monday; both inclusive. */
@@ -27,4 +28,16 @@ export function weeklyHours(hours: Surcharge['hours']): WeeklyHours[] {
     else if (times) found.push({ firstDay: day, lastDay: day, times });
   }
   return found;
+}
+
+/** As “Mon–Fri 09:00–18:00”. */
+export function weeklyHoursTexts(
+  hours: Surcharge['hours'],
+  t: ReturnType<typeof useText>,
+  { weekdayName }: Formats,
+): string[] {
+  return weeklyHours(hours).map(({ firstDay, lastDay, times }) => {
+    if (lastDay - firstDay === 6) return t('surcharge.daily', { times });
+    return `${[...new Set([firstDay, lastDay])].map((day) => weekdayName(day, 'short')).join('–')} ${times}`;
+  });
 }
