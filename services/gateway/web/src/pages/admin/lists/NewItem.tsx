@@ -1,8 +1,7 @@
-import type { ReactNode } from 'react';
+import { lazy, Suspense, type ReactNode } from 'react';
 
 import { useClientFilter } from '../../../app/client';
 import { useText } from '../../../i18n/text';
-import { Action } from '../../../parts/Action';
 import { Failed, Refusal } from '../../../parts/Why';
 import { useSetup } from '../changes/context';
 import { add, textOf, type Kind } from '../changes/edits';
@@ -11,6 +10,9 @@ import { Options, optionsOf } from '../fields/Fields';
 import { INBOX_KINDS, type InboxKind } from '../forms/inboxKinds';
 import { AUDIO_FILES, FilePicker, useNewPrompt } from '../prompts/PromptField';
 import { blank, inboxParts } from './blanks';
+
+/** The dialog weighs more than all the rest of a list, which need not wait for it. */
+const Action = lazy(() => import('../../../parts/Action').then((it) => ({ default: it.Action })));
 
 const OF_CLIENT = new Set<Kind>(['queue', 'flow', 'number', 'script', 'contract', 'inbox', 'canned_reply']);
 const NUMBERED = new Set<Kind>(['number', 'blocklist_entry']);
@@ -81,49 +83,51 @@ export function NewItem({ kind, client, title, done }: Props): ReactNode {
   }
   const clients = OF_CLIENT.has(kind) && !client ? optionsOf(setup.items('company')) : undefined;
   return (
-    <Action
-      title={title ?? t('setup.new')}
-      about={title ? undefined : words.kind(kind)}
-      signed={false}
-      shortcut={client ? undefined : 'N'}
-      act={(_, form) => create(form)}
-    >
-      {clients?.length === 0 && (
-        <label>
-          {t('start.client.name')}
-          <input name="clientName" required pattern=".*\S.*" maxLength={100} autoComplete="off" />
-        </label>
-      )}
-      {clients && clients.length > 0 && (
-        <label>
-          {words.kind('company')}
-          <select name="client" required defaultValue={filter}>
-            <Options of={clients} />
-          </select>
-        </label>
-      )}
-      {kind === 'inbox' && (
-        <label>
-          {words.label('channel')}
-          <select name="transport">
-            <Options of={INBOX_KINDS.map((it) => [it, words.label(it)])} />
-          </select>
-        </label>
-      )}
-      {!NUMBERED.has(kind) && kind !== 'contract' && (
-        <label>
-          {words.label('name')}
-          <input name="name" required pattern=".*\S.*" maxLength={100} autoComplete="off" />
-        </label>
-      )}
-      {(NUMBERED.has(kind) || kind === 'company') && (
-        <label>
-          {t('setup.newNumber')}
-          <input name="number" type="tel" required={kind === 'number'} pattern={E164} autoComplete="off" />
-        </label>
-      )}
-      {kind === 'company' && <p className="small quiet">{t('setup.newClient')}</p>}
-      {kind === 'blocklist_entry' && <p className="small quiet">{t('setup.newBlocked')}</p>}
-    </Action>
+    <Suspense>
+      <Action
+        title={title ?? t('setup.new')}
+        about={title ? undefined : words.kind(kind)}
+        signed={false}
+        shortcut={client ? undefined : 'N'}
+        act={(_, form) => create(form)}
+      >
+        {clients?.length === 0 && (
+          <label>
+            {t('start.client.name')}
+            <input name="clientName" required pattern=".*\S.*" maxLength={100} autoComplete="off" />
+          </label>
+        )}
+        {clients && clients.length > 0 && (
+          <label>
+            {words.kind('company')}
+            <select name="client" required defaultValue={filter}>
+              <Options of={clients} />
+            </select>
+          </label>
+        )}
+        {kind === 'inbox' && (
+          <label>
+            {words.label('channel')}
+            <select name="transport">
+              <Options of={INBOX_KINDS.map((it) => [it, words.label(it)])} />
+            </select>
+          </label>
+        )}
+        {!NUMBERED.has(kind) && kind !== 'contract' && (
+          <label>
+            {words.label('name')}
+            <input name="name" required pattern=".*\S.*" maxLength={100} autoComplete="off" />
+          </label>
+        )}
+        {(NUMBERED.has(kind) || kind === 'company') && (
+          <label>
+            {t('setup.newNumber')}
+            <input name="number" type="tel" required={kind === 'number'} pattern={E164} autoComplete="off" />
+          </label>
+        )}
+        {kind === 'company' && <p className="small quiet">{t('setup.newClient')}</p>}
+        {kind === 'blocklist_entry' && <p className="small quiet">{t('setup.newBlocked')}</p>}
+      </Action>
+    </Suspense>
   );
 }
