@@ -41,11 +41,11 @@ test.describe('from nothing', () => {
       .getByLabel('Upload')
       .first()
       .setInputFiles({ name: 'Welcome.wav', mimeType: 'audio/wav', buffer: wav() });
-    await button(page, 'Play welcome').click();
+    await button(page, 'Play Welcome').click();
     await expect.poll(() => page.locator('audio').evaluate((it: HTMLAudioElement) => it.duration)).toBeCloseTo(0.5, 1);
     await expectAccessible(page);
     await button(page, 'Test call').click();
-    await page.getByText('Hears “welcome”').waitFor();
+    await page.getByText('Hears “Welcome”').waitFor();
     await button(page, '1').click();
     await expect(page.locator('.trial li').last()).toContainText('General');
 

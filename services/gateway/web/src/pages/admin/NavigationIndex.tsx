@@ -3,7 +3,7 @@ import { useEffect } from 'react';
 import { publishSetupIndex, type SetupIndex } from '../../app/navigation/setupIndex';
 import { phone } from '../../format/names';
 import { useSetup } from './changes/context';
-import { partsOf, titleOf, type Kind } from './changes/edits';
+import { partsOf, type Kind } from './changes/edits';
 import { SECTIONS, useWords } from './changes/words';
 import { useAddress } from './lists/address';
 
@@ -12,7 +12,7 @@ const KINDS = (Object.keys(SECTIONS) as Kind[]).filter((it) => SECTIONS[it] !== 
 
 /** Gives the navigation the size of each section, and the search the items by name. */
 export function NavigationIndex(): null {
-  const { items, name, revision } = useSetup();
+  const { items, name, title, revision } = useSetup();
   const words = useWords();
   const [{ client }] = useAddress();
   useEffect(() => {
@@ -29,15 +29,15 @@ export function NavigationIndex(): null {
     };
     const find: SetupIndex['find'] = (test) =>
       KINDS.flatMap(shown)
-        .filter((it) => test(titleOf(it)))
+        .filter((it) => test(title(it)))
         .slice(0, FOUND_COUNT_MAX)
         .map((it) => ({
-          title: phone(titleOf(it)),
-          detail: [words.kind(it.kind), name(it.companyId)].filter(Boolean).join(', '),
+          title: phone(title(it)),
+          detail: [words.kind(it.kind), it.kind !== 'contract' && name(it.companyId)].filter(Boolean).join(', '),
           address: { to: `/setup/${SECTIONS[it.kind]}`, search: { id: it.key } },
         }));
     publishSetupIndex(revision ? { counts, find } : undefined);
     return () => publishSetupIndex(undefined);
-  }, [items, name, revision, words, client]);
+  }, [items, name, title, revision, words, client]);
   return null;
 }

@@ -2,6 +2,7 @@ import { useNavigate, useSearch } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import type { Named } from '../../parts/Choice';
+import { useSiteNames } from './siteNames';
 
 interface Props {
   /** Its name in the address. */
@@ -16,6 +17,7 @@ interface Props {
 export function Filter({ name, label, any, of }: Props): ReactNode {
   const value = useSearch({ from: '/operator/floor', select: (search) => search[name] });
   const navigate = useNavigate({ from: '/floor' });
+  const nameOf = useSiteNames();
   if (!value && of.length < 2) return null;
   const choose = (id: string) =>
     void navigate({ search: (old) => ({ ...old, [name]: id || undefined }), replace: true, resetScroll: false });
@@ -27,7 +29,7 @@ export function Filter({ name, label, any, of }: Props): ReactNode {
       onChange={(event) => choose(event.target.value)}
     >
       <option value="">{any}</option>
-      {value && !of.some((it) => it.id === value) && <option>{value}</option>}
+      {value && !of.some((it) => it.id === value) && <option value={value}>{nameOf(value)}</option>}
       {of.map((it) => (
         <option key={it.id} value={it.id}>
           {it.name}
@@ -36,7 +38,3 @@ export function Filter({ name, label, any, of }: Props): ReactNode {
     </select>
   );
 }
-
-/** A site has no definition, so its id is all the name that it has. */
-export const siteName = (siteId: string): string =>
-  siteId.replace(/^sit_(.)/, (_, first: string) => first.toUpperCase());

@@ -18,9 +18,10 @@ import { CHANNELS, translated } from '../../report/contacts/contactWords';
 import { OffPlan } from '../schedule/OffPlan';
 import { Agents } from './agents/Agents';
 import { Decisions } from './Decisions';
-import { Filter, siteName } from './Filter';
+import { Filter } from './Filter';
 import { channelName, useQueueRows } from './queueRows';
 import { QueueTable } from './QueueTable';
+import { useSiteNames } from './siteNames';
 
 /** The supervisor's first page: what needs a decision, the queues, and the agents. Each half follows its own stream. */
 export function Floor(): ReactNode {
@@ -87,6 +88,7 @@ function Overview(): ReactNode {
 
 const PageFilters = memo(function PageFilterList(): ReactNode {
   const t = useText();
+  const siteName = useSiteNames();
   const roster = useQuery(rosterQuery).data;
   // A session may name a site that no agent's definition has.
   const sessionSites = useSyncExternalStore(allAgents.listen, () =>
@@ -94,16 +96,12 @@ const PageFilters = memo(function PageFilterList(): ReactNode {
   );
   const sites = [...new Set([...(roster?.agents ?? []).map((it) => it.siteId), ...sessionSites.split(' ')])]
     .filter(Boolean)
-    .toSorted();
+    .map((id) => ({ id, name: siteName(id) }))
+    .toSorted((one, other) => one.name.localeCompare(other.name));
   const channels = [...new Set(roster?.queues.map((it) => channelName(it.channel)))];
   return (
     <>
-      <Filter
-        name="site"
-        label={t('floor.site')}
-        any={t('floor.allSites')}
-        of={sites.map((id) => ({ id, name: siteName(id) }))}
-      />
+      <Filter name="site" label={t('floor.site')} any={t('floor.allSites')} of={sites} />
       <Filter
         name="channel"
         label={t('column.channel')}

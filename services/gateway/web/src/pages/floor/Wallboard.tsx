@@ -18,9 +18,9 @@ import { figuresOf, shown } from '../../report/figures/serviceCounts';
 import type { State } from '../staff/activity';
 import { countByState } from './agents/rows';
 import { useAgentRows } from './agents/useAgentRows';
-import { siteName } from './Filter';
 import { LevelCell } from './LevelCell';
 import { useQueueRows, type QueueRow } from './queueRows';
+import { useSiteNames } from './siteNames';
 
 const QUEUE_COUNT_MAX = 5;
 
@@ -32,7 +32,7 @@ const longestWait = (rows: QueueRow[], now: number) => {
 /** The wallboard of the floor, a team, a client or a site. It names no agent, because the whole room reads it. */
 export function Wallboard(): ReactNode {
   const t = useText();
-  const name = useNames();
+  const [name, siteName] = [useNames(), useSiteNames()];
   const { clock, number, percent } = useFormats();
   const filter = useSearch({ from: '/operator/wallboard' });
   const { team = '', client = '', site = '' } = filter;

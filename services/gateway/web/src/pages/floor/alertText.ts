@@ -5,7 +5,7 @@ import { useNames } from '../../api/names';
 import { allAgents, useQueues } from '../../api/operator';
 import { duration } from '../../format/duration';
 import { useFormats, useText } from '../../i18n/text';
-import { siteName } from './Filter';
+import { useSiteNames } from './siteNames';
 
 const NAMED_COUNT_MAX = 3;
 
@@ -17,7 +17,7 @@ export function useAlertText(
   now: number,
 ): (alert: Alert) => { title: string; detail: string; client?: string | undefined } {
   const t = useText();
-  const name = useNames();
+  const [name, siteName] = [useNames(), useSiteNames()];
   const { date, percent, shortPercent } = useFormats();
   const queues = useQueues().all;
   const queueOf = (subject: AlertSubject) => queues?.find((it) => it.queueId === subject.queueId);

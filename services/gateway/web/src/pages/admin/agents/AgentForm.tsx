@@ -3,7 +3,7 @@ import { useState, type ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { add, idOf, isFields, partsOf, slug, textOf, titleOf, wordsOf, type Item } from '../changes/edits';
+import { add, idOf, isFields, partsOf, textOf, titleOf, wordsOf, type Item } from '../changes/edits';
 import { useWords } from '../changes/words';
 import {
   DraftInput,
@@ -21,10 +21,11 @@ import { Form, useBound, usePlace } from '../fields/scope';
 import { serves, SkillsField } from '../fields/Skills';
 import { Editable, ItemActions, Kept, Tag } from '../lists/ItemParts';
 import { capacitiesOf, CHANNELS, channelsPatch, freeExtensions, hasVoice, rulesOf } from './channels';
+import { SiteField } from './SiteFields';
 
 const NAMED_COUNT_MAX = 8;
 
-export function AgentForm({ of, sites, close }: { of: Item; sites: string[]; close: () => void }): ReactNode {
+export function AgentForm({ of, close }: { of: Item; close: () => void }): ReactNode {
   const t = useText();
   const { items, name } = useSetup();
   const queues = items('queue').filter((it) => it.change !== 'removed' && serves(it)(of));
@@ -52,12 +53,7 @@ export function AgentForm({ of, sites, close }: { of: Item; sites: string[]; clo
             <TextField k="staff_number" />
             <SignIn />
             <ReferenceField k="team" to="team" none="–" />
-            <TextField
-              k="site"
-              suggestions={sites.map(wordsOf)}
-              show={(it) => wordsOf(textOf(it))}
-              read={(it) => `sit_${slug(it)}`}
-            />
+            <SiteField />
             <PhoneFields />
           </div>
           <div className="block pair">

@@ -6,7 +6,7 @@ import { useTitle } from '../../../app/title';
 import { useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { useSetup } from '../changes/context';
-import { textOf, textsOf, titleOf, wordsOf, type Item } from '../changes/edits';
+import { textOf, textsOf, titleOf, type Item } from '../changes/edits';
 import { ReviewButton } from '../changes/Review';
 import { useWords } from '../changes/words';
 import { DraftInput, Options, optionsOf, type Option } from '../fields/Fields';
@@ -18,6 +18,7 @@ import { Tag } from '../lists/ItemParts';
 import { NewItem } from '../lists/NewItem';
 import { AgentForm } from './AgentForm';
 import { channelsText } from './channels';
+import { siteIds } from './sites';
 
 const BulkActions = lazy(() => import('./BulkActions'));
 
@@ -34,7 +35,7 @@ export function Agents(): ReactNode {
   useTitle(t('setup.nav.agents'));
   const [all, people, served] = [items('agent'), items('person'), item('queue', queue)];
   const logins = useMemo(() => new Map(people.map((it) => [it.value.agent, textOf(it.value.login)])), [people]);
-  const sites = useMemo(() => [...new Set(all.map((it) => textOf(it.value.site)))].filter(Boolean).toSorted(), [all]);
+  const sites = useMemo(() => siteIds([], all), [all]);
   const found = useMemo(() => {
     const query = q.toLowerCase();
     return (served ? agentsOf(served, all) : all).filter(
@@ -102,7 +103,7 @@ export function Agents(): ReactNode {
             'site',
             site,
             t('setup.agents.allSites'),
-            sites.map((it) => [it, wordsOf(it)]),
+            sites.map((it): Option => [it, name(it)]).toSorted((one, other) => one[1].localeCompare(other[1])),
           )}
           {filter('skill', skill, t('setup.agents.allSkills'), optionsOf(items('skill')))}
           {served && (
@@ -125,7 +126,7 @@ export function Agents(): ReactNode {
           </button>
         </p>
       </section>
-      {chosen && <AgentForm key={id} of={chosen} sites={sites} close={() => go({ id: undefined })} />}
+      {chosen && <AgentForm key={id} of={chosen} close={() => go({ id: undefined })} />}
     </main>
   );
 }

@@ -6,7 +6,7 @@ import type { ImportPlan, SheetCell } from '../../../api/admin/configuration';
 import type { MessageId } from '../../../i18n/languages';
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { add, textOf, textsOf, type Fields, type Kind } from '../changes/edits';
+import { add, partsOf, textOf, textsOf, type Fields, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { csv, download } from '../lists/download';
 import { channelsText } from './channels';
@@ -140,15 +140,19 @@ export function RefusedRows({ of, correct }: { of: ImportPlan; correct: (cell: S
 export function ReadyRows({ of }: { of: ImportPlan }): ReactNode {
   const t = useText();
   const { kind, label, option } = useWords();
-  const { item, name } = useSetup();
+  const { item, items, name } = useSetup();
   const [limit, setLimit] = useState(FIRST_COUNT);
   const rows = of.rows.filter((it) => it.problems.length === 0);
   if (rows.length === 0) return null;
   const edits = new Map(of.edits.map((it) => [it.key, it.json]));
+  // The import adds the sites that the operator's list lacks in an edit of the operator.
+  const operator = JSON.parse(of.edits.find((it) => it.kind === 'operator')?.json ?? '{}') as Fields;
+  const sites = new Map(partsOf(operator.sites).map((it) => [it.id, textOf(it.name)]));
+  for (const it of partsOf(items('operator')[0]?.value.sites)) sites.delete(it.id);
   const cell = (row: Row, key: string) => {
     const words = (agent: Fields) => {
       if (key === 'channels') return channelsText(agent, option);
-      if (key !== 'skills') return name(textOf(agent[key]));
+      if (key !== 'skills') return sites.get(agent[key]) ?? name(textOf(agent[key]));
       return textsOf(agent.skills)
         .map((it) => it.replace(/^\S+/, name))
         .join(', ');
@@ -178,6 +182,9 @@ export function ReadyRows({ of }: { of: ImportPlan }): ReactNode {
           </button>
         )}
       </div>
+      {sites.size > 0 && (
+        <p className="small quiet">{t('setup.import.newSites', { names: [...sites.values()].join(', ') })}</p>
+      )}
       <table className="data import-rows">
         <thead>
           <tr>

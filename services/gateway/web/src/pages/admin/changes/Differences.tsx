@@ -5,7 +5,7 @@ import type { Difference, FieldProblem } from '../../../api/admin/configuration'
 import { phone } from '../../../format/names';
 import { useText } from '../../../i18n/text';
 import { useFieldSource, useSetup } from './context';
-import { changeOf, idOf, same, titleOf, type Edit, type Fields, type Json, type Kind } from './edits';
+import { changeOf, idOf, same, type Edit, type Fields, type Json, type Kind } from './edits';
 import { SECTIONS, useWords } from './words';
 
 const PAGE_SIZE = 50;
@@ -37,8 +37,10 @@ export const deltaOf = (it: Difference): Delta => ({
   after: { ...parsed(it.afterJson), ...(it.secretChanged && { sip_password: '*' }) },
 });
 
-export const titleOfDelta = ({ key, before, after }: Delta): string =>
-  phone(titleOf({ key, value: { ...before, ...after } }));
+export function useDeltaTitles(): (it: Delta) => string {
+  const { title } = useSetup();
+  return (it) => phone(title({ ...it, value: { ...it.before, ...it.after } }));
+}
 
 /** Changes with their old and new values, removals first. */
 export function Differences({ of, undo }: { of: Delta[]; undo?: (it: Delta) => void }): ReactNode {
@@ -74,9 +76,8 @@ function Row({ of, undo }: { of: Delta; undo?: (it: Delta) => void }): ReactNode
   const keys = compared
     ? Object.keys({ ...before, ...after }).filter((key) => key !== 'keep_secret' && !same(before[key], after[key]))
     : [];
-  // A contract has no name of its own.
-  const [title, owner] =
-    of.kind === 'contract' && of.companyId ? [name(of.companyId), ''] : [titleOfDelta(of), of.companyId];
+  // A contract's title has its client already.
+  const [title, owner] = [useDeltaTitles()(of), of.kind === 'contract' ? '' : of.companyId];
   return (
     <li className={change}>
       <div>
@@ -126,7 +127,7 @@ export function Reason({ of }: { of: string }): ReactNode {
 
 /** Problems or notices, each with a link to its form. */
 export function Findings({ of, className }: { of: FieldProblem[]; className: string }): ReactNode {
-  const { item, setReviewing } = useSetup();
+  const { item, title, setReviewing } = useSetup();
   return of.slice(0, PAGE_SIZE).map((it) => {
     const found = item(it.kind as Kind, it.key);
     const signIn = found?.kind === 'person' && found.change === 'added';
@@ -135,7 +136,7 @@ export function Findings({ of, className }: { of: FieldProblem[]; className: str
       <p key={`${idOf(it)} ${it.field} ${it.reason}`} className={`finding ${className}`}>
         {found && (
           <Link to="/setup/$section" params={{ section }} search={{ id }} onClick={() => setReviewing(false)}>
-            {phone(titleOf(found))}
+            {phone(title(found))}
           </Link>
         )}
         {found && ': '}

@@ -7,8 +7,8 @@ import { MinuteField } from '../../../parts/LazyDateField';
 import { Late } from '../../../parts/Late';
 import { Failed, Refusal } from '../../../parts/Why';
 import { msOf, useSetup } from './context';
-import { deltaOf, Differences, Findings, titleOfDelta, type Delta } from './Differences';
-import { idOf, set, titleOf, wire, type Json, type Kind } from './edits';
+import { deltaOf, Differences, Findings, useDeltaTitles, type Delta } from './Differences';
+import { idOf, set, wire, type Json, type Kind } from './edits';
 import { useWords } from './words';
 
 /** Callers or invoices depend on these, so a tick does not confirm their removal. */
@@ -145,6 +145,7 @@ export function Review({ close }: { close?: (outcome?: string) => void }): React
 /** Removals need a confirmation of their own. */
 function Confirmation({ of }: { of: Delta[] }): ReactNode {
   const t = useText();
+  const [setup, titleOfDelta] = [useSetup(), useDeltaTitles()];
   const used = of.find((it) => it.kind === 'company') ?? of.find((it) => IN_USE.has(it.kind));
   if (!used) {
     return (
@@ -154,7 +155,8 @@ function Confirmation({ of }: { of: Delta[] }): ReactNode {
       </label>
     );
   }
-  const name = titleOfDelta(used);
+  // What a contract prices would be too much to type.
+  const name = used.kind === 'contract' ? setup.name(used.companyId) : titleOfDelta(used);
   return (
     <label>
       <span className="small missed">{t('setup.review.typeName', { count: of.length, name })}</span>
@@ -167,10 +169,10 @@ function Confirmation({ of }: { of: Delta[] }): ReactNode {
 function Conflicting({ of }: { of: Conflict }): ReactNode {
   const t = useText();
   const words = useWords();
-  const { change, saved, item } = useSetup();
+  const { change, saved, item, title } = useSetup();
   const [id, current] = [idOf(of), JSON.parse(of.currentJson) as Json];
   const subject = { kind: of.kind as Kind, key: of.key };
-  const name = titleOf(item(subject.kind, of.key) ?? { key: of.key, value: {} });
+  const name = title(item(subject.kind, of.key) ?? { ...subject, companyId: '', value: {} });
   const values = { author: of.author, revision: of.revision, name };
   const keep = () =>
     change((next) => {

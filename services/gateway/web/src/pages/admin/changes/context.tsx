@@ -1,14 +1,19 @@
 /** The configuration in force with the pending edits, for all set-up pages. */
 
 import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
-import { createContext, useCallback, useContext, useEffect, useMemo, useState, type ReactNode } from 'react';
+import { createContext, useContext, useEffect, useMemo, useState, type ReactNode } from 'react';
 
 import { definitionsQuery, DIRECTORY, lastRevisionQuery, planChangeSet } from '../../../api/admin/configuration';
 import type { ChangeSetPlan, FieldProblem } from '../../../api/admin/configuration';
+import { namesQuery } from '../../../api/names';
 import { useSession } from '../../../app/session';
+import type { MessageId } from '../../../i18n/languages';
+import { useText } from '../../../i18n/text';
 import type { Read } from '../../../parts/Late';
 import { add, edited, idOf, savedItems, set, slug, titleOf, unused, wire, wordsOf } from './edits';
 import type { Edit, Edits, Fields, Item, Kind, Subject } from './edits';
+import { useStoredEdits } from './storedEdits';
+import { contractTitle, partNames } from './titles';
 
 /** How long typing must pause before the server checks the edits. */
 const CHECK_AFTER_MS = 350;
@@ -39,6 +44,10 @@ export interface Setup {
   item: (kind: Kind, key: string) => Item | undefined;
   /** The name of an id; any other text unchanged. */
   name: (id: string) => string;
+  /** What a definition is called, also a contract. `short` is for a place that names the client already. */
+  title: (of: Omit<Item, 'saved' | 'change'>, short?: boolean) => string;
+  /** The title of the prompt that flows know by this name; the name itself when it has none. */
+  promptTitle: (name: string) => string;
   newId: (kind: Kind, name: string) => string;
   change: (how: (edits: Map<string, Edit>) => void) => void;
   update: (item: Item, patch: Fields) => void;
@@ -61,7 +70,7 @@ export function useSetup(): Setup {
 }
 
 /** What the fields of a form need. A page outside the set-up provides its own. */
-type FieldSource = Pick<Setup, 'name' | 'update' | 'problems'>;
+type FieldSource = Pick<Setup, 'name' | 'update' | 'problems'> & Partial<Pick<Setup, 'promptTitle'>>;
 
 export const FieldSourceContext = createContext<FieldSource | null>(null);
 
@@ -82,36 +91,6 @@ export function useSettled<T>(value: T): T {
     return () => clearTimeout(timer);
   }, [value]);
   return settled;
-}
-
-/** Edits outlive the page. With a SIP password among them they stay in the tab alone. */
-function useStoredEdits(place: string): [Edits, Setup['change']] {
-  const [edits, setEdits] = useState<Edits>(() => {
-    try {
-      return new Map(
-        JSON.parse(sessionStorage.getItem(place) ?? localStorage.getItem(place) ?? '[]') as [string, Edit][],
-      );
-    } catch {
-      return new Map();
-    }
-  });
-  useEffect(() => {
-    const secret = [...edits.values()].some((it) => it.fields.sip_password);
-    for (const storage of [sessionStorage, localStorage]) storage.removeItem(place);
-    try {
-      if (edits.size > 0) (secret ? sessionStorage : localStorage).setItem(place, JSON.stringify([...edits]));
-    } catch {
-      // A set that exceeds the storage still works until the page is closed.
-    }
-  }, [edits, place]);
-  const change = useCallback<Setup['change']>((how) => {
-    setEdits((old) => {
-      const next = new Map(old);
-      how(next);
-      return next;
-    });
-  }, []);
-  return [edits, change];
 }
 
 function groupBy<T>(all: Iterable<T>, key: (it: T) => string): Map<string, T[]> {
@@ -159,9 +138,12 @@ function newestVersions(versions: Item[]): Item[] {
 }
 
 export function SetupProvider({ children }: { children: ReactNode }): ReactNode {
+  const t = useText();
   const queries = useQueryClient();
   const definitions = useQuery(definitionsQuery);
   const last = useQuery(lastRevisionQuery);
+  // Only the history speaks of removed definitions, so it alone asks for their names.
+  const former = useQuery({ ...namesQuery(), enabled: false }).data?.names;
   const revision = definitions.data?.revision ?? '';
   const [edits, change] = useStoredEdits(`trunkline-changes-${useSession().name ?? ''}`);
   const [effectiveAt, setEffectiveAt] = useState('');
@@ -199,6 +181,23 @@ export function SetupProvider({ children }: { children: ReactNode }): ReactNode 
       const [known, edit] = [saved.get(idOf({ kind, key })), edits.get(idOf({ kind, key }))];
       return edit ? edited(known, edit) : known;
     };
+    let parts: Map<string, string> | undefined;
+    const name = (id: string): string => {
+      if (!/^[a-z]{3}_[a-z0-9-]+(\/\d+)?$/.test(id)) return id;
+      const kind = KINDS.get(id.slice(0, 3));
+      const found = kind && item(kind, id);
+      if (found) return title(found);
+      if (kind === 'contract') return t('setup.kind.contract');
+      parts ??= partNames([...items('operator'), ...items('company')]);
+      const known = parts.get(id) ?? former?.find((it) => it.id === id)?.name;
+      return known || (kind || /^(sit|trk|sel)_/.test(id) ? wordsOf(id) : id);
+    };
+    const unit = (word: string) => t(`setup.word.${word}` as MessageId);
+    const title: Setup['title'] = (it, short) => {
+      if (it.kind !== 'contract') return titleOf(it);
+      const client = name(it.companyId) || t('setup.kind.contract');
+      return contractTitle(it, short ? '' : client, items('contract'), unit) || client;
+    };
     return {
       revision,
       saved,
@@ -213,13 +212,10 @@ export function SetupProvider({ children }: { children: ReactNode }): ReactNode 
       read: { error, dataUpdatedAt },
       check: { plan, current, read: { error: checkError, dataUpdatedAt: 0 } },
       problems: (subject) => problems.get(idOf(subject)) ?? [],
-      name: (id) => {
-        if (!/^[a-z]{3}_[a-z0-9-]+$/.test(id)) return id;
-        const kind = KINDS.get(id.slice(0, 3));
-        const found = kind && item(kind, id);
-        return found ? titleOf(found) : kind || /^(sit|trk|sel)_/.test(id) ? wordsOf(id) : id;
-      },
-      newId: (kind, name) => unused(`${PREFIXES[kind]}_${slug(name) || kind}`, (key) => Boolean(item(kind, key))),
+      name,
+      title,
+      promptTitle: (key) => titleOf(item('prompt', key) ?? { key, value: { name: key } }),
+      newId: (kind, text) => unused(`${PREFIXES[kind]}_${slug(text) || kind}`, (key) => Boolean(item(kind, key))),
       update: (it, patch) =>
         change((next) => {
           if (it.kind !== 'contract' || it.change === 'added') return set(next, saved.get(idOf(it)), it, patch);
@@ -229,6 +225,21 @@ export function SetupProvider({ children }: { children: ReactNode }): ReactNode 
           add(next, subject, { ...it.value, effective_from: undefined, version, ...patch }, it.companyId);
         }),
     };
-  }, [revision, saved, edits, list, change, plan, current, effectiveAt, reviewing, error, dataUpdatedAt, checkError]);
+  }, [
+    t,
+    former,
+    revision,
+    saved,
+    edits,
+    list,
+    change,
+    plan,
+    current,
+    effectiveAt,
+    reviewing,
+    error,
+    dataUpdatedAt,
+    checkError,
+  ]);
   return <Context value={setup}>{children}</Context>;
 }

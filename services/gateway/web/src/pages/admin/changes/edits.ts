@@ -1,12 +1,9 @@
 /** The change set: edits of single definitions, and the definitions as they would be after them. */
 
 import type { Definition, WireEdit } from '../../../api/admin/configuration';
+import { same, textOf, type Fields } from '../../../report/changes/json';
 
-export type Json = string | number | boolean | null | Json[] | Fields;
-/** The keys of a definition, as the operator's document has them. */
-export interface Fields {
-  [key: string]: Json | undefined;
-}
+export { isFields, partOf, partsOf, same, textOf, textsOf, type Fields, type Json } from '../../../report/changes/json';
 
 export type Kind =
   | 'operator'
@@ -53,23 +50,6 @@ export interface Item extends Subject {
 export type Edits = ReadonlyMap<string, Edit>;
 
 export const idOf = ({ kind, key }: { kind: string; key: string }): string => `${kind} ${key}`;
-
-export const isFields = (value: Json | undefined): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-export const textOf = (value: Json | undefined): string =>
-  typeof value === 'string' || typeof value === 'number' ? String(value) : '';
-export const textsOf = (value: Json | undefined): string[] => (Array.isArray(value) ? value.map(textOf) : []);
-export const partOf = (value: Json | undefined): Fields => (isFields(value) ? value : {});
-export const partsOf = (value: Json | undefined): Fields[] => (Array.isArray(value) ? value.filter(isFields) : []);
-
-/** Equality of JSON values. A missing key equals null, and the order of keys means nothing. */
-export function same(one: Json | undefined, other: Json | undefined): boolean {
-  if (Array.isArray(one) && Array.isArray(other))
-    return one.length === other.length && one.every((it, at) => same(it, other[at]));
-  if (isFields(one) && isFields(other))
-    return Object.keys({ ...one, ...other }).every((key) => same(one[key], other[key]));
-  return (one ?? null) === (other ?? null);
-}
 
 const withoutNulls = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null && value !== undefined));
@@ -152,9 +132,9 @@ export function merge(edits: Map<string, Edit>, saved: ReadonlyMap<string, Item>
   }
 }
 
-/** What a definition is called on screen. */
+/** What a definition is called on screen. A prompt has both a title and a name, its key. A contract needs `Setup.title`. */
 export function titleOf({ key, value }: Pick<Item, 'key' | 'value'>): string {
-  return textOf(value.name) || textOf(value.title) || textOf(value.number) || wordsOf(key);
+  return textOf(value.title) || textOf(value.name) || textOf(value.number) || wordsOf(key);
 }
 
 /** The readable part of an id that has no name: `sit_new-york` is “New york”. */

@@ -9,6 +9,7 @@ import { useFormats, useText } from '../../../i18n/text';
 import { msOfSpan } from '../fields/spans';
 import { useFieldSource } from './context';
 import { isFields, type Json, type Kind } from './edits';
+import { partTitle } from './titles';
 
 /** The section of the set-up that shows each kind. */
 export const SECTIONS: Record<Kind, string> = {
@@ -52,6 +53,9 @@ const TEXTS = new Set([
   'sender_name',
 ]);
 
+/** Keys whose values name a prompt. */
+const PROMPTS = /^(say|end|music|(\w+_)?prompt)$/;
+
 export interface Words {
   /** The label of a key of the document. */
   label: (key: string) => string;
@@ -64,8 +68,8 @@ export interface Words {
 export function useWords(): Words {
   const t = useText();
   const { messages } = useIntl();
-  const { exactNumber, calendarDay } = useFormats();
-  const { name } = useFieldSource();
+  const { exactNumber, calendarDay, dayTime } = useFormats();
+  const { name, promptTitle } = useFieldSource();
   return useMemo(() => {
     const known = (group: string) => (word: string) => {
       const id = `setup.${group}.${word}`;
@@ -78,22 +82,26 @@ export function useWords(): Words {
       if (key === 'audio') return t('setup.audio.parts', { digest: String(of).slice(0, 6) });
       if (typeof of === 'boolean') return option(of ? 'yes' : 'no');
       if (Array.isArray(of)) return of.map((it) => value(key, it)).join(of.some(isFields) ? '; ' : ', ') || '–';
+      if (isFields(of) && key === 'sites') return partTitle(of);
       if (isFields(of))
         return (
           Object.entries(of)
+            .filter(([inner]) => inner !== 'id' || !partTitle(of))
             .map(([inner, it]) => `${label(inner)}: ${value(inner, it)}`)
             .join(', ') || '✓'
         );
       const text = String(of);
       if (TEXTS.has(key)) return text;
+      if (PROMPTS.test(key) && promptTitle) return promptTitle(text);
       const ms = msOfSpan(text);
       if (ms !== undefined)
         return ms > 120_000 && ms % 60_000 === 0
           ? exactNumber(String(ms / 60_000), 'minute')
           : exactNumber(String(ms / 1000), 'second');
       if (/^\d{4}-\d\d-\d\d$/.test(text)) return calendarDay(text);
+      if (/^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(text) && Date.parse(text)) return dayTime(Date.parse(text));
       return option(phone(text)).replaceAll(/\b[a-z]{3}_[a-z0-9-]+/g, name);
     };
     return { label, option, kind: known('kind'), value };
-  }, [t, messages, exactNumber, calendarDay, name]);
+  }, [t, messages, exactNumber, calendarDay, dayTime, name, promptTitle]);
 }

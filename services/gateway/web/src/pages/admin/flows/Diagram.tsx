@@ -47,11 +47,11 @@ interface Props {
 function useLooks(flow: Item): { look: (node: FlowNode) => Look; way: (node: FlowNode, parent?: FlowNode) => string } {
   const t = useText();
   const words = useWords();
-  const { items, item, name, problems } = useSetup();
+  const { items, item, name, promptTitle, problems } = useSetup();
   const { value, saved } = flow;
   const [steps, before] = [explicit(value), explicit(saved ?? {})];
   const differs = (...keys: string[]) => saved !== undefined && keys.some((key) => !same(value[key], saved[key]));
-  const play = (prompt: unknown) => t('setup.flow.play', { name: String(prompt) });
+  const play = (prompt: unknown) => t('setup.flow.play', { name: promptTitle(String(prompt)) });
   const hours = (id: string) => (textsOf(item('calendar', id)?.value.open).length > 0 ? name(id) : '');
   const destination = (to: Fields): Omit<Look, 'pending'> => {
     const [kind = 'end'] = Object.keys(to);
@@ -117,7 +117,8 @@ function useLooks(flow: Item): { look: (node: FlowNode) => Look; way: (node: Flo
         const action = actionOf(part);
         const about = textOf(partOf(part[action]).prompt ?? partOf(part[action]).url ?? part[action]);
         const faulty = problems(flow).some((it) => it.field.startsWith(`steps[${step}]`));
-        const detail = [words.option(`step_${action}`), about && words.value(action, about)].filter(Boolean).join(': ');
+        const key = partOf(part[action]).prompt ? 'prompt' : action;
+        const detail = [words.option(`step_${action}`), about && words.value(key, about)].filter(Boolean).join(': ');
         return { icon: ICONS[action] ?? ARROW, title: textOf(part.name), detail, pending, faulty };
       }
     }

@@ -16,7 +16,7 @@ const QUESTIONS = new Set(['menu', 'digits', 'lookup']);
 /** Takes a simulated caller through the pending flow. The server plays the call anew after each reply. */
 export function Trial({ flow }: { flow: Item }): ReactNode {
   const t = useText();
-  const { edits, revision, name, item } = useSetup();
+  const { edits, revision, name, item, promptTitle } = useSetup();
   const [replies, setReplies] = useState<string[]>([]);
   const [typed, setTyped] = useState({ caller: '', at: '' });
   const { caller, at } = useSettled(typed);
@@ -37,7 +37,7 @@ export function Trial({ flow }: { flow: Item }): ReactNode {
     event.currentTarget.reset();
   };
   const told = ({ kind, subject }: TrialEvent) =>
-    t('setup.trial.event', { kind, subject: phone(name(subject)) || '–' });
+    t('setup.trial.event', { kind, subject: (kind === 'prompt' ? promptTitle(subject) : phone(name(subject))) || '–' });
   return (
     <>
       <div className="spread">

@@ -3,6 +3,7 @@
 import { lazy, Suspense, type ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
+import { SiteNames } from '../agents/SiteFields';
 import { partsOf, textOf, unused } from '../changes/edits';
 import { AddressFields } from '../fields/Address';
 import { CountField, SpanField, TextField, TextsField, TickField, WordField, ZoneField } from '../fields/Fields';
@@ -88,6 +89,7 @@ export function OperatorForm(): ReactNode {
           <SpanField k="break" unit="minutes" />
         </Part>
       </Section>
+      <SiteNames />
       <StaffGroups />
       <RosterFields />
       <Rows

@@ -12,12 +12,13 @@ import {
   type Revision,
   type WireEdit,
 } from '../../../api/admin/configuration';
+import { namesQuery } from '../../../api/names';
 import { useTitle } from '../../../app/title';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { Failed, Refusal } from '../../../parts/Why';
 import { useSetup } from '../changes/context';
-import { deltaOf, Differences, titleOfDelta } from '../changes/Differences';
+import { deltaOf, Differences, useDeltaTitles } from '../changes/Differences';
 import { merge } from '../changes/edits';
 import { ReviewButton } from '../changes/Review';
 import { useAddress } from '../lists/address';
@@ -28,9 +29,12 @@ import { PlannedRevisions } from './PlannedRevisions';
 export function Revisions(): ReactNode {
   const t = useText();
   const { dayTime } = useFormats();
-  const { name } = useSetup();
+  const { name, promptTitle } = useSetup();
+  const titleOfDelta = useDeltaTitles();
   const [{ id, kind, q }, go] = useAddress();
   const read = useInfiniteQuery(revisionsQuery(kind, q));
+  // With these, `name` knows removed definitions too.
+  useQuery(namesQuery());
   useTitle(t('setup.nav.revisions'));
   const rows = read.data?.pages.flatMap((it) => it.revisions) ?? [];
   const chosen = rows.find((it) => it.revision === id);
@@ -43,7 +47,8 @@ export function Revisions(): ReactNode {
       <section className="pane">
         <div className="heading">
           <h1>
-            {t('setup.nav.revisions')} {kind && q && <span className="quiet">{name(q)}</span>}
+            {t('setup.nav.revisions')}{' '}
+            {kind && q && <span className="quiet">{kind === 'prompt' ? promptTitle(q) : name(q)}</span>}
           </h1>
           <div className="acts">
             {kind && (

@@ -8,7 +8,7 @@ import type { MessageId } from '../../../i18n/languages';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { useSetup } from '../changes/context';
-import { textOf, textsOf, titleOf, type Item, type Kind } from '../changes/edits';
+import { textOf, textsOf, type Item, type Kind } from '../changes/edits';
 import { Review } from '../changes/Review';
 import { DraftInput } from '../fields/Fields';
 import { Form } from '../fields/scope';
@@ -28,7 +28,7 @@ interface Props {
 /** A list, the form of its chosen entry, and the pending changes. */
 export function ListPage({ kind, title, form: Fields }: Props): ReactNode {
   const t = useText();
-  const { items, item, name, revision } = useSetup();
+  const { items, item, name, title: titleOf, revision } = useSetup();
   const [{ id }, go] = useAddress();
   useTitle(t(title));
   const chosen = id ? item(kind, id) : undefined;
@@ -46,7 +46,7 @@ export function ListPage({ kind, title, form: Fields }: Props): ReactNode {
           <Form key={id} item={chosen}>
             <div className="heading">
               <h2 className="title">
-                {kind === 'contract' ? name(chosen.companyId) : phone(titleOf(chosen))}{' '}
+                {phone(titleOf(chosen))}{' '}
                 {kind !== 'contract' && <span className="quiet">{name(chosen.companyId)}</span>}
               </h2>
               <ItemActions of={chosen} />
@@ -93,7 +93,7 @@ export function OperatorPage({ title, form: Fields }: Omit<Props, 'kind'>): Reac
 export function ItemList({ kind, chosen }: { kind: Kind; chosen?: Item }): ReactNode {
   const t = useText();
   const { number } = useFormats();
-  const { items, name, read } = useSetup();
+  const { items, name, title: titleOf, read } = useSetup();
   const [{ q = '', client: filter }, go] = useAddress();
   const frame = useRef<HTMLDivElement>(null);
   const [all, agents] = [items(kind), items('agent')];
@@ -157,7 +157,7 @@ export function ItemList({ kind, chosen }: { kind: Kind; chosen?: Item }): React
                 className={row.key === chosen?.key ? 'open' : ''}
                 style={{ top: start }}
               >
-                <span className={`cut ${row.change ?? ''}`}>{phone(titleOf(row))}</span>
+                <span className={`cut ${row.change ?? ''}`}>{phone(titleOf(row, true))}</span>
                 <Tag of={row} />
                 <span className="figure">{figure(row)}</span>
               </Link>

@@ -7,12 +7,13 @@ import { audioOf, storeAudio } from '../../../api/admin/configuration';
 import { useText } from '../../../i18n/text';
 import { Failed, Refusal } from '../../../parts/Why';
 import { useSetup } from '../changes/context';
-import { add, slug, textOf, textsOf, unused, type Item } from '../changes/edits';
+import { add, slug, textOf, textsOf, titleOf, unused, type Item } from '../changes/edits';
 import { DraftInput, Labelled, type FieldProps } from '../fields/Fields';
 import { useBound } from '../fields/scope';
 import { decode, partsOfChannels, SECONDS_MAX, wav } from './audio';
 
 const FILE_BYTES_MAX = 120_000_000;
+const TITLE_LENGTH_MAX = 90;
 export const AUDIO_FILES = '.wav,.mp3,.ogg,.m4a,.flac,audio/*';
 
 /** Stores the audio of a file, and returns the digests of its parts. */
@@ -30,15 +31,17 @@ export function useAudioStore(): (file: File) => Promise<string[]> {
   };
 }
 
-/** Uploads a file as a new prompt that is named after it. */
-export function useNewPrompt(music: boolean | undefined, done: (name: string) => void) {
+/** Uploads a file as a new prompt with the typed title, or else the file's name. */
+export function useNewPrompt(music: boolean | undefined, done: (name: string) => void, typed = '') {
   const store = useAudioStore();
-  const { change, item } = useSetup();
+  const { change, item, items } = useSetup();
   return useMutation({
     mutationFn: async (file: File) => {
       const audio = await store(file);
-      const name = unused(slug(file.name.replace(/\.\w+$/, '')) || 'prompt', (key) => Boolean(item('prompt', key)));
-      change((edits) => add(edits, { kind: 'prompt', key: name }, { name, audio, music: music || undefined }));
+      const text = (typed || file.name.replace(/\.\w+$/, '')).trim().slice(0, TITLE_LENGTH_MAX);
+      const name = unused(slug(text) || 'prompt', (key) => Boolean(item('prompt', key)));
+      const title = text ? unused(text, (it) => items('prompt').some((other) => titleOf(other) === it)) : undefined;
+      change((edits) => add(edits, { kind: 'prompt', key: name }, { name, title, audio, music: music || undefined }));
       return name;
     },
     onSuccess: done,
@@ -91,13 +94,24 @@ export function Player({ of, autoPlay }: { of: Item; autoPlay?: boolean }): Reac
   return (
     <div className="whole">
       {/* oxlint-disable-next-line jsx-a11y/media-has-caption -- a prompt has no text */}
-      <audio ref={element} controls autoPlay={autoPlay} aria-label={of.key} />
+      <audio ref={element} controls autoPlay={autoPlay} aria-label={titleOf(of)} />
       <Failed of={read} />
     </div>
   );
 }
 
-/** The name of an uploaded prompt, or of a file on the media nodes. */
+/** The titles of prompts by their names. Namesakes get a number, so that each can be chosen. */
+function titlesOf(prompts: Item[]): Map<string, string> {
+  const [titles, taken] = [new Map<string, string>(), new Set<string>()];
+  for (const it of prompts) {
+    const title = unused(titleOf(it), (text) => taken.has(text));
+    titles.set(it.key, title);
+    taken.add(title);
+  }
+  return titles;
+}
+
+/** The title of an uploaded prompt, or the name of a file on the media nodes. */
 export function PromptField({
   music,
   keepEmpty,
@@ -107,14 +121,21 @@ export function PromptField({
   const bound = useBound(props.k);
   const { items, item } = useSetup();
   const [playing, setPlaying] = useState(false);
+  const [typed, setTyped] = useState('');
   // The form may change while a file is uploaded.
   const latest = useRef(bound);
   useEffect(() => {
     latest.current = bound;
   });
-  const upload = useNewPrompt(music, (name) => latest.current.set(name));
   const value = textOf(bound.value);
   const uploaded = item('prompt', value);
+  const upload = useNewPrompt(music, (name) => latest.current.set(name), !uploaded && typed === value ? typed : '');
+  const titles = titlesOf(items('prompt').filter((it) => Boolean(it.value.music) === Boolean(music)));
+  const shown = titles.get(value) ?? (uploaded ? titleOf(uploaded) : value);
+  const type = (text: string) => {
+    setTyped(text);
+    bound.set([...titles].find(([, title]) => title === text)?.[0] ?? (text || (keepEmpty ? '' : undefined)));
+  };
   const action = (
     <FilePicker className="link" accept={AUDIO_FILES} pick={upload.mutate}>
       {t(upload.isPending ? 'setup.audio.uploading' : 'setup.audio.upload')}
@@ -125,18 +146,13 @@ export function PromptField({
       {(control) => (
         <>
           <div className="with-unit">
-            <DraftInput
-              {...control}
-              list={`${control.id}-list`}
-              value={value}
-              change={(it) => bound.set(it || (keepEmpty ? '' : undefined))}
-            />
+            <DraftInput {...control} list={`${control.id}-list`} value={shown} change={type} />
             {uploaded && (
               <button
                 type="button"
                 className="bare"
                 aria-expanded={playing}
-                aria-label={t('setup.audio.play', { name: value })}
+                aria-label={t('setup.audio.play', { name: shown })}
                 onClick={() => setPlaying(!playing)}
               >
                 {playing ? '■' : '▶'}
@@ -144,11 +160,9 @@ export function PromptField({
             )}
           </div>
           <datalist id={`${control.id}-list`}>
-            {items('prompt')
-              .filter((it) => Boolean(it.value.music) === Boolean(music))
-              .map((it) => (
-                <option key={it.key} value={it.key} />
-              ))}
+            {[...titles].map(([key, title]) => (
+              <option key={key} value={title} />
+            ))}
           </datalist>
           {value && !uploaded && <p className="small quiet">{t('setup.audio.file')}</p>}
           {playing && uploaded && <Player of={uploaded} autoPlay />}

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { Failed } from '../../../parts/Why';
-import { Problems, TickField } from '../fields/Fields';
+import { Problems, TextField, TickField } from '../fields/Fields';
 import { Section } from '../fields/Groups';
 import { useBound, usePlace } from '../fields/scope';
 import { AUDIO_FILES, FilePicker, Player, useAudioStore } from './PromptField';
@@ -15,6 +15,7 @@ export function PromptForm(): ReactNode {
   const replacing = useMutation({ mutationFn: useAudioStore(), onSuccess: (digests) => audio.set(digests) });
   return (
     <Section title={t('setup.audio.heard')}>
+      <TextField k="title" label={t('setup.key.name')} placeholder={item.key} wide />
       <Player of={item} />
       <TickField k="music" label={t('setup.audio.music')} />
       <FilePicker className="drop whole" accept={AUDIO_FILES} pick={replacing.mutate}>

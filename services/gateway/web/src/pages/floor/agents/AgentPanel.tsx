@@ -14,7 +14,7 @@ import { Late } from '../../../parts/Late';
 import { useCaller } from '../../../report/contacts/caller';
 import { isConnected, liveCall } from '../../staff/activity';
 import { AgentState } from '../../staff/AgentState';
-import { siteName } from '../Filter';
+import { useSiteNames } from '../siteNames';
 import { ChangeSkills } from './ChangeSkills';
 import { Monitor } from './Monitor';
 import type { Outcome } from './OutcomeNotice';
@@ -32,7 +32,7 @@ export function AgentPanel({
   done: (outcome: Outcome) => void;
 }): ReactNode {
   const t = useText();
-  const name = useNames();
+  const [name, siteName] = [useNames(), useSiteNames()];
   const { agentId: supervisor = '', timeZone } = useSession();
   const { zone } = useFormats();
   const { agent } = row;

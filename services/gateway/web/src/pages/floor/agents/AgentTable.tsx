@@ -9,7 +9,7 @@ import { duration } from '../../../format/duration';
 import { useFormats, useText } from '../../../i18n/text';
 import { AgentState } from '../../staff/AgentState';
 import { shortcutOf } from '../../staff/Shortcuts';
-import { siteName } from '../Filter';
+import { useSiteNames } from '../siteNames';
 import type { AgentRow } from './rows';
 
 const ROW_PX = 32;
@@ -49,7 +49,7 @@ function useHandled(client: string | undefined): Map<string, Handled> | undefine
 /** A virtualised table: only the rows in view are in the document. */
 export function AgentTable({ rows, now, selected, select, point, children }: Props): ReactNode {
   const t = useText();
-  const name = useNames();
+  const [name, siteName] = [useNames(), useSiteNames()];
   const { number } = useFormats();
   const { agent: open, sort, client } = useSearch({ from: '/operator/floor' });
   const handled = useHandled(client);
@@ -146,6 +146,7 @@ export function AgentTable({ rows, now, selected, select, point, children }: Pro
                   handled={handled && (handled.get(row.id) ?? NOTHING)}
                   now={now}
                   name={name}
+                  siteName={siteName}
                   number={number}
                 />
               </tr>
@@ -173,10 +174,11 @@ interface CellsProps {
   handled: Handled | undefined;
   now: number;
   name: (id: string) => string;
+  siteName: (id: string) => string;
   number: (value: number) => string;
 }
 
-function Cells({ row, handled, now, name, number }: CellsProps): ReactNode {
+function Cells({ row, handled, now, name, siteName, number }: CellsProps): ReactNode {
   const t = useText();
   const { agent, state, exceededLimitMs } = row;
   const troubled = state === 'unreachable' || exceededLimitMs > 0;
