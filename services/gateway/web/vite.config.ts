@@ -20,9 +20,13 @@ const FRAME =
 /** What the visitors' pages share with the portal. It stays apart, so that they load nothing else of it. */
 const WITH_VISITORS = /\/src\/api\/(attachments|eventText|problem)\./;
 
+/** The fields of the set-up, which the settings pages have too. They need no dialog, so they stay apart from its lists. */
+const FIELDS =
+  /\/src\/(pages\/admin\/(changes\/(Differences|words)|fields\/(Fields|fields|Groups|ids|Lines|scope|spans))|parts\/LazyDateField)\./;
+
 /** What all lists and forms of the set-up have. In one piece it packs better than in ten. A module that these import, and that imports them, belongs here too. */
 const SETUP =
-  /\/src\/(pages\/admin\/(changes\/(Differences|Review)|fields\/(Fields|fields|Groups|scope|Skills)|lists\/(address|blanks|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))|parts\/LazyDateField)\./;
+  /\/src\/pages\/admin\/(changes\/Review|fields\/Skills|lists\/(address|blanks|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))\./;
 
 /** Small controls that the desk's panes share. In one piece they pack better. */
 const DESK_CONTROLS = /\/src\/pages\/desk\/(Command|CustomerRequested|Icon)\./;
@@ -65,6 +69,7 @@ export default defineConfig({
             { name: 'api', test: WITH_VISITORS, priority: 3 },
             { name: 'packages', test: FRAMEWORK, priority: 2 },
             { name: 'parts', test: SHARED, minShareCount: 3, priority: 1 },
+            { name: 'fields', test: FIELDS, includeDependenciesRecursively: false },
             { name: 'setup', test: SETUP, includeDependenciesRecursively: false },
             { name: 'controls', test: DESK_CONTROLS, includeDependenciesRecursively: false },
             { name: 'queries', test: OVERVIEW_QUERIES, includeDependenciesRecursively: false },

@@ -2,16 +2,19 @@
 
 import type { MessageFormatElement } from 'react-intl';
 
+import type changes from './changes/en.json';
 import type credentials from './credentials/en.json';
 import type dialler from './dialler/en.json';
 import type en from './en.json';
 import type forecast from './forecast/en.json';
+import type forms from './forms/en.json';
 import type more from './more/en.json';
 import type navigation from './navigation/en.json';
 import type oversight from './oversight/en.json';
 import type reconciliation from './reconciliation/en.json';
 import type roster from './roster/en.json';
 import type quality from './quality/en.json';
+import type settings from './settings/en.json';
 import type setup from './setup/en.json';
 import type speech from './speech/en.json';
 import type staff from './staff/en.json';
@@ -31,6 +34,9 @@ export type MessageId =
   | keyof typeof reconciliation
   | keyof typeof roster
   | keyof typeof credentials
+  | keyof typeof forms
+  | keyof typeof changes
+  | keyof typeof settings
   | keyof typeof dialler;
 /** Parsed when the portal is built (tools/messages.js), so that no browser has to. */
 export type Messages = Record<MessageId, MessageFormatElement[]>;
@@ -42,38 +48,8 @@ const PLACE = 'trunkline-language';
 
 /** What the frame and the first page say comes first, the rest while the reader reads. */
 const loaders = {
-  en: {
-    first: () => import('./en.json'),
-    more: () => import('./more/en.json'),
-    navigation: () => import('./navigation/en.json'),
-    forecast: () => import('./forecast/en.json'),
-    oversight: () => import('./oversight/en.json'),
-    quality: () => import('./quality/en.json'),
-    staff: () => import('./staff/en.json'),
-    start: () => import('./start/en.json'),
-    setup: () => import('./setup/en.json'),
-    speech: () => import('./speech/en.json'),
-    reconciliation: () => import('./reconciliation/en.json'),
-    roster: () => import('./roster/en.json'),
-    credentials: () => import('./credentials/en.json'),
-    dialler: () => import('./dialler/en.json'),
-  },
-  ru: {
-    first: () => import('./ru.json'),
-    more: () => import('./more/ru.json'),
-    navigation: () => import('./navigation/ru.json'),
-    forecast: () => import('./forecast/ru.json'),
-    oversight: () => import('./oversight/ru.json'),
-    quality: () => import('./quality/ru.json'),
-    staff: () => import('./staff/ru.json'),
-    start: () => import('./start/ru.json'),
-    setup: () => import('./setup/ru.json'),
-    speech: () => import('./speech/ru.json'),
-    reconciliation: () => import('./reconciliation/ru.json'),
-    roster: () => import('./roster/ru.json'),
-    credentials: () => import('./credentials/ru.json'),
-    dialler: () => import('./dialler/ru.json'),
-  },
+  en: { first: () => import('./en.json'), rest: () => import('./english') },
+  ru: { first: () => import('./ru.json'), rest: () => import('./russian') },
 };
 
 export async function firstMessagesOf(language: Language): Promise<Messages> {
@@ -81,8 +57,8 @@ export async function firstMessagesOf(language: Language): Promise<Messages> {
 }
 
 export async function messagesOf(language: Language): Promise<Messages> {
-  const parts = await Promise.all(Object.values(loaders[language]).map((load) => load()));
-  return Object.assign({}, ...parts.map((part) => part.default)) as Messages;
+  const [first, { bundles }] = await Promise.all([firstMessagesOf(language), loaders[language].rest()]);
+  return Object.assign({}, first, ...Object.values(bundles)) as Messages;
 }
 
 /** The language of a tag as `ru-RU`, if the portal knows it. */

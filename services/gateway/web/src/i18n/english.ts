@@ -1,0 +1,2 @@
+/** The English messages of all folders. They are one file of the build, so the first script names only that one. */
+export const bundles = import.meta.glob('./*/en.json', { eager: true, import: 'default' });
