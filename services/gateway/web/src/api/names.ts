@@ -63,11 +63,11 @@ export function useResultNames(company: string): (code: string) => string {
   }, [data]);
 }
 
-/** The agents, queues, teams or skills of a company to choose from, by name. Removed ones still have a past. */
+/** The agents, queues, teams, skills or calendars of a company to choose from, by name. Removed ones still have a past. */
 export function useNamed(
   company: string,
-  prefix: 'agt' | 'que' | 'tem' | 'skl',
-): { id: string; name: string; removed: boolean }[] {
+  prefix: 'agt' | 'que' | 'tem' | 'skl' | 'cal',
+): { id: string; name: string; removed: boolean; companyId: string }[] {
   const { data } = useQuery(namesQuery(company));
   return useMemo(
     () =>

@@ -31,6 +31,9 @@ function values<K extends string>(...names: K[]): (search: Search) => { [name in
   return (search) => Object.fromEntries(names.map((name) => [name, text(search[name])])) as { [name in K]?: string };
 }
 
+/** These pages are small and share most of their code, so they load together. */
+const settingsPages = () => import('../pages/settings/pages');
+
 const root = createRootRoute({
   component: Shell,
   notFoundComponent: Missing,
@@ -96,6 +99,11 @@ const whatIf = createRoute({
   path: '/schedule/what-if',
   validateSearch: values('group', 'week', 'day'),
   component: lazyRouteComponent(() => import('../pages/forecast/WhatIf'), 'WhatIf'),
+});
+const planningRules = createRoute({
+  getParentRoute: () => operator,
+  path: '/schedule/rules',
+  component: lazyRouteComponent(settingsPages, 'PlanningRules'),
 });
 const audioQuality = createRoute({
   getParentRoute: () => operator,
@@ -260,6 +268,11 @@ const kpis = createRoute({
   validateSearch: values('month', 'agent'),
   component: lazyRouteComponent(() => import('../pages/quality/Kpis'), 'Kpis'),
 });
+const scorecards = createRoute({
+  getParentRoute: () => root,
+  path: '/quality/scorecards',
+  component: lazyRouteComponent(settingsPages, 'Scorecards'),
+});
 const myQuality = createRoute({
   getParentRoute: () => root,
   path: '/my-quality',
@@ -374,6 +387,27 @@ const calibration = createRoute({
   path: '/quality/$contact/calibrations/$calibration',
   component: lazyRouteComponent(() => import('../pages/quality/CalibrationPage'), 'CalibrationPage'),
 });
+const forms = createRoute({
+  getParentRoute: () => company,
+  path: '/forms',
+  validateSearch: values('id'),
+  component: lazyRouteComponent(() => import('../pages/quality/forms/Forms'), 'Forms'),
+});
+const reasons = createRoute({
+  getParentRoute: () => company,
+  path: '/reasons',
+  component: lazyRouteComponent(settingsPages, 'ContactReasons'),
+});
+const phrases = createRoute({
+  getParentRoute: () => company,
+  path: '/phrases',
+  component: lazyRouteComponent(settingsPages, 'Phrases'),
+});
+const exam = createRoute({
+  getParentRoute: () => company,
+  path: '/exam',
+  component: lazyRouteComponent(settingsPages, 'Exam'),
+});
 const wall = createRoute({
   getParentRoute: () => company,
   path: '/wall',
@@ -485,6 +519,10 @@ const ofClient = [
   evaluation,
   calibrations,
   calibration,
+  forms,
+  reasons,
+  phrases,
+  exam,
   exports,
   agreement,
   approvals,
@@ -513,6 +551,7 @@ export const router = createRouter({
     appeals,
     doNotCall,
     kpis,
+    scorecards,
     myShifts,
     operator.addChildren([
       floor,
@@ -523,6 +562,7 @@ export const router = createRouter({
       schedule,
       plannerForecast,
       whatIf,
+      planningRules,
       audioQuality,
     ]),
     administrator.addChildren([...movedPages, setup.addChildren(ofSetup), billing, margin]),

@@ -55,6 +55,10 @@ const PERMISSIONS = {
   configureCampaign: 'campaigns.configure',
   leads: 'leads.read',
   changeLeads: 'leads.write',
+  configureQuality: 'quality.configure',
+  configureExam: 'exams.write',
+  configureScorecards: 'scorecards.write',
+  configurePlanning: 'workforce.configure',
 } as const;
 export type Feature = keyof typeof PERMISSIONS;
 

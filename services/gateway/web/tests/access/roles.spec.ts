@@ -78,9 +78,9 @@ async function crawl(page: Page, paths: string[]): Promise<{ paths: string[]; fa
 const STAFF = ['/floor', '/campaigns', '/intraday', '/schedule'];
 
 for (const [role, visitor, tabs] of [
-  ['a supervisor of a client', { login: 'sven' }, [...STAFF, `/${HELIO}/invoices`]],
+  ['a supervisor of a client', { login: 'sven' }, [...STAFF, `/${HELIO}/invoices`, `/${HELIO}/forms`]],
   ['a supervisor of a team', { login: 'tina' }, [...STAFF, `/${HELIO}/reports`]],
-  ['an evaluator of a client', { login: 'eva' }, ['/quality', `/${HELIO}/calls`]],
+  ['an evaluator of a client', { login: 'eva' }, ['/quality', `/${HELIO}/calls`, `/${HELIO}/forms`, `/${HELIO}/exam`]],
   ['a manager', 'manager', [`/${HELIO}/disputes`]],
   ['a reader', 'reader', [`/${HELIO}/reports`]],
   ['a client’s key', { key: CLIENT_KEY }, [`/${HELIO}/exports`]],

@@ -134,6 +134,7 @@ export function groupsOf(who: Session): Group[] {
           })
         : can('forecast') && ofClient('nav.forecast', '/forecast'),
       can('plan') && !who.limited && page('whatIf.title', '/schedule/what-if', { inherits: ['group', 'week'] }),
+      can('configurePlanning') && page('nav.planningRules', '/schedule/rules'),
     ]),
     group('nav.quality', 'tick', [
       can('evaluate') && page('nav.evaluations', '/quality', { ...OPTIONAL, details: [EVALUATION_ROUTE] }),
@@ -144,6 +145,11 @@ export function groupsOf(who: Session): Group[] {
       can('listen') && ofClient('speech.title', '/calls/speech'),
       can('supervise') && page('audio.title', '/audio-quality'),
       can('certifications') && ofClient('certifications.title', '/agreement/certifications'),
+      can('configureQuality') && { ...ofClient('nav.forms', '/forms'), heading: 'setup.nav.settings' },
+      can('configureQuality') && ofClient('nav.reasons', '/reasons'),
+      can('configureQuality') && ofClient('nav.phrases', '/phrases'),
+      can('configureExam') && ofClient('nav.exam', '/exam'),
+      can('configureScorecards') && page('nav.scorecards', '/quality/scorecards'),
     ]),
     group('nav.reports', 'bars', [
       can('reports') && ofClient('nav.overview', '', '/days/$day'),

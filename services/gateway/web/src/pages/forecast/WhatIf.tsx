@@ -15,6 +15,7 @@ import {
   type WhatIfResult,
 } from '../../api/reports/forecast';
 import { useNow } from '../../app/now';
+import { SettingsLink } from '../../app/routes/SettingsLink';
 import { useMay, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dayOf } from '../../format/time';
@@ -67,7 +68,12 @@ export function WhatIf(): ReactNode {
       </div>
       <h1>{t('whatIf.title')}</h1>
       <Late of={read} />
-      {read.data && <p className="lead quiet">{t(group ? 'whatIf.lead' : 'whatIf.noGroup')}</p>}
+      {read.data && (
+        <p className="lead quiet">
+          {t(group ? 'whatIf.lead' : 'whatIf.noGroup')}{' '}
+          {!group && <SettingsLink to="planning">{t('setup.groups.add')}</SettingsLink>}
+        </p>
+      )}
       {group && <Play key={group.staffGroupId} group={group} day={search.day ?? search.week ?? today} />}
       <Sharing day={search.day ?? search.week ?? today} />
     </main>

@@ -8,6 +8,7 @@ import { useNames } from '../../api/names';
 import { certificationsQuery, changeCertification, type Certification } from '../../api/oversight';
 import { absent } from '../../api/problem';
 import { Missing } from '../../app/routes/Missing';
+import { SettingsLink } from '../../app/routes/SettingsLink';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
@@ -51,7 +52,10 @@ export function Certifications(): ReactNode {
                 title: exam.examTitle,
                 version: exam.examVersion,
               })
-            : t('certifications.noExam')}
+            : t('certifications.noExam')}{' '}
+          <SettingsLink to="exam" company={company}>
+            {t(exam ? 'settings.exam.edit' : 'settings.exam.create')}
+          </SettingsLink>
         </p>
       )}
       {exam?.warnings.map(({ queueId, endsAtMs }) => (

@@ -9,6 +9,7 @@ import { lazy, Suspense, type ReactNode } from 'react';
 import { staffGroupsQuery } from '../../api/reports/forecast';
 import { weekQuery, type Roster, type Week } from '../../api/rosters';
 import { useNow } from '../../app/now';
+import { SettingsLink } from '../../app/routes/SettingsLink';
 import { useMayPlanGroups } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dateOf, dayOf } from '../../format/time';
@@ -40,7 +41,11 @@ export function Schedule(): ReactNode {
       <main id="main" className="page">
         <h1>{t('nav.schedule')}</h1>
         <Late of={groups} />
-        {all && <p className="lead quiet">{t('roster.noGroups')}</p>}
+        {all && (
+          <p className="lead quiet">
+            {t('roster.noGroups')} <SettingsLink to="planning">{t('setup.groups.add')}</SettingsLink>
+          </p>
+        )}
       </main>
     );
   }

@@ -25,8 +25,8 @@ import {
 import { More, Rows, Section } from '../fields/Groups';
 import { Part, useBound } from '../fields/scope';
 import { LendingFields } from '../forms/SharingFields';
-import { SpeechFields } from '../forms/ScriptPages';
 import { QueuesField } from '../forms/SmallForms';
+import { SpeechFields } from './SpeechFields';
 
 /** Each metric with a usual target. */
 const METRICS: Record<string, Fields> = {

@@ -1,6 +1,7 @@
 import { Link, useNavigate } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
+import { SettingsLink } from '../../../app/routes/SettingsLink';
 import { useTitle } from '../../../app/title';
 import { phone } from '../../../format/names';
 import { useText } from '../../../i18n/text';
@@ -19,6 +20,8 @@ import { ItemList } from '../lists/ListPage';
 import { NewItem } from '../lists/NewItem';
 import { ClientFields, Terms, WrapUpCodes } from './ClientFields';
 import { OversightFields } from './OversightFields';
+
+const QUALITY_PAGES = ['forms', 'reasons', 'phrases', 'exam'] as const;
 
 export function Clients(): ReactNode {
   const t = useText();
@@ -120,6 +123,14 @@ function Client({ of }: { of: Item }): ReactNode {
             <WrapUpCodes />
             <ClientFields />
             <OversightFields />
+            {of.saved && (
+              <p className="block small page-links">
+                {t('settings.elsewhere')}
+                {QUALITY_PAGES.map((it) => (
+                  <SettingsLink key={it} to={it} company={of.key} />
+                ))}
+              </p>
+            )}
           </Editable>
         </div>
         {of.change !== 'removed' && (

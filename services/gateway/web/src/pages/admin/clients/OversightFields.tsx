@@ -1,25 +1,17 @@
 /** A company's approvals, exam and trial. */
 
-import { useState, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 
 import { useNow } from '../../../app/now';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { DayField } from '../../../parts/LazyDateField';
-import { partsOf, textOf, textsOf } from '../changes/edits';
+import { partsOf, textOf } from '../changes/edits';
 import { useWords } from '../changes/words';
-import {
-  CountField,
-  Labelled,
-  PercentField,
-  Problems,
-  SpanField,
-  TextField,
-  TickField,
-  type Option,
-} from '../fields/Fields';
-import { ChipsField, More, Rows } from '../fields/Groups';
+import { CountField, Problems, TickField, type Option } from '../fields/Fields';
+import { ChipsField, More } from '../fields/Groups';
 import { Part, useBound, usePlace } from '../fields/scope';
+import { ExamFields } from './ExamFields';
 
 const SCOPES = ['scripts', 'hours', 'wrap_up_codes', 'forms'];
 
@@ -43,26 +35,12 @@ export function OversightFields(): ReactNode {
       <ChipsField k="approvals" options={scopes} />
       <TickField k="exam" on={{ id: `exm_${stem}`, title: textOf(value.name), voluntary: true }} />
       {value.exam && (
-        <Part at="exam">
-          <TextField k="title" required />
-          <CountField k="version" fallback={1} />
-          <TickField k="voluntary" />
-          <CountField k="draw" />
-          <PercentField k="pass_mark" fallback={80} />
-          <SpanField k="time_limit" unit="minutes" />
-          <SpanField k="pause" unit="minutes" />
-          <SpanField k="validity" unit="days" />
-          <SpanField k="grace" unit="days" />
-          <Rows k="questions" add={t('oversight.addQuestion')} blank={{ text: '' }}>
-            {() => (
-              <>
-                <TextField k="text" required wide />
-                <LinesField k="right" />
-                <LinesField k="wrong" />
-              </>
-            )}
-          </Rows>
-        </Part>
+        <>
+          <Part at="exam">
+            <TickField k="voluntary" />
+          </Part>
+          <ExamFields />
+        </>
       )}
       <TickField k="trial" on={trial} />
       {value.trial && (
@@ -84,33 +62,5 @@ function TrialDay({ k, label }: { k: string; label?: string }): ReactNode {
       <DayField label={label ?? words.label(k)} value={textOf(bound.value)} onChange={(day) => day && bound.set(day)} />
       <Problems of={bound.own} />
     </div>
-  );
-}
-
-/** A list of texts, one a line: an option of an exam may contain commas. */
-function LinesField({ k }: { k: string }): ReactNode {
-  const bound = useBound(k);
-  const [draft, setDraft] = useState<string | null>(null);
-  const change = (text: string) => {
-    setDraft(text);
-    bound.set(
-      text
-        .split('\n')
-        .map((it) => it.trim())
-        .filter(Boolean),
-    );
-  };
-  return (
-    <Labelled k={k} bound={bound}>
-      {(control) => (
-        <textarea
-          {...control}
-          rows={3}
-          value={draft ?? textsOf(bound.value).join('\n')}
-          onChange={({ target }) => change(target.value)}
-          onBlur={() => setDraft(null)}
-        />
-      )}
-    </Labelled>
   );
 }

@@ -5,7 +5,7 @@ import './fields.css';
 import { useId, useState, type InputHTMLAttributes, type ReactNode } from 'react';
 
 import { useFormats, useText } from '../../../i18n/text';
-import { useSetup } from '../changes/context';
+import { useFieldSource, useSetup } from '../changes/context';
 import { Reason } from '../changes/Differences';
 import { textOf, textsOf, titleOf, type Item, type Json, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
@@ -29,11 +29,13 @@ interface Control {
 }
 
 export function Problems({ of, id }: { of: string[]; id?: string }): ReactNode {
+  const { name } = useFieldSource();
   return (
     <div id={id} className="problems">
       {[...new Set(of)].map((it) => (
         <p key={it} className="small missed">
-          <Reason of={it} />
+          {/* `Reason` capitalises the first word, and then no longer finds an id there. */}
+          <Reason of={it.replace(/^[a-z]{3}_[a-z0-9-]+/, name)} />
         </p>
       ))}
     </div>
@@ -139,10 +141,13 @@ export function LongText({ rows = 16, ...props }: FieldProps & { rows?: number }
   );
 }
 
+/** The default shows while the field is empty. */
+type NumberProps = FieldProps & Pick<TypedProps, 'required'> & { fallback?: number };
+
 const readCount = (text: string) => (/^-?\d+$/.test(text) ? Number(text) : text);
 
-/** A whole number. The default shows while the field is empty. */
-export function CountField({ fallback, ...props }: FieldProps & { fallback?: number }): ReactNode {
+/** A whole number. */
+export function CountField({ fallback, ...props }: NumberProps & { unit?: string }): ReactNode {
   return <TextField {...props} read={readCount} inputMode="numeric" placeholder={fallback?.toString()} />;
 }
 
@@ -158,7 +163,7 @@ export function SpanField({
   unit = 'seconds',
   fallback,
   ...props
-}: FieldProps & { unit?: keyof typeof UNITS; fallback?: number }): ReactNode {
+}: NumberProps & { unit?: keyof typeof UNITS }): ReactNode {
   const t = useText();
   const { mark } = useFormats();
   const [width, name] = UNITS[unit];
@@ -175,7 +180,7 @@ export function SpanField({
   );
 }
 
-export function PercentField({ fallback, ...props }: FieldProps & { fallback?: number }): ReactNode {
+export function PercentField({ fallback, ...props }: NumberProps): ReactNode {
   const { mark } = useFormats();
   const show = (value: Json | undefined) => textOf(value).replace(/ ?%$/, '').replace('.', mark);
   const read = (text: string) => `${text.replace(/ ?%$/, '').replace(mark, '.').replace(/\.$/, '')} %`;

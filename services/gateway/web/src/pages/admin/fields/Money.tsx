@@ -1,4 +1,4 @@
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 
 import { readAmount } from '../../../format/typed';
 import { useFormats, useText } from '../../../i18n/text';
@@ -12,13 +12,22 @@ export const AMOUNT = /("(?:price|amount|flat|monthly_minimum)":"[^ "]* )([A-Z]{
 
 export const currencyOf = ({ value }: Item) => [...JSON.stringify(value).matchAll(AMOUNT)][0]?.[2] ?? 'EUR';
 
+interface MoneyProps extends FieldProps {
+  per?: string[];
+  /** For a definition without a currency of its own: the user chooses one, beginning with this. */
+  proposedCurrency?: string;
+}
+
 /** An amount in the currency of its definition. It stays a text, so that no digit is lost. */
-export function MoneyField({ per, ...props }: FieldProps & { per?: string[] }): ReactNode {
+export function MoneyField({ per, proposedCurrency, ...props }: MoneyProps): ReactNode {
   const t = useText();
   const { mark } = useFormats();
   const { option } = useWords();
   const bound = useBound(props.k);
-  const usual = currencyOf(usePlace().item);
+  const { item } = usePlace();
+  // An empty field has no value that could hold the currency.
+  const [chosen, setChosen] = useState<string>();
+  const usual = chosen ?? proposedCurrency ?? currencyOf(item);
   const [amount = '', currency = usual, ...rest] = textOf(bound.value).split(' ');
   const unit = rest.join(' ') || (per?.[0] ?? '');
   const store = (number: string, of: string) =>
@@ -31,6 +40,10 @@ export function MoneyField({ per, ...props }: FieldProps & { per?: string[] }): 
       'problem' in read ? text.replaceAll(/\s/g, '\u00a0').replace(/^(\d+\.\d+)$/, '$1\u00a0') : read.decimal,
       unit,
     );
+  };
+  const choose = (next: string) => {
+    setChosen(next);
+    if (amount) bound.set(`${amount} ${next} ${unit}`.trimEnd());
   };
   const plain = /^-?\d+(\.\d+)?$/.test(amount);
   const read = amount && !plain ? readAmount(amount, currency, mark) : undefined;
@@ -45,7 +58,19 @@ export function MoneyField({ per, ...props }: FieldProps & { per?: string[] }): 
             value={plain ? amount.replace('.', mark) : amount}
             change={change}
           />
-          <span className="quiet">{currency}</span>
+          {proposedCurrency ? (
+            <select
+              aria-label={t('settings.currency')}
+              value={currency}
+              onChange={({ target }) => choose(target.value)}
+            >
+              <Options
+                of={[...new Set([currency, ...Intl.supportedValuesOf('currency')])].toSorted().map((it) => [it, it])}
+              />
+            </select>
+          ) : (
+            <span className="quiet">{currency}</span>
+          )}
           {per && (
             <select
               aria-label={t('setup.contract.per')}

@@ -26,6 +26,8 @@ const OPTIONAL_PARTS = new Set<Step>([
   'contact',
   'account',
   'minimum',
+  'rosters',
+  'adherence',
 ]);
 
 const Context = createContext<Place | null>(null);
@@ -50,13 +52,13 @@ export function Part({ at, children }: { at: Step | Step[]; children: ReactNode 
   return <Context value={{ ...place, path: [...place.path, ...[at].flat()] }}>{children}</Context>;
 }
 
-function read(value: Json | undefined, path: Step[]): Json | undefined {
+export function valueAt(value: Json | undefined, path: Step[]): Json | undefined {
   return path.reduce((it, step) => (Array.isArray(it) ? it[Number(step)] : isFields(it) ? it[step] : undefined), value);
 }
 
 function written(old: Json | undefined, [step, ...rest]: Step[], value: Json | undefined): Json | undefined {
   if (step === undefined) return value;
-  let inner = written(read(old, [step]), rest, value);
+  let inner = written(valueAt(old, [step]), rest, value);
   if (OPTIONAL_PARTS.has(step) && isFields(inner) && Object.keys(inner).length === 0) inner = undefined;
   if (Array.isArray(old)) return old.with(Number(step), inner ?? {});
   const { [step]: _, ...others } = isFields(old) ? old : ({} as Fields);
@@ -83,7 +85,7 @@ export function useBound(key?: Step): Bound {
     .map((it) => (typeof it === 'number' ? `[${it}]` : `.${it}`))
     .join('')
     .slice(1);
-  const [value, saved] = [read(item.value, path), read(item.saved, path)];
+  const [value, saved] = [valueAt(item.value, path), valueAt(item.saved, path)];
   const inside = problems(item).filter(
     (it) => it.field.startsWith(place) && (!place || /^($|[.[])/.test(it.field.slice(place.length))),
   );
@@ -95,7 +97,7 @@ export function useBound(key?: Step): Bound {
     all: inside.map((it) => it.reason),
     set: (next) => {
       const top = String(path[0]);
-      const patch = { [top]: read(written(item.value, path, next), [top]) };
+      const patch = { [top]: valueAt(written(item.value, path, next), [top]) };
       if (write) write(patch);
       else update(item, patch);
     },

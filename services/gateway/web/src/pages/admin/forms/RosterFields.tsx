@@ -1,50 +1,119 @@
+/** The operator's work rules, shift templates and rules of adherence. */
+
 import type { ReactNode } from 'react';
 
+import { SettingsLink } from '../../../app/routes/SettingsLink';
 import { useText } from '../../../i18n/text';
-import { partsOf, unused } from '../changes/edits';
-import { CountField, PercentField, SpanField, TextField, TextsField, TickField } from '../fields/Fields';
-import { More, Rows } from '../fields/Groups';
+import { partsOf, textOf, textsOf, type Json } from '../changes/edits';
+import { CountField, PercentField, SpanField, TextField, TextsField, TickField, type Option } from '../fields/Fields';
+import { ChipsField, More, OwnProblems, Rows, Section } from '../fields/Groups';
+import { newId } from '../fields/ids';
 import { Part, useBound } from '../fields/scope';
+import { msOfSpan, spanOf } from '../fields/spans';
+import { GERMAN_LAW, useWorkRuleOptions } from '../fields/workRules';
 
-/** The operator's work rules, shift templates and rules of adherence. */
+const MINUTE_MS = 60_000;
+
 export function RosterFields(): ReactNode {
   const t = useText();
+  const reasons = partsOf(useBound('not_ready_reasons').value).map((it) => textOf(it.reason));
   return (
-    <More title={t('setup.key.rosters')} keys="rosters">
-      <Part at="rosters">
-        <WorkRules />
-        <Rows k="shift_templates" add={t('roster.addTemplate')} blank={{ starts: '08:00', length: '8h30m' }}>
-          {() => (
-            <>
-              <TextField k="starts" placeholder="07:00-13:00" required />
-              <SpanField k="every" unit="minutes" fallback={60} />
-              <SpanField k="length" unit="hours" />
-              <TextsField k="breaks" placeholder="15m, 30m" />
-              <TextsField k="staff_groups" />
-            </>
-          )}
-        </Rows>
-        <Part at="adherence">
+    <>
+      <More title={t('setup.key.rosters')} keys="rosters">
+        <RosterRules reasons={reasons} />
+      </More>
+      <p className="block small page-links">
+        {t('settings.elsewhere')}
+        <SettingsLink to="planning" />
+        <SettingsLink to="scorecards" />
+      </p>
+    </>
+  );
+}
+
+/** `reasons` are the operator's not-ready reasons. Without any, agents type their own. */
+export function RosterRules({ reasons }: { reasons: string[] }): ReactNode {
+  const t = useText();
+  const groups = partsOf(useBound('staff_groups').value).map((it): Option => [textOf(it.id), textOf(it.name)]);
+  const options = reasons.map((it): Option => [it, it]);
+  return (
+    <Part at="rosters">
+      <WorkRules />
+      <Templates groups={groups} />
+      <OwnProblems />
+      <Part at="adherence">
+        <Section title={t('setup.key.adherence')}>
+          <p className="whole small quiet">{t('roster.adherenceNote')}</p>
           <SpanField k="tolerance" fallback={60} />
           <PercentField k="target" label={t('roster.adherenceTarget')} fallback={90} />
-          <TextsField k="break_reasons" />
-          <TextsField k="training_reasons" />
+          {['break_reasons', 'training_reasons'].map((k) =>
+            reasons.length > 0 ? (
+              <ChipsField key={k} k={k} options={options} empty={t('roster.otherReasons')} />
+            ) : (
+              <TextsField key={k} k={k} placeholder={t('roster.otherReasons')} />
+            ),
+          )}
           <TickField k="count_outside_shift" />
-        </Part>
+        </Section>
       </Part>
-    </More>
+    </Part>
+  );
+}
+
+const showMinutes = (spans: Json | undefined) =>
+  textsOf(spans)
+    .map((it) => (msOfSpan(it) ?? NaN) / MINUTE_MS || it)
+    .join(', ');
+const readMinutes = (text: string) =>
+  (text.match(/[^\s,;]+/g) ?? []).map((it) => (/^\d+$/.test(it) ? spanOf(Number(it) * MINUTE_MS) : it));
+/** Editors turn a hyphen between two times into a dash. */
+const readStarts = (text: string) => text.replace(/\s*[-–—]\s*/, '-').replaceAll(/\b(?=\d:)/g, '0');
+
+function Templates({ groups }: { groups: Option[] }): ReactNode {
+  const t = useText();
+  return (
+    <Rows
+      k="shift_templates"
+      note={t('roster.templatesNote')}
+      empty={t('roster.noTemplates')}
+      add={t('roster.addTemplate')}
+      blank={{ starts: '08:00', length: '8h30m' }}
+    >
+      {() => (
+        <>
+          <TextField k="starts" hint={t('roster.startsHint')} read={readStarts} required />
+          <SpanField k="every" label={t('roster.startsEvery')} unit="minutes" fallback={60} />
+          <SpanField k="length" label={t('roster.shiftLength')} unit="hours" required />
+          <TextField
+            k="breaks"
+            hint={t('roster.breaksHint')}
+            placeholder={t('roster.breaksByRules')}
+            unit={t('setup.unit.minutes')}
+            show={showMinutes}
+            read={readMinutes}
+          />
+          <ChipsField k="staff_groups" options={groups} empty={t('roster.allGroups')} />
+        </>
+      )}
+    </Rows>
   );
 }
 
 function WorkRules(): ReactNode {
   const t = useText();
-  const rows = partsOf(useBound('work_rules').value);
-  const id = unused('wrk_germany', (it) => rows.some((row) => row.id === it));
+  const names = useWorkRuleOptions()(useBound('work_rules').value);
   return (
-    <Rows k="work_rules" note={t('roster.rulesNote')} add={t('roster.addRules')} blank={{ id, preset: 'germany' }}>
+    <Rows
+      k="work_rules"
+      note={t('roster.rulesNote')}
+      empty={t('roster.noRules')}
+      add={t('roster.addRules')}
+      blank={() => ({ id: newId('wrk'), ...GERMAN_LAW })}
+      heading={(_, index) => names[index]?.[1] ?? ''}
+      movable
+    >
       {() => (
         <>
-          <TextField k="id" required />
           <SpanField k="day_max" unit="hours" />
           <SpanField k="week_max" unit="hours" />
           <SpanField k="rest_min" unit="hours" />
@@ -56,8 +125,8 @@ function WorkRules(): ReactNode {
           <Rows k="breaks" add={t('roster.addBreak')} blank={{ above: '6h', length: '30m' }}>
             {() => (
               <>
-                <SpanField k="above" unit="hours" />
-                <SpanField k="length" unit="minutes" />
+                <SpanField k="above" label={t('roster.breakAbove')} unit="hours" required />
+                <SpanField k="length" label={t('roster.breakLength')} unit="minutes" required />
               </>
             )}
           </Rows>

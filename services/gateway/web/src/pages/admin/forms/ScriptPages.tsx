@@ -1,21 +1,12 @@
-/** The pages of a script, and a company's settings for speech analytics. */
+/** The pages of a script. */
 
 import type { ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { partsOf, textOf, textsOf, unused, type Fields } from '../changes/edits';
-import {
-  LongText,
-  optionsOf,
-  SelectField,
-  TextField,
-  TickField,
-  useChoices,
-  type FieldProps,
-  type Option,
-} from '../fields/Fields';
-import { ChipsField, More, Rows } from '../fields/Groups';
-import { Part, useBound } from '../fields/scope';
+import { LongText, SelectField, TextField, TickField, type FieldProps, type Option } from '../fields/Fields';
+import { Rows } from '../fields/Groups';
+import { useBound } from '../fields/scope';
 
 const KINDS = [
   'text',
@@ -126,28 +117,5 @@ function ListField(props: FieldProps & { placeholder?: string }): ReactNode {
   const t = useText();
   return (
     <TextField {...props} hint={t('script.edit.semicolons')} show={(it) => textsOf(it).join('; ')} read={readList} />
-  );
-}
-
-export function SpeechFields(): ReactNode {
-  const t = useText();
-  const queues = optionsOf(useChoices('queue'));
-  return (
-    <More title={t('speech.title')} keys="speech">
-      <Part at="speech">
-        <TickField k="transcribe" />
-        <TextField k="language" placeholder="en" />
-        <Rows k="phrases" add={t('speech.addPhrase')} blank={{ name: '', texts: [] }}>
-          {() => (
-            <>
-              <TextField k="name" required />
-              <TickField k="forbidden" />
-              <ListField k="texts" wide />
-              <ChipsField k="queues" options={queues} empty={t('setup.allQueues')} />
-            </>
-          )}
-        </Rows>
-      </Part>
-    </More>
   );
 }

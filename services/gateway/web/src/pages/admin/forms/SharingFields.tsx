@@ -4,30 +4,54 @@ import type { ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { partOf, partsOf, unused } from '../changes/edits';
-import { CountField, optionsOf, PercentField, SpanField, TextField, TickField, WordField } from '../fields/Fields';
+import { partOf, type Kind } from '../changes/edits';
+import {
+  CountField,
+  optionsOf,
+  PercentField,
+  SelectField,
+  SpanField,
+  TextField,
+  TickField,
+  WordField,
+  type Option,
+} from '../fields/Fields';
 import { ChipsField, More, Rows } from '../fields/Groups';
 import { SingleDateField } from '../fields/Hours';
+import { newId } from '../fields/ids';
 import { Part, useBound, usePlace } from '../fields/scope';
 
 export function StaffGroups(): ReactNode {
-  const t = useText();
   const { items } = useSetup();
-  const groups = partsOf(useBound('staff_groups').value);
-  const id = unused('stg_group', (it) => groups.some((group) => group.id === it));
+  const options = (kind: Kind) => optionsOf(items(kind));
+  return <StaffGroupRows queues={options('queue')} teams={options('team')} calendars={options('calendar')} />;
+}
+
+export function StaffGroupRows({
+  queues,
+  teams,
+  calendars,
+}: Record<'queues' | 'teams' | 'calendars', Option[]>): ReactNode {
+  const t = useText();
   return (
     <Rows
       k="staff_groups"
       note={t('setup.groups.note')}
+      empty={t('settings.groups.none')}
       add={t('setup.groups.add')}
-      blank={{ id, name: '', queues: [] }}
+      blank={() => ({ id: newId('stg'), name: '', queues: [] })}
     >
       {() => (
         <>
           <TextField k="name" required />
-          <ChipsField k="queues" options={optionsOf(items('queue'))} />
-          <ChipsField k="teams" options={optionsOf(items('team'))} empty={t('setup.groups.anyTeam')} />
-          <PercentField k="service_level" />
+          <SelectField
+            k="calendar"
+            label={t('settings.groups.calendar')}
+            options={[['', t('settings.groups.ownDays')], ...calendars]}
+          />
+          <ChipsField k="queues" options={queues} required />
+          <ChipsField k="teams" options={teams} empty={t('setup.groups.anyTeam')} />
+          <PercentField k="service_level" label={t('settings.groups.level')} hint={t('settings.groups.levelHint')} />
           <PercentField k="occupancy_max" />
           <PercentField k="shrinkage" />
         </>

@@ -6,6 +6,7 @@ import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
 
 import { useNames } from '../../../api/names';
 import { useNow } from '../../../app/now';
+import { SettingsLink } from '../../../app/routes/SettingsLink';
 import { useTitle } from '../../../app/title';
 import { duration } from '../../../format/duration';
 import { dayOf } from '../../../format/time';
@@ -49,7 +50,12 @@ export function Speech(): ReactNode {
   const report = read.data;
   return (
     <main id="main" className="page">
-      <h1>{t('speech.title')}</h1>
+      <div className="heading">
+        <h1>{t('speech.title')}</h1>
+        <SettingsLink to="phrases" company={company}>
+          {t('speech.phrases')}
+        </SettingsLink>
+      </div>
       <form className="controls" role="search" onSubmit={submit}>
         <Period
           search={{ from, to }}
