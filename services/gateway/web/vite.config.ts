@@ -12,7 +12,7 @@ const FRAMEWORK =
   /node_modules\/(react|react-dom|scheduler|react-intl|intl-messageformat|@formatjs\/.*|@tanstack\/(react-)?(query|router|store|history)(-core)?)\//;
 /** What several pages are made of, the first one among them. */
 const SHARED =
-  /\/src\/(parts\/(?!Action|Amount|DateRange|DateField|LazyDateField)|charts|report\/(?!threads|speech|recordings|audio|exportText|holiday|figures\/(intervals|tallyColumns)|billing\/(bill|useDocumentText)|contacts\/(caller|contactColumns|outcome))|format\/(?!holiday))|node_modules\/(@tanstack|@internationalized\/date)/;
+  /\/src\/(parts\/(?!Action|Amount|DateRange|DateField|LazyDateField)|charts|report\/(?!changes|scriptText|weeklyHours|contacts\/script|threads|speech|recordings|audio|exportText|holiday|figures\/(intervals|tallyColumns)|billing\/(bill|useDocumentText)|contacts\/(caller|contactColumns|outcome))|format\/(?!holiday))|node_modules\/(@tanstack|@internationalized\/date)/;
 /** What the frame and the sign-in have in common. */
 const FRAME =
   /\/src\/(app\/(?!signIn|agent\/(AgentSession|shift)|navigation|shell\/(Preferences|SignOut))|session|i18n\/\w+\.tsx?|api\/(client|session)\.)/;
