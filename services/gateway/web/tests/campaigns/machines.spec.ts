@@ -17,7 +17,7 @@ test('one key leaves the message, keeps what was typed, and frees the agent', as
   // The new name shows when the dialler has this revision.
   await setup.getByLabel('Name', { exact: true }).fill('Renewals');
   await setup.getByLabel('Upload').nth(1).setInputFiles({ name: 'Offer.wav', mimeType: 'audio/wav', buffer: wav() });
-  await expect(setup.getByLabel('Message for answering machines')).toHaveValue('offer');
+  await expect(setup.getByLabel('Message for answering machines')).toHaveValue('Offer');
   await setup.keyboard.press('Control+Enter');
   await button(setup, /^Apply \d+ change/).click();
   await expect(setup.getByText(/^Revision \d+ is applied/)).toBeVisible();

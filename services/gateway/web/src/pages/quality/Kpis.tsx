@@ -7,6 +7,7 @@ import type { ReactNode } from 'react';
 import { useNames } from '../../api/names';
 import { bonusesOf, kpisQuery } from '../../api/quality/figures';
 import { Missing } from '../../app/routes/Missing';
+import { SettingsLink } from '../../app/routes/SettingsLink';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { decimal, exact } from '../../format/money';
@@ -47,6 +48,7 @@ export function Kpis(): ReactNode {
       <div className="heading">
         <h1>{t('kpi.title')}</h1>
         <div className="acts">
+          <SettingsLink to="scorecards" />
           {pays && (
             <button
               type="button"

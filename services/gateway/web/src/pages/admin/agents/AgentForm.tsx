@@ -3,7 +3,7 @@ import { useState, type ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { add, idOf, isFields, partsOf, textOf, titleOf, wordsOf, type Item } from '../changes/edits';
+import { add, idOf, partOf, partsOf, textOf, titleOf, type Item } from '../changes/edits';
 import { useWords } from '../changes/words';
 import {
   DraftInput,
@@ -19,6 +19,7 @@ import {
 import { More, Section } from '../fields/Groups';
 import { Form, useBound, usePlace } from '../fields/scope';
 import { serves, SkillsField } from '../fields/Skills';
+import { useWorkRuleOptions } from '../fields/workRules';
 import { Editable, ItemActions, Kept, Tag } from '../lists/ItemParts';
 import { capacitiesOf, CHANNELS, channelsPatch, freeExtensions, hasVoice, rulesOf } from './channels';
 import { SiteField } from './SiteFields';
@@ -30,11 +31,7 @@ export function AgentForm({ of, close }: { of: Item; close: () => void }): React
   const { items, name } = useSetup();
   const queues = items('queue').filter((it) => it.change !== 'removed' && serves(it)(of));
   const rules = partsOf(items('operator')[0]?.value.pay).map((it): Option => [textOf(it.name), textOf(it.name)]);
-  const rosters = items('operator')[0]?.value.rosters;
-  const workRules = partsOf(isFields(rosters) ? rosters.work_rules : []).map((it): Option => [
-    textOf(it.id),
-    wordsOf(textOf(it.id)),
-  ]);
+  const workRules = useWorkRuleOptions()(partOf(items('operator')[0]?.value.rosters).work_rules);
   return (
     <section className="pane column side-form" aria-label={titleOf(of)}>
       <div className="spread">

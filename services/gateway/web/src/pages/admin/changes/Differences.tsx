@@ -120,9 +120,9 @@ function differing(before: Json | undefined, after: Json | undefined): (Json | u
 /** A sentence of the server, with names in the place of ids. */
 export function Reason({ of }: { of: string }): ReactNode {
   const { name } = useFieldSource();
-  return (
-    <span lang="en">{(of.charAt(0).toUpperCase() + of.slice(1)).replaceAll(/(?<!`)\b[a-z]{3}_[a-z0-9-]+/g, name)}</span>
-  );
+  const named = of.replaceAll(/(?<!`)\b[a-z]{3}_[a-z0-9-]+/g, name);
+  // The server writes English; a page may have translated the sentence.
+  return <span lang={/[а-я]/i.test(of) ? undefined : 'en'}>{named.charAt(0).toUpperCase() + named.slice(1)}</span>;
 }
 
 /** Problems or notices, each with a link to its form. */

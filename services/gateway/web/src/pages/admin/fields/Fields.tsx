@@ -5,7 +5,7 @@ import './fields.css';
 import { useId, useState, type InputHTMLAttributes, type ReactNode } from 'react';
 
 import { useFormats, useText } from '../../../i18n/text';
-import { useFieldSource, useSetup } from '../changes/context';
+import { useSetup } from '../changes/context';
 import { Reason } from '../changes/Differences';
 import { textOf, textsOf, titleOf, type Item, type Json, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
@@ -29,13 +29,11 @@ interface Control {
 }
 
 export function Problems({ of, id }: { of: string[]; id?: string }): ReactNode {
-  const { name } = useFieldSource();
   return (
     <div id={id} className="problems">
       {[...new Set(of)].map((it) => (
         <p key={it} className="small missed">
-          {/* `Reason` capitalises the first word, and then no longer finds an id there. */}
-          <Reason of={it.replace(/^[a-z]{3}_[a-z0-9-]+/, name)} />
+          <Reason of={it} />
         </p>
       ))}
     </div>

@@ -136,6 +136,7 @@ function Notes({ company, of: { notes } }: { company: string; of: Contact }): Re
 
 function Answers({ of }: { of: Contact }): ReactNode {
   const t = useText();
+  const name = useNames(of.companyId);
   const scripts = of.scriptAnswers.filter((it) => it.answers.length > 0);
   if (scripts.length === 0) return null;
   return (
@@ -144,7 +145,7 @@ function Answers({ of }: { of: Contact }): ReactNode {
       {scripts.map((script) => (
         <dl key={script.scriptId} className="particulars">
           <div>
-            <dt>{script.scriptId}</dt>
+            <dt>{name(script.scriptId)}</dt>
             <dd>{t(script.completed ? 'script.completed' : 'script.partial')}</dd>
           </div>
           {script.answers.map((it) => (
