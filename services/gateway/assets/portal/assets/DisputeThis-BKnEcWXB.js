@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-Sq76Cwx_.js";

@@ -1,1 +1,0 @@
-import{N as e,P as t}from"./packages-D9srQnvs.js";import{an as n,on as r}from"./parts-_GskGOZx.js";import{d as i}from"./api-BGbVQYnS.js";var a=e({queryKey:[`installation`],queryFn:({signal:e})=>r(n.GET(`/v1/setup`,{signal:e})),refetchInterval:i(3e4)}),o=()=>t(a).data?.publicAddress.replace(/\/$/,``)||location.origin;export{o as n,a as t};

@@ -1,1 +1,0 @@
-import{P as e}from"./packages-D9srQnvs.js";import{n as t}from"./secrets-DksUqDhZ.js";import{S as n,m as r}from"./context-DjP41xrf.js";function i(i,a,o){let s=e(t).data??[],c=a.flatMap(({value:e,saved:t})=>[e[o],t?.[o]].flatMap(r));return n(i,e=>c.some(t=>t.id===e)||s.some(t=>t.name.startsWith(`${e}.`)))}export{i as t};
