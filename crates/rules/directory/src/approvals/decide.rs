@@ -66,8 +66,13 @@ impl Directory {
             _ => {}
         }
         let comment = format!("Proposal {proposal_id}, {} by {author}", outcome.as_str());
-        let decided =
-            DirectoryFact::ProposalDecided { proposal_id, outcome, author, reason, decided_at: now };
+        let decided = DirectoryFact::ProposalDecided {
+            proposal_id,
+            outcome,
+            author: author.clone(),
+            reason,
+            decided_at: now,
+        };
         if !outcome.applied() {
             return Ok(vec![decided]);
         }
@@ -86,6 +91,19 @@ impl Directory {
                 contract.effective_at = at;
             }
             fact
+        }));
+        // A rejected proposal can still be applied, and a later one about its definitions then no longer fits.
+        let subjects: Vec<_> = record.proposal.facts.iter().filter_map(DirectoryFact::subject).collect();
+        let overlaps = |it: &DirectoryFact| it.subject().is_some_and(|it| subjects.contains(&it));
+        let others = self.proposals().filter(|it| it.decision.is_none() && *it != record);
+        facts.extend(others.filter(|it| it.proposal.facts.iter().any(overlaps)).map(|it| {
+            DirectoryFact::ProposalDecided {
+                proposal_id: it.proposal.proposal_id.clone(),
+                outcome: ProposalOutcome::Superseded,
+                author: author.clone(),
+                reason: String::new(),
+                decided_at: now,
+            }
         }));
         facts.extend([decided, DirectoryFact::RevisionCommented { comment }]);
         match self.misfit(record, &self.with(&facts), at, cell_count) {

@@ -305,6 +305,17 @@ fn a_rejected_change_is_not_proposed_again_until_it_is_withdrawn() {
 }
 
 #[test]
+fn approving_a_rejected_proposal_supersedes_the_one_that_followed_it() {
+    let mut story = Story::of(&[]);
+    story.edit(CODES);
+    let first = story.last();
+    story.decide(Rejected).unwrap();
+    story.edit(|it| it.companies[0].wanted.wrap_up_codes = vec![code("sale"), code("refund")]);
+    story.decide_as("ines", &first, Approved).unwrap();
+    assert_eq!((story.outcomes(), story.codes(story.now)), (vec![Some(Superseded), Some(Approved)], 1));
+}
+
+#[test]
 fn a_company_keeps_the_old_hours_of_a_shared_calendar_until_it_agrees() {
     let mut story = Story::of(&[]);
     story.apply(&[SHORTER]);
