@@ -41,14 +41,13 @@ impl Check<'_> {
                 }
                 for (index, queue_id) in form.queues.iter().enumerate() {
                     let queue = wanted.queues.iter().find(|it| it.wanted.queue_id == *queue_id);
-                    let owner = queue.map(|it| &it.wanted.company_id);
-                    self.owned(
-                        &format!("{at}.queues[{index}]"),
-                        "queue",
-                        queue_id.as_str(),
-                        owner,
-                        &company.company_id,
-                    );
+                    // The author may be limited to this company, so another's queue gets the answer of an unknown one.
+                    if queue.is_none_or(|it| it.wanted.company_id != company.company_id) {
+                        self.problem(
+                            format!("{at}.queues[{index}]"),
+                            format!("{} has no queue {queue_id}", company.company_id),
+                        );
+                    }
                 }
                 self.covered_once(
                     &at,
