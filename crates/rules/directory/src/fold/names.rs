@@ -84,7 +84,7 @@ impl Directory {
             removed: false,
             queue: None,
         };
-        names.names.extend(last_names(&self.calendars, at, |it| !it.name.is_empty(), calendar));
+        names.names.extend(last_names(&self.calendars, at, |_| true, calendar));
         let sites = self.operator(at).into_iter().flat_map(|it| &it.sites);
         names.names.extend(sites.map(|it| DisplayName {
             id: it.site_id.to_string(),

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 
 import { namesQuery, useNamed, useNames } from '../../api/names';
+import { wordsOf } from '../admin/changes/edits';
 import type { Option } from '../admin/fields/Fields';
 
 /** The queues, teams or calendars that settings can name: those of one company, or else all. */
@@ -11,7 +12,7 @@ export function useOptions(prefix: 'que' | 'tem' | 'cal', company = ''): Option[
   const ambiguous = (text: string) => present.filter((it) => it.name === text).length > 1;
   return present.map((it) => [
     it.id,
-    ambiguous(it.name) && it.companyId ? `${it.name}, ${name(it.companyId)}` : it.name,
+    ambiguous(it.name) && it.companyId ? `${it.name}, ${name(it.companyId)}` : it.name || wordsOf(it.id),
   ]);
 }
 
