@@ -98,6 +98,7 @@ function QuestionRow(props: {
   const id = useId();
   const choices = useChoices()(of);
   const listed = of.answer === 'ANSWER_KIND_CHOICE';
+  const failing = (points = of.pointCountMax) => of.answer !== 'ANSWER_KIND_SCALE' && points < of.pointCountMax;
   const remarks = [
     of.critical !== 'ERROR_CLASS_UNSPECIFIED' &&
       t('scoring.critical', { kind: of.critical.replace('ERROR_CLASS_', '') }),
@@ -111,10 +112,7 @@ function QuestionRow(props: {
       </div>
       <fieldset className={listed ? 'choice-list' : 'segments'} aria-labelledby={id} disabled={!answer}>
         {choices.map(([pointCount, word]) => (
-          <label
-            key={pointCount ?? 'none'}
-            className={pointCount === 0 && of.answer !== 'ANSWER_KIND_SCALE' ? 'failing' : undefined}
-          >
+          <label key={pointCount ?? 'none'} className={failing(pointCount) ? 'failing' : undefined}>
             <input
               type="radio"
               name={id}
@@ -122,6 +120,11 @@ function QuestionRow(props: {
               onChange={() => answer?.({ key: of.key, pointCount } as Answer)}
             />
             {word}
+            {listed && pointCount !== undefined && (
+              <span className="quiet" aria-hidden>
+                {pointCount}
+              </span>
+            )}
           </label>
         ))}
       </fieldset>
