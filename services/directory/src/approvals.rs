@@ -21,6 +21,16 @@ use crate::service::{Api, OwnerRequest, author_of, comment_of};
 
 /// How many ended proposals a list has.
 const ENDED_COUNT_MAX: usize = 100;
+/// A list has no further ended proposals once theirs have this much text, so that large forms cannot hide the pending ones.
+const ENDED_BYTES_MAX: usize = 1 << 20;
+
+fn text_bytes(view: &pb::ProposalView) -> usize {
+    view.texts
+        .iter()
+        .flat_map(|it| [&it.before, &it.after, &it.before_json, &it.after_json])
+        .map(String::len)
+        .sum()
+}
 
 fn id<T: FromStr<Err = IdError>>(text: &str) -> Result<T, Status> {
     text.parse()
@@ -122,9 +132,18 @@ impl ApprovalService for Api {
                 !pager.whole() || it.decision.is_none() || ended_count <= ENDED_COUNT_MAX
             });
             let (page, next_page_token) = pager.cut(shown, key);
+            let (mut proposals, mut ended_bytes) = (Vec::new(), 0);
+            for record in page {
+                let optional = pager.whole() && record.decision.is_some();
+                if !optional || ended_bytes < ENDED_BYTES_MAX {
+                    let view = proposal_view(state, record);
+                    ended_bytes += if optional { text_bytes(&view) } else { 0 };
+                    proposals.push(view);
+                }
+            }
             Ok::<_, Status>(pb::ListProposalsResponse {
                 next_page_token,
-                proposals: page.into_iter().map(|it| proposal_view(state, it)).collect(),
+                proposals,
                 scopes: company.approvals.iter().copied().map(approval_scope_number).collect(),
             })
         });

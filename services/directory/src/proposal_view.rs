@@ -1,6 +1,6 @@
 //! A proposal as its company reads it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value, json};
 use trunkline_directory_api::v1 as pb;
@@ -92,6 +92,18 @@ fn without_questions(fact: &DirectoryFact) -> DirectoryFact {
     fact
 }
 
+/// The keys that change without being shown, with an exam's `questions` as a key of their own.
+fn other_keys(sides: [Option<&DirectoryFact>; 2], zone: &str, shown: impl Fn(&str) -> bool) -> Vec<String> {
+    let [before, after] = sides.map(|it| {
+        let mut keys = it.map(|it| fields(it, zone)).unwrap_or_default();
+        let questions = keys.get_mut("exam").and_then(|exam| exam.as_object_mut()?.remove("questions"));
+        keys.extend(questions.map(|it| ("questions".to_owned(), it)));
+        keys
+    });
+    let all: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
+    all.into_iter().filter(|key| !shown(key) && before.get(*key) != after.get(*key)).cloned().collect()
+}
+
 pub(crate) fn proposal_view(state: &State, record: &ProposalRecord) -> pb::ProposalView {
     let (proposal, decision) = (&record.proposal, record.decision.as_ref());
     let zone = state.directory().operator(proposal.proposed_at).map_or("UTC", |it| it.time_zone.as_str());
@@ -116,20 +128,20 @@ pub(crate) fn proposal_view(state: &State, record: &ProposalRecord) -> pb::Propo
             replaced.as_ref(),
             Some(fact).filter(|it| !matches!(it, DirectoryFact::DefinitionRetired { .. })),
         ];
-        let excerpts = |shown: &dyn Fn(&str) -> bool| {
-            sides.map(|it| it.map(|it| Side::of(&without_questions(it), zone, shown)).unwrap_or_default())
-        };
         for scope in &proposal.scopes {
-            let [before, after] = excerpts(&|name| covers(*scope, kind, name));
+            let shown = |name: &str| covers(*scope, kind, name);
+            let [before, after] = sides
+                .map(|it| it.map(|it| Side::of(&without_questions(it), zone, &shown)).unwrap_or_default());
             if before != after {
                 texts.push(text(*scope, &key, before, after));
             }
         }
-        // The details of the other changes would name the operator's agents, skills and limits.
-        let [before, after] =
-            excerpts(&|name| !proposal.scopes.iter().any(|scope| covers(*scope, kind, name)));
-        let other = Change::between(sides[0], sides[1]).filter(|_| before != after);
-        other_changes.extend(other.map(|it| pb::Change { detail: String::new(), ..change(it) }));
+        // The values of the other changes would name the operator's agents, skills and limits.
+        let keys =
+            other_keys(sides, zone, |name| proposal.scopes.iter().any(|scope| covers(*scope, kind, name)));
+        let detail = if sides.contains(&None) { String::new() } else { keys.join(", ") };
+        let other = Change::between(sides[0], sides[1]).filter(|_| !keys.is_empty());
+        other_changes.extend(other.map(|it| pb::Change { detail, ..change(it) }));
     }
     // The comment on a revision that also changed others may be about them.
     let alone = state.directory().proposals().filter(|it| it.revision == record.revision).count() == 1;

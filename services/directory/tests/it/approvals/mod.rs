@@ -43,7 +43,7 @@ async fn a_form_and_a_restore_wait_like_a_document_and_an_override_shows_its_rea
     process.apply_edits(edits, &[]).await;
     let proposal = proposals(&process).await.remove(0);
     let texts = proposal.texts.iter().map(|it| format!("{}\n{}→\n{}", it.key, it.before, it.after));
-    let others = proposal.other_changes.iter().map(|it| format!("also {}{}\n", it.subject_key, it.detail));
+    let others = proposal.other_changes.iter().map(|it| format!("also {}: {}\n", it.subject_key, it.detail));
     expect![[r#"
         flw_aurora
         time_zone: Europe/Berlin
@@ -57,7 +57,7 @@ async fn a_form_and_a_restore_wait_like_a_document_and_an_override_shows_its_rea
         →
         wrap_up_codes:
           - { code: sale }
-        also que_aurora
+        also que_aurora: wrap_up
     "#]]
     .assert_eq(&texts.chain(others).collect::<String>());
     let objects = proposal.texts.iter().map(|it| format!("{} → {}\n", it.before_json, it.after_json));

@@ -11,6 +11,7 @@ use trunkline_directory_rules::SettingsSection::{self, Exam, Planning, Quality, 
 use trunkline_runtime::grpc;
 
 use super::{proposals, with_keys};
+use crate::common::GOOD;
 use crate::common::portal::{add, change};
 use crate::common::world::{Process, World};
 
@@ -142,7 +143,7 @@ async fn each_section_takes_its_own_keys_and_a_document_keeps_them() {
 async fn a_required_exam_stays_required_and_work_rules_in_use_stay_defined() {
     let world = World::new();
     let process = world.start().await;
-    process.apply(&with_keys("test: false"), 0).await.unwrap();
+    process.apply(GOOD, 0).await.unwrap();
     let rules = json!({"rosters": {"work_rules": [{"id": "wrk_de", "preset": "germany"}]}});
     assert_eq!(save(&process, Planning, &rules, &json!({})).await, "rosters");
     let edits = vec![
@@ -189,6 +190,7 @@ async fn a_quality_lead_continues_and_takes_back_a_proposal_and_reads_its_reject
     assert_eq!(save(&process, Exam, &exam(true), &none).await, "waits: exam");
     assert_eq!(outcomes().await, [Unspecified, Superseded]);
     assert!(proposals(&process).await[0].texts[0].after_json.contains("Voice"));
+    assert_eq!(proposals(&process).await[0].other_changes[0].detail, "exam, questions");
     assert_eq!(save(&process, Exam, &json!({"exam": null}), &none).await, "waits: exam");
     let back = save(&process, Quality, &json!({"evaluation_forms": null}), &forms("Voice")).await;
     assert_eq!(back, "evaluation_forms; proposal prp_5-1 withdrawn");
@@ -213,6 +215,34 @@ async fn a_quality_lead_continues_and_takes_back_a_proposal_and_reads_its_reject
         .await;
     assert!(save(&process, Quality, &forms("Voice"), &none).await.contains("would supersede"));
     assert_eq!(outcomes().await[..2], [Unspecified, Rejected]);
+}
+
+#[tokio::test]
+async fn a_queue_of_another_company_gets_the_answer_of_an_unknown_one() {
+    let world = World::new();
+    let process = world.start().await;
+    process.apply(GOOD, 0).await.unwrap();
+    for queue_id in ["que_borealis", "que_none"] {
+        let mut keys = forms("Voice");
+        keys["evaluation_forms"][0]["queues"] = json!([queue_id]);
+        let expected = format!("at `evaluation_forms[0].queues[0]`: cmp_aurora has no queue {queue_id}");
+        assert_eq!(save(&process, Quality, &keys, &json!({})).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn large_ended_proposals_leave_the_list_before_the_pending_one() {
+    let world = World::new();
+    let process = world.start().await;
+    process.apply(&with_keys("approvals: [forms]"), 0).await.unwrap();
+    let question = |nth| json!({"key": format!("q{nth}"), "text": "Greeted", "guidance": "я".repeat(2_000)});
+    for title in ["A", "B", "C", "D", "E"] {
+        let mut keys = forms(title);
+        keys["evaluation_forms"][0]["groups"][0]["questions"] = (0..100).map(question).collect();
+        assert_eq!(save(&process, Quality, &keys, &json!({})).await, "waits: evaluation_forms");
+    }
+    let ids: Vec<_> = proposals(&process).await.into_iter().map(|it| it.proposal_id).collect();
+    assert_eq!(ids, ["prp_6-1", "prp_5-1", "prp_4-1"]);
 }
 
 #[test]

@@ -98,13 +98,7 @@ test('every scope reads in Russian on a laptop, without an id', async ({ cluster
 
   const page = await signIn('manager', APPROVALS, { language: 'ru', viewport: LAPTOP });
   const marked = (tag: string, text: string) => page.locator(tag).getByText(text, { exact: true }).first();
-  for (const text of [
-    'может быть записан',
-    'Конец скрипта',
-    'Круглосуточно',
-    'Оценочные листы',
-    'Критично для клиента',
-  ])
+  for (const text of ['может быть записан', 'Конец скрипта', 'Круглосуточно', 'Формы оценки', 'Критично для клиента'])
     await expect(marked('del', text)).toBeVisible();
   for (const text of ['записывается', 'Предложение', 'сб 10:00–14:00', 'и оплачен', 'Тон разговора', '80 %', '180 дн.'])
     await expect(marked('ins', text)).toBeVisible();

@@ -44,9 +44,10 @@ export function ProposedChanges({ of, name }: Props): ReactNode {
   const words = useWording(named);
   const holiday = useHolidayText();
   const { list } = words.formats;
-  const others = of.otherChanges.map(({ subjectKey, subjectKind }) => {
-    const kind = t('change.subject', { kind: subjectKind });
-    return named(subjectKey) ? `${named(subjectKey)} (${kind})` : kind;
+  const others = of.otherChanges.map(({ subjectKey, subjectKind, detail }) => {
+    const keys = detail && `: ${detail.split(', ').map(words.label).join(', ')}`;
+    const what = t('change.subject', { kind: subjectKind }) + keys;
+    return named(subjectKey) ? `${named(subjectKey)} (${what})` : what;
   });
   const scopes = [...new Set(of.texts.map((it) => it.scope))];
   const texts = scopes.flatMap((scope) => of.texts.filter((it) => it.scope === scope));
