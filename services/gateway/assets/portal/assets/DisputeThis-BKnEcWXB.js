@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-Sq76Cwx_.js";

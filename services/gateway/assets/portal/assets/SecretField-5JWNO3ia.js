@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-A2diUcN7.js";

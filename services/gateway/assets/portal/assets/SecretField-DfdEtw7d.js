@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-UT0V6kk8.js";
