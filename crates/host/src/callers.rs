@@ -286,15 +286,15 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.reporting.v1.ReportingService", &[
         (&[Gateway], &[
             "ListIntervals", "GetReport", "WatchLive", "GetContact", "ListCallbacks", "ListVoicemails",
-            "GetLiveBoard", "GetStaffing", "GetReportingState", "GetDeskContact",
+            "GetLiveBoard", "GetStaffing", "GetReportingState",
         ]),
         (&[Gateway], &["ListTransferTargets", "ListAgentQueues", "GetAgentDay", "ListAgentCallbacks"]),
         // The exit criteria of a trial name terms.
         (&[Gateway, Quality], &["ListTerms"]),
         (&[Gateway], &["GetAudioQuality"]),
         (&[Channels], &["LookUpContact"]),
-        // A customer's timeline shows calls.
-        (&[Gateway, Channels], &["ListContacts"]),
+        // A customer's timeline shows calls, and the agent of a call may read it.
+        (&[Gateway, Channels], &["ListContacts", "GetDeskContact"]),
         // A margin compares charges with the agents' time.
         (&[Gateway, Billing], &["ListTimesheets"]),
     ]),

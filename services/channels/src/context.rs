@@ -8,9 +8,11 @@ use std::time::Duration;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 use trunkline_channels_api::v1::MessageContent;
-use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, MessageId, ThreadId};
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, MessageId, ThreadId};
 use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
-use trunkline_reporting_api::v1::{ContactRecord, ListContactsRequest, LookUpContactRequest};
+use trunkline_reporting_api::v1::{
+    ContactRecord, GetDeskContactRequest, ListContactsRequest, LookUpContactRequest,
+};
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::cell_host::ServiceContext;
@@ -77,6 +79,21 @@ impl Context {
         let inboxes = Inboxes::new(&config, &host.platform)?;
         let dialler = host.owners(Identity::Dialler, "dialler", Vec::new(), DEADLINE_DEFAULT);
         Ok(Self { host, place, inboxes, secrets, webhooks, dialler, reporting })
+    }
+
+    /// A contact that the agent is offered, serves or wraps up. Any other is refused as not found.
+    pub async fn desk_contact(
+        &self,
+        cell: Cell,
+        agent_id: &AgentId,
+        contact_id: &ContactId,
+    ) -> Result<Option<ContactRecord>, Status> {
+        let ask = |channel: Channel, _: Duration| {
+            let request =
+                GetDeskContactRequest { agent_id: agent_id.to_string(), contact_id: contact_id.to_string() };
+            async move { ReportingServiceClient::new(channel).get_desk_contact(request).await }
+        };
+        Ok(Box::pin(self.reporting.ask(Some(cell), DEADLINE_DEFAULT, ask)).await?.contact)
     }
 
     /// The latest calls from and to a number, newest first.

@@ -87,6 +87,8 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::WindowClosed
         | R::OptedOut
         | R::NotResendable
+        | R::NoCallerNumber
+        | R::NothingToLink
         | R::StaleEpoch(_) => RejectionKind::FailedPrecondition,
     };
     status_of(kind, rejection.code(), rejection.to_string())

@@ -115,7 +115,12 @@ impl Index<'_> {
 
     /// The customer, followed by all that agents have linked with it, also indirectly.
     pub fn person(self, customer_id: &CustomerId) -> Vec<CustomerId> {
-        let mut person = vec![customer_id.clone()];
+        self.people(std::slice::from_ref(customer_id))
+    }
+
+    /// As [`Index::person`], for several customers.
+    pub fn people(self, customer_ids: &[CustomerId]) -> Vec<CustomerId> {
+        let mut person = customer_ids.to_vec();
         let mut next = 0;
         while next < person.len() && person.len() < LINKED_COUNT_MAX {
             let mut linked = self.links(&person[next]);
@@ -250,7 +255,7 @@ impl Index<'_> {
         below(self.0, "reservation/", Ascending, usize::MAX)
     }
 
-    /// The thread that an agent may read through a contact: the contact's own, or `other` if it is on the customer's timeline.
+    /// The thread of a contact, if the agent may read it.
     ///
     /// # Errors
     /// Unless the agent serves the contact or is offered it, or has served it and still works for its company.
@@ -259,7 +264,6 @@ impl Index<'_> {
         (directory, now): (&Directory, Timestamp),
         agent_id: &AgentId,
         contact_id: &ContactId,
-        other: Option<&ThreadId>,
     ) -> Result<ThreadRecord, Rejection> {
         let contact = self.contact(contact_id).ok_or(Rejection::UnknownThread)?;
         let own = self.thread(&contact.thread_id).ok_or(Rejection::UnknownThread)?;
@@ -269,15 +273,20 @@ impl Index<'_> {
         if !at_desk && !served() {
             return Err(Rejection::UnknownThread);
         }
-        match other.filter(|other| **other != own.thread_id) {
-            None => Ok(own),
-            Some(other) => {
-                let person = self.person(&own.customer_id);
-                self.thread(other)
-                    .filter(|it| person.contains(&it.customer_id))
-                    .ok_or(Rejection::UnknownThread)
-            }
-        }
+        Ok(own)
+    }
+
+    /// A thread on the timeline of these customers.
+    ///
+    /// # Errors
+    /// Unless it is a thread of theirs, or of a linked customer.
+    pub fn timeline_thread(
+        self,
+        customer_ids: &[CustomerId],
+        thread_id: &ThreadId,
+    ) -> Result<ThreadRecord, Rejection> {
+        let person = self.people(customer_ids);
+        self.thread(thread_id).filter(|it| person.contains(&it.customer_id)).ok_or(Rejection::UnknownThread)
     }
 
     /// The thread that an agent may write to through a contact.

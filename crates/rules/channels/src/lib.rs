@@ -7,7 +7,7 @@
 //! |---|---|
 //! | the rows, their keys and their queries | `records.rs`, `rows.rs`, `index.rs` |
 //! | folds of the threads log; of the contacts and agents logs | `fold/threads.rs`; `fold/contacts.rs` |
-//! | messages, links and erasure; cases | `decision/messages.rs`; `decision/cases.rs` |
+//! | messages and erasure; links; cases | `decision/messages.rs`; `decision/links.rs`; `decision/cases.rs` |
 //! | delivery statuses, and replies that do not arrive | `delivery.rs`, `fold/deliveries.rs`, `decision/deliveries.rs` |
 //! | whether a message may leave now | `sending.rs` |
 //! | contacts; their offers; their timers and takeover | `decision/contacts.rs`; `decision/offers.rs`; `decision/timers.rs` |

@@ -54,6 +54,10 @@ pub enum Rejection {
     UnfilledVariable(String),
     #[error("only a failed or unconfirmed reply can be sent again")]
     NotResendable,
+    #[error("the call has no number to link")]
+    NoCallerNumber,
+    #[error("neither the caller's number nor this address has a thread at this company")]
+    NothingToLink,
     #[error("routing's epoch is out of date: the newest is {0}")]
     StaleEpoch(Epoch),
     #[error("channels has not adopted the contact yet")]
@@ -88,6 +92,8 @@ impl Rejection {
             Self::UnknownTemplate => "UNKNOWN_TEMPLATE",
             Self::UnfilledVariable(_) => "UNFILLED_VARIABLE",
             Self::NotResendable => "NOT_RESENDABLE",
+            Self::NoCallerNumber => "NO_CALLER_NUMBER",
+            Self::NothingToLink => "NOTHING_TO_LINK",
             Self::StaleEpoch(_) => "STALE_EPOCH",
             Self::NotAdopted => "NOT_ADOPTED",
             Self::Full => "NODE_FULL",

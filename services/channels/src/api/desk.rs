@@ -14,13 +14,13 @@ use trunkline_model::vocabulary::{
 use trunkline_proto::convert::case_status;
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 
+use super::customer::DeskCustomer;
 use super::threads::NOTE_LEN_MAX;
 use super::views::{self, Audience, Download};
 use super::{ChannelsApi, check_content, email, id, invalid, optional_id, streams, text};
 use crate::port::{Port, refused};
 use crate::watchers::Topic;
 
-const TIMELINE_LEN: usize = 50;
 const CC_COUNT_MAX: usize = 10;
 
 /// An agent and a contact of a request, with the port of their cell.
@@ -38,14 +38,23 @@ impl ChannelsApi {
 }
 
 impl Desk {
-    /// The contact's thread, or another one of its timeline.
-    fn readable(&self, other: &str) -> Result<ThreadRecord, Status> {
-        let other: Option<ThreadId> = optional_id(other)?;
+    /// The contact's thread.
+    fn readable(&self) -> Result<ThreadRecord, Status> {
         Ok(self.port.context().with_directory(|directory, now| {
-            self.port.query(|it| {
-                it.readable_thread((directory, now), &self.agent_id, &self.contact_id, other.as_ref())
-            })
+            self.port.query(|it| it.readable_thread((directory, now), &self.agent_id, &self.contact_id))
         })?)
+    }
+
+    /// A thread of the customer's timeline; without an id, the contact's own.
+    async fn thread(&self, thread_id: &str) -> Result<ThreadRecord, Status> {
+        let Some(thread_id) = optional_id::<ThreadId>(thread_id)? else { return self.readable() };
+        self.customer(Rejection::UnknownThread).await?.thread(&thread_id)
+    }
+
+    /// `unknown` is the answer when the agent may not read the contact.
+    async fn customer(&self, unknown: Rejection) -> Result<DeskCustomer, Status> {
+        let found = DeskCustomer::find(self.port.clone(), self.agent_id.clone(), self.contact_id.clone());
+        Box::pin(found).await?.ok_or_else(|| refused(unknown))
     }
 
     fn served(&self) -> Result<ThreadRecord, Status> {
@@ -112,26 +121,6 @@ impl Desk {
         })
     }
 
-    /// The calls with these numbers, as timeline items. A timeline without them is better than none.
-    async fn calls(&self, thread: &ThreadRecord, numbers: &[String]) -> Vec<api::TimelineItem> {
-        let mut items = Vec::new();
-        for number in numbers {
-            match self.port.context().calls(self.port.cell(), &thread.company_id, number).await {
-                Ok(calls) => items.extend(calls.into_iter().map(|call| api::TimelineItem {
-                    began_at_ms: call.arrived_at_ms,
-                    contact_id: call.contact_id,
-                    talked_ms: call.talked_ms,
-                    agent_id: call.agent_id,
-                    ..api::TimelineItem::default()
-                })),
-                Err(status) => {
-                    tracing::warn!(code = ?status.code(), "a timeline lacks its calls: reporting did not answer")
-                }
-            }
-        }
-        items
-    }
-
     fn due_at(&self, inbox: &Inbox, due_in_ms: i64) -> Result<Option<Timestamp>, Status> {
         if due_in_ms == 0 {
             return Ok(None);
@@ -170,7 +159,7 @@ impl DeskService for ChannelsApi {
     ) -> Result<Response<api::GetDeskThreadResponse>, Status> {
         let it = request.get_ref();
         let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
-        let thread = desk.readable(&it.thread_id)?;
+        let thread = desk.thread(&it.thread_id).await?;
         let (thread, messages, truncated) =
             views::transcript(&desk.port, &thread, it.after_number, Audience::Staff).await?;
         Ok(Response::new(api::GetDeskThreadResponse { thread, messages, truncated }))
@@ -181,7 +170,7 @@ impl DeskService for ChannelsApi {
         request: Request<api::SendReplyRequest>,
     ) -> Result<Response<api::SendReplyResponse>, Status> {
         let desk = self.desk(&request, &request.get_ref().agent_id, &request.get_ref().contact_id)?;
-        let (it, thread) = (request.into_inner(), desk.readable("")?);
+        let (it, thread) = (request.into_inner(), desk.readable()?);
         let (dedup_digest, repeated) = desk.repeated(&thread, &it.command_id).await?;
         if let Some(number) = repeated {
             return Ok(Response::new(api::SendReplyResponse { number }));
@@ -215,7 +204,7 @@ impl DeskService for ChannelsApi {
     ) -> Result<Response<api::AddNoteResponse>, Status> {
         let it = request.get_ref();
         let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
-        let thread = desk.readable("")?;
+        let thread = desk.readable()?;
         let (dedup_digest, repeated) = desk.repeated(&thread, &it.command_id).await?;
         if let Some(number) = repeated {
             return Ok(Response::new(api::AddNoteResponse { number }));
@@ -261,7 +250,7 @@ impl DeskService for ChannelsApi {
     ) -> Result<Response<Self::GetDeskFileStream>, Status> {
         let it = request.get_ref();
         let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
-        let thread = desk.readable(&it.thread_id)?;
+        let thread = desk.thread(&it.thread_id).await?;
         let file =
             views::file(&desk.port, &thread, it.number, (!it.original).then_some(it.file_index)).await?;
         Ok(Response::new(views::download(
@@ -281,7 +270,7 @@ impl DeskService for ChannelsApi {
     ) -> Result<Response<api::GetDeskHtmlResponse>, Status> {
         let it = request.get_ref();
         let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
-        let thread = desk.readable(&it.thread_id)?;
+        let thread = desk.thread(&it.thread_id).await?;
         let (html, blocked_image_count) = views::html(&desk.port, &thread, it.number).await?;
         Ok(Response::new(api::GetDeskHtmlResponse { html, blocked_image_count }))
     }
@@ -292,7 +281,7 @@ impl DeskService for ChannelsApi {
     ) -> Result<Response<api::ListCannedRepliesResponse>, Status> {
         let it = request.get_ref();
         let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
-        let thread = desk.readable("")?;
+        let thread = desk.readable()?;
         let name = views::customer(&desk.port, &thread).await?.0.name;
         let queue_id = desk.port.read(|index| Some(index.live(&desk.contact_id)?.visit?.queue_id))?;
         let agent_name = streams::first_name(&desk.port, &desk.agent_id);
@@ -333,55 +322,8 @@ impl DeskService for ChannelsApi {
     ) -> Result<Response<api::GetTimelineResponse>, Status> {
         let it = request.get_ref();
         let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
-        let (own, port) = (desk.readable("")?, &desk.port);
-        let (person, mut threads) = port.read(|index| {
-            let person = index.person(&own.customer_id);
-            let thread_ids: Vec<ThreadId> =
-                person.iter().flat_map(|it| index.customer_threads(it, TIMELINE_LEN)).collect();
-            (
-                person,
-                thread_ids
-                    .iter()
-                    .filter_map(|it| index.thread(it))
-                    .filter(|it| it.last_number > 0)
-                    .collect::<Vec<_>>(),
-            )
-        })?;
-        threads.sort_by_key(|thread| std::cmp::Reverse(thread.opened_at));
-        threads.truncate(TIMELINE_LEN);
-        let (mut items, mut linked_customers, mut numbers) = (Vec::new(), Vec::new(), Vec::<String>::new());
-        for thread in &threads {
-            let view = Box::pin(views::thread(port, thread)).await?;
-            numbers.extend(view.customer.iter().flat_map(|it| it.aliases.clone()));
-            let first = port.content_of(thread, 1).await?.unwrap_or_default();
-            let agent_id = port
-                .read(|index| index.contact(&index.work(&thread.thread_id).contact_id?)?.agent_ids.pop())?;
-            items.push(api::TimelineItem {
-                began_at_ms: thread.opened_at.0,
-                thread: Some(view),
-                preview: views::preview(&first),
-                agent_id: agent_id.map(|it| it.to_string()).unwrap_or_default(),
-                ..api::TimelineItem::default()
-            });
-        }
-        for customer_id in &person {
-            // An erased customer keeps its links, and has no address.
-            let Some(known) = port.content().address_of(&own.company_id, customer_id).await? else {
-                continue;
-            };
-            if *customer_id != own.customer_id {
-                let (customer_id, address) = (customer_id.to_string(), address::shown(&known).to_owned());
-                linked_customers.push(api::Customer { customer_id, address, ..api::Customer::default() });
-            }
-            numbers.push(known);
-        }
-        numbers.retain(|it| it.starts_with('+'));
-        numbers.sort();
-        numbers.dedup();
-        items.extend(Box::pin(desk.calls(&own, &numbers)).await);
-        items.sort_by_key(|item| std::cmp::Reverse(item.began_at_ms));
-        items.truncate(TIMELINE_LEN);
-        Ok(Response::new(api::GetTimelineResponse { items, linked_customers }))
+        let customer = desk.customer(Rejection::UnknownThread).await?;
+        Ok(Response::new(Box::pin(customer.timeline()).await?))
     }
 
     async fn link_customer(
@@ -390,11 +332,10 @@ impl DeskService for ChannelsApi {
     ) -> Result<Response<api::LinkCustomerResponse>, Status> {
         let it = request.get_ref();
         let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
-        let thread = desk.served()?;
-        let Desk { port, agent_id, contact_id } = desk;
-        let _customers = port.customers().read().await;
-        let (other, linked) = match optional_id::<CustomerId>(&it.unlink_customer_id)? {
-            Some(other) => (other, false),
+        let customer = desk.customer(Rejection::NotTheirs).await?;
+        customer.check_served()?;
+        match optional_id::<CustomerId>(&it.unlink_customer_id)? {
+            Some(other) => Box::pin(customer.unlink(other)).await?,
             None => {
                 let typed = address::universal(&text("address", &it.address, 1..=320)?);
                 let typed = typed.ok_or_else(|| {
@@ -403,10 +344,9 @@ impl DeskService for ChannelsApi {
                         "address: expected an e-mail address or a number with + and its country code",
                     )
                 })?;
-                (Box::pin(port.content().customer(&thread.company_id, &typed)).await?, true)
+                Box::pin(customer.link(&typed)).await?;
             }
-        };
-        port.decide(move |it| it.link(&agent_id, &contact_id, &other, linked)).await?;
+        }
         Ok(Response::new(api::LinkCustomerResponse {}))
     }
 
@@ -415,7 +355,7 @@ impl DeskService for ChannelsApi {
         request: Request<api::SaveCaseRequest>,
     ) -> Result<Response<api::SaveCaseResponse>, Status> {
         let desk = self.desk(&request, &request.get_ref().agent_id, &request.get_ref().contact_id)?;
-        let (it, thread) = (request.into_inner(), desk.readable("")?);
+        let (it, thread) = (request.into_inner(), desk.readable()?);
         reply::check_length(it.title.as_deref().unwrap_or_default(), 200).map_err(refused)?;
         reply::check_length(it.public_text.as_deref().unwrap_or_default(), 2_000).map_err(refused)?;
         let due_at = desk.due_at(&desk.port.inbox(&thread.inbox_id)?, it.due_in_ms)?;

@@ -1,6 +1,7 @@
 //! The gRPC interface: routing's offers, the contact routes, the channel API, the desk, visitors and erasure.
 
 mod contacts;
+mod customer;
 mod desk;
 mod identity;
 mod inboxes;

@@ -1,4 +1,4 @@
-//! Threads and their messages: threading, receipts, replies, notes, links and erasure.
+//! Threads and their messages: threading, receipts, replies, notes and erasure.
 
 use trunkline_model::facts::{CaseStatus, DeliveryStatus, Inbox, InboxKind, MessageKind, ThreadFact};
 use trunkline_model::vocabulary::{
@@ -276,35 +276,6 @@ impl Decision<'_> {
         }
         let thread = self.index().served_thread(agent_id, contact_id)?;
         Ok(self.add(&thread, MessageKind::Note, Some(agent_id), self.now, message))
-    }
-
-    /// Links the customer of a contact with another one of the same company, or undoes that.
-    ///
-    /// # Errors
-    /// Unless the agent serves the contact.
-    pub fn link(
-        &mut self,
-        agent_id: &AgentId,
-        contact_id: &ContactId,
-        other: &CustomerId,
-        linked: bool,
-    ) -> Result<(), Rejection> {
-        let thread = self.index().served_thread(agent_id, contact_id)?;
-        let index = self.index();
-        // A link may be undone wherever it is among the person's customers.
-        let customers =
-            if linked { vec![thread.customer_id.clone()] } else { index.person(&thread.customer_id) };
-        let changes = |it: &CustomerId| it != other && index.links(it).contains(other) != linked;
-        if let Some(customer_id) = customers.into_iter().find(changes) {
-            self.record_thread(ThreadFact::CustomerLinkChanged {
-                customer_id,
-                company_id: thread.company_id,
-                other_customer_id: other.clone(),
-                linked,
-                agent_id: agent_id.clone(),
-            });
-        }
-        Ok(())
     }
 
     /// Erases a thread of a company, and ends its live contact. Returns whether this call erased it.

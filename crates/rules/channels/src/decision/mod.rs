@@ -6,6 +6,7 @@
 mod cases;
 mod contacts;
 mod deliveries;
+mod links;
 mod messages;
 mod offers;
 mod opt_outs;

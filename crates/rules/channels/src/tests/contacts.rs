@@ -146,7 +146,7 @@ fn without_the_companys_skills_an_agent_gets_no_transfer_and_reads_only_the_pres
         Err(Rejection::NotSkilled)
     );
     let read = |world: &World| {
-        world.index().readable_thread((&world.directory, world.now), &anna(), &contact_id, None).map(drop)
+        world.index().readable_thread((&world.directory, world.now), &anna(), &contact_id).map(drop)
     };
     assert_eq!(read(&world), Ok(()));
     world.decide(|it| it.close(&id("cmp_aurora"), &contact_id)).unwrap();

@@ -20,8 +20,7 @@ fn referring(customer: &str, references: &[&str]) -> ThreadSigns {
 }
 
 fn save_case(world: &mut World, contact_id: &ContactId, status: CaseStatus) -> CaseRecord {
-    let thread =
-        world.index().readable_thread((&world.directory, world.now), &anna(), contact_id, None).unwrap();
+    let thread = world.index().readable_thread((&world.directory, world.now), &anna(), contact_id).unwrap();
     let current = world.index().case_of(&thread).filter(|case| case.status != CaseStatus::Closed);
     let change = CaseChange {
         based_on: current.map(|case| case.content_id),
@@ -198,18 +197,34 @@ fn an_agent_reads_another_thread_only_while_its_customer_is_linked() {
     let own = world.write("inb_site", "tom").thread_id;
     let contact_id = world.serve(&own).contact_id;
     assert_eq!(
-        world.index().readable_thread((&world.directory, world.now), &id("agt_ben"), &contact_id, None),
+        world.index().readable_thread((&world.directory, world.now), &id("agt_ben"), &contact_id),
         Err(Rejection::UnknownThread)
     );
     for linked in [false, true, false] {
         world.decide(|it| it.link(&anna(), &contact_id, &id("cus_ida"), linked)).unwrap();
-        assert_eq!(
-            world
-                .index()
-                .readable_thread((&world.directory, world.now), &anna(), &contact_id, Some(&other))
-                .is_ok(),
-            linked
-        );
+        assert_eq!(world.index().timeline_thread(&[id("cus_tom")], &other).is_ok(), linked);
+    }
+}
+
+#[test]
+fn a_caller_is_linkable_only_if_one_side_leads_to_a_thread() {
+    let mut world = World::new();
+    let thread_id = world.write("inb_api", "ida").thread_id;
+    let company_id = world.index().thread(&thread_id).unwrap().company_id;
+    world
+        .decide(|it| {
+            it.link_customers(&anna(), company_id, &[id("cus_mobile")], &id("cus_ida"), true);
+            it.index().check_linkable(&[id("cus_mobile")])
+        })
+        .unwrap();
+    for (sides, expected) in [
+        (["cus_landline", "cus_ida"], Ok(())),
+        (["cus_mobile", "cus_landline"], Ok(())),
+        (["cus_landline", "cus_office"], Err(Rejection::NothingToLink)),
+    ] {
+        let customer_ids = sides.map(id);
+        assert_eq!(world.index().check_linkable(&customer_ids), expected, "{sides:?}");
+        assert_eq!(world.index().timeline_thread(&customer_ids, &thread_id).is_ok(), expected.is_ok());
     }
 }
 

@@ -1,6 +1,7 @@
 //! Mailboxes, messengers and SMS through a whole process.
 
 mod backups;
+mod callers;
 mod deliveries;
 mod doctor;
 mod mail;

@@ -13,6 +13,7 @@ export type CannedReply = Schemas['trunkline.channels.v1.DeskCannedReply'];
 export type Template = Schemas['trunkline.channels.v1.Template'];
 export type Case = Schemas['trunkline.channels.v1.Case'];
 export type TimelineItem = Schemas['trunkline.channels.v1.TimelineItem'];
+export type CustomerTimeline = Schemas['trunkline.channels.v1.GetTimelineResponse'];
 type Reply = Schemas['trunkline.channels.v1.SendReplyRequest'];
 type CaseChange = Schemas['trunkline.channels.v1.SaveCaseRequest'];
 type Link = Schemas['trunkline.channels.v1.LinkCustomerRequest'];
@@ -32,9 +33,10 @@ export interface MessageSource {
 }
 
 const RETRY_MS = 2000;
+const TIMELINE_RETRY_MS = 10_000;
 
 /** Reads the pages that follow the `known` messages. */
-async function allPages(
+export async function allPages(
   known: ThreadMessage[],
   page: (afterNumber: string) => Promise<Transcript & { truncated: boolean }>,
 ): Promise<Transcript> {
@@ -92,6 +94,7 @@ export function deskThread(agent_id: string, contact_id: string, threadId = '') 
     timeline: queryOptions({
       queryKey: [...key, 'timeline'],
       queryFn: ({ signal }) => body(api.GET(`${AT}/timeline`, { params: { path }, signal })),
+      refetchInterval: ({ state }) => (state.error || state.data?.callsMissing ? TIMELINE_RETRY_MS : false),
     }),
     /** The common beginning of the keys above. */
     key,

@@ -1,6 +1,7 @@
-import { lazy, Suspense, type ReactNode } from 'react';
+import { useQuery } from '@tanstack/react-query';
+import { lazy, Suspense, useState, type ReactNode } from 'react';
 
-import type { AtDesk, Slot } from '../../../api/desk/desk';
+import type { Slot } from '../../../api/desk/desk';
 import type { WorkItem } from '../../../api/desk/work';
 import { useNames } from '../../../api/names';
 import { useNow } from '../../../app/now';
@@ -15,22 +16,20 @@ import { useSlotStatus } from '../../staff/AgentState';
 import { CallControls, CallMeters, CallStatus } from '../call/CallControls';
 import { CallDock } from '../call/CallDock';
 import { Consultation } from '../call/Consultation';
-import { useDock } from '../call/Dock';
+import { DockPane, useDock } from '../call/Dock';
 import type { Line } from '../call/line';
 import { useLead } from '../lead/useLead';
 import { useThread } from '../thread/useThread';
-import { CustomerHeading } from './CustomerHeading';
+import { CallerPane } from './CallerPane';
 import { DigitalControls } from './DigitalControls';
 import { DigitalTransfer } from './DigitalTransfer';
-import { History } from './History';
-import { Notes } from './Notes';
 import { ResultAndNote } from './ResultAndNote';
 import { Scripts } from './Scripts';
-import { subjectOf } from './subject';
 import { useContact } from './useContact';
 import { WrapUpControls } from './WrapUpControls';
 
 const LeadOfCall = lazy(() => import('../lead/LeadOfCall').then((it) => ({ default: it.LeadOfCall })));
+const EarlierThread = lazy(() => import('../thread/EarlierThread').then((it) => ({ default: it.EarlierThread })));
 const ThreadPanes = lazy(() => import('../thread/ThreadPanes').then((it) => ({ default: it.ThreadPanes })));
 
 interface Props {
@@ -60,7 +59,13 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
     <DigitalTransfer agentId={agentId} slot={slot} close={dock.close} />
   );
   const client = data?.companyName || name(slot.companyId);
-  const customer = data?.contact ? caller(data.contact) : t('desk.customer');
+  const timeline = useQuery({ ...control.timeline, enabled: Boolean(data?.contact?.caller) }).data;
+  const customer = timeline?.customerName || (data?.contact ? caller(data.contact) : t('desk.customer'));
+  const [earlierId, setEarlierId] = useState('');
+  const show = (threadId: string) => {
+    if (dock.open) dock.close();
+    setEarlierId(threadId);
+  };
   const state = slotState(slot);
   const waitedMs = Number(data?.contact?.waitedMs ?? 0);
   const recorded = data
@@ -116,13 +121,13 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
         </Suspense>
       ) : (
         <div className="work-panes">
-          <Customer of={data} title={customer}>
+          <CallerPane {...{ agentId, slot, control, timeline, show }} contact={data} title={customer}>
             {lead.shown && (
               <Suspense>
                 <LeadOfCall of={lead} agentId={agentId} contactId={slot.contactId} line={line} />
               </Suspense>
             )}
-          </Customer>
+          </CallerPane>
           {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control */}
           <section className="pane script-and-result" aria-label={t('desk.script')} tabIndex={0}>
             {data && data.scripts.length > 0 && (
@@ -131,6 +136,13 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
             {state !== 'ringing' && <ResultAndNote agentId={agentId} slot={slot} contact={data} />}
           </section>
           {line ? <CallDock of={line} dock={dock} /> : transfer}
+          {earlierId && !(line ? dock.open : transfer) && (
+            <DockPane title={t('thread.earlier')} close={() => setEarlierId('')}>
+              <Suspense>
+                <EarlierThread agentId={agentId} contactId={slot.contactId} threadId={earlierId} agentName={name} />
+              </Suspense>
+            </DockPane>
+          )}
         </div>
       )}
     </section>
@@ -156,35 +168,5 @@ function ThreadStatus({ slot, item, kind }: { slot: Slot; item: WorkItem | undef
           )
         : ` · ${status(slot)}`}
     </>
-  );
-}
-
-function Customer({ of, title, children }: { of: AtDesk | undefined; title: string; children: ReactNode }): ReactNode {
-  const t = useText();
-  const name = useNames();
-  const contact = of?.contact;
-  const subject = contact?.about && subjectOf(contact.about);
-  const from = contact?.agentSegments.findLast((it) => it.transferred)?.agentId ?? '';
-  const details = [
-    [t('desk.dialled'), phone(contact?.dialled ?? '')],
-    [t('desk.transferredBy'), name(from)],
-  ].filter(([, value]) => value);
-  return (
-    // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control
-    <section className="pane customer" aria-label={t('desk.customer')} tabIndex={0}>
-      <CustomerHeading of={of} title={title} />
-      {children}
-      {subject && <p className="said">{subject}</p>}
-      <dl className="pairs">
-        {details.map(([label, value]) => (
-          <div key={label}>
-            <dt>{label}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-      </dl>
-      <Notes of={of?.notes ?? []} />
-      {of && contact?.caller && <History of={of.pastContacts} codes={of.wrapUpCodes} />}
-    </section>
   );
 }

@@ -1,19 +1,21 @@
 import { useQueryClient } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
-import type { AtDesk } from '../../../api/desk/desk';
+import type { AtDesk, Slot } from '../../../api/desk/desk';
 import type { DeskThread, Thread, ThreadMessage } from '../../../api/desk/threads';
 import { useNames } from '../../../api/names';
 import { phone } from '../../../format/names';
 import { useText } from '../../../i18n/text';
+import { CustomerDetails } from '../contact/CustomerDetails';
 import { CustomerHeading } from '../contact/CustomerHeading';
 import { Notes } from '../contact/Notes';
+import { Timeline } from '../contact/Timeline';
 import { CallCustomer } from '../rail/CallCustomer';
 import { CaseBlock } from './CaseBlock';
-import { Timeline } from './Timeline';
 
 interface Props {
   agentId: string;
+  slot: Slot;
   contact: AtDesk | undefined;
   control: DeskThread;
   thread: Thread;
@@ -26,7 +28,8 @@ interface Props {
 }
 
 /** What is known of the customer and how reliably, the case, and the timeline. */
-export function CustomerPane({ agentId, contact, control, thread, messages, serving, write, show }: Props): ReactNode {
+export function CustomerPane(props: Props): ReactNode {
+  const { agentId, slot, contact, control, thread, messages, serving, write, show } = props;
   const t = useText();
   const name = useNames();
   const queries = useQueryClient();
@@ -36,12 +39,11 @@ export function CustomerPane({ agentId, contact, control, thread, messages, serv
   const addresses = customer && !(visitor && !customer.verified) ? [customer.address, ...customer.aliases] : [];
   const number = addresses.find((it) => /^\+\d+$/.test(it));
   const attributes = messages.flatMap((it) => it.content?.attributes ?? []);
-  const details = [
+  const rows = [
     [t(visitor ? 'thread.account' : 'thread.address'), addresses.map((it) => phone(it)).join(', ')],
     [t('thread.claimedEmail'), customer?.claimedEmail],
     [t('thread.page'), attributes.findLast((it) => it.key === 'page_url')?.value.replace(/^https?:\/\//, '')],
-    [t('desk.transferredBy'), name(contact?.contact?.agentSegments.findLast((it) => it.transferred)?.agentId ?? '')],
-  ].filter(([, value]) => value);
+  ];
   // Canned replies name the case, and the timeline follows the links.
   const changed = () => queries.invalidateQueries({ queryKey: control.key });
   return (
@@ -49,14 +51,7 @@ export function CustomerPane({ agentId, contact, control, thread, messages, serv
     <section className="pane customer" aria-label={t('desk.customer')} tabIndex={0}>
       <CustomerHeading of={contact} title={customer?.name || t(visitor ? 'thread.visitor' : 'desk.customer')} />
       {visitor && <p className="small quiet">{t(customer?.verified ? 'thread.verified' : 'thread.unverified')}</p>}
-      <dl className="pairs">
-        {details.map(([label, value]) => (
-          <div key={label}>
-            <dt>{label}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-      </dl>
+      <CustomerDetails {...{ agentId, slot, contact, rows }} />
       {serving && number && <CallCustomer agentId={agentId} number={number} />}
       <Notes of={contact?.notes ?? []} />
       <CaseBlock {...{ control, thread, serving, write, changed }} />

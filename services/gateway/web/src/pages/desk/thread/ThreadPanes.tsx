@@ -1,14 +1,12 @@
 import './thread.css';
 
-import { useQuery } from '@tanstack/react-query';
-import { useMemo, useState, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 
 import type { AtDesk, Slot } from '../../../api/desk/desk';
-import { deskThread, type DeskThread, type Thread, type ThreadMessage } from '../../../api/desk/threads';
+import type { DeskThread, Thread, ThreadMessage } from '../../../api/desk/threads';
 import type { WorkItem } from '../../../api/desk/work';
 import { useNames } from '../../../api/names';
 import { useText } from '../../../i18n/text';
-import { Late } from '../../../parts/Late';
 import { Messages } from '../../../report/threads/Messages';
 import { isConnected, slotState } from '../../staff/activity';
 import { Command } from '../Command';
@@ -17,6 +15,7 @@ import { Scripts } from '../contact/Scripts';
 import { CannedReplies } from './CannedReplies';
 import { Composer } from './Composer';
 import { CustomerPane } from './CustomerPane';
+import { EarlierThread } from './EarlierThread';
 import { useEditor } from './useEditor';
 
 interface Props {
@@ -45,7 +44,7 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
   return (
     <div className="work-panes threaded">
       <CustomerPane
-        {...{ agentId, contact, control, thread, messages, serving }}
+        {...{ agentId, slot, contact, control, thread, messages, serving }}
         write={editor.write}
         show={setEarlierId}
       />
@@ -92,18 +91,4 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
       )}
     </div>
   );
-}
-
-/** Another thread on the customer's timeline. */
-function EarlierThread(props: {
-  agentId: string;
-  contactId: string;
-  threadId: string;
-  agentName: (id: string) => string;
-}): ReactNode {
-  const { agentId, contactId, threadId, agentName } = props;
-  const { messages, source } = useMemo(() => deskThread(agentId, contactId, threadId), [agentId, contactId, threadId]);
-  const read = useQuery(messages);
-  if (!read.data?.thread) return <Late of={read} />;
-  return <Messages thread={read.data.thread} messages={read.data.messages} source={source} agentName={agentName} />;
 }

@@ -1,20 +1,27 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
+import type { AtDesk } from '../../../api/desk/desk';
 import type { DeskThread, Thread, TimelineItem } from '../../../api/desk/threads';
 import { useNames } from '../../../api/names';
+import { Problem } from '../../../api/problem';
 import { duration } from '../../../format/duration';
 import { phone } from '../../../format/names';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { Late } from '../../../parts/Late';
+import { Refusal, Why } from '../../../parts/Why';
 import { wordOf } from '../../../report/threads/Messages';
 import { Command } from '../Command';
 import { Icon } from '../Icon';
+import { PastContact } from './PastContact';
 
 interface Props {
   control: DeskThread;
-  thread: Thread;
+  /** Absent for a call. */
+  thread?: Thread;
+  /** A call's earlier contacts come with results and notes, and also while channels is away. */
+  contact?: AtDesk;
   client: string;
   serving: boolean;
   show: (threadId: string) => void;
@@ -22,29 +29,55 @@ interface Props {
 }
 
 /** The customer's other threads and calls at this client. A typed address links nothing until an agent confirms it. */
-export function Timeline({ control, thread, client, serving, show, changed }: Props): ReactNode {
+export function Timeline({ control, thread, contact, client, serving, show, changed }: Props): ReactNode {
   const t = useText();
   const read = useQuery(control.timeline);
   const [dismissed, setDismissed] = useState(false);
-  const items = read.data?.items.filter((it) => it.thread?.threadId !== thread.threadId);
+  const entries = new Map<string, { at: string; row: ReactNode }>();
+  for (const it of read.data?.items ?? []) {
+    entries.set(it.thread?.threadId ?? it.contactId, { at: it.beganAtMs, row: <Entry of={it} show={show} /> });
+  }
+  for (const it of contact?.pastContacts ?? []) {
+    const row = <PastContact of={it} codes={contact?.wrapUpCodes ?? []} />;
+    if (it.contact) entries.set(it.contact.contactId, { at: it.contact.arrivedAtMs, row });
+  }
+  if (thread) entries.delete(thread.threadId);
+  const sorted = [...entries].toSorted(([, one], [, other]) => Number(other.at) - Number(one.at));
+  const failure = !thread && !read.data && (read.error ?? read.failureReason);
   const linked = read.data?.linkedCustomers;
-  const claim = thread.customer?.claimedEmail.toLowerCase();
+  const claim = thread?.customer?.claimedEmail.toLowerCase();
   const suggested = serving && !dismissed && linked?.every((it) => it.address !== claim) && claim;
+  const refused = (error: unknown) => {
+    throw error instanceof Problem && ['BAD_ADDRESS', 'BAD_TEXT'].includes(error.reason)
+      ? new Refusal(t('timeline.badAddress'))
+      : error;
+  };
   const link = (address: string) =>
-    control.link({ address: address.includes('@') ? address.trim() : address.replaceAll(/[^+\d]/g, '') }).then(changed);
+    control
+      .link({ address: address.includes('@') ? address.trim() : address.replaceAll(/[^+\d]/g, '') })
+      .then(changed, refused);
   return (
     <section className="customer-part" aria-label={t('timeline.title')}>
       <div className="spread">
         <b>{t('timeline.title')}</b>
         <span className="small quiet cut timeline-scope">{t('timeline.only', { client })}</span>
       </div>
-      <Late of={read} />
-      {items?.length === 0 && <p className="quiet">{t('timeline.none')}</p>}
+      {failure ? (
+        <p className="small quiet" role="status">
+          {t('timeline.noThreads')} (<Why of={failure} />)
+        </p>
+      ) : (
+        <Late of={read} />
+      )}
+      {read.data?.callsMissing && (
+        <p className="small quiet" role="status">
+          {t('timeline.noCalls')}
+        </p>
+      )}
+      {read.data && !read.data.callsMissing && entries.size === 0 && <p className="quiet">{t('timeline.none')}</p>}
       <ul className="history">
-        {items?.map((it) => (
-          <li key={it.thread?.threadId ?? it.contactId}>
-            <Entry of={it} show={show} />
-          </li>
+        {sorted.map(([id, { row }]) => (
+          <li key={id}>{row}</li>
         ))}
       </ul>
       {linked?.map((it) => (
@@ -58,7 +91,7 @@ export function Timeline({ control, thread, client, serving, show, changed }: Pr
           )}
         </div>
       ))}
-      {serving && (
+      {serving && read.data && (
         <div className="small links">
           <Action
             title={t('timeline.link')}

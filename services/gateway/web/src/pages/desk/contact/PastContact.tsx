@@ -7,23 +7,8 @@ import { useFormats, useText } from '../../../i18n/text';
 import { outcomeId } from '../../../report/contacts/outcome';
 import { channelIcon, Icon } from '../Icon';
 
-/** The last contacts of the same customer with this client, with what was written down. */
-export function History({ of, codes }: { of: Past[]; codes: AtDesk['wrapUpCodes'] }): ReactNode {
-  const t = useText();
-  return (
-    <section aria-label={t('desk.before')}>
-      <h3>{t('desk.before')}</h3>
-      {of.length === 0 && <p className="quiet">{t('desk.first')}</p>}
-      <ul className="history">
-        {of.map((it) => (
-          <PastContact key={it.contact?.contactId} of={it} codes={codes} />
-        ))}
-      </ul>
-    </section>
-  );
-}
-
-function PastContact({
+/** An earlier contact with the same number, with its result and notes. */
+export function PastContact({
   of: { contact, wrapUpCode, notes },
   codes,
 }: {
@@ -38,7 +23,7 @@ function PastContact({
   const talkedMs = Number(contact.talkedMs);
   const details = [name(contact.agentId), name(contact.queueId), talkedMs > 0 && duration(talkedMs)];
   return (
-    <li className="desk-row">
+    <div className="desk-row">
       <Icon of={contact.origin === 'callback' ? 'clock' : channelIcon(contact.channel)} />
       <span className="sentence">
         {result || t(outcomeId(contact), { waited: duration(Number(contact.waitedMs)) })}
@@ -50,6 +35,6 @@ function PastContact({
           {it.text}
         </span>
       ))}
-    </li>
+    </div>
   );
 }
