@@ -8,7 +8,7 @@ import { Refusal } from '../../../parts/Why';
 import { isConnected } from '../../staff/activity';
 import type { Dock } from '../call/Dock';
 import { Command, Control } from '../Command';
-import { useScreenPop } from './screenPop';
+import { useAccept } from './screenPop';
 
 interface Props {
   agentId: string;
@@ -23,12 +23,8 @@ export function DigitalControls({ agentId, slot, dock, lastSeenNumber }: Props):
   const t = useText();
   const queries = useQueryClient();
   const { contactId } = slot;
-  const screenPop = useScreenPop(agentId, contactId);
+  const take = useAccept(agentId, contactId);
   if (!isConnected(slot)) {
-    const take = () => {
-      screenPop();
-      return desk.take(agentId, contactId);
-    };
     return (
       <>
         <Command title={t('desk.take')} act={take} className="main" shortcut="Alt+A" />

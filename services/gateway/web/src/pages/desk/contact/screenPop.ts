@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 
-import { atDeskQuery } from '../../../api/desk/desk';
+import { atDeskQuery, desk } from '../../../api/desk/desk';
 
 /** The contacts whose CRM page this tab has opened. */
 const opened = new Set<string>();
@@ -12,5 +12,14 @@ export function useScreenPop(agentId: string, contactId = ''): () => void {
     if (!url || opened.has(contactId)) return;
     opened.add(contactId);
     window.open(url, '_blank', 'noreferrer');
+  };
+}
+
+/** Returns the function that accepts a digital contact, with its screen pop. */
+export function useAccept(agentId: string, contactId = ''): () => Promise<unknown> {
+  const screenPop = useScreenPop(agentId, contactId);
+  return () => {
+    screenPop();
+    return desk.take(agentId, contactId);
   };
 }

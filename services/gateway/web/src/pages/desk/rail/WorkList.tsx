@@ -13,10 +13,11 @@ import { Text, useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { Since } from '../../../parts/Since';
 import { isWebCall } from '../../../report/contacts/caller';
-import { isConnected, slotState } from '../../staff/activity';
+import { isConnected, isVoice, slotState } from '../../staff/activity';
 import { useSlotStatus } from '../../staff/AgentState';
 import { useLineStatus, type Line } from '../call/line';
-import { shortcutProps } from '../Command';
+import { Command, shortcutProps } from '../Command';
+import { useAccept } from '../contact/screenPop';
 import { channelIcon, Icon } from '../Icon';
 import { useReplyDraft } from '../thread/replyDrafts';
 import { CallCustomer } from './CallCustomer';
@@ -43,6 +44,10 @@ export function WorkList({ agent: { agentId, sessionId }, slots, items, line, op
   const callbacks = read.data?.callbacks.filter(
     (it) => !slots.some((slot) => slot.contactId === it.contact?.contactId),
   );
+  // Alt A belongs to a ringing call or the open offer first.
+  const offers = slots.filter((it) => slotState(it) === 'ringing');
+  const next = line?.ringing || offers.some((it) => it === open || isVoice(it)) ? undefined : offers[0];
+  const accept = useAccept(agentId, next?.contactId);
   return (
     <section className="work-list" aria-label={t('desk.myWork')}>
       <div className="spread">
@@ -66,6 +71,14 @@ export function WorkList({ agent: { agentId, sessionId }, slots, items, line, op
                 line={line?.slot === slot ? line : undefined}
               />
             </button>
+            {slot === next && (
+              <Command
+                title={t('desk.takeAndOpen')}
+                className="small accept"
+                shortcut="Alt+A"
+                act={() => accept().then(() => choose(slot))}
+              />
+            )}
           </li>
         ))}
         {callbacks?.slice(0, CALLBACK_COUNT_MAX).map(({ contact, dueAtMs }) => (
