@@ -277,7 +277,7 @@ test('two chats keep their own results, through Complete and the end of the shif
   await shown(page, 'Choose the result first.');
   await page.getByLabel('Problem solved').check();
   await noteOf(page).fill('Last call of the day');
-  await button(page, 'End shift').click();
+  await button(page, 'End shift now').click();
   await shown(page, 'Your shift has not started');
   expect(await stored(cluster, contactId)).toEqual(['solved', 'Last call of the day']);
 });

@@ -140,7 +140,7 @@ test('a chat', async ({ cluster, signIn }) => {
   await desk.keyboard.type('16 May');
   await save(desk, 'desk-chat');
   await save(site, 'web-chat');
-  await press('End shift');
+  await press('End shift now');
 });
 
 // Last, because Borealis' queue takes a minute or two to back up.

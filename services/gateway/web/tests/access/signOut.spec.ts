@@ -51,7 +51,7 @@ test('the shift does not end during a call', async ({ cluster, signIn, phones })
   await button(page, 'End shift and sign out').click();
   await expect(page.getByText('Finish the call first.')).toBeVisible();
   await page.goto('/desk');
-  await button(page, 'End shift').click();
+  await button(page, 'End shift now').click();
   await expect(page.getByText('Finish the call first.')).toBeVisible();
   expect((await cluster.agent(VERA.id)).activity).toBe('AGENT_ACTIVITY_TALKING');
 });

@@ -11,7 +11,7 @@ import { Action } from '../../../parts/Action';
 import { Since } from '../../../parts/Since';
 import { Refusal, Why } from '../../../parts/Why';
 import { usePhone } from '../../../phone';
-import { breakEndsAtMs, inCall, type State } from '../../staff/activity';
+import { breakEndsAtMs, contactSlots, inCall, type State } from '../../staff/activity';
 import { AgentState, StateMark } from '../../staff/AgentState';
 import { BreakFields, breakIn } from '../../staff/BreakFields';
 import { shortcutProps } from '../Command';
@@ -56,6 +56,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
   };
   // Unlike a break, the end of a shift does not wait for the contact.
   const signOut = () => (inCall(agent) ? Promise.reject(new Refusal(t('signOut.inCall'))) : endShift(agent));
+  const endTitle = t(contactSlots(agent).length > 0 ? 'desk.signOutNow' : 'desk.signOut');
   const takeBreak = async (fields: FormData) => {
     const { notReadyReason, durationMs } = breakIn(fields);
     latest.current = null;
@@ -89,7 +90,6 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
             <Action title={t('desk.break')} act={(_, fields) => takeBreak(fields)} signed={false}>
               <BreakFields />
             </Action>
-            {button('out', t('desk.signOut'), leaving, signOut)}
           </>
         ) : (
           button('available', t('desk.signIn'), undefined, signIn, 'Alt+G')
@@ -97,6 +97,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
       </div>
       {next && !leaving && <p className="small quiet">{t('desk.thenBreak', { reason: next.reason })}</p>}
       {breakEndsAtMs(agent) > 0 && <p className="small quiet">{t('desk.until', { time: clock(agent.untilMs) })}</p>}
+      {agent.sessionId && <div className="states end-shift">{button('out', endTitle, leaving, signOut)}</div>}
       <p role="alert" className="small missed">
         {why && choosing.isPending ? (
           <Text id="desk.waits" values={{ choice: choosing.variables.title, why: <Why of={why} /> }} />
