@@ -2,7 +2,9 @@
 
 import { messages } from '../../api/events';
 import type { Agent } from '../../api/operator';
-import { standsBy } from '../../pages/staff/activity';
+import { isOpenLine, liveCall, standsBy } from '../../pages/staff/activity';
+import type { Call } from '../../phone/link';
+import { phone } from '../../phone/store';
 
 export { endShift } from '../../api/desk/desk';
 export { inCall } from '../../pages/staff/activity';
@@ -27,4 +29,14 @@ export async function afterStandBy(agentIds: string[], onWait: () => void): Prom
   onWait();
   await new Promise((resolve) => setTimeout(resolve, 1000));
   return afterStandBy(agentIds, onWait);
+}
+
+/**
+ * Hangs up a campaign's open line that has no customer on it, and returns whether the call was one. The media node would
+ * otherwise keep the line of a silent browser for a while, and connect leads to it.
+ */
+export async function closeIdleLine(call: Call, agentIds: string[]): Promise<boolean> {
+  if (!isOpenLine(call) || (await agentsOnShift(agentIds.slice(0, 1))).some(liveCall)) return false;
+  phone.hangUp();
+  return true;
 }

@@ -9,6 +9,8 @@ import { usePhone } from '../../phone/store';
 import { takeSeat, useSeatedAgents } from '../agent/seat';
 import { useSession } from '../session';
 
+const shifts = () => import('../agent/shift');
+
 /** Asks first while a shift is open: an agent may go home, or go on at another computer. */
 export function SignOut(): ReactNode {
   const t = useText();
@@ -19,9 +21,11 @@ export function SignOut(): ReactNode {
   const leaving = useMutation({
     mutationFn: async (shift: 'ask' | 'end' | 'keep') => {
       // Signing out switches this tab's phone off.
-      if (shift === 'keep' && call) throw new Refusal(t('signOut.inCall'));
+      if (shift === 'keep' && call && !(await (await shifts()).closeIdleLine(call, seated))) {
+        throw new Refusal(t('signOut.inCall'));
+      }
       if (seated.length > 0 && shift !== 'keep') {
-        const { afterStandBy, agentsOnShift, endShift, inCall } = await import('../agent/shift');
+        const { afterStandBy, agentsOnShift, endShift, inCall } = await shifts();
         const agents = await agentsOnShift(seated);
         if (agents.length > 0 && shift === 'ask') return setAsking(true);
         if (agents.some(inCall)) throw new Refusal(t('signOut.inCall'));

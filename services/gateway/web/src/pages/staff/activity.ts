@@ -54,6 +54,9 @@ export const takesCalls = ({ channels }: Agent): boolean => channels.length === 
 /** An agent who waits on an open line for a campaign's next call is reserved, but has no contact. */
 export const standsBy = (slot: Slot): boolean => Boolean(slot.campaignId) && !slot.contactId;
 
+/** Whether the browser phone's call is a campaign's open line. It stays up between conversations. */
+export const isOpenLine = ({ number }: { number: string }): boolean => number === 'campaign';
+
 /** The slots that have a contact. */
 export const contactSlots = (agent: Agent | undefined): Slot[] => agent?.slots.filter((it) => !standsBy(it)) ?? [];
 

@@ -5,7 +5,7 @@ import { useSeatedAgents } from '../../../app/agent/seat';
 import { useSession } from '../../../app/session';
 import { useText } from '../../../i18n/text';
 import { usePhone } from '../../../phone';
-import { INTERNAL_CALL, liveCall, slotState } from '../../staff/activity';
+import { INTERNAL_CALL, isOpenLine, liveCall, slotState } from '../../staff/activity';
 import { useSlotStatus } from '../../staff/AgentState';
 import { callStatus } from './callStatus';
 
@@ -36,7 +36,8 @@ export function useLine(agent: Agent | undefined): Line | undefined {
   const browserPhone = own && phone.call ? phone : undefined;
   const phoneStopped = own && (phone.status === 'failed' || phone.status === 'asleep');
   const slot = agent && liveCall(agent);
-  const view = useCall(agentId, Boolean(slot ?? browserPhone) || agent?.reason === INTERNAL_CALL);
+  const onPhone = browserPhone?.call && !isOpenLine(browserPhone.call);
+  const view = useCall(agentId, Boolean(slot ?? onPhone) || agent?.reason === INTERNAL_CALL);
   const call = (slot ? view.call?.contactId === slot.contactId : view.call?.internal) ? view.call : undefined;
   const contactId = (slot ?? call)?.contactId;
   if (!contactId) return undefined;
