@@ -1,4 +1,4 @@
-/** The choices for the phone that this browser remembers. */
+/** The choices for the phone and for notifications that this browser remembers. */
 
 export type DeviceRole = 'microphone' | 'speaker' | 'ringer';
 
@@ -8,7 +8,12 @@ export interface ChosenDevice {
   label: string;
 }
 
-export type Preferences = Partial<Record<DeviceRole, ChosenDevice | undefined>> & { autoAnswer?: boolean };
+export type Preferences = Partial<Record<DeviceRole, ChosenDevice | undefined>> & {
+  autoAnswer?: boolean;
+  /** The sound and the desktop notification for new work. Both are on by default. */
+  alertSound?: boolean;
+  notifications?: boolean;
+};
 
 const PREFERENCES = 'trunkline-phone-preferences';
 const INSTANCE = 'trunkline-phone-instance';

@@ -1,6 +1,6 @@
 /** The microphone, the speaker and the ringer. */
 
-import { chosenDevice } from './preferences';
+import { chosenDevice, preferences } from './preferences';
 
 /** Whether `Sound.open` failed because the site may not use the microphone. Otherwise there is none that works. */
 export const permissionDenied = (error: unknown): boolean =>
@@ -74,14 +74,31 @@ export class Sound {
     this.ringer.play().catch(() => {});
   }
 
+  /** Resolves when the browser lets the page play, which may take a click. */
+  resume(): Promise<void> {
+    return this.context.resume();
+  }
+
+  /** Announces new work, and resolves when the sound is over. The soft one plays in the headset, where the caller does not hear it. */
+  async alert(soft: boolean): Promise<void> {
+    const role = soft ? 'speaker' : 'ringer';
+    const chosen = preferences()[role] && chosenDevice(role, await navigator.mediaDevices.enumerateDevices());
+    if (chosen) await this.ringer.setSinkId?.(chosen.deviceId).catch(() => {});
+    this.ringer.srcObject = this.ringOutput.stream;
+    this.ringer.play().catch(() => {});
+    if (soft) this.tone(520, 0.1, 0.12, 0.05);
+    else [520, 780].forEach((hz, nth) => this.tone(hz, 0.1 + nth * 0.18, 0.25));
+    await new Promise((resolve) => setTimeout(resolve, 800));
+  }
+
   private chime(): void {
     [660, 880, 660, 880].forEach((hz, nth) => this.tone(hz, nth * 0.22, 0.2));
   }
 
-  private tone(hz: number, afterSeconds: number, seconds: number): void {
+  private tone(hz: number, afterSeconds: number, seconds: number, volume = 0.25): void {
     const at = this.context.currentTime + afterSeconds;
     const oscillator = new OscillatorNode(this.context, { frequency: hz });
-    const gain = new GainNode(this.context, { gain: 0.25 });
+    const gain = new GainNode(this.context, { gain: volume });
     gain.gain.setTargetAtTime(0, at + seconds * 0.6, seconds / 10);
     oscillator.connect(gain).connect(this.ringOutput);
     oscillator.start(at);
@@ -93,7 +110,7 @@ export class Sound {
     this.closed = true;
     this.ring(false);
     this.microphone?.stop();
-    this.speaker.srcObject = null;
+    this.speaker.srcObject = this.ringer.srcObject = null;
     void this.context.close();
   }
 }

@@ -16,6 +16,7 @@ import { HeaderPhone } from '../../phone/HeaderPhone';
 import { usePhone } from '../../phone/store';
 import { useClientFilter } from '../client';
 import { may, useMay, useSession } from '../session';
+import { WorkAlerts } from './WorkAlerts';
 
 /** The agent's session, whatever page is open: it keeps the lease, saves unsaved notes, and fills the header's phone. */
 export function AgentSession({ agentId, hasPhone }: { agentId: string; hasPhone: boolean }): ReactNode {
@@ -58,6 +59,7 @@ export function AgentSession({ agentId, hasPhone }: { agentId: string; hasPhone:
   };
   return (
     <>
+      {agent && <WorkAlerts agent={agent} hasPhone={hasPhone} />}
       {hasPhone && <HeaderPhone agentId={agentId} offered={Boolean(agent && takesCalls(agent))} controls={direct} />}
       {!direct && bar()}
     </>

@@ -3,7 +3,7 @@ import './desk.css';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { lazy, Suspense, useEffect, type ReactNode } from 'react';
 
-import { useAgent, type Slot } from '../../api/desk/desk';
+import { useAgent } from '../../api/desk/desk';
 import { useWork } from '../../api/desk/work';
 import { useNames } from '../../api/names';
 import { useAgents } from '../../api/operator';
@@ -19,8 +19,8 @@ import { CallBar } from './call/CallBar';
 import { InternalCall } from './call/InternalCall';
 import { useLine } from './call/line';
 import { Idle } from './Idle';
+import { useOpenSlot, useSeenMessages } from './openWork';
 import { Rail } from './rail/Rail';
-import { useTabState } from './tabState';
 import { keepDrafts } from './thread/replyDrafts';
 import { UnsavedEdits } from './UnsavedEdits';
 
@@ -54,6 +54,8 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
     slots.some((it) => !isVoice(it)),
   );
   const items = work.all ?? [];
+  const item = items.find((it) => it.contactId === open?.contactId);
+  useSeenMessages(item);
   const unanswered = items.filter((it) => Number(it.unansweredSinceMs) > 0).length;
   const title = unanswered > 0 ? `(${unanswered}) ${t('nav.desk')}` : t('nav.desk');
   useTitle(offered ? `${status(offered)}: ${name(offered.companyId)}` : title);
@@ -109,7 +111,7 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
               agentId={agentId}
               slot={open}
               line={call === open ? line : undefined}
-              item={items.find((it) => it.contactId === open.contactId)}
+              item={item}
             />
           )}
         </Suspense>
@@ -117,16 +119,6 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
       </div>
     </main>
   );
-}
-
-/** The open work item. A new call opens by itself; any other new contact waits in the list. */
-function useOpenSlot(slots: Slot[], call: Slot | undefined): [Slot | undefined, (slot: Slot) => void] {
-  const [chosen, setChosen] = useTabState('work', { offerId: '', lastCall: '' });
-  const newCall = call && call.offerId !== chosen.lastCall ? call : undefined;
-  const open = newCall ?? slots.find((it) => it.offerId === chosen.offerId) ?? slots[0];
-  const choose = ({ offerId }: Slot) => setChosen({ offerId, lastCall: call?.offerId ?? '' });
-  if (open && (newCall || open.offerId !== chosen.offerId)) choose(open);
-  return [open, choose];
 }
 
 function Choose(): ReactNode {

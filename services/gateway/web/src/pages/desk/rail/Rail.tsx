@@ -2,7 +2,7 @@ import './rail.css';
 
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { useEffect, type ComponentProps, type ReactNode } from 'react';
+import { lazy, Suspense, useEffect, type ComponentProps, type ReactNode } from 'react';
 
 import { agentDayQuery, dayKey, REPORTED_MS } from '../../../api/desk/day';
 import { useNames } from '../../../api/names';
@@ -17,6 +17,8 @@ import { MyQueues } from './MyQueues';
 import { Presence } from './Presence';
 import { WorkList } from './WorkList';
 
+const AlertSettings = lazy(() => import('./AlertSettings').then((it) => ({ default: it.AlertSettings })));
+
 /** What is always in view: the agent's state, work, queues and day. */
 export function Rail({ outdated, ...work }: ComponentProps<typeof WorkList> & { outdated: boolean }): ReactNode {
   const t = useText();
@@ -24,7 +26,8 @@ export function Rail({ outdated, ...work }: ComponentProps<typeof WorkList> & { 
   const { agent } = work;
   const { agentId } = agent;
   const who = useSession();
-  const own = useSeatedAgents(who)[0] === agentId;
+  const seated = useSeatedAgents(who);
+  const own = seated[0] === agentId;
   const browserPhone = usePhone().status !== 'off' && own;
   const day = useQuery(agentDayQuery(agentId));
   useRefreshedDay(agentId, `${agent.slots.length} ${agent.reason}`);
@@ -47,6 +50,7 @@ export function Rail({ outdated, ...work }: ComponentProps<typeof WorkList> & { 
               {t(agent.reachable ? 'desk.phoneReady' : 'desk.noPhone')}
             </p>
           )}
+          <Suspense>{seated.includes(agentId) && <AlertSettings />}</Suspense>
           <Shortcuts
             of={[
               ['Alt A', 'control.answer'],
