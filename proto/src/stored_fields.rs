@@ -56,10 +56,11 @@ impl StoredFields {
         Self { pool, classes: declarations() }
     }
 
-    /// Where a record has the fields that are declared `sealed`.
+    /// Where a record has the fields that are declared `sealed` or `expiring`.
     pub fn sealed(&self) -> SealedFields {
         let name = |field: &FieldDescriptor| {
-            Some(name_of(field)).filter(|it| self.classes.get(it) == Some(&"sealed"))
+            Some(name_of(field))
+                .filter(|it| matches!(self.classes.get(it).copied(), Some("sealed" | "expiring")))
         };
         self.pool.get_message_by_name(RECORD).map(|it| SealedFields::of(&it, &[], &name)).unwrap_or_default()
     }

@@ -65,6 +65,9 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Reporting], &["ListContactAmounts"]),
     ]),
     ("trunkline.billing.v1.LedgerService", &[(&[Gateway], &["RebuildLedger"])]),
+    ("trunkline.channels.v1.AgentMessageService", &[
+        (&[Gateway], &["SendAgentMessage", "ListAgentMessages", "ConfirmAgentMessage"]),
+    ]),
     ("trunkline.channels.v1.CustomerDataService", &[
         (&[Reporting], &["ExportCustomer", "EraseCustomer"]),
     ]),

@@ -6,7 +6,7 @@ use super::WireEnum;
 use crate::threads::v1 as wire;
 
 facts! {
-    ThreadFact as thread_fact, body Threads, schema version 1;
+    ThreadFact as thread_fact, body Threads, schema version 2 by version_of;
     ThreadOpened { thread_id, company_id, inbox_id, customer_id }
     MessageAdded {
         thread_id, company_id, inbox_id, number, message_id, kind, agent_id, byte_count, file_count, dedup_digest,
@@ -22,6 +22,15 @@ facts! {
     OptOutChanged { customer_id, company_id, inbox_id, opted_out }
     InboxAdvanced { inbox_id, company_id, position }
     ThreadErased { thread_id, company_id }
+    AgentMessageSent { agent_id, number, command_id, text, author }
+    AgentMessageRead { agent_id, number }
+}
+
+fn version_of(fact: &ThreadFact) -> u32 {
+    match fact {
+        ThreadFact::AgentMessageSent { .. } | ThreadFact::AgentMessageRead { .. } => 2,
+        _ => 1,
+    }
 }
 
 message!(OutgoingMessageRef { inbox_id, message_id, kind, contact_id });

@@ -26,5 +26,7 @@ pub(super) fn thread(fact: &Fact) -> String {
         }
         Fact::InboxAdvanced { position, .. } => format!("read up to {position}"),
         Fact::ThreadErased { .. } => "erased".to_owned(),
+        Fact::AgentMessageSent { number, .. } => format!("was sent message {number}"),
+        Fact::AgentMessageRead { number, .. } => format!("read message {number}"),
     }
 }

@@ -6,6 +6,7 @@ use prost_reflect::{DescriptorPool, Kind, MessageDescriptor};
 const BOUNDED: &[(&str, &str)] = &[
     ("ListAbandonedContacts", "the newest 100 of the last hour"),
     ("ListActivitySpans", "the agents that the request names, for three days at most"),
+    ("ListAgentMessages", "20 unread and 20 read messages of one agent"),
     ("ListAgentQueues", "the queues that one agent serves"),
     ("ListAgentShifts", "one agent's shifts of 63 days, and that agent's requests that are not over"),
     ("ListAlerts", "two open alerts for each kind and site, and one more for each acknowledgement"),

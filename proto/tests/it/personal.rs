@@ -44,7 +44,7 @@ fn findings(declared: &BTreeMap<String, &str>) -> Vec<String> {
                 (None, _) => "is not declared in stored-fields.txt",
                 (Some("plain"), _) if marked => "has a sensitivity, and is declared plain",
                 (Some("plain"), _) | (Some("object"), OBJECT) => continue,
-                (Some("sealed" | "digest" | "remains" | "staff" | "secret"), RECORD) => continue,
+                (Some("sealed" | "expiring" | "digest" | "remains" | "staff" | "secret"), RECORD) => continue,
                 (Some(_), _) => "has a class that does not fit where it is stored",
             };
             findings.push(format!("{name} {fault}"));

@@ -65,10 +65,13 @@ impl From<ContentError> for Status {
 pub(crate) fn refused(rejection: Rejection) -> Status {
     use Rejection as R;
     let kind = match &rejection {
-        R::UnknownContact | R::UnknownThread | R::UnknownMessage | R::UnknownInbox => RejectionKind::NotFound,
+        R::UnknownContact | R::UnknownThread | R::UnknownMessage | R::UnknownInbox | R::UnknownRecipient => {
+            RejectionKind::NotFound
+        }
         R::UnknownQueue(_)
         | R::OtherChannel { .. }
         | R::Empty
+        | R::EmptyAgentMessage
         | R::TextTooLong { .. }
         | R::NoFiles
         | R::FilesTooLarge { .. }
@@ -89,6 +92,8 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::NotResendable
         | R::NoCallerNumber
         | R::NothingToLink
+        | R::TooManyUnread { .. }
+        | R::NotRecipient
         | R::StaleEpoch(_) => RejectionKind::FailedPrecondition,
     };
     status_of(kind, rejection.code(), rejection.to_string())

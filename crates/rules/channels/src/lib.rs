@@ -15,8 +15,10 @@
 //! | STOP and START | `decision/opt_outs.rs` |
 //! | opt-outs for the journal, and notices after a recovery | `fold/recovery.rs`, `decision/recovery.rs` |
 //! | what a reply may contain; customers' addresses; a person's role in a message | `reply.rs`; `address.rs`; `parties.rs` |
+//! | supervisors' messages to agents | `agent_messages.rs`, `decision/agent_messages.rs` |
 
 pub mod address;
+pub mod agent_messages;
 mod clock;
 mod decision;
 mod delivery;

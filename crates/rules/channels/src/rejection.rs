@@ -64,6 +64,14 @@ pub enum Rejection {
     NotAdopted,
     #[error("this cell has no room for another digital contact")]
     Full,
+    #[error("there is no such agent")]
+    UnknownRecipient,
+    #[error("a message needs a text")]
+    EmptyAgentMessage,
+    #[error("the agent has {count_max} unread messages already")]
+    TooManyUnread { count_max: usize },
+    #[error("only its recipient can confirm a message")]
+    NotRecipient,
 }
 
 impl Rejection {
@@ -78,14 +86,14 @@ impl Rejection {
             Self::SameAgent => "SAME_AGENT",
             Self::NotCertified => "NOT_CERTIFIED",
             Self::NotSkilled => "NOT_SKILLED",
-            Self::UnknownAgent => "UNKNOWN_AGENT",
+            Self::UnknownAgent | Self::UnknownRecipient => "UNKNOWN_AGENT",
             Self::NewerMessage { .. } => "NEWER_MESSAGE",
             Self::CaseChanged => "CASE_CHANGED",
             Self::Erased => "ERASED",
             Self::NotWithBot => "NOT_WITH_BOT",
             Self::WindowClosed => "WINDOW_CLOSED",
             Self::OptedOut => "OPTED_OUT",
-            Self::Empty => "EMPTY_MESSAGE",
+            Self::Empty | Self::EmptyAgentMessage => "EMPTY_MESSAGE",
             Self::TextTooLong { .. } => "TEXT_TOO_LONG",
             Self::NoFiles => "NO_FILES",
             Self::FilesTooLarge { .. } => "FILES_TOO_LARGE",
@@ -97,6 +105,8 @@ impl Rejection {
             Self::StaleEpoch(_) => "STALE_EPOCH",
             Self::NotAdopted => "NOT_ADOPTED",
             Self::Full => "NODE_FULL",
+            Self::TooManyUnread { .. } => "TOO_MANY_UNREAD",
+            Self::NotRecipient => "NOT_RECIPIENT",
         }
     }
 }

@@ -73,6 +73,8 @@ pub(crate) mod key {
         live(contact_id: &ContactId) "live/{}";
         desk(agent_id: &AgentId) "desk/{}/";
         desk_item(agent_id: &AgentId, contact_id: &ContactId) "desk/{}/{}";
+        unread_agent_messages(agent_id: &AgentId) "agent-unread/{}";
+        read_agent_messages(agent_id: &AgentId) "agent-read/{}";
         bot(inbox_id: &InboxId) "bot/{}/";
         bot_item(inbox_id: &InboxId, contact_id: &ContactId) "bot/{}/{}";
         queue(queue_id: &QueueId) "waiting/{}/";

@@ -88,6 +88,8 @@ permissions! {
     AgentsForce = "agents.force",
     /// Change the skills of agents.
     AgentsSkills = "agents.skills",
+    /// Send agents messages.
+    AgentsMessage = "agents.message",
     /// Pause, drain and replan queues, and move or assign waiting contacts.
     QueuesControl = "queues.control",
     /// Acknowledge the alerts of the floor.
@@ -245,6 +247,7 @@ impl Grant {
                     FloorRead,
                     AgentsForce,
                     AgentsSkills,
+                    AgentsMessage,
                     QueuesControl,
                     AlertsAcknowledge,
                     CallsMonitor,

@@ -127,7 +127,7 @@ impl EventSource for ContactFact {
 
 impl EventSource for ThreadFact {
     fn event(recorded: &Recorded<Self>, wanted: &CompanyId) -> Option<Event> {
-        if recorded.fact.company_id() != wanted {
+        if recorded.fact.company_id() != Some(wanted) {
             return None;
         }
         let begin = |event_type| Event::of(&recorded.meta, event_type, wanted);

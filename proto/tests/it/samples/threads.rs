@@ -135,6 +135,18 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
             "read up to 17:204",
         ),
         ("", ThreadFact::ThreadErased { thread_id: id("thr_one"), company_id: id("cmp_aurora") }, "erased"),
+        (
+            "",
+            ThreadFact::AgentMessageSent {
+                agent_id: id("agt_anna"),
+                number: 3,
+                command_id: id("cmd_one"),
+                text: "sealed".to_owned(),
+                author: "sven".to_owned(),
+            },
+            "was sent message 3",
+        ),
+        ("", ThreadFact::AgentMessageRead { agent_id: id("agt_anna"), number: 3 }, "read message 3"),
     ]
 }
 

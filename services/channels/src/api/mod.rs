@@ -1,5 +1,6 @@
 //! The gRPC interface: routing's offers, the contact routes, the channel API, the desk, visitors and erasure.
 
+mod agent_messages;
 mod contacts;
 mod customer;
 mod desk;
@@ -20,6 +21,7 @@ use std::ops::RangeInclusive;
 use tonic::Status;
 use tonic::service::Routes;
 use trunkline_channels_api::v1::FileUpload;
+use trunkline_channels_api::v1::agent_message_service_server::AgentMessageServiceServer;
 use trunkline_channels_api::v1::customer_data_service_server::CustomerDataServiceServer;
 use trunkline_channels_api::v1::desk_service_server::DeskServiceServer;
 use trunkline_channels_api::v1::inbox_service_server::InboxServiceServer;
@@ -72,6 +74,7 @@ pub(crate) fn routes(cells: &Cells<Context>) -> Routes {
         .add_service(ThreadServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(DeskServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(VisitorServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
+        .add_service(AgentMessageServiceServer::new(api.clone()))
         .add_service(InboxServiceServer::new(api.clone()))
         .add_service(NoticeServiceServer::new(api.clone()))
         .add_service(CustomerDataServiceServer::new(api));

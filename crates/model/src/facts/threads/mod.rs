@@ -1,12 +1,13 @@
-//! The facts of the threads log, which channels writes. They hold ids, sizes, times and codes, and no personal data.
+//! The facts of the threads log, which channels writes. They hold ids, sizes, times and codes, and no customer's data in the clear.
 
 use super::LogFact;
 use crate::vocabulary::{
-    AgentId, AttemptId, CompanyId, ContactId, CustomerId, InboxId, LogName, MessageId, ThreadId, Timestamp,
+    AgentId, AttemptId, CommandId, CompanyId, ContactId, CustomerId, InboxId, LogName, MessageId, ThreadId,
+    Timestamp,
 };
 
 facts! {
-    /// A fact about a thread, a customer or an inbox.
+    /// A fact about a thread, a customer, an inbox, or a message to an agent.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ThreadFact {
         /// A thread begins: the messages with one customer at one inbox.
@@ -64,9 +65,32 @@ facts! {
         InboxAdvanced { inbox_id: InboxId, company_id: CompanyId, position: String },
         /// A thread's messages, files and cases were erased.
         ThreadErased { thread_id: ThreadId, company_id: CompanyId },
+        /// A supervisor sent an agent a message. Its text is sealed.
+        AgentMessageSent { agent_id: AgentId, number: u64, command_id: CommandId, text: String, author: String },
+        AgentMessageRead { agent_id: AgentId, number: u64 },
+    }
+}
+
+impl ThreadFact {
+    /// Each message is a stream, because one of the agent would begin again when the agent moves to another cell.
+    pub fn agent_message_stream(agent_id: &AgentId, number: u64) -> String {
+        format!("{agent_id}/{number}")
     }
 
-    each company_id: CompanyId;
+    /// `None` for a message to an agent, which is the operator's.
+    pub fn company_id(&self) -> Option<&CompanyId> {
+        match self {
+            Self::ThreadOpened { company_id, .. }
+            | Self::MessageAdded { company_id, .. }
+            | Self::MessageStatusChanged { company_id, .. }
+            | Self::CaseChanged { company_id, .. }
+            | Self::CustomerLinkChanged { company_id, .. }
+            | Self::OptOutChanged { company_id, .. }
+            | Self::InboxAdvanced { company_id, .. }
+            | Self::ThreadErased { company_id, .. } => Some(company_id),
+            Self::AgentMessageSent { .. } | Self::AgentMessageRead { .. } => None,
+        }
+    }
 }
 
 /// The message whose status has changed, for readers that keep no threads.
@@ -210,6 +234,9 @@ impl LogFact for ThreadFact {
                 customer_id.to_string()
             }
             Self::InboxAdvanced { inbox_id, .. } => inbox_id.to_string(),
+            Self::AgentMessageSent { agent_id, number, .. } | Self::AgentMessageRead { agent_id, number } => {
+                Self::agent_message_stream(agent_id, *number)
+            }
         }
     }
 }

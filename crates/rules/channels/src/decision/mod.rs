@@ -3,6 +3,7 @@
 //! A command that is refused records nothing. The service makes a decision's thread facts durable before its contact facts, and
 //! both before it replies or acts. If it fails in between, [`Decision::count_messages`] completes the decision in the next tenure.
 
+mod agent_messages;
 mod cases;
 mod contacts;
 mod deliveries;

@@ -4,6 +4,7 @@ use trunkline_model::facts::{DeliveryStatus, MessageKind, Recorded, ThreadFact};
 use trunkline_model::vocabulary::{ThreadId, Timestamp};
 
 use super::{advance, compare_logs, deliveries};
+use crate::agent_messages::{self, AgentMessageRecord};
 use crate::index::Index;
 use crate::records::{CaseRecord, MessageRecord, ThreadRecord};
 use crate::rows::{RowsMut, key, write};
@@ -111,6 +112,20 @@ pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<T
             write(rows, &key::position(inbox_id), position)
         }
         ThreadFact::ThreadErased { thread_id, .. } => erased(rows, thread_id),
+        ThreadFact::AgentMessageSent { agent_id, number, command_id, text, author } => {
+            let message = AgentMessageRecord {
+                number: *number,
+                command_id: command_id.to_string(),
+                text: text.clone(),
+                author: author.clone(),
+                sent_at: at,
+                read_at: None,
+            };
+            agent_messages::fold_sent(rows, agent_id, message);
+        }
+        ThreadFact::AgentMessageRead { agent_id, number } => {
+            agent_messages::fold_read(rows, agent_id, *number, at)
+        }
     }
 }
 

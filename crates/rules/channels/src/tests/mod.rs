@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+mod agent_messages;
 mod clock;
 mod completion;
 mod contacts;
