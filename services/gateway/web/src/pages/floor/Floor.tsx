@@ -5,7 +5,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useSearch } from '@tanstack/react-router';
 import { memo, useMemo, useSyncExternalStore, type ReactNode } from 'react';
 
-import { alertsQuery, rosterQuery } from '../../api/floor';
+import { alertsQuery, rosterQuery, type FloorFilter } from '../../api/floor';
 import { namesQuery } from '../../api/names';
 import { allAgents } from '../../api/operator';
 import { useNow } from '../../app/now';
@@ -17,6 +17,7 @@ import { PoorAudio } from '../../report/audio/PoorAudio';
 import { CHANNELS, translated } from '../../report/contacts/contactWords';
 import { OffPlan } from '../schedule/OffPlan';
 import { Agents } from './agents/Agents';
+import { useAgentRows } from './agents/useAgentRows';
 import { Decisions } from './Decisions';
 import { Filter } from './Filter';
 import { channelName, useQueueRows } from './queueRows';
@@ -68,7 +69,7 @@ function Overview(): ReactNode {
         {away.length > 0 && <p className="late">{t('floor.incomplete', { services: list(away) })}</p>}
         <Decisions alerts={shown} now={now} />
         <PoorAudio />
-        <OffPlan />
+        {search.client || search.team || search.site ? <FilteredOffPlan filter={search} /> : <OffPlan />}
       </div>
       <section className="pane" aria-label={t('floor.queues')}>
         <div className="heading">
@@ -84,6 +85,12 @@ function Overview(): ReactNode {
       </section>
     </div>
   );
+}
+
+/** A component of its own, so that a change of an agent does not draw the queues again. */
+function FilteredOffPlan({ filter }: { filter: FloorFilter }): ReactNode {
+  const { rows } = useAgentRows(filter);
+  return <OffPlan among={useMemo(() => new Set(rows.map((it) => it.id)), [rows])} />;
 }
 
 const PageFilters = memo(function PageFilterList(): ReactNode {

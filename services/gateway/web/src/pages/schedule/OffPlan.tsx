@@ -10,7 +10,7 @@ import { ongoing } from './figures';
 const NAMED_COUNT = 3;
 
 /** On the floor: the agents who are off plan now. The floor works without rosters, so a failure shows nothing. */
-export function OffPlan(): ReactNode {
+export function OffPlan({ among }: { among?: ReadonlySet<string> }): ReactNode {
   const t = useText();
   const name = useNames();
   const { data, error } = useQuery({
@@ -19,7 +19,7 @@ export function OffPlan(): ReactNode {
     refetchInterval: ({ state }) => (state.error || !state.data?.agents.length ? 60_000 : 10_000),
   });
   const { list } = useFormats();
-  const out = data?.agents.filter(ongoing) ?? [];
+  const out = data?.agents.filter((it) => ongoing(it) && (!among || among.has(it.agentId))) ?? [];
   if (error || out.length === 0) return null;
   const names = out.slice(0, NAMED_COUNT).map((it) => name(it.agentId));
   const rest = out.length > NAMED_COUNT ? [t('roster.others', { count: out.length - NAMED_COUNT })] : [];

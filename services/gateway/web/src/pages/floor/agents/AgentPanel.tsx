@@ -18,7 +18,7 @@ import { useSiteNames } from '../siteNames';
 import { ChangeSkills } from './ChangeSkills';
 import { Monitor } from './Monitor';
 import type { Outcome } from './OutcomeNotice';
-import type { AgentRow } from './rows';
+import { timed, type AgentRow } from './rows';
 import { SetState } from './SetState';
 
 /** One agent: whose contacts it has, its day and its skills, and what a supervisor can do. */
@@ -60,9 +60,7 @@ export function AgentPanel({
         <b>
           <AgentState of={agent} />
         </b>
-        {agent.sessionId && (
-          <span className={row.exceededLimitMs > 0 ? 'missed' : ''}>{duration(now - row.since)}</span>
-        )}
+        {timed(row) && <span className={row.exceededLimitMs > 0 ? 'missed' : ''}>{duration(now - row.since)}</span>}
       </p>
       {agent.slots.map((slot) => (
         <Served key={slot.offerId} agentId={row.id} slot={slot} />

@@ -10,7 +10,7 @@ import { useFormats, useText } from '../../../i18n/text';
 import { AgentState } from '../../staff/AgentState';
 import { shortcutOf } from '../../staff/Shortcuts';
 import { useSiteNames } from '../siteNames';
-import type { AgentRow } from './rows';
+import { timed, type AgentRow } from './rows';
 
 const ROW_PX = 32;
 const TEXT_ENTRY = 'input:not([type=checkbox]), textarea, select, [role=dialog]';
@@ -197,7 +197,7 @@ function Cells({ row, handled, now, name, siteName, number }: CellsProps): React
       <td>
         <AgentState of={agent} />
       </td>
-      <td className={troubled ? 'figure missed' : 'figure'}>{state === 'out' ? '–' : duration(now - row.since)}</td>
+      <td className={troubled ? 'figure missed' : 'figure'}>{timed(row) ? duration(now - row.since) : '–'}</td>
       <td className={troubled ? 'wide serving missed' : 'wide serving'}>{serving()}</td>
       <td className="wide quiet">{[name(row.teamId), siteName(row.siteId)].filter(Boolean).join(', ')}</td>
       <td className="wide figure">{handled ? number(handled.count) : '–'}</td>

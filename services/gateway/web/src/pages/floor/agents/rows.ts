@@ -65,6 +65,9 @@ export function agentRow(agent: Agent, member: Member, limitMs = 0): AgentRow {
   };
 }
 
+/** Whether `since` is the start of the row's state. Of an unreachable agent it is that of the activity, which may be hours earlier. */
+export const timed = ({ state }: AgentRow): boolean => state !== 'out' && state !== 'unreachable';
+
 /** Whether the agent has each of the skills, at its level or above. */
 export const hasSkills = (member: Pick<Member, 'skills'>, wanted: Skill[]): boolean =>
   wanted.every(({ skillId, level }) => member.skills.some((it) => it.skillId === skillId && it.level >= level));
@@ -100,11 +103,10 @@ export function countByState(rows: AgentRow[]): Map<State, number> {
 }
 
 const collator = new Intl.Collator(undefined, { numeric: true });
-const signedOut = (row: AgentRow) => Number(row.state === 'out');
 
 const ORDERS: Record<string, (one: AgentRow, other: AgentRow) => number> = {
   name: (one, other) => collator.compare(one.name, other.name),
-  time: (one, other) => signedOut(one) - signedOut(other) || one.since - other.since,
+  time: (one, other) => Number(timed(other)) - Number(timed(one)) || one.since - other.since,
 };
 
 /** By `name` or `time`; otherwise the agents that need attention come first. */
