@@ -34,6 +34,9 @@ export function absent(error: unknown): boolean {
   return error instanceof Problem && (error.status === 404 || error.status === 501);
 }
 
+export const notInstalled = (error: unknown): boolean =>
+  error instanceof Problem && error.reason === 'UNAVAILABLE' && error.message.includes('is not installed');
+
 /** How often to ask again; what is not there is not asked for again and again. */
 export const unlessAbsent =
   (everyMs: number) =>

@@ -17,6 +17,7 @@ const PERMISSIONS = {
   supervise: 'floor.read',
   monitor: 'calls.monitor',
   skills: 'agents.skills',
+  message: 'agents.message',
   handle: 'contacts.handle',
   plan: 'workforce.read',
   adjust: 'workforce.plan',

@@ -6,6 +6,7 @@ import type changes from './changes/en.json';
 import type credentials from './credentials/en.json';
 import type dialler from './dialler/en.json';
 import type en from './en.json';
+import type floor from './floor/en.json';
 import type forecast from './forecast/en.json';
 import type forms from './forms/en.json';
 import type more from './more/en.json';
@@ -24,6 +25,7 @@ export type MessageId =
   | keyof typeof en
   | keyof typeof more
   | keyof typeof navigation
+  | keyof typeof floor
   | keyof typeof forecast
   | keyof typeof oversight
   | keyof typeof speech

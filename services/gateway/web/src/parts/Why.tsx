@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { useIntl } from 'react-intl';
 
-import { Problem } from '../api/problem';
+import { notInstalled, Problem } from '../api/problem';
 import type { MessageId } from '../i18n/languages';
 import { useText } from '../i18n/text';
 
@@ -44,8 +44,7 @@ export function Why({ of }: { of: unknown }): ReactNode {
   const { messages } = useIntl();
   if (!of) return null;
   if (!(of instanceof Problem)) return of instanceof Refusal ? of.message : t('late.silent');
-  const id =
-    of.reason === 'UNAVAILABLE' && of.message.includes('is not installed') ? 'problem.absent' : KNOWN[of.reason];
+  const id = notInstalled(of) ? 'problem.absent' : KNOWN[of.reason];
   // `reporting does not answer now`: the service comes first.
   if (id) return t(id, { service: of.message.split(' ')[0] ?? '' });
   const own = `refusal.${of.reason}`;

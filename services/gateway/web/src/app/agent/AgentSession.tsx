@@ -11,6 +11,7 @@ import { useText } from '../../i18n/text';
 import { CallBar, ContactBar } from '../../pages/desk/call/CallBar';
 import { useLine } from '../../pages/desk/call/line';
 import { ListeningBar } from '../../pages/floor/ListeningBar';
+import { MessageBar } from '../../pages/floor/messages/MessageBar';
 import { contactSlots, slotState, takesCalls } from '../../pages/staff/activity';
 import { HeaderPhone } from '../../phone/HeaderPhone';
 import { usePhone } from '../../phone/store';
@@ -62,6 +63,7 @@ export function AgentSession({ agentId, hasPhone }: { agentId: string; hasPhone:
       {agent && <WorkAlerts agent={agent} hasPhone={hasPhone} />}
       {hasPhone && <HeaderPhone agentId={agentId} offered={Boolean(agent && takesCalls(agent))} controls={direct} />}
       {!direct && bar()}
+      <MessageBar agentId={agentId} />
     </>
   );
 }

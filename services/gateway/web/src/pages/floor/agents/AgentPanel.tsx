@@ -16,6 +16,7 @@ import { isConnected, liveCall } from '../../staff/activity';
 import { AgentState } from '../../staff/AgentState';
 import { useSiteNames } from '../siteNames';
 import { ChangeSkills } from './ChangeSkills';
+import { Messages } from './Messages';
 import { Monitor } from './Monitor';
 import type { Outcome } from './OutcomeNotice';
 import { timed, type AgentRow } from './rows';
@@ -68,6 +69,7 @@ export function AgentPanel({
       {call && isConnected(call) && supervisor !== row.id && (
         <Monitor key={call.contactId} contact={call.contactId} agent={row.name} supervisor={supervisor} />
       )}
+      <Messages row={row} />
       <Day agentId={row.id} fromMs={startOfDay(dayOf(now, timeZone || zone), timeZone || zone)} />
       <div>
         <h3>{t('skills.title')}</h3>

@@ -12,6 +12,7 @@ import { Filter } from '../Filter';
 import { AgentPanel } from './AgentPanel';
 import { AgentTable } from './AgentTable';
 import { AddToQueue, ChangeSkills } from './ChangeSkills';
+import { SendMessage } from './Messages';
 import { OutcomeNotice, type Outcome } from './OutcomeNotice';
 import { countByState, matching, sorted, type AgentRow } from './rows';
 import { SetState } from './SetState';
@@ -108,6 +109,7 @@ export function Agents(): ReactNode {
             <AddToQueue rows={selected} done={done} />
             <ChangeSkills rows={selected} done={done} />
             <SetState agents={selected.map((it) => it.agent)} done={done} />
+            <SendMessage rows={selected} done={done} />
             <button type="button" onClick={() => select(NONE)}>
               {t('bulk.clear')}
             </button>

@@ -2,6 +2,7 @@ import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
 import { useNames } from '../../../api/names';
+import type { MessageId } from '../../../i18n/languages';
 import { useText } from '../../../i18n/text';
 import { Why } from '../../../parts/Why';
 
@@ -9,6 +10,8 @@ import { Why } from '../../../parts/Why';
 export interface Outcome {
   changedCount: number;
   failed: { agentId: string; error: unknown }[];
+  /** Says how many succeeded, with the values `count` and `all`. */
+  summary?: MessageId;
   undo?: { count: number; run: () => Promise<Outcome> } | undefined;
 }
 
@@ -16,12 +19,12 @@ export interface Outcome {
 export function OutcomeNotice({ of, replace }: { of: Outcome; replace: (next: Outcome | null) => void }): ReactNode {
   const t = useText();
   const name = useNames();
-  const { changedCount, failed, undo } = of;
+  const { changedCount, failed, undo, summary = 'bulk.changed' } = of;
   const undoing = useMutation({ mutationFn: (run: () => Promise<Outcome>) => run(), onSuccess: replace });
   return (
     <div className="bulk-outcome" role="status">
       <div className="acts">
-        <b>{t('bulk.changed', { count: changedCount, all: changedCount + failed.length })}</b>
+        <b>{t(summary, { count: changedCount, all: changedCount + failed.length })}</b>
         {undo && undo.count > 0 && (
           <button type="button" className="small" disabled={undoing.isPending} onClick={() => undoing.mutate(undo.run)}>
             {t('bulk.undo', { count: undo.count })}

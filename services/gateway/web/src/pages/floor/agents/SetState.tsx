@@ -8,10 +8,8 @@ import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { busyElsewhere } from '../../staff/activity';
 import { BreakFields, breakIn } from '../../staff/BreakFields';
+import { forEachAgent } from './bulk';
 import type { Outcome } from './OutcomeNotice';
-
-/** Leaves some of the browser's six connections to the page's streams. */
-const CONCURRENT_COUNT_MAX = 3;
 
 const PRESENCES = {
   PRESENCE_WANTED_READY: 'agent.available',
@@ -23,18 +21,7 @@ type Command = Parameters<typeof forceAgent>[1];
 type Step = { agentId: string; command: Command; undo?: Command | undefined };
 
 async function run(steps: Step[]): Promise<Outcome> {
-  const changed: Step[] = [];
-  const failed: Outcome['failed'] = [];
-  const queue = steps.values();
-  const work = async () => {
-    for (const step of queue) {
-      await forceAgent(step.agentId, step.command).then(
-        () => changed.push(step),
-        (error: unknown) => failed.push({ agentId: step.agentId, error }),
-      );
-    }
-  };
-  await Promise.all(Array.from({ length: CONCURRENT_COUNT_MAX }, work));
+  const { changed, failed } = await forEachAgent(steps, (it) => forceAgent(it.agentId, it.command));
   const back = changed.flatMap(({ agentId, undo }) => (undo ? [{ agentId, command: undo }] : []));
   return { changedCount: changed.length, failed, undo: { count: back.length, run: () => run(back) } };
 }
