@@ -66,8 +66,8 @@ export function AgentPanel({
       {agent.slots.map((slot) => (
         <Served key={slot.offerId} agentId={row.id} slot={slot} />
       ))}
-      {call && isConnected(call) && supervisor !== row.id && (
-        <Monitor key={call.contactId} contact={call.contactId} agent={row.name} supervisor={supervisor} />
+      {supervisor !== row.id && (
+        <Monitor contact={call && isConnected(call) ? call.contactId : ''} agent={row.name} supervisor={supervisor} />
       )}
       <Messages row={row} />
       <Day agentId={row.id} fromMs={startOfDay(dayOf(now, timeZone || zone), timeZone || zone)} />
