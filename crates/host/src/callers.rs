@@ -86,8 +86,10 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.ThreadService", &[
         (&[Gateway], &[
             "PostMessage", "ReportMessageStatus", "SendBotReply", "HandOverThread", "ResolveThread", "GetThread", "GetThreadFile",
-            "GetThreadHtml", "GetTranscript", "ReviewTranscript", "ListCases",
+            "GetThreadHtml", "ReviewTranscript", "ListCases",
         ]),
+        // An agent reads an evaluated contact.
+        (&[Gateway, Quality], &["GetTranscript"]),
     ]),
     ("trunkline.channels.v1.VisitorService", &[
         (&[Gateway], &["DescribeChat", "SendVisitorMessage", "WatchVisitorThread", "SignalVisitor", "GetVisitorFile", "GetCaseStatus"]),
@@ -225,8 +227,10 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &[
             "ListEvaluations", "GetEvaluation", "ListAssignments", "GetAssignment", "AssignEvaluation", "DrawSample",
             "PreviewForm", "PreviewScore", "SubmitEvaluation", "CancelEvaluation", "DecideAppeal", "AddCoachingNote", "RaiseAppeal",
+            "RaiseClientAppeal", "CorrectEvaluation",
         ]),
     ]),
+    ("trunkline.quality.v1.OwnContactService", &[(&[Gateway], &["GetOwnCall", "GetOwnRecording", "GetOwnTranscript"])]),
     ("trunkline.quality.v1.CalibrationService", &[
         (&[Gateway], &["OpenCalibration", "ListCalibrations", "GetCalibration", "ScoreCalibration", "CloseCalibration"]),
     ]),

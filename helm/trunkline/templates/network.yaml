@@ -3,7 +3,7 @@
 {{- $grpc := dict
   "agent-state" (list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting" "routing" "workforce")
   "billing" (list "gateway" "reporting")
-  "channels" (list "dialler" "gateway" "reporting" "routing")
+  "channels" (list "dialler" "gateway" "quality" "reporting" "routing")
   "dialler" (list "channels" "gateway" "media" "reporting")
   "directory" (list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting")
   "media" (list "dialler" "directory" "gateway" "media" "quality" "routing")

@@ -34,10 +34,12 @@ pub(super) fn quality(fact: &Fact) -> String {
         Fact::EvaluationSubmitted { evaluation_id, .. } => format!("{} submitted", short(evaluation_id)),
         Fact::EvaluationReleased { evaluation_id, .. } => format!("{} released", short(evaluation_id)),
         Fact::EvaluationCancelled { evaluation_id, .. } => format!("{} cancelled", short(evaluation_id)),
-        Fact::AppealRaised { evaluation_id, keys, .. } => {
-            format!("{} appealed: {}", short(evaluation_id), keys.join(", "))
+        Fact::AppealRaised { evaluation_id, keys, author, .. } => {
+            let by = if author.is_empty() { "" } else { " by the client" };
+            format!("{} appealed{by}: {}", short(evaluation_id), keys.join(", "))
         }
         Fact::AppealDecided { evaluation_id, .. } => format!("appeal of {} decided", short(evaluation_id)),
+        Fact::EvaluationCorrected { evaluation_id, .. } => format!("{} corrected", short(evaluation_id)),
         Fact::CoachingNoteAdded { evaluation_id, .. } => format!("coaching note on {}", short(evaluation_id)),
         Fact::CalibrationOpened { calibration_id, .. } => format!("{} opened", short(calibration_id)),
         Fact::CalibrationScored { calibration_id, .. } => format!("{} scored", short(calibration_id)),

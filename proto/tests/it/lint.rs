@@ -144,6 +144,7 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.media.v1.DialLeadRequest.caller_id", "a client company's own number"),
     ("trunkline.media.v1.GetVoicemailResponse.sha256", "says whether a file is whole"),
     ("trunkline.reporting.v1.ContactRecord.dialled", "a client company's own number"),
+    ("trunkline.quality.v1.GetOwnRecordingResponse.file_name", "says contact and number"),
     ("trunkline.media.v1.GetRecordingResponse.file_name", "says contact and number"),
     ("trunkline.reporting.v1.Export.file_name", "says company, table and period"),
     ("trunkline.reporting.v1.FactLine.name", "of a fact"),

@@ -25,6 +25,7 @@ pub(crate) type Cells = cell_host::Cells<Context>;
 pub(crate) struct Context {
     host: ServiceContext,
     pub config: QualityConfig,
+    pub channels: OwnerClient,
     pub directory_owner: OwnerClient,
     pub reporting: OwnerClient,
     pub workforce: OwnerClient,
@@ -38,6 +39,7 @@ impl Context {
             |service, kind, configured| host.owners(service, kind, addresses(configured), REQUEST_TIME_MAX);
         Self {
             config,
+            channels: owners(Identity::Channels, "channels", ""),
             directory_owner: owners(Identity::Directory, "directory", &endpoints.directory),
             reporting: owners(Identity::Reporting, "reports", &endpoints.reporting),
             workforce: owners(Identity::Workforce, "workforce", ""),
@@ -59,7 +61,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "quality",
         file: "rows",
-        version: 4,
+        version: 5,
         writes: &[LogName::Quality],
         reads: &[LogName::Contacts, LogName::Agents],
         single: false,

@@ -32,6 +32,8 @@ permissions! {
     ApprovalsDecide = "approvals.decide",
     /// Close defects, and decide about a trial.
     TrialsDecide = "trials.decide",
+    /// Appeal against a released evaluation for the client.
+    EvaluationsAppeal = "evaluations.appeal",
     /// Read the display names of ids.
     NamesRead = "names.read",
     /// Read a company's reports, terms and live figures.
@@ -118,7 +120,7 @@ permissions! {
     BillingWrite = "billing.write",
     /// Read a company's quality figures and released evaluations.
     QualityRead = "quality.read",
-    /// Score contacts, decide appeals, coach agents and run calibrations.
+    /// Score contacts, correct scores, decide appeals, coach agents and run calibrations.
     EvaluationsWrite = "evaluations.write",
     /// Take part in calibrations.
     CalibrationsScore = "calibrations.score",
@@ -128,7 +130,7 @@ permissions! {
     ExamsWrite = "exams.write",
     /// Change scorecards.
     ScorecardsWrite = "scorecards.write",
-    /// Read an agent's own evaluations and KPI, appeal, and enter contests.
+    /// Read an agent's own evaluations, their contacts and the KPI, appeal, and enter contests.
     QualityOwn = "quality.own",
     /// Read the KPIs of agents, and contests.
     KpisRead = "kpis.read",
@@ -154,7 +156,7 @@ permissions! {
     ClusterWrite = "cluster.write",
 }
 
-const CLIENT_ONLY_COUNT: usize = 2;
+const CLIENT_ONLY_COUNT: usize = 3;
 
 impl Permission {
     pub fn parse(name: &str) -> Option<Self> {
@@ -192,6 +194,7 @@ impl Grant {
                 NamesRead,
                 ReportsRead,
                 QualityRead,
+                EvaluationsAppeal,
                 ContactsRead,
                 ThreadsRead,
                 RecordingsListen,
@@ -295,6 +298,7 @@ impl Grant {
                     ApprovalsDecide,
                     TrialsRead,
                     TrialsDecide,
+                    EvaluationsAppeal,
                     DefectsRaise,
                     ReportsRead,
                     QualityRead,

@@ -29,6 +29,8 @@ pub struct ContactSummary {
     pub ended_at: Option<Timestamp>,
     pub channel: Channel,
     pub thread_id: Option<ThreadId>,
+    /// The numbers of its first and last message in that thread.
+    pub message_numbers: Option<(u64, u64)>,
     /// Its queue visits and agents' parts.
     pub history: ContactHistory,
     pub recording_count: u32,
@@ -63,6 +65,18 @@ impl ContactSummary {
         self.history.origin == Origin::Inbound && !self.customer.is_empty()
     }
 
+    /// Whether a message of its thread belongs to this contact, and was there when the agent last left it.
+    pub fn message_seen_by(&self, agent_id: &AgentId, number: u64, added_at: Timestamp) -> bool {
+        let mut parts = self.history.handlers().filter(|it| it.agent_id == *agent_id);
+        self.message_numbers.is_some_and(|(first, last)| (first..=last).contains(&number))
+            && parts.any(|it| it.ended_at.is_none_or(|left_at| added_at <= left_at))
+    }
+
+    fn add_message(&mut self, number: u64) {
+        let (first, last) = self.message_numbers.unwrap_or((number, number));
+        self.message_numbers = Some((first.min(number), last.max(number)));
+    }
+
     fn customer_key(&self) -> Option<String> {
         let company_id = self.company_id.as_ref().filter(|_| self.resolvable())?;
         Some(format!("customer/{company_id}/{}", self.customer))
@@ -72,7 +86,7 @@ impl ContactSummary {
 trunkline_model::saved_records! {
     ContactSummary {
         contact_id, company_id, arrived_at, ended_at, channel, thread_id, history, recording_count, customer, returned,
-        surveyed, csat, nps, sequence
+        surveyed, csat, nps, sequence, message_numbers
     }
 }
 
@@ -145,6 +159,7 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
             ended_at: None,
             channel: Channel::Voice,
             thread_id: None,
+            message_numbers: None,
             history: ContactHistory::default(),
             recording_count: 0,
             customer: String::new(),
@@ -160,7 +175,11 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
     summary.history.apply(at, fact);
     match fact {
         ContactFact::ContactDescribed { about, .. } => summary.channel = about.channel,
-        ContactFact::ContactThreadAssigned { thread_id, .. } => summary.thread_id = Some(thread_id.clone()),
+        ContactFact::ContactThreadAssigned { thread_id, message_number, .. } => {
+            summary.thread_id = Some(thread_id.clone());
+            summary.add_message(*message_number);
+        }
+        ContactFact::ContactMessageAdded { message_number, .. } => summary.add_message(*message_number),
         ContactFact::RecordingStarted { recording, .. } => summary.recording_count = *recording,
         ContactFact::ContactQueueRequested { caller_digest, .. } if summary.history.queues.len() == 1 => {
             let caller = caller_digest.map(|it| format!("{:x}", it.reveal()));

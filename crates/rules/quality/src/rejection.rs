@@ -17,8 +17,14 @@ pub enum Rejection {
     WrongState(&'static str),
     #[error("an evaluator cannot score the own contacts")]
     OwnContact,
-    #[error("an appeal is decided by another evaluator than the first")]
+    #[error("an appeal is decided by another evaluator than those whose answers it is about")]
     SameEvaluator,
+    #[error("question {0}: an appeal against this evaluator has decided it")]
+    DecidedOnAppeal(String),
+    #[error("the evaluation is at revision {0}: read it again, and send that as base_revision")]
+    StaleRevision(u32),
+    #[error("a correction changes at least one answer")]
+    NothingCorrected,
     #[error("the time for this has passed")]
     TooLate,
     #[error("{0}")]
@@ -36,6 +42,9 @@ impl Rejection {
             Self::WrongState(_) => "WRONG_STATE",
             Self::OwnContact => "OWN_CONTACT",
             Self::SameEvaluator => "SAME_EVALUATOR",
+            Self::DecidedOnAppeal(_) => "DECIDED_ON_APPEAL",
+            Self::StaleRevision(_) => "EVALUATION_CHANGED",
+            Self::NothingCorrected => "NOTHING_CORRECTED",
             Self::TooLate => "TOO_LATE",
             Self::BadContest(_) => "BAD_CONTEST",
         }

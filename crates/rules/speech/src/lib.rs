@@ -6,6 +6,7 @@
 
 mod audio;
 mod figures;
+mod gate;
 mod masking;
 mod numbers;
 mod phrases;
@@ -17,6 +18,7 @@ mod tests;
 
 pub use audio::{Audio, Speaker};
 pub use figures::TalkFigures;
+pub use gate::AudioGate;
 pub use masking::{MASK, mask_card_numbers};
 pub use phrases::find_phrase;
 pub use piece::{Line, Piece, Segment, WordTime};

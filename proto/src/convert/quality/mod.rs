@@ -16,7 +16,7 @@ use super::{DecodeError, Field};
 use crate::quality::v1 as wire;
 
 facts! {
-    QualityFact as quality_fact, body Quality, schema version 2 by version_of;
+    QualityFact as quality_fact, body Quality, schema version 3 by version_of;
     // Exams and trials.
     ExamBegun { company_id, agent_id, exam_id, exam_version, attempt_number, seed | deadline_at as deadline_at_ms }
     ExamSubmitted { company_id, agent_id, attempt_number, right_count, question_count, passed }
@@ -34,8 +34,9 @@ facts! {
     EvaluationSubmitted { company_id, evaluation_id, contact_id, author, assessment }
     EvaluationReleased { company_id, evaluation_id | appeal_until as appeal_until_ms }
     EvaluationCancelled { company_id, evaluation_id, author }
-    AppealRaised { company_id, evaluation_id, contact_id, keys, comment }
+    AppealRaised { company_id, evaluation_id, contact_id, keys, comment, author }
     AppealDecided { company_id, evaluation_id, contact_id, author, answers, comment }
+    EvaluationCorrected { company_id, evaluation_id, contact_id, author, answers, comment }
     CoachingNoteAdded { company_id, evaluation_id, contact_id, author, comment }
     CalibrationOpened {
         company_id, calibration_id, contact_id, agent_id, form_id, form_version, author
@@ -57,9 +58,12 @@ facts! {
 }
 
 /// Version 2: questions have choices and guidance; an older reader would refuse the form, or adopt it again without them.
+/// Version 3: corrections, and clients' appeals, which an older reader would take for the agent's.
 fn version_of(fact: &QualityFact) -> u32 {
     match fact {
         QualityFact::FormVersionAdopted { form, .. } if has_choices_or_guidance(form) => 2,
+        QualityFact::EvaluationCorrected { .. } => 3,
+        QualityFact::AppealRaised { author, .. } if !author.is_empty() => 3,
         _ => 1,
     }
 }

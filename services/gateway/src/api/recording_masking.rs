@@ -26,7 +26,7 @@ pub(crate) async fn header(
     download: &DynamicMessage,
     traceparent: &str,
 ) -> Option<HeaderValue> {
-    if route.rpc.name() != "GetRecording" {
+    if !matches!(route.rpc.name(), "GetRecording" | "GetOwnRecording") {
         return None;
     }
     let transcript = gateway.surface.rpc(TRANSCRIPT_RPC)?;

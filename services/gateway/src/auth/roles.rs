@@ -79,7 +79,8 @@ mod tests {
                 assert!(other == Access::Hidden || reach(&caller(role), route) == Itself, "{name} {role:?}");
             }
             for company_id in ["cmp_aurora", "cmp_boreal"] {
-                let clients = ["approvals.decide", "trials.decide"].contains(&route.permission.as_str());
+                let clients = ["approvals.decide", "trials.decide", "evaluations.appeal"]
+                    .contains(&route.permission.as_str());
                 let expected = if clients { Access::Forbidden } else { Access::Granted };
                 assert_eq!(of(Role::Administrator, company_id), expected, "{name}");
                 if route.method != Method::GET {
@@ -109,6 +110,7 @@ mod tests {
             ),
             ("GetRecording GetVoicemail CreateExport DeleteSchedule", [All, No, Own, No, Own]),
             ("OpenDispute WithdrawDispute", [No, No, Own, No, Own]),
+            ("GetOwnCall GetOwnRecording GetOwnTranscript", [No, Itself, No, No, No]),
             ("OpenContact CloseContact ScheduleCallback", [All, No, No, No, Own]),
             (
                 "GoReady PlaceCall TransferCall GetDeskContact WatchAgents ListNames",

@@ -13,6 +13,7 @@ use trunkline_quality_api::v1::evaluation_service_server::EvaluationServiceServe
 use trunkline_quality_api::v1::exam_service_server::ExamServiceServer;
 use trunkline_quality_api::v1::figure_service_server::FigureServiceServer;
 use trunkline_quality_api::v1::kpi_service_server::KpiServiceServer;
+use trunkline_quality_api::v1::own_contact_service_server::OwnContactServiceServer;
 use trunkline_quality_api::v1::speech_service_server::SpeechServiceServer;
 use trunkline_quality_api::v1::trial_service_server::TrialServiceServer;
 use trunkline_runtime_host::cell_host::request::{id, invalid, optional_id};
@@ -28,6 +29,7 @@ pub(crate) fn routes(cells: &Cells) -> Routes {
     Routes::default()
         .add_service(CalibrationServiceServer::new(api.clone()))
         .add_service(EvaluationServiceServer::new(api.clone()))
+        .add_service(OwnContactServiceServer::new(api.clone()))
         .add_service(FigureServiceServer::new(api.clone()))
         .add_service(KpiServiceServer::new(api.clone()))
         .add_service(SpeechServiceServer::new(SpeechApi(cells.clone())))

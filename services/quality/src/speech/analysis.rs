@@ -19,8 +19,8 @@ use crate::port::Port;
 pub(super) struct Conversation {
     /// The agents who heard the customer, in the order in which they first did.
     pub agents: Vec<AgentPart>,
-    holds: Vec<Span>,
-    pauses: Vec<Span>,
+    pub holds: Vec<Span>,
+    pub pauses: Vec<Span>,
 }
 
 pub(super) struct AgentPart {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use prost::Message;
-use tonic::{Code, Status};
+use tonic::{Code, Status, Streaming};
 use trunkline_media_api::v1::recording_file_service_client::RecordingFileServiceClient;
 use trunkline_media_api::v1::recording_service_client::RecordingServiceClient;
 use trunkline_media_api::v1::{self as api, RecordingFileKind};
@@ -38,14 +38,9 @@ impl RecordingFiles {
 
     /// A recording as a WAV file.
     pub async fn audio(&self, key: &RecordingKey) -> Result<Bytes, Status> {
-        let request = api::GetRecordingRequest {
-            company_id: key.company_id.to_string(),
-            contact_id: key.contact_id.to_string(),
-            recording: key.recording,
-        };
         let file = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| async {
             let mut parts =
-                RecordingServiceClient::new(channel).get_recording(request.clone()).await?.into_inner();
+                RecordingServiceClient::new(channel).get_recording(audio_request(key)).await?.into_inner();
             let mut file = Vec::new();
             while let Some(part) = parts.message().await? {
                 file.extend_from_slice(&part.audio);
@@ -53,6 +48,14 @@ impl RecordingFiles {
             Ok(tonic::Response::new(Bytes::from(file)))
         });
         file.await
+    }
+
+    /// The parts of that file, as they come.
+    pub async fn open(&self, key: &RecordingKey) -> Result<Streaming<api::GetRecordingResponse>, Status> {
+        let opened = self.0.ask_until_found(REQUEST_TIME_MAX, |channel, _| async {
+            RecordingServiceClient::new(channel).get_recording(audio_request(key)).await
+        });
+        opened.await
     }
 
     /// A file beside a recording; `None` when there is none.
@@ -122,6 +125,14 @@ impl RecordingFiles {
             RecordingFileServiceClient::new(channel).redact_recording(request.clone()).await
         });
         answer.await.map(drop)
+    }
+}
+
+fn audio_request(key: &RecordingKey) -> api::GetRecordingRequest {
+    api::GetRecordingRequest {
+        company_id: key.company_id.to_string(),
+        contact_id: key.contact_id.to_string(),
+        recording: key.recording,
     }
 }
 

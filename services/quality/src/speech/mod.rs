@@ -6,12 +6,14 @@
 //! | measure a recording; transcribe it | `analysis.rs`; `transcription.rs` |
 //! | ask the speech-to-text server; ask media | `recogniser.rs` and `server.rs`; `files.rs` |
 //! | the search index on disk; fill and prune it | `index.rs`; `indexer.rs` |
+//! | an evaluated agent's part of a recording | `own_recordings.rs` |
 //! | gRPC | `service.rs` |
 
 mod analysis;
 mod files;
 mod index;
 mod indexer;
+pub(crate) mod own_recordings;
 mod recogniser;
 mod server;
 mod service;

@@ -112,15 +112,27 @@ facts! {
         EvaluationReleased { company_id: CompanyId, evaluation_id: EvaluationId, appeal_until: Timestamp },
         /// An evaluation cannot be scored.
         EvaluationCancelled { company_id: CompanyId, evaluation_id: EvaluationId, author: String },
-        /// The agent objects to answers of an evaluation.
+        /// The agent or the client objects to answers of an evaluation.
         AppealRaised {
             company_id: CompanyId,
             evaluation_id: EvaluationId,
             contact_id: ContactId,
             keys: Vec<String>,
             comment: String,
+            /// The login that appealed for the client; empty for the agent's appeal.
+            author: String,
         },
+        /// The oldest open appeal was decided.
         AppealDecided {
+            company_id: CompanyId,
+            evaluation_id: EvaluationId,
+            contact_id: ContactId,
+            author: String,
+            answers: Vec<QuestionAnswer>,
+            comment: String,
+        },
+        /// An evaluator changed answers of a released evaluation.
+        EvaluationCorrected {
             company_id: CompanyId,
             evaluation_id: EvaluationId,
             contact_id: ContactId,

@@ -1,24 +1,26 @@
 //! Evaluations of agents' parts in contacts.
 //!
 //! ```text
-//! assigned ─► submitted ─► released ─► appealed ─► released, for good
+//! assigned ─► submitted ─► released ◄─► appealed
 //!     └───────────┴─► cancelled
 //! ```
 #![allow(clippy::missing_errors_doc, reason = "each rejection says why")]
 
 pub mod calibrations;
 mod record;
+mod reviews;
 pub mod sampling;
 mod score;
 
-use trunkline_model::facts::quality::{Assessment, EvaluationForm, QualityFact, QuestionAnswer};
+use trunkline_model::facts::quality::{Assessment, EvaluationForm, QualityFact};
 use trunkline_model::kernel::rows::{Order, Rows, below};
 use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactId, EvaluationId, FormId, Millis, QueueId, Timestamp,
 };
 
 pub(crate) use self::record::fold;
-pub use self::record::{Appeal, Evaluation, EvaluationState, evaluation, form, of_period, open};
+pub use self::record::{Evaluation, EvaluationState, evaluation, form, of_period, open};
+pub use self::reviews::{Review, ReviewDecision, ReviewKind, Verdict, appeal, correct, decide_appeal};
 pub(crate) use self::score::basis_points;
 pub use self::score::{Score, asked, checked, fitting};
 use crate::contacts::DAY;
@@ -27,7 +29,7 @@ use crate::restate::restate;
 use crate::trials::defect_comments;
 use crate::{Decision, Rejection, contact};
 
-/// How long after the release an agent can appeal.
+/// How long after the release, or the latest decision, appeals are taken.
 const APPEAL_WINDOW: Millis = Millis(14 * DAY.0);
 /// While a company has this many open evaluations, automatic picks add none.
 const OPEN_COUNT_MAX: usize = 200;
@@ -228,71 +230,6 @@ pub fn cancel(decision: &mut Decision<'_>, it: &Evaluation, author: &str) -> Res
         evaluation_id,
         author: author.to_owned(),
     });
-    Ok(())
-}
-
-/// The agent objects to the answers to some questions.
-pub fn appeal(
-    decision: &mut Decision<'_>,
-    it: &Evaluation,
-    keys: &[String],
-    comment: String,
-) -> Result<(), Rejection> {
-    if !it.released() {
-        return Err(Rejection::Unknown("evaluation"));
-    }
-    if it.appeal.is_some() {
-        return Err(Rejection::WrongState("evaluation has had its one appeal"));
-    }
-    if decision.now > it.appeal_until {
-        return Err(Rejection::TooLate);
-    }
-    let answered = it.assessment.answers.iter().map(|it| &it.key);
-    if let Some(key) = keys.iter().find(|key| answered.clone().all(|it| it != *key)) {
-        return Err(Rejection::answer(key, "the evaluation has no answer to it"));
-    }
-    let keys = answered.filter(|it| keys.contains(it)).cloned().collect();
-    let Evaluation { company_id, evaluation_id, contact_id, .. } = it.clone();
-    decision.record(QualityFact::AppealRaised { company_id, evaluation_id, contact_id, keys, comment });
-    Ok(())
-}
-
-/// Decides an appeal. `changes` answers appealed questions, and those that a changed answer newly asks.
-pub fn decide_appeal(
-    decision: &mut Decision<'_>,
-    it: &Evaluation,
-    author: &str,
-    changes: Vec<QuestionAnswer>,
-    comment: String,
-) -> Result<(), Rejection> {
-    let Some(appeal) = it.appeal.as_ref().filter(|_| it.state == EvaluationState::Appealed) else {
-        return Err(Rejection::WrongState("evaluation has no open appeal"));
-    };
-    if it.author == author {
-        return Err(Rejection::SameEvaluator);
-    }
-    not_own(decision, it, author)?;
-    let mut answers = changes;
-    for first in &it.assessment.answers {
-        match answers.iter().find(|it| it.key == first.key) {
-            Some(new) if new != first && !appeal.keys.contains(&first.key) => {
-                return Err(Rejection::answer(&first.key, "it is not part of the appeal"));
-            }
-            Some(_) => {}
-            None => answers.push(first.clone()),
-        }
-    }
-    let answers = checked(&form_of_version(decision, &it.form_id, it.form_version)?, &answers, true)?;
-    let (Evaluation { company_id, evaluation_id, contact_id, .. }, author) = (it.clone(), author.to_owned());
-    decision.record(QualityFact::AppealDecided {
-        company_id,
-        evaluation_id,
-        contact_id,
-        author,
-        answers,
-        comment,
-    });
-    restate(decision, it);
     Ok(())
 }
 

@@ -7,7 +7,7 @@ use trunkline_model::facts::quality::{Assessment, EvaluationForm, QualityFact, Q
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut, read, write};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, EvaluationId, FormId, QueueId, Timestamp};
 
-use super::Score;
+use super::{Review, ReviewKind, Score};
 use crate::contacts::{dated, during, following};
 
 /// The evaluation of one agent's part in a contact. Its texts are sealed.
@@ -25,10 +25,12 @@ pub struct Evaluation {
     pub target: String,
     pub state: EvaluationState,
     pub author: String,
+    /// As it was released. [`Evaluation::answers`] has the answers that count.
     pub assessment: Assessment,
     pub score: Option<Score>,
     pub appeal_until: Timestamp,
-    pub appeal: Option<Appeal>,
+    /// Oldest first. They are decided in this order.
+    pub reviews: Vec<Review>,
     /// The coaching notes: author, time and text.
     pub notes: Vec<(String, Timestamp, String)>,
 }
@@ -40,28 +42,16 @@ pub enum EvaluationState {
     Submitted,
     /// The agent and the client see it.
     Released,
-    /// It is released, and its appeal waits for a decision.
+    /// It is released, and an appeal waits for a decision.
     Appealed,
     Cancelled,
-}
-
-/// An agent's objection to answers, and its decision.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Appeal {
-    pub keys: Vec<String>,
-    pub grounds: String,
-    pub author: String,
-    pub decision: String,
-    pub answers: Vec<QuestionAnswer>,
-    pub first_score: Option<Score>,
 }
 
 trunkline_model::saved_records! {
     Evaluation {
         evaluation_id, company_id, contact_id, agent_id, queue_id, ended_at, form_id, form_version, target, state, author,
-        assessment, score, appeal_until, appeal, notes
+        assessment, score, appeal_until, reviews, notes
     }
-    Appeal { keys, grounds, author, decision, answers, first_score }
 }
 
 trunkline_model::saved_choices! {
@@ -79,10 +69,35 @@ impl Evaluation {
         self.score.as_ref().filter(|_| self.released() && self.target.is_empty())
     }
 
+    /// Leaves out what is between the operator and its agent. An evaluator's comment may call the agent by name.
+    #[must_use]
+    pub fn for_client(mut self, agents_unnamed: bool) -> Self {
+        (self.author, self.notes) = (String::new(), Vec::new());
+        if agents_unnamed {
+            self.assessment.comments_mut().into_iter().for_each(String::clear);
+        }
+        for review in &mut self.reviews {
+            let of_agent = review.kind == ReviewKind::AgentAppeal;
+            if of_agent {
+                review.grounds.clear();
+            }
+            if let Some(decision) = &mut review.decision {
+                decision.author.clear();
+                if of_agent || agents_unnamed {
+                    decision.comment.clear();
+                }
+            }
+        }
+        self
+    }
+
     /// The texts, which may quote the customer.
     pub fn comments_mut(&mut self) -> Vec<&mut String> {
         let mut texts = self.assessment.comments_mut();
-        texts.extend(self.appeal.iter_mut().flat_map(|it| [&mut it.grounds, &mut it.decision]));
+        for review in &mut self.reviews {
+            texts.push(&mut review.grounds);
+            texts.extend(review.decision.as_mut().map(|it| &mut it.comment));
+        }
         texts.extend(self.notes.iter_mut().map(|it| &mut it.2));
         texts
     }
@@ -128,6 +143,7 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Qu
         | QualityFact::EvaluationCancelled { evaluation_id, .. }
         | QualityFact::AppealRaised { evaluation_id, .. }
         | QualityFact::AppealDecided { evaluation_id, .. }
+        | QualityFact::EvaluationCorrected { evaluation_id, .. }
         | QualityFact::CoachingNoteAdded { evaluation_id, .. } => evaluation_id,
         // The other facts have folds of their own.
         _ => return,
@@ -148,15 +164,17 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Qu
             (it.state, it.appeal_until) = (EvaluationState::Released, *appeal_until);
         }
         QualityFact::EvaluationCancelled { .. } => it.state = EvaluationState::Cancelled,
-        QualityFact::AppealRaised { keys, comment, .. } => {
-            let (keys, grounds, first_score) = (keys.clone(), comment.clone(), it.score.clone());
-            (it.state, it.appeal) =
-                (EvaluationState::Appealed, Some(Appeal { keys, grounds, first_score, ..Appeal::default() }));
+        QualityFact::AppealRaised { keys, comment, author, .. } => {
+            let review = it.begin_review(ReviewKind::of_appellant(author), meta.occurred_at);
+            (review.keys, review.grounds, review.appellant) = (keys.clone(), comment.clone(), author.clone());
         }
-        QualityFact::AppealDecided { author, answers, comment, .. } => {
-            (it.state, it.score) = (EvaluationState::Released, score(answers));
-            let (author, answers, decision) = (author.clone(), answers.clone(), comment.clone());
-            it.appeal = it.appeal.map(|appeal| Appeal { author, answers, decision, ..appeal });
+        QualityFact::AppealDecided { author, answers, comment, .. }
+        | QualityFact::EvaluationCorrected { author, answers, comment, .. } => {
+            let score = score(answers);
+            if matches!(fact, QualityFact::EvaluationCorrected { .. }) {
+                it.begin_review(ReviewKind::Correction, meta.occurred_at);
+            }
+            it.end_review(meta.occurred_at, author, comment, answers, score);
         }
         QualityFact::CoachingNoteAdded { author, comment, .. } => {
             it.notes.push((author.clone(), meta.occurred_at, comment.clone()));
@@ -205,7 +223,7 @@ fn assigned(fact: &QualityFact) -> Option<Evaluation> {
         assessment: Assessment::default(),
         score: None,
         appeal_until: Timestamp(0),
-        appeal: None,
+        reviews: Vec::new(),
         notes: Vec::new(),
     })
 }

@@ -62,7 +62,7 @@ pub fn publish(
     }
 }
 
-/// Publishes a month again after a late evaluation or an appeal.
+/// Publishes a month again after a late evaluation, an appeal or a correction.
 pub(crate) fn revise(decision: &mut Decision<'_>, company_id: &CompanyId, month: &LocalMonth) {
     if let Some((_, figures)) = published(decision.rows(), company_id, month) {
         publish(decision, company_id, month, figures);

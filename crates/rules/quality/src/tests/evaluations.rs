@@ -135,7 +135,9 @@ fn an_appeal_comes_once_within_two_weeks_and_another_evaluator_decides_its_quest
     let before = scene.clone();
     let it = scene.assign(&served, "");
     let appeal = |scene: &mut Scene, now, key: &str| {
-        scene.change(now, &it, |decision, it| rules::appeal(decision, it, &[key.to_owned()], String::new()))
+        scene.change(now, &it, |decision, it| {
+            rules::appeal(decision, it, None, &[key.to_owned()], String::new())
+        })
     };
     let submit = |scene: &mut Scene, author, given, released| {
         scene.change(day(10), &it, |decision, it| {
@@ -144,7 +146,7 @@ fn an_appeal_comes_once_within_two_weeks_and_another_evaluator_decides_its_quest
     };
     let decide = |scene: &mut Scene, author, given| {
         scene.change(day(30), &it, |decision, it| {
-            rules::decide_appeal(decision, it, author, answers(given), String::new())
+            rules::decide_appeal(decision, it, verdict(author, 0, given))
         })
     };
     let results = [
@@ -168,7 +170,7 @@ fn an_appeal_comes_once_within_two_weeks_and_another_evaluator_decides_its_quest
         assert_eq!(result.err().map_or("", |it| it.code()), expected, "step {index}");
     }
     let it = scene.evaluation(&it);
-    let first = it.appeal.unwrap().first_score.unwrap();
+    let first = it.reviews[0].clone().decision.unwrap().previous_score.unwrap();
     assert_eq!(
         (it.state, first.value(), it.score.unwrap().value()),
         (EvaluationState::Released, Some(8_000), Some(9_000))

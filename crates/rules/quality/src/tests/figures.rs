@@ -188,12 +188,12 @@ fn an_appeal_restates_the_kpi_and_the_terms_and_the_next_bonus_carries_the_diffe
 
     scene
         .change(day(41), &evaluation_id, |decision, it| {
-            rules::appeal(decision, it, &["a".to_owned()], String::new())
+            rules::appeal(decision, it, None, &["a".to_owned()], String::new())
         })
         .unwrap();
     scene
         .change(day(42), &evaluation_id, |decision, it| {
-            rules::decide_appeal(decision, it, "vera", answers("a=11"), String::new())
+            rules::decide_appeal(decision, it, verdict("vera", 0, "a=11"))
         })
         .unwrap();
     assert_eq!((result(&scene).kpi, result(&scene).bonus), (Some(8_400), Some(euros("252"))));

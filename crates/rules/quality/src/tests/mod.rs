@@ -2,6 +2,7 @@
 
 mod evaluations;
 mod figures;
+mod reviews;
 mod scores;
 
 use std::collections::BTreeMap;
@@ -63,6 +64,15 @@ fn answers(text: &str) -> Vec<QuestionAnswer> {
 
 fn assessment(text: &str) -> Assessment {
     Assessment { answers: answers(text), ..Assessment::default() }
+}
+
+fn verdict(author: &str, base_revision: u32, changes: &str) -> rules::Verdict {
+    rules::Verdict {
+        author: author.to_owned(),
+        base_revision,
+        changes: answers(changes),
+        comment: format!("{author}-text"),
+    }
 }
 
 fn call(name: &str, agent: &str) -> Call {

@@ -200,8 +200,33 @@ fn evaluations() -> Vec<Sample<QualityFact>> {
                 contact_id: id("ctc_one"),
                 keys: vec!["card".to_owned()],
                 comment: "I paused".to_owned(),
+                author: String::new(),
             },
             "evl_one appealed: card",
+        ),
+        (
+            "client",
+            QualityFact::AppealRaised {
+                company_id: id("cmp_aurora"),
+                evaluation_id: id("evl_one"),
+                contact_id: id("ctc_one"),
+                author: author(),
+                keys: vec!["card".to_owned()],
+                comment: "No pause".to_owned(),
+            },
+            "evl_one appealed by the client: card",
+        ),
+        (
+            "",
+            QualityFact::EvaluationCorrected {
+                company_id: id("cmp_aurora"),
+                evaluation_id: id("evl_one"),
+                contact_id: id("ctc_one"),
+                author: author(),
+                answers: answers(),
+                comment: "Misheard".to_owned(),
+            },
+            "evl_one corrected",
         ),
         (
             "",

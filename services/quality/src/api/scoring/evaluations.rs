@@ -5,9 +5,10 @@ use trunkline_model::facts::quality::QuestionAnswer;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, EvaluationId, FormId};
 use trunkline_quality_api::v1::evaluation_service_server::EvaluationService;
 use trunkline_quality_api::v1::{self as api, *};
-use trunkline_quality_rules::evaluations::{self as rules, ContactPart, Evaluation, Score};
+use trunkline_quality_rules::evaluations::{self as rules, ContactPart, Evaluation, Score, Verdict};
 use trunkline_quality_rules::{Decision, Rejection};
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
+use trunkline_runtime_host::guard::may_ask_about;
 use trunkline_runtime_host::owner_client::with_cell_count;
 
 use super::{COMMENT_LEN_MAX, assessment, author, open_texts, refused, views};
@@ -17,11 +18,11 @@ use crate::schedule;
 
 const PAGE_SIZES: PageSizes = PageSizes::new(200, 1_000);
 const OPEN_COUNT_MAX: usize = 500;
-const UNKNOWN: Rejection = Rejection::Unknown("evaluation");
+pub(super) const UNKNOWN: Rejection = Rejection::Unknown("evaluation");
 
 impl QualityApi {
     /// The evaluation that a path names. One of another company or contact does not exist.
-    async fn named_evaluation(
+    pub(super) async fn named_evaluation(
         &self,
         company_id: &str,
         contact_id: &str,
@@ -36,11 +37,11 @@ impl QualityApi {
 }
 
 /// Runs a command on the evaluation as the owner has it then, and returns the result.
-async fn change(
+async fn run(
     port: &Port,
     it: Evaluation,
     command: impl FnOnce(&mut Decision<'_>, &Evaluation) -> Result<(), Rejection> + Send + 'static,
-) -> Result<Option<api::Evaluation>, Status> {
+) -> Result<Evaluation, Status> {
     let changed = port.decide(move |decision| {
         let current = |decision: &Decision<'_>| {
             rules::evaluation(decision.rows(), &it.evaluation_id).ok_or_else(|| refused(UNKNOWN))
@@ -49,7 +50,33 @@ async fn change(
         command(decision, &before).map_err(refused)?;
         current(decision)
     });
-    Ok(Some(views::whole(port, changed.await?).await?))
+    changed.await
+}
+
+/// As [`run`], with the result as the operator's staff read it.
+async fn change(
+    port: &Port,
+    it: Evaluation,
+    command: impl FnOnce(&mut Decision<'_>, &Evaluation) -> Result<(), Rejection> + Send + 'static,
+) -> Result<Option<api::Evaluation>, Status> {
+    Ok(Some(views::whole(port, run(port, it, command).await?).await?))
+}
+
+async fn appeal(
+    port: &Port,
+    it: Evaluation,
+    client_login: Option<String>,
+    keys: Vec<String>,
+    comment: &str,
+) -> Result<Evaluation, Status> {
+    if !it.released() {
+        return Err(refused(UNKNOWN));
+    }
+    if keys.is_empty() {
+        return Err(invalid("BAD_ANSWER", "an appeal names at least one question"));
+    }
+    let comment = sealed_comment(port, &it, comment).await?;
+    run(port, it, move |decision, it| rules::appeal(decision, it, client_login, &keys, comment)).await
 }
 
 async fn sealed_comment(port: &Port, it: &Evaluation, comment: &str) -> Result<String, Status> {
@@ -90,27 +117,12 @@ impl EvaluationService for QualityApi {
         request: Request<GetEvaluationRequest>,
     ) -> Result<Response<GetEvaluationResponse>, Status> {
         let request = request.into_inner();
-        let (port, mut it) =
+        let (port, it) =
             self.named_evaluation(&request.company_id, &request.contact_id, &request.evaluation_id).await?;
         if !it.released() {
             return Err(refused(UNKNOWN));
         }
-        // The rest is between the operator and its agent.
-        (it.author, it.notes) = (String::new(), Vec::new());
-        it.appeal = it.appeal.map(|it| rules::Appeal {
-            keys: it.keys,
-            answers: it.answers,
-            first_score: it.first_score,
-            ..Default::default()
-        });
-        // A comment may call the agent by name.
-        if port
-            .context()
-            .with_directory(|directory, now| directory.operator(now).is_some_and(|it| it.agents_unnamed))
-        {
-            it.comments_mut().into_iter().for_each(String::clear);
-        }
-        Ok(Response::new(GetEvaluationResponse { evaluation: Some(views::whole(&port, it).await?) }))
+        Ok(Response::new(GetEvaluationResponse { evaluation: Some(views::for_client(&port, it).await?) }))
     }
 
     async fn list_assignments(
@@ -249,11 +261,24 @@ impl EvaluationService for QualityApi {
             self.named_evaluation(&request.company_id, &request.contact_id, &request.evaluation_id).await?;
         let (author, changes) = (author(&request.author)?, answers(request.answers)?);
         let comment = sealed_comment(&port, &it, &request.comment).await?;
-        let evaluation = change(&port, it, move |decision, it| {
-            rules::decide_appeal(decision, it, &author, changes, comment)
-        })
-        .await?;
+        let verdict = Verdict { author, base_revision: request.base_revision, changes, comment };
+        let evaluation =
+            change(&port, it, move |decision, it| rules::decide_appeal(decision, it, verdict)).await?;
         Ok(Response::new(DecideAppealResponse { evaluation }))
+    }
+
+    async fn correct_evaluation(
+        &self,
+        request: Request<CorrectEvaluationRequest>,
+    ) -> Result<Response<CorrectEvaluationResponse>, Status> {
+        let request = request.into_inner();
+        let (port, it) =
+            self.named_evaluation(&request.company_id, &request.contact_id, &request.evaluation_id).await?;
+        let (author, changes) = (author(&request.author)?, answers(request.answers)?);
+        let comment = sealed_comment(&port, &it, &request.comment).await?;
+        let verdict = Verdict { author, base_revision: request.base_revision, changes, comment };
+        let evaluation = change(&port, it, move |decision, it| rules::correct(decision, it, verdict)).await?;
+        Ok(Response::new(CorrectEvaluationResponse { evaluation }))
     }
 
     async fn add_coaching_note(
@@ -293,12 +318,19 @@ impl EvaluationService for QualityApi {
         let port = self.0.of_agent(&agent_id)?;
         let found = port.read(move |rows| rules::evaluation(rows, &evaluation_id)).await?;
         let it = found.filter(|it| it.agent_id == agent_id).ok_or_else(|| refused(UNKNOWN))?;
-        if keys.is_empty() {
-            return Err(invalid("BAD_ANSWER", "an appeal names at least one question"));
-        }
-        let comment = sealed_comment(&port, &it, &comment).await?;
-        let evaluation =
-            change(&port, it, move |decision, it| rules::appeal(decision, it, &keys, comment)).await?;
-        Ok(Response::new(RaiseAppealResponse { evaluation }))
+        let it = appeal(&port, it, None, keys, &comment).await?;
+        Ok(Response::new(RaiseAppealResponse { evaluation: Some(views::whole(&port, it).await?) }))
+    }
+
+    async fn raise_client_appeal(
+        &self,
+        request: Request<RaiseClientAppealRequest>,
+    ) -> Result<Response<RaiseClientAppealResponse>, Status> {
+        may_ask_about(&request, &request.get_ref().company_id)?;
+        let request = request.into_inner();
+        let (port, it) =
+            self.named_evaluation(&request.company_id, &request.contact_id, &request.evaluation_id).await?;
+        let it = appeal(&port, it, Some(author(&request.author)?), request.keys, &request.comment).await?;
+        Ok(Response::new(RaiseClientAppealResponse { evaluation: Some(views::for_client(&port, it).await?) }))
     }
 }

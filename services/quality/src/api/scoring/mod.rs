@@ -4,6 +4,7 @@ mod calibrations;
 mod evaluations;
 mod figures;
 mod kpis;
+mod own_contacts;
 mod preview;
 mod views;
 
@@ -27,9 +28,15 @@ const MARK_COUNT_MAX: usize = 50;
 pub(crate) fn refused(rejection: Rejection) -> Status {
     let kind = match rejection {
         Rejection::Unknown(_) => RejectionKind::NotFound,
-        Rejection::BadAnswer { .. } | Rejection::BadContest(_) => RejectionKind::InvalidArgument,
-        Rejection::OwnContact | Rejection::SameEvaluator => RejectionKind::PermissionDenied,
-        Rejection::ContactGoesOn
+        Rejection::BadAnswer { .. } | Rejection::BadContest(_) | Rejection::NothingCorrected => {
+            RejectionKind::InvalidArgument
+        }
+        Rejection::StaleRevision(_) => RejectionKind::Conflict,
+        // The gateway would answer PERMISSION_DENIED as "not found", without the reason.
+        Rejection::OwnContact
+        | Rejection::SameEvaluator
+        | Rejection::DecidedOnAppeal(_)
+        | Rejection::ContactGoesOn
         | Rejection::NotHandled
         | Rejection::NoForm
         | Rejection::WrongState(_)

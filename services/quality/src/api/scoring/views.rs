@@ -7,7 +7,7 @@ use trunkline_model::vocabulary::ContactId;
 use trunkline_proto::convert::quality as convert;
 use trunkline_quality_api::v1 as api;
 use trunkline_quality_rules::contact;
-use trunkline_quality_rules::evaluations::{self, Evaluation, EvaluationState, Score};
+use trunkline_quality_rules::evaluations::{self, Evaluation, EvaluationState, Review, ReviewKind, Score};
 
 use super::open_texts;
 use crate::port::Port;
@@ -58,6 +58,8 @@ pub(super) fn summary(it: &Evaluation) -> api::Evaluation {
         score: it.score.as_ref().map(score),
         form_version: it.form_version,
         appeal_until_ms: it.appeal_until.0,
+        revision: it.revision(),
+        open_reviews: it.open_appeals().map(|it| review_kind(it.kind)).collect(),
         ..api::Evaluation::default()
     }
 }
@@ -69,14 +71,9 @@ pub(super) async fn whole(port: &Port, mut it: Evaluation) -> Result<api::Evalua
     let form = port.read(move |rows| evaluations::form(rows, &form_id, version)).await?;
     let (thread_id, recording_count) = sources(port, it.contact_id.clone()).await?;
     let summary = summary(&it);
-    let appeal = it.appeal.map(|appeal| api::Appeal {
-        keys: appeal.keys,
-        grounds: appeal.grounds,
-        author: appeal.author,
-        decision: appeal.decision,
-        answers: answers(appeal.answers),
-        first_score: appeal.first_score.as_ref().map(score),
-    });
+    let (appeal, now) = (current_appeal(&it), port.context().platform.clock.now());
+    let available = ReviewKind::ALL.into_iter().filter(|kind| it.admits(*kind, now).is_ok());
+    let available_reviews = available.map(review_kind).collect();
     let notes = it.notes.into_iter().map(|(author, at, comment)| api::CoachingNote {
         author,
         added_at_ms: at.0,
@@ -89,9 +86,57 @@ pub(super) async fn whole(port: &Port, mut it: Evaluation) -> Result<api::Evalua
         author: it.author,
         assessment: convert::assessment(&it.assessment),
         appeal,
+        reviews: it.reviews.into_iter().map(review).collect(),
+        available_reviews,
         notes: notes.collect(),
         ..summary
     })
+}
+
+pub(super) async fn for_client(port: &Port, it: Evaluation) -> Result<api::Evaluation, Status> {
+    let unnamed = port
+        .context()
+        .with_directory(|directory, now| directory.operator(now).is_some_and(|it| it.agents_unnamed));
+    whole(port, it.for_client(unnamed)).await
+}
+
+fn review_kind(kind: ReviewKind) -> i32 {
+    i32::from(match kind {
+        ReviewKind::AgentAppeal => api::ReviewKind::AgentAppeal,
+        ReviewKind::ClientAppeal => api::ReviewKind::ClientAppeal,
+        ReviewKind::Correction => api::ReviewKind::Correction,
+    })
+}
+
+fn review(it: Review) -> api::Review {
+    let Review { kind, raised_at, keys, grounds, appellant, decision, .. } = it;
+    let decided = decision.map(|it| api::Review {
+        decided_at_ms: it.decided_at.0,
+        author: it.author,
+        decision: it.comment,
+        answers: answers(it.answers),
+        changed_keys: it.changed_keys,
+        previous_score: it.previous_score.as_ref().map(score),
+        score: it.score.as_ref().map(score),
+        ..api::Review::default()
+    });
+    api::Review {
+        kind: review_kind(kind),
+        raised_at_ms: raised_at.0,
+        keys,
+        grounds,
+        appellant,
+        ..decided.unwrap_or_default()
+    }
+}
+
+/// The open appeal that is decided next, or else the latest one.
+fn current_appeal(it: &Evaluation) -> Option<api::Appeal> {
+    let latest = || it.reviews.iter().rfind(|it| it.kind != ReviewKind::Correction);
+    let api::Review { keys, grounds, author, decision, answers, previous_score, .. } =
+        review(it.open_appeals().next().or_else(latest)?.clone());
+    let first_score = previous_score.or_else(|| it.score.as_ref().map(score));
+    Some(api::Appeal { keys, grounds, author, decision, answers, first_score })
 }
 
 fn answers(answers: Vec<QuestionAnswer>) -> Vec<api::QuestionAnswer> {

@@ -94,7 +94,7 @@ fn start(data: &Path, month_count: i32) -> (Cluster, String) {
 fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_with_the_caller() {
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data");
-    let (cluster, month) = start(&data, -2);
+    let (cluster, month) = start(&data, -3);
     apply(&cluster, dir.path());
     let contact_id = rated_call(&cluster, dir.path());
     until("the call at quality", || {
@@ -109,6 +109,8 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
     let (assignment, evaluation) = (path("cmp_alpha", "assignments"), path("cmp_alpha", "evaluations"));
     let status = |key: &str, path: &str| ask(cluster.http(), "GET", path, key, None).unwrap().0;
     assert_eq!(status(ALPHA_KEY, &evaluation), 404, "it is not released");
+    let own = |agent: &str| format!("/v1/agents/{agent}{}", &evaluation["/v1".len()..]);
+    assert_eq!(status(OPERATOR_KEY, &format!("{}/recording", own("agt_1"))), 404);
     let answers = json!([{"key": "greeted", "pointCount": 1}, {"key": "tone", "pointCount": 1}]);
     let scored = json!({"author": "sven", "released": true, "assessment": {"answers": answers, "feedback": "marker-feedback 4111111111111111"}});
     cluster.post(&format!("{assignment}:submit"), &scored).unwrap();
@@ -123,6 +125,17 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
         seen.to_string().contains("marker-feedback") && !seen.to_string().contains("marker-note"),
         "{seen}"
     );
+
+    let call = cluster.get(&format!("{}/call", own("agt_1"))).unwrap();
+    assert_eq!(list(&call, "recordings").len(), 1, "{call}");
+    for (agent, part) in [
+        ("agt_2", "call"),
+        ("agt_2", "recording"),
+        ("agt_1", "recording?recording=2"),
+        ("agt_1", "transcript"),
+    ] {
+        assert_eq!(status(OPERATOR_KEY, &format!("{}/{part}", own(agent))), 404, "{agent} {part}");
+    }
 
     // Another company's path, and another agent's, do not lead to it.
     assert_eq!(
@@ -153,7 +166,7 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
 
     // A month later, from the logs alone.
     std::fs::remove_dir_all(data.join("quality")).unwrap();
-    let (cluster, next_month) = start(&data, -1);
+    let (cluster, next_month) = start(&data, -2);
     let comes_to = |bonus: i64, revenue: i64| {
         until("the margin", || {
             let margin = cluster.get(&format!("/v1/margin/cmp_alpha?month={month}"))?;
@@ -170,28 +183,74 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
     cluster.post(&format!("{assignment}:decide"), &decision).unwrap();
     comes_to(225, 950);
     let paid = |month: &str| {
-        int(
-            &list(&cluster.get(&format!("/v1/bonuses?month={month}")).unwrap(), "bonuses")[0]["amount"],
-            "amount_micros",
-        )
+        let answer = cluster.get(&format!("/v1/bonuses?month={month}")).unwrap();
+        list(&answer, "bonuses").iter().map(|it| int(&it["amount"], "amount_micros")).sum::<i64>()
     };
     assert_eq!([paid(&month), paid(&next_month)], [150_000_000, 75_000_000]);
     let figures = cluster.get(&format!("{ALPHA}/quality?month={month}")).unwrap();
     assert_eq!(text(&list(&figures, "reasons")[0], "reason"), "Booking/Change");
 
+    // A correction and a client's appeal revise the closed month in the same way.
+    let post =
+        |key: &str, path: String, body: &Value| ask(cluster.http(), "POST", &path, key, Some(body)).unwrap();
+    let verdict = |author: &str, revision: u32, key: &str, point_count: u32| {
+        json!({
+            "author": author, "baseRevision": revision, "answers": [{"key": key, "pointCount": point_count}],
+            "comment": "marker-verdict 4111111111111111",
+        })
+    };
+    for (key, expected) in [
+        ("tone", (400, "DECIDED_ON_APPEAL")),
+        ("greeted", (200, "")),
+        ("greeted", (409, "EVALUATION_CHANGED")),
+    ] {
+        let (status, answer) =
+            post(OPERATOR_KEY, format!("{assignment}:correct"), &verdict("sven", 2, key, 0));
+        assert_eq!((status, answer["reason"].as_str().unwrap_or_default()), expected, "{answer}");
+    }
+    comes_to(150, 700);
+    let appeal = json!({"author": "ines", "keys": ["tone"], "comment": "marker-client 4111111111111111"});
+    for (key, company) in [(BETA_KEY, "cmp_alpha"), (BETA_KEY, "cmp_beta"), (OPERATOR_KEY, "cmp_alpha")] {
+        assert_eq!(post(key, format!("{}:appeal", path(company, "evaluations")), &appeal).0, 404);
+    }
+    let seen = post(ALPHA_KEY, format!("{evaluation}:appeal"), &appeal).1.to_string();
+    let read =
+        ["client", "verdict", "appeal", "decision", "note"].map(|it| seen.contains(&format!("marker-{it}")));
+    assert_eq!(read, [true, true, false, false, false], "{seen}");
+    cluster.post(&format!("{assignment}:decide"), &verdict("olga", 3, "tone", 1)).unwrap();
+    comes_to(75, 450);
+    assert_eq!([paid(&month), paid(&next_month)], [150_000_000, -75_000_000]);
+    cluster.stop();
+
+    std::fs::remove_dir_all(data.join("quality")).unwrap();
+    let (cluster, _) = start(&data, -1);
+    let replayed = until("the evaluation", || cluster.get(&assignment));
+    let previous = list(&replayed["evaluation"], "reviews")
+        .iter()
+        .map(|it| int(&it["previousScore"], "basis_points"))
+        .collect::<Vec<_>>();
+    assert_eq!(previous, [5_000, 7_500, 5_000]);
     let person = json!({"address": CALLER});
-    let exported = cluster.post(&format!("{ALPHA}/personal-data:export"), &person).unwrap();
-    assert_eq!(exported.to_string().matches("marker-").count(), 4, "{exported}");
-    assert_eq!(exported.to_string().matches(" ************1111").count(), 4, "{exported}");
+    let exported = until("the export", || {
+        let exported = cluster.post(&format!("{ALPHA}/personal-data:export"), &person)?;
+        hold(exported.to_string().contains("marker-"), &exported).map(|_| exported.clone())
+    });
+    assert_eq!(exported.to_string().matches("marker-").count(), 7, "{exported}");
+    assert_eq!(exported.to_string().matches(" ************1111").count(), 7, "{exported}");
     cluster.post(&format!("{ALPHA}/personal-data:erase"), &person).unwrap();
     let erased = cluster.get(&assignment).unwrap();
     assert!(
         !erased.to_string().contains("marker-")
-            && int(&erased["evaluation"]["score"], "basis_points") == 7_500,
+            && int(&erased["evaluation"]["score"], "basis_points") == 2_500,
         "{erased}"
     );
+    until("the erasure of the recording", || {
+        let (status, _) =
+            ask(cluster.http(), "GET", &format!("{}/recording", own("agt_1")), OPERATOR_KEY, None)?;
+        hold(status == 404, status)
+    });
     cluster.stop();
-    let rows = std::fs::read(data.join("quality/rows-0.v4.redb")).unwrap();
+    let rows = std::fs::read(data.join("quality/rows-0.v5.redb")).unwrap();
     assert!(!String::from_utf8_lossy(&rows).contains("marker-"));
     verify(&data);
 }

@@ -40,6 +40,7 @@ pub const MARKERS: &[(&str, &str)] = &[
     ("quality.CoachingNoteAdded.comment", "marker-coaching"),
     ("quality.DefectChanged.comment", "marker-defect"),
     ("quality.DefectExample.comment", "marker-example"),
+    ("quality.EvaluationCorrected.comment", "marker-correction"),
     ("quality.EvaluationMark.comment", "marker-mark"),
 ];
 

@@ -132,7 +132,7 @@ impl Planter<'_> {
         contact_id
     }
 
-    /// The call is scored, coached and appealed, and is the example of a trial's defect.
+    /// The call is scored, coached, appealed and corrected, and is the example of a trial's defect.
     fn evaluation(&mut self, contact_id: &str) {
         let assigned = self.post(&company(&format!("contacts/{contact_id}/assignments")), &json!({}));
         let evaluation_id = text(&assigned["evaluation"], "evaluation_id");
@@ -150,6 +150,10 @@ impl Planter<'_> {
         self.post(&format!("/v1/agents/agt_1/evaluations/{evaluation_id}:appeal"), &appeal);
         let decision = json!({"author": "vera", "answers": [{"key": "tone", "pointCount": 2}], "comment": "marker-decision"});
         self.post(&format!("{path}:decide"), &decision);
+        let correction = json!({
+            "author": "vera", "baseRevision": 2, "answers": [{"key": "tone", "pointCount": 3}], "comment": "marker-correction",
+        });
+        self.post(&format!("{path}:correct"), &correction);
         let defect = json!({
             "defectId": "dfc_1", "severity": "DEFECT_SEVERITY_BLOCKING", "title": "Tone", "author": "sven",
             "examples": [{"contactId": contact_id, "comment": "marker-example"}],
