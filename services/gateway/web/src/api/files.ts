@@ -17,16 +17,19 @@ export async function save(path: string, name: string): Promise<void> {
   saveBlob(await response.blob(), nameIn(response, name));
 }
 
-interface Recording {
+export interface Recording {
   file: Blob;
   /** Whether it was fetched before its card numbers were silenced. */
   unmasked: boolean;
 }
 
 /** A recording, fetched here because an audio element could not send the key. */
-export async function recordingOf(company: string, contact: string, number: number): Promise<Recording> {
+export function recordingOf(company: string, contact: string, number: number): Promise<Recording> {
   const [owner, id] = [company, contact].map(encodeURIComponent);
-  const path = `/v1/companies/${owner}/contacts/${id}/recording?recording=${number}`;
+  return recordingAt(`/v1/companies/${owner}/contacts/${id}/recording?recording=${number}`);
+}
+
+export async function recordingAt(path: string): Promise<Recording> {
   const response = await fetchSigned(new Request(path, { cache: 'no-store' }));
   if (!response.ok) throw await Problem.of(response);
   return { file: await response.blob(), unmasked: response.headers.get('x-trunkline-masking') === 'pending' };

@@ -46,6 +46,7 @@ const PERMISSIONS = {
   export: 'exports.write',
   quality: 'quality.read',
   evaluate: 'evaluations.write',
+  appeal: 'evaluations.appeal',
   calibrate: 'calibrations.score',
   kpis: 'kpis.read',
   ownQuality: 'quality.own',

@@ -7,6 +7,7 @@ import type { components } from '../schema';
 
 type Schemas = components['schemas'];
 export type Evaluation = Schemas['trunkline.quality.v1.Evaluation'];
+export type EvaluationReview = Schemas['trunkline.quality.v1.Review'];
 export type Calibration = Schemas['trunkline.quality.v1.Calibration'];
 export type Assessment = Schemas['trunkline.quality.v1.Assessment'];
 /** Its `pointCount` is absent for N/A. */
@@ -79,8 +80,19 @@ export const submit = (it: EvaluationIds, author: string, assessment: Assessment
 export const cancel = (it: EvaluationIds, author: string) =>
   body(api.POST(`${ASSIGNMENT}:cancel`, { params: evaluation(it), body: { author } }));
 
-export const decideAppeal = (it: EvaluationIds, author: string, answers: Answer[], comment: string) =>
-  body(api.POST(`${ASSIGNMENT}:decide`, { params: evaluation(it), body: { author, answers, comment } }));
+/** Decides the next open appeal, or corrects an evaluation without one. The server refuses it if `it` is outdated. */
+export function revise(it: Evaluation, author: string, answers: Answer[], comment: string) {
+  const options = { params: evaluation(it), body: { author, answers, comment, baseRevision: it.revision } };
+  return body(api.POST(`${ASSIGNMENT}:${it.openReviews.length > 0 ? 'decide' : 'correct'}`, options));
+}
+
+export const appealForClient = (it: EvaluationIds, author: string, keys: string[], comment: string) =>
+  body(
+    api.POST(`${CONTACT}/evaluations/{evaluation_id}:appeal`, {
+      params: evaluation(it),
+      body: { author, keys, comment },
+    }),
+  );
 
 export const coach = (it: EvaluationIds, author: string, comment: string) =>
   body(api.POST(`${ASSIGNMENT}:coach`, { params: evaluation(it), body: { author, comment } }));

@@ -2,16 +2,17 @@ import './quality.css';
 
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Link, useParams } from '@tanstack/react-router';
-import { useRef, type ReactNode } from 'react';
+import { useRef, useState, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
 import {
+  appealForClient,
   assignmentsQuery,
   cancel,
   coach,
-  decideAppeal,
   evaluationQuery,
+  revise,
   submit,
   type Evaluation,
   type Form,
@@ -26,9 +27,9 @@ import { Failed } from '../../parts/Why';
 import { Conversation } from './Conversation';
 import { EvaluationLink, stateOf } from './Evaluations';
 import { FormSheet } from './FormSheet';
-import { useAuthor, useDraft, useRefreshing } from './hooks';
+import { useAuthor, useDraft, useRefreshing, useReviewing } from './hooks';
 import type { Seeker } from './player/Player';
-import { CommentField, commentIn, Review, standing } from './Review';
+import { AppealAction, CommentField, commentIn, kindOf, Review, standing } from './Review';
 
 /** One evaluation beside its conversation. An evaluator scores it here, and a client reads it. */
 export function EvaluationPage(): ReactNode {
@@ -39,7 +40,7 @@ export function EvaluationPage(): ReactNode {
     evaluationQuery({ companyId: company, contactId: contact, evaluationId: evaluation }, useMay('evaluate')),
   );
   if (absent(read.error)) return <Missing />;
-  if (read.data?.form) return <Loaded key={evaluation} of={read.data} form={read.data.form} />;
+  if (read.data?.form) return <Loaded key={draftId(read.data)} of={read.data} form={read.data.form} />;
   return (
     <main id="main" className="page">
       <h1>{t('scoring.evaluation')}</h1>
@@ -48,21 +49,37 @@ export function EvaluationPage(): ReactNode {
   );
 }
 
+/** A draft ends with the answers that it began from, so that it cannot undo a colleague's change. */
+const draftId = (it: Evaluation) => `${it.evaluationId}-${it.revision}-${it.openReviews[0] ?? ''}`;
+
 function Loaded({ of, form }: { of: Evaluation; form: Form }): ReactNode {
   const t = useText();
   const { dayTime, date } = useFormats();
   const name = useNames(of.companyId);
   const [author, refreshing, evaluates] = [useAuthor(), useRefreshing(), useMay('evaluate')];
   const player = useRef<Seeker>(null);
-  const { draft, unsaved, edit, forget } = useDraft(`${of.evaluationId}-${of.state}`, standing(of));
+  const { draft, unsaved, edit, forget } = useDraft(`${draftId(of)}-${of.state}`, standing(of));
   const scores = evaluates && (of.state === 'EVALUATION_STATE_ASSIGNED' || of.state === 'EVALUATION_STATE_SUBMITTED');
-  const decides = evaluates && of.state === 'EVALUATION_STATE_APPEALED';
+  const [correcting, setCorrecting] = useState(unsaved && !scores);
+  const correctable = evaluates && of.availableReviews.includes('REVIEW_KIND_CORRECTION');
+  const corrects = correctable && correcting;
+  const review = corrects ? 'REVIEW_KIND_CORRECTION' : evaluates && of.openReviews[0];
+  const [appeals, reviewing] = [useMay('appeal'), useReviewing()];
+  const appealable = of.availableReviews.some(
+    (it) => it === 'REVIEW_KIND_CLIENT_APPEAL' || (evaluates && it === 'REVIEW_KIND_AGENT_APPEAL'),
+  );
+  const toggleCorrection = () => {
+    forget();
+    setCorrecting(!correcting);
+  };
   const saving = useMutation({
     mutationFn: (released: boolean) => refreshing(submit(of, author, draft, released)),
     onSuccess: forget,
   });
-  const locked = of.assessment?.answers.map((it) => it.key).filter((key) => !of.appeal?.keys.includes(key));
-  const shown = scores || decides ? draft : standing(of);
+  const locked = standing(of)
+    .answers.map((it) => it.key)
+    .filter((key) => !corrects && !of.appeal?.keys.includes(key));
+  const shown = scores || review ? draft : standing(of);
   const agent = name(of.agentId);
   return (
     <main id="main" className="split evaluation">
@@ -88,11 +105,12 @@ function Loaded({ of, form }: { of: Evaluation; form: Form }): ReactNode {
           version={of.formVersion}
           assessment={shown}
           score={of.score}
-          edit={scores || decides ? edit : undefined}
-          locked={decides ? locked : undefined}
+          edit={scores || review ? edit : undefined}
+          locked={review ? locked : undefined}
           seek={(recording, ms) => player.current?.seek(recording, ms)}
         />
         <Review of={of} />
+        {corrects && <p className="review">{t('review.hint')}</p>}
         <div className="acts">
           {scores && (
             <>
@@ -110,16 +128,28 @@ function Loaded({ of, form }: { of: Evaluation; form: Form }): ReactNode {
               />
             </>
           )}
-          {decides && (
+          {review && (
             <Action
               main
-              title={t('scoring.decide')}
-              effect={t('scoring.decideEffect')}
+              title={t(corrects ? 'review.save' : 'scoring.decide')}
+              effect={`${t('scoring.decideEffect', { kind: kindOf(review) })} ${t('review.readers', { kind: kindOf(review) })}`}
               signed={false}
-              act={(_, fields) => refreshing(decideAppeal(of, author, draft.answers, commentIn(fields))).then(forget)}
+              act={(_, fields) => reviewing(revise(of, author, draft.answers, commentIn(fields))).then(forget)}
             >
-              <CommentField label={t('scoring.grounds')} />
+              <CommentField label={t(corrects ? 'action.reason' : 'scoring.grounds')} />
             </Action>
+          )}
+          {correctable && (
+            <button type="button" onClick={toggleCorrection}>
+              {t(correcting ? 'review.discard' : 'review.correct')}
+            </button>
+          )}
+          {appeals && (
+            <AppealAction
+              of={of}
+              kind="REVIEW_KIND_CLIENT_APPEAL"
+              send={(keys, grounds) => appealForClient(of, author, keys, grounds)}
+            />
           )}
           {evaluates && of.appealUntilMs !== '0' && (
             <Action
@@ -134,9 +164,7 @@ function Loaded({ of, form }: { of: Evaluation; form: Form }): ReactNode {
         </div>
         <Failed of={saving} />
         <p className="small quiet">
-          {scores
-            ? t('scoring.mayAppeal')
-            : of.appealUntilMs !== '0' && !of.appeal && t('scoring.appealUntil', { date: date(of.appealUntilMs) })}
+          {scores ? t('scoring.mayAppeal') : appealable && t('scoring.appealUntil', { date: date(of.appealUntilMs) })}
         </p>
       </aside>
     </main>

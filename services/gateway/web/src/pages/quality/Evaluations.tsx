@@ -7,6 +7,7 @@ import { useFormats, useText } from '../../i18n/text';
 import type { Column } from '../../parts/DataTable';
 import { Rows } from '../../parts/Rows';
 import { useShare } from './hooks';
+import { kindOf } from './Review';
 
 export const stateOf = ({ state }: Evaluation): string => state.replace('EVALUATION_STATE_', '');
 
@@ -61,7 +62,14 @@ export function Evaluations({
         cell: (it) => t('scoring.target', { target: it.target || 'sample' }),
         wide: true,
       },
-      { id: 'state', title: t('term.state'), cell: (it) => t('scoring.state', { state: stateOf(it) }), wide: true },
+      {
+        id: 'state',
+        title: t('term.state'),
+        cell: (it) =>
+          it.openReviews.map((kind) => t('review.kind', { kind: kindOf(kind) })).join(', ') ||
+          t(it.revision > 1 ? 'review.reviewed' : 'scoring.state', { state: stateOf(it) }),
+        wide: true,
+      },
       {
         id: 'score',
         title: t('scoring.score'),

@@ -14,7 +14,7 @@ interface Props {
   /** The stored score. While answers can change, the server scores each change instead. */
   score?: Score | undefined;
   edit?: ((change: Partial<Assessment>) => void) | undefined;
-  /** In an appeal, the questions whose answers stand. The comments stand too. */
+  /** In an appeal or a correction, the questions whose answers stand. The comments stand too. */
   locked?: string[] | undefined;
   seek?: (recording: number, ms: number) => void;
 }

@@ -2,7 +2,7 @@ import './quality.css';
 
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { useRef, useState, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
 import { appeal, type Evaluation } from '../../api/quality/evaluations';
@@ -12,7 +12,6 @@ import { Missing } from '../../app/routes/Missing';
 import { useMay, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
 import { Late } from '../../parts/Late';
 import { Failed } from '../../parts/Why';
 import { ContestCard } from './Contests';
@@ -20,7 +19,9 @@ import { FormSheet } from './FormSheet';
 import { useRefreshing, useShare } from './hooks';
 import { KpiParts } from './KpiParts';
 import { MonthSelect, useMonths } from './MonthSelect';
-import { CommentField, commentIn, Review, standing } from './Review';
+import { OwnCall, OwnThread } from './OwnConversation';
+import type { Seeker } from './player/Player';
+import { AppealAction, kindOf, Review, standing } from './Review';
 
 const PAGE = '/my-quality';
 
@@ -50,7 +51,7 @@ export function MyQuality(): ReactNode {
         <h2>{t('scoring.evaluations')}</h2>
         {read.data && evaluations.length === 0 && <p className="quiet">{t('scoring.noEvaluations')}</p>}
         {evaluations.map((it) => (
-          <OwnEvaluation key={it.evaluationId} of={it} open={!it.appeal && now <= Number(it.appealUntilMs)} />
+          <OwnEvaluation key={it.evaluationId} of={it} />
         ))}
       </section>
       {contests.length > 0 && (
@@ -72,45 +73,38 @@ export function MyQuality(): ReactNode {
   );
 }
 
-/** `open` says whether it can still be appealed. */
-function OwnEvaluation({ of, open }: { of: Evaluation; open: boolean }): ReactNode {
+function OwnEvaluation({ of }: { of: Evaluation }): ReactNode {
   const t = useText();
-  const [name, share, refreshing, { dayTime, date }] = [useNames(), useShare(), useRefreshing(), useFormats()];
+  const [name, share, { dayTime }] = [useNames(), useShare(), useFormats()];
+  // Fetching the conversation is audited, so it waits until the agent opens the evaluation.
+  const [open, setOpen] = useState(false);
+  const player = useRef<Seeker>(null);
   if (!of.form) return null;
-  const assessment = standing(of);
-  const answered = of.form.groups
-    .flatMap((it) => it.questions)
-    .filter((it) => assessment.answers.some(({ key }) => key === it.key));
+  const latest = of.reviews.at(-1);
   return (
-    <details className="own-evaluation">
+    <details className="own-evaluation" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>
         <b>{share(of.score?.basisPoints)}</b> · {name(of.queueId)} · {dayTime(of.endedAtMs)}
         {of.target && ` · ${t('scoring.uncounted')}`}
+        {latest && ` · ${t('review.kind', { kind: kindOf(latest.kind) })}`}
         {of.notes.length > 0 && ` · ${t('scoring.notes')}`}
       </summary>
-      <FormSheet form={of.form} version={of.formVersion} assessment={assessment} score={of.score} />
-      <Review of={of} />
-      {open && (
-        <div className="acts">
-          <Action
-            title={t('scoring.appeal')}
-            effect={t('scoring.appealEffect', { date: date(of.appealUntilMs) })}
-            signed={false}
-            act={(_, fields) => refreshing(appeal(of, fields.getAll('key').map(String), commentIn(fields)))}
-          >
-            <fieldset>
-              <legend>{t('scoring.appealQuestions')}</legend>
-              {answered.map((it) => (
-                <label key={it.key} className="choice">
-                  <input type="checkbox" name="key" value={it.key} />
-                  {it.text}
-                </label>
-              ))}
-            </fieldset>
-            <CommentField label={t('scoring.grounds')} />
-          </Action>
+      <div>
+        <div>{open && (of.threadId ? <OwnThread of={of} /> : <OwnCall of={of} player={player} />)}</div>
+        <div>
+          <FormSheet
+            form={of.form}
+            version={of.formVersion}
+            assessment={standing(of)}
+            score={of.score}
+            seek={(recording, ms) => player.current?.seek(recording, ms)}
+          />
+          <Review of={of} />
+          <div className="acts">
+            <AppealAction of={of} kind="REVIEW_KIND_AGENT_APPEAL" send={(keys, grounds) => appeal(of, keys, grounds)} />
+          </div>
         </div>
-      )}
+      </div>
     </details>
   );
 }

@@ -1,42 +1,35 @@
 import type { ReactNode } from 'react';
 
-import type { Assessment, Evaluation } from '../../api/quality/evaluations';
+import type { Answer, Assessment, Evaluation, EvaluationReview, Question } from '../../api/quality/evaluations';
 import { useFormats, useText } from '../../i18n/text';
-import { useShare } from './hooks';
+import { Action } from '../../parts/Action';
+import { Refusal } from '../../parts/Why';
+import { useReviewing, useShare } from './hooks';
+import { useChoices } from './Questions';
 
-/** The answers that count: after an appeal, those of its decision. */
-export const standing = ({ assessment, appeal }: Evaluation): Assessment => ({
+export const kindOf = (kind: EvaluationReview['kind']): string => kind.replace('REVIEW_KIND_', '');
+const decided = (it: EvaluationReview) => it.decidedAtMs !== '0';
+const questionsOf = ({ form }: Evaluation, keys: string[]) =>
+  form?.groups.flatMap((it) => it.questions).filter((it) => keys.includes(it.key)) ?? [];
+
+/** The answers that count: those of the last decision or correction. */
+export const standing = ({ assessment, reviews }: Evaluation): Assessment => ({
   marks: [],
   feedback: '',
   ...assessment,
-  answers: appeal?.answers.length ? appeal.answers : (assessment?.answers ?? []),
+  answers: (reviews.findLast(decided) ?? assessment)?.answers ?? [],
 });
 
-/** What followed the release of an evaluation: its appeal, and coaching notes. */
-export function Review({ of: { appeal, notes, form, state } }: { of: Evaluation }): ReactNode {
+/** What followed the release of an evaluation: appeals, corrections and coaching notes. */
+export function Review({ of }: { of: Evaluation }): ReactNode {
   const t = useText();
-  const share = useShare();
-  const { dayTime, list } = useFormats();
-  const questions = form?.groups.flatMap((it) => it.questions).filter((it) => appeal?.keys.includes(it.key)) ?? [];
+  const { dayTime } = useFormats();
+  const { reviews, assessment, notes } = of;
   return (
     <>
-      {appeal && (
-        <section className="review">
-          <h3>{t(state === 'EVALUATION_STATE_APPEALED' ? 'scoring.appealOpen' : 'scoring.appealDecided')}</h3>
-          <p className="small quiet">
-            {t('scoring.appealAbout', {
-              questions: list(questions.map((it) => it.text)),
-              score: share(appeal.firstScore?.basisPoints),
-            })}
-          </p>
-          {appeal.grounds && <p className="said">{appeal.grounds}</p>}
-          {appeal.decision && (
-            <p className="said">
-              <b>{appeal.author}:</b> {appeal.decision}
-            </p>
-          )}
-        </section>
-      )}
+      {[...reviews.entries()].map(([index, it]) => (
+        <ReviewEntry key={index} of={of} review={it} before={(reviews[index - 1] ?? assessment)?.answers ?? []} />
+      ))}
       {notes.length > 0 && (
         <section className="review">
           <h3>{t('scoring.notes')}</h3>
@@ -53,6 +46,101 @@ export function Review({ of: { appeal, notes, form, state } }: { of: Evaluation 
         </section>
       )}
     </>
+  );
+}
+
+function ReviewEntry({
+  of,
+  review,
+  before,
+}: {
+  of: Evaluation;
+  review: EvaluationReview;
+  before: Answer[];
+}): ReactNode {
+  const t = useText();
+  const [share, choices, { dayTime, list }] = [useShare(), useChoices(), useFormats()];
+  const word = (question: Question, answers: Answer[]) => {
+    const given = answers.find((it) => it.key === question.key);
+    return choices(question).find(([points]) => given && points === given.pointCount)?.[1] ?? '–';
+  };
+  const [kind, appealed] = [kindOf(review.kind), questionsOf(of, review.keys).map((it) => it.text)];
+  return (
+    <section className="review">
+      <h3>{t('review.kind', { kind })}</h3>
+      {appealed.length > 0 && (
+        <p className="small quiet">
+          {t('review.about', { at: dayTime(review.raisedAtMs), questions: list(appealed) })}
+        </p>
+      )}
+      <Comment author={review.appellant} text={review.grounds} />
+      <p>
+        {decided(review)
+          ? t(review.changedKeys.length > 0 ? 'review.changed' : 'review.unchanged', {
+              kind,
+              at: dayTime(review.decidedAtMs),
+              before: share(review.previousScore?.basisPoints),
+              after: share(review.score?.basisPoints),
+            })
+          : t('scoring.appealOpen')}
+      </p>
+      {questionsOf(of, review.changedKeys).map((it) => (
+        <p key={it.key} className="small">
+          {it.text}: {word(it, before)} → <b>{word(it, review.answers)}</b>
+        </p>
+      ))}
+      <Comment author={review.author} text={review.decision} />
+    </section>
+  );
+}
+
+function Comment({ author, text }: { author: string; text: string }): ReactNode {
+  return (
+    text && (
+      <p className="said">
+        {author && <b>{author}: </b>}
+        {text}
+      </p>
+    )
+  );
+}
+
+/** The button for the agent's or the client's appeal, while the server takes one. */
+export function AppealAction({
+  of,
+  kind,
+  send,
+}: {
+  of: Evaluation;
+  kind: EvaluationReview['kind'];
+  send: (keys: string[], grounds: string) => Promise<unknown>;
+}): ReactNode {
+  const t = useText();
+  const [reviewing, { date }] = [useReviewing(), useFormats()];
+  if (!of.availableReviews.includes(kind)) return null;
+  const answered = standing(of).answers.map((it) => it.key);
+  const appeal = async (fields: FormData) => {
+    if (!fields.has('key')) throw new Refusal(t('review.noQuestion'));
+    await reviewing(send(fields.getAll('key').map(String), commentIn(fields)));
+  };
+  return (
+    <Action
+      title={t('scoring.appeal')}
+      effect={`${t('scoring.appealEffect', { date: date(of.appealUntilMs) })} ${t('review.readers', { kind: kindOf(kind) })}`}
+      signed={false}
+      act={(_, fields) => appeal(fields)}
+    >
+      <fieldset>
+        <legend>{t('scoring.appealQuestions')}</legend>
+        {questionsOf(of, answered).map((it) => (
+          <label key={it.key} className="choice">
+            <input type="checkbox" name="key" value={it.key} />
+            {it.text}
+          </label>
+        ))}
+      </fieldset>
+      <CommentField label={t('scoring.grounds')} />
+    </Action>
   );
 }
 

@@ -1,9 +1,11 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 
+import { Problem } from '../../api/problem';
 import { QUALITY, type Assessment } from '../../api/quality/evaluations';
 import { useSession } from '../../app/session';
-import { useFormats } from '../../i18n/text';
+import { useFormats, useText } from '../../i18n/text';
+import { Refusal } from '../../parts/Why';
 
 /** The author of a change. For a person, the gateway replaces it by the login. */
 export const useAuthor = (): string => useSession().name || 'portal';
@@ -16,6 +18,17 @@ export function useRefreshing(): <T>(change: Promise<T>) => Promise<T> {
     await client.invalidateQueries({ queryKey: [QUALITY] });
     return result;
   };
+}
+
+/** As `useRefreshing`, for an appeal, decision or correction. It words the reasons that mean other things elsewhere. */
+export function useReviewing(): <T>(change: Promise<T>) => Promise<T> {
+  const [t, refreshing] = [useText(), useRefreshing()];
+  return (change) =>
+    refreshing(change).catch((error: unknown) => {
+      const reason = error instanceof Problem && error.reason;
+      if (reason === 'WRONG_STATE' || reason === 'TOO_LATE') throw new Refusal(t('review.outdated'));
+      throw reason === 'BAD_ANSWER' ? new Refusal(t('review.incomplete')) : error;
+    });
 }
 
 /** Hundredths of a percent as a percentage. The gateway leaves out a value that there is none of. */

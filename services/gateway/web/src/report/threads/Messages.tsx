@@ -10,7 +10,8 @@ import { MailBody } from './MailBody';
 interface Props {
   thread: Thread;
   messages: ThreadMessage[];
-  source: MessageSource;
+  /** Without it, mails are text and files are only named. */
+  source?: MessageSource;
   agentName: (agentId: string) => string;
   /** What the reader can do about a reply that failed or is unconfirmed. */
   remedy?: (of: ThreadMessage) => ReactNode;
@@ -72,7 +73,7 @@ function Message(props: Omit<Props, 'messages'> & { of: ThreadMessage; latest: b
       <div className="bubble">
         {!content && <p className="quiet">{t('thread.erased')}</p>}
         {content && mail && <MailHead of={content} customerAddress={thread.customer?.address ?? ''} />}
-        {content && mail ? (
+        {content && mail && source ? (
           <MailBody
             source={source}
             number={number}
@@ -85,11 +86,13 @@ function Message(props: Omit<Props, 'messages'> & { of: ThreadMessage; latest: b
           <p dir="auto">{content?.text}</p>
         )}
         {notice && <p className="small missed">{t('thread.notice', { notice })}</p>}
-        {content?.files.map((it, index) => (
-          // oxlint-disable-next-line react/no-array-index-key -- a message's files never change
-          <Attachment key={index} source={source} number={number} index={index} of={it} />
-        ))}
-        {content?.originalStored && source.originals && (
+        {!source && <p className="small quiet">{content?.files.map((it) => it.fileName).join(', ')}</p>}
+        {source &&
+          content?.files.map((it, index) => (
+            // oxlint-disable-next-line react/no-array-index-key -- a message's files never change
+            <Attachment key={index} source={source} number={number} index={index} of={it} />
+          ))}
+        {content?.originalStored && source?.originals && (
           <div className="small">
             <Attachment
               {...{ source, number }}

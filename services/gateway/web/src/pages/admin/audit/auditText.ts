@@ -15,6 +15,8 @@ export const ACTIONS: Record<string, MessageId> = {
   evaluation_viewed: 'audit.evaluationViewed',
   evaluation_submitted: 'audit.evaluationSubmitted',
   evaluation_cancelled: 'audit.evaluationCancelled',
+  evaluation_corrected: 'audit.evaluationCorrected',
+  client_appeal_raised: 'audit.clientAppealRaised',
   appeal_decided: 'audit.appealDecided',
   sample_drawn: 'audit.sampleDrawn',
   contest_opened: 'audit.contestOpened',

@@ -1,17 +1,17 @@
 import '../../../report/recordings/recordings.css';
 
 import { useQuery } from '@tanstack/react-query';
-import { useEffect, useImperativeHandle, useRef, useState, type ReactNode, type Ref } from 'react';
+import { useEffect, useId, useImperativeHandle, useRef, useState, type ReactNode, type Ref } from 'react';
 
-import { recordingOf } from '../../../api/files';
+import { recordingOf, type Recording } from '../../../api/files';
 import { useNames } from '../../../api/names';
 import { absent } from '../../../api/problem';
 import type { Mark } from '../../../api/quality/evaluations';
-import { contactQuery, type Fact } from '../../../api/queries';
+import { contactQuery } from '../../../api/queries';
 import { duration } from '../../../format/duration';
 import { useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
-import { marksOf, waveformOf } from '../../../report/recordings/waveform';
+import { marksOf, waveformOf, type Mark as Span } from '../../../report/recordings/waveform';
 import { Transcript } from '../../../report/speech/Transcript';
 import { speakersOf } from './speakers';
 
@@ -35,6 +35,25 @@ interface Props {
   ref?: Ref<Seeker>;
 }
 
+/** One recording in the player. */
+export interface Track {
+  number: number;
+  /** The agents who are heard. */
+  names: string;
+  /** Where the evaluated agent's part begins, if it has one. */
+  ownFromMs: number | undefined;
+  spans: (lengthMs: number) => Span[];
+}
+
+interface TrackProps extends Pick<Props, 'marks' | 'addMark' | 'ref'> {
+  /** Tells the files of this player from those of others. */
+  id: string;
+  tracks: Track[];
+  load: (recording: number) => Promise<Recording>;
+  /** Absent for a listener who gets no transcript. */
+  transcriptOf?: { companyId: string; contactId: string };
+}
+
 const bars = (peaks: number[], middle: number) =>
   peaks
     .map(
@@ -43,31 +62,44 @@ const bars = (peaks: number[], middle: number) =>
     .join('');
 
 /** A call's recordings: both channels with holds, pauses and the evaluator's marks, and the transcript below. */
-export function Player(props: Props): ReactNode {
-  const story = useQuery(contactQuery(props.company, props.contact));
-  return story.isPending ? <Late of={story} /> : <OpenedPlayer {...props} facts={story.data?.facts ?? []} />;
+export function Player({ company, contact, agentId, recordingCount, ...props }: Props): ReactNode {
+  const name = useNames(company);
+  const story = useQuery(contactQuery(company, contact));
+  if (story.isPending) return <Late of={story} />;
+  const facts = story.data?.facts ?? [];
+  const [speakers, starts] = [speakersOf(facts), facts.filter((it) => it.name === 'RecordingStarted')];
+  const tracks = Array.from({ length: recordingCount }, (_, index): Track => ({
+    number: index + 1,
+    names: [...new Set(speakers[index]?.map((it) => name(it.agentId)))].join(', '),
+    ownFromMs: speakers[index]?.find((it) => it.agentId === agentId)?.fromMs,
+    spans: (lengthMs) => (starts[index] ? marksOf(facts, starts[index], lengthMs) : []),
+  }));
+  return (
+    <TrackPlayer
+      {...props}
+      id={contact}
+      tracks={tracks}
+      load={(number) => recordingOf(company, contact, number)}
+      transcriptOf={{ companyId: company, contactId: contact }}
+    />
+  );
 }
 
-function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
-  const { company, contact, agentId, recordingCount, marks, addMark, ref, facts } = props;
+export function TrackPlayer({ id, tracks, load, transcriptOf, marks, addMark, ref }: TrackProps): ReactNode {
   const t = useText();
-  const name = useNames(company);
-  const speakers = speakersOf(facts);
-  const names = (number: number) => [...new Set(speakers[number - 1]?.map((it) => name(it.agentId)))].join(', ');
-  const own = Math.max(
-    0,
-    speakers.findIndex((all) => all.some((it) => it.agentId === agentId)),
-  );
-  const [recording, setRecording] = useState(own + 1);
-  const [positionMs, setPositionMs] = useState(speakers[own]?.find((it) => it.agentId === agentId)?.fromMs ?? 0);
+  const rateGroup = useId();
+  const own = tracks.find((it) => it.ownFromMs !== undefined);
+  const [recording, setRecording] = useState(own?.number ?? 1);
+  const [positionMs, setPositionMs] = useState(own?.ownFromMs ?? 0);
+  const track = tracks.find((it) => it.number === recording);
   const [playing, setPlaying] = useState(false);
   const [rate, setRate] = useState(1);
   const [skipping, setSkipping] = useState(false);
   const audio = useRef<HTMLAudioElement>(null);
   const read = useQuery({
-    queryKey: ['recording', company, contact, recording],
+    queryKey: ['recording', id, recording],
     queryFn: async () => {
-      const { file, unmasked } = await recordingOf(company, contact, recording);
+      const { file, unmasked } = await load(recording);
       return { file, unmasked, waveform: waveformOf(await file.arrayBuffer(), BAR_COUNT) };
     },
     // Each request is an entry of the audit log.
@@ -85,14 +117,15 @@ function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
     if (audio.current) audio.current.defaultPlaybackRate = audio.current.playbackRate = rate;
   }, [rate]);
   const lengthMs = waveform?.durationMs ?? 0;
-  const start = facts.filter((it) => it.name === 'RecordingStarted')[recording - 1];
-  const spans = start ? marksOf(facts, start, lengthMs) : [];
+  const spans = track?.spans(lengthMs) ?? [];
   const seek = (ms: number) => {
     setPositionMs(Math.max(0, ms));
     if (audio.current) audio.current.currentTime = Math.max(0, ms) / 1000;
   };
   const seekIn = (number: number, ms: number) => {
-    setRecording(Math.max(1, number));
+    const wanted = tracks.find((it) => it.number === Math.max(1, number));
+    if (!wanted) return;
+    setRecording(wanted.number);
     seek(ms);
   };
   useImperativeHandle(ref, () => ({ seek: seekIn }));
@@ -107,7 +140,7 @@ function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
       const typing =
         event.target instanceof Element &&
         event.target.matches('textarea, select, input:not([type=radio], [type=checkbox], [type=range])');
-      if (event.code !== 'KeyM' || typing || event.ctrlKey || event.metaKey || event.altKey) return;
+      if (!addMark || event.code !== 'KeyM' || typing || event.ctrlKey || event.metaKey || event.altKey) return;
       event.preventDefault();
       mark();
     };
@@ -129,7 +162,7 @@ function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
       />
       {waveform && (
         <div className="player">
-          <b className="small">{names(recording) || t('column.agent')}</b>
+          <b className="small">{track?.names || t('column.agent')}</b>
           <b className="small">{t('column.caller')}</b>
           <svg className="waveform" height="130" aria-hidden="true">
             <svg y="30" height="100" viewBox={`0 0 ${BAR_COUNT} 100`} preserveAspectRatio="none">
@@ -168,15 +201,15 @@ function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
         </div>
       )}
       <div className="controls player-controls">
-        {recordingCount > 1 && (
+        {tracks.length > 1 && (
           <select
             aria-label={t('scoring.recording')}
             value={recording}
             onChange={({ target }) => seekIn(Number(target.value), 0)}
           >
-            {Array.from({ length: recordingCount }, (_, index) => index + 1).map((number) => (
+            {tracks.map(({ number, names }) => (
               <option key={number} value={number}>
-                {[t('call.recording', { number }), names(number)].filter(Boolean).join(': ')}
+                {[t('call.recording', { number }), names].filter(Boolean).join(': ')}
               </option>
             ))}
           </select>
@@ -200,7 +233,7 @@ function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
               <legend className="unseen">{t('scoring.speed')}</legend>
               {RATES.map((it) => (
                 <label key={it}>
-                  <input type="radio" name="rate" checked={it === rate} onChange={() => setRate(it)} />
+                  <input type="radio" name={rateGroup} checked={it === rate} onChange={() => setRate(it)} />
                   {it}×
                 </label>
               ))}
@@ -218,14 +251,8 @@ function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
         )}
       </div>
       {unmasked && <p className="missed">{t('speech.unmasked')}</p>}
-      {file && (
-        <Transcript
-          companyId={company}
-          contactId={contact}
-          recording={recording}
-          positionMs={positionMs}
-          onSeek={seek}
-        />
+      {file && transcriptOf && (
+        <Transcript {...transcriptOf} recording={recording} positionMs={positionMs} onSeek={seek} />
       )}
       {file && <p className="small quiet foot">{t('scoring.audited')}</p>}
     </>
