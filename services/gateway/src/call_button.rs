@@ -9,7 +9,7 @@ use http::header::CONTENT_SECURITY_POLICY;
 use http::{HeaderMap, HeaderValue, Request};
 use serde::Deserialize;
 use serde_json::json;
-use trunkline_media_api::v1::ConnectVisitorRequest;
+use trunkline_media_api::v1::{ConnectVisitorRequest, ConnectVisitorResponse};
 use trunkline_model::vocabulary::FlowId;
 
 use crate::json_body::{fresh_json, receive};
@@ -76,6 +76,11 @@ pub(crate) async fn connect(
     let client_address = gateway.address(&head.extensions, &head.headers).to_string();
     let answer =
         gateway.upstreams.connect_visitor(ConnectVisitorRequest { flow_id, offer, client_address }).await;
-    let answer = answer.map_err(|status| Problem::of("media", &status))?;
-    Ok(fresh_json(json!({ "answer": answer }).to_string()))
+    let ConnectVisitorResponse { answer, ice_servers } =
+        answer.map_err(|status| Problem::of("media", &status))?;
+    let ice_servers: Vec<_> = ice_servers
+        .iter()
+        .map(|it| json!({ "urls": it.urls, "username": it.username, "credential": it.credential }))
+        .collect();
+    Ok(fresh_json(json!({ "answer": answer, "iceServers": ice_servers }).to_string()))
 }

@@ -29,8 +29,8 @@ use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClien
 use trunkline_directory_api::v1::{
     AdmitPersonRequest, EndPassRequest, SetPasswordRequest, SetUpClusterRequest,
 };
-use trunkline_media_api::v1::ConnectVisitorRequest;
 use trunkline_media_api::v1::phone_service_client::PhoneServiceClient;
+use trunkline_media_api::v1::{ConnectVisitorRequest, ConnectVisitorResponse};
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId};
 use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_reporting_api::v1::{GetReportRequest, GetReportResponse};
@@ -330,14 +330,17 @@ impl Upstreams {
 
     /// Connects the visitor of a call button, and returns the SDP answer. A button's visitors go to the same node first, so that
     /// its limits hold for the cluster.
-    pub(crate) async fn connect_visitor(&self, visitor: ConnectVisitorRequest) -> Result<String, Status> {
+    pub(crate) async fn connect_visitor(
+        &self,
+        visitor: ConnectVisitorRequest,
+    ) -> Result<ConnectVisitorResponse, Status> {
         let ask = |channel: Channel, _: Duration| {
             let request = Request::new(visitor.clone());
             async move { PhoneServiceClient::new(channel).connect_visitor(request).await }
         };
         let asked =
             deadline::timeout(self.time_max, self.media.ask(&visitor.flow_id, ask, self.time_max)).await;
-        asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time"))).map(|it| it.answer)
+        asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
     }
 
     /// Calls an RPC of the directory that is no public route.

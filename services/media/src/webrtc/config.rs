@@ -3,7 +3,9 @@
 use std::net::SocketAddr;
 
 use serde::Deserialize;
-use trunkline_runtime::config::within;
+use trunkline_runtime::config::{Secret, within};
+
+use super::turn;
 
 /// The settings for browser phones and call buttons.
 #[derive(Debug, Clone, Deserialize)]
@@ -18,6 +20,10 @@ pub struct WebrtcConfig {
     pub codec: BrowserCodec,
     /// How many browsers may be connected at the same time. Visitors get at most a quarter of them.
     pub connection_count_max: usize,
+    /// TURN servers for browsers that cannot reach the node, as `turns:turn.example.com:443?transport=tcp`; at most 4.
+    pub turn_urls: Vec<String>,
+    /// The secret that the node shares with them: coturn's `static-auth-secret`. At least 16 characters.
+    pub turn_secret: Secret,
 }
 
 /// The codec between the node and browsers.
@@ -34,7 +40,14 @@ pub enum BrowserCodec {
 
 impl Default for WebrtcConfig {
     fn default() -> Self {
-        Self { listen: None, advertised: None, codec: BrowserCodec::Auto, connection_count_max: 2_000 }
+        Self {
+            listen: None,
+            advertised: None,
+            codec: BrowserCodec::Auto,
+            connection_count_max: 2_000,
+            turn_urls: Vec::new(),
+            turn_secret: Secret::default(),
+        }
     }
 }
 
@@ -43,6 +56,7 @@ impl WebrtcConfig {
         if let Some(address) = self.advertised.filter(|it| it.ip().is_unspecified() || it.port() == 0) {
             return Err(format!("advertised: {address} is no address that a browser could use"));
         }
+        turn::check(self)?;
         within("connection_count_max", self.connection_count_max, 0..=100_000)
     }
 }

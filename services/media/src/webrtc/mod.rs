@@ -18,6 +18,7 @@ mod rtp_stream;
 pub(crate) mod service;
 mod sip_call;
 mod stun;
+mod turn;
 
 use std::collections::HashMap;
 use std::io;

@@ -19,7 +19,7 @@ use trunkline_runtime::telemetry::names;
 use super::config::BrowserCodec;
 use super::connection::{Negotiated, negotiate};
 use super::phone::Owner;
-use super::{BrowserPhones, Command, registration};
+use super::{BrowserPhones, Command, registration, turn};
 
 const INSTANCE_ID_LEN_MAX: usize = 64;
 
@@ -119,7 +119,9 @@ impl PhoneService for PhoneApi {
         let (negotiated, answer) = self.negotiate(&offer, opus)?;
         let phone = self.phone_of(&agent_id)?;
         self.hand_over(&phone, negotiated, instance_id, take_over).await?;
-        Ok(Response::new(api::ConnectPhoneResponse { answer }))
+        let node = &self.0.context.node;
+        let ice_servers = turn::ice_servers(&node.config.webrtc, agent_id.as_str(), node.now());
+        Ok(Response::new(api::ConnectPhoneResponse { answer, ice_servers }))
     }
 
     async fn connect_visitor(
@@ -155,8 +157,10 @@ impl PhoneService for PhoneApi {
         let (negotiated, answer) = self
             .negotiate(&offer, false)
             .inspect_err(|_| self.0.registry.lock().visitors.release(&flow_id))?;
+        // The visitors of a button are one TURN user, so that its quota keeps them from taking the agents' allocations.
+        let ice_servers = turn::ice_servers(&node.config.webrtc, flow_id.as_str(), now);
         let phone = self.0.spawn(&mut self.0.registry.lock(), Owner::Visitor(flow_id));
         self.hand_over(&phone, negotiated, String::new(), false).await?;
-        Ok(Response::new(api::ConnectVisitorResponse { answer }))
+        Ok(Response::new(api::ConnectVisitorResponse { answer, ice_servers }))
     }
 }

@@ -302,6 +302,26 @@ async fn after_a_lossy_call_a_browser_changes_to_opus_and_is_heard_with_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn agents_and_admitted_visitors_get_turn_credentials_of_their_own() {
+    let world = World::new().await;
+    let button = Flow { call_button: Some(CallButton::default()), ..flow("web", "sales") };
+    world.define(vec![DirectoryFact::FlowDefined(button)]).await;
+    let mut config = world.config();
+    config.webrtc.turn_urls = vec!["turns:turn.example".to_owned()];
+    config.webrtc.turn_secret = serde_json::from_value(json!("0123456789abcdef")).unwrap();
+    let node = world.start(config).await;
+    let (mut phones, offer) = (phones(&node).await, BrowserOffer::create().unwrap().sdp);
+
+    let agent = ConnectPhoneRequest { offer: offer.clone(), ..request("a") };
+    let (flow_id, client_address) = ("flw_web".to_owned(), "192.0.2.1".to_owned());
+    let visitor = ConnectVisitorRequest { flow_id, client_address, offer };
+    let mut servers = phones.connect_phone(agent).await.unwrap().into_inner().ice_servers;
+    servers.extend(phones.connect_visitor(visitor).await.unwrap().into_inner().ice_servers);
+    let users: Vec<_> = servers.iter().map(|it| it.username.split_once(':').unwrap().1).collect();
+    assert_eq!(users, ["agt_anna", "flw_web"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_visitor_calls_a_flow_without_a_trunk_and_abuse_is_refused() {
     let world = World::new().await;
     let button = CallButton { call_count_max: 2, ..CallButton::default() };
