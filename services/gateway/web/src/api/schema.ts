@@ -519,6 +519,66 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/companies/{company_id}/contacts/{contact_id}/evaluations/{evaluation_id}/call": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns which recordings have the agent, and where.
+         * @description Returns which recordings have the agent, and where.
+         */
+        get: operations["GetOwnCall"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/companies/{company_id}/contacts/{contact_id}/evaluations/{evaluation_id}/recording": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns one of them as GetRecording does, but silent while the agent was not with the customer.
+         * @description Returns one of them as GetRecording does, but silent while the agent was not with the customer.
+         */
+        get: operations["GetOwnRecording"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/companies/{company_id}/contacts/{contact_id}/evaluations/{evaluation_id}/transcript": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the messages of a digital contact until the agent left it, without notes and the thread's other contacts.
+         * @description Returns the messages of a digital contact until the agent left it, without notes and the thread's other contacts.
+         */
+        get: operations["GetOwnTranscript"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/contacts/{contact_id}": {
         parameters: {
             query?: never;
@@ -570,8 +630,9 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Links the customer with another address, or undoes a link.
-         * @description Links the customer with another address, or undoes a link.
+         * Links the customer with another address, or undoes a link. On a call, the number or the address must lead to a
+         * @description Links the customer with another address, or undoes a link. On a call, the number or the address must lead to a
+         *     thread; otherwise the link is refused with NOTHING_TO_LINK.
          */
         post: operations["LinkCustomer"];
         delete?: never;
@@ -832,8 +893,9 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Returns the customer's threads, cases and calls at this company.
-         * @description Returns the customer's threads, cases and calls at this company.
+         * Returns the customer's threads, cases and calls at this company. The contact may be a call that the agent is
+         * @description Returns the customer's threads, cases and calls at this company. The contact may be a call that the agent is
+         *     offered, serves or wraps up: its number then identifies the customer, and without one the timeline is empty.
          */
         get: operations["GetTimeline"];
         put?: never;
@@ -894,8 +956,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Objects to answers of an evaluation: once, within 14 days of its release.
-         * @description Objects to answers of an evaluation: once, within 14 days of its release.
+         * Objects to answers of an evaluation: once, and again after a change that the agent did not ask for.
+         * @description Objects to answers of an evaluation: once, and again after a change that the agent did not ask for.
          */
         post: operations["RaiseAppeal"];
         delete?: never;
@@ -998,6 +1060,51 @@ export interface paths {
         get: operations["GetListening"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/messages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists an agent's unread messages and the last 20 read ones. A supervisor who is limited to teams or companies gets
+         * @description Lists an agent's unread messages and the last 20 read ones. A supervisor who is limited to teams or companies gets
+         *     only those that the supervisor sent.
+         */
+        get: operations["ListAgentMessages"];
+        put?: never;
+        /**
+         * Sends an agent a message. It is refused with `TOO_MANY_UNREAD` while the agent has 20 unread ones.
+         * @description Sends an agent a message. It is refused with `TOO_MANY_UNREAD` while the agent has 20 unread ones.
+         */
+        post: operations["SendAgentMessage"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/messages/{number}:confirm": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Confirms that the agent has read a message. Only the agent or an operator's key can. A repeat changes nothing.
+         * @description Confirms that the agent has read a message. Only the agent or an operator's key can. A repeat changes nothing.
+         */
+        post: operations["ConfirmAgentMessage"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2406,6 +2513,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/contacts/{contact_id}/assignments/{evaluation_id}:correct": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Changes answers of a released evaluation that has no open appeal.
+         * @description Changes answers of a released evaluation that has no open appeal.
+         */
+        post: operations["CorrectEvaluation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/contacts/{contact_id}/assignments/{evaluation_id}:decide": {
         parameters: {
             query?: never;
@@ -2416,8 +2543,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Decides an appeal. The first evaluator cannot.
-         * @description Decides an appeal. The first evaluator cannot.
+         * Decides the oldest open appeal. The first evaluator cannot, nor one that changed an appealed answer.
+         * @description Decides the oldest open appeal. The first evaluator cannot, nor one that changed an appealed answer.
          */
         post: operations["DecideAppeal"];
         delete?: never;
@@ -2534,13 +2661,33 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Returns a released evaluation, without logins, coaching notes and the texts of its appeal. Where the operator hides
-         * @description Returns a released evaluation, without logins, coaching notes and the texts of its appeal. Where the operator hides
-         *     the names of agents, it has no comments.
+         * Returns a released evaluation, without the operator's logins, coaching notes and the texts of the agent's appeals.
+         * @description Returns a released evaluation, without the operator's logins, coaching notes and the texts of the agent's appeals.
+         *     Where the operator hides the names of agents, it has no comments of evaluators.
          */
         get: operations["GetEvaluation"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/evaluations/{evaluation_id}:appeal": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Objects to answers of an evaluation for the client: once, and again after a correction.
+         * @description Objects to answers of an evaluation for the client: once, and again after a correction.
+         */
+        post: operations["RaiseClientAppeal"];
         delete?: never;
         options?: never;
         head?: never;
@@ -7741,6 +7888,28 @@ export interface components {
              */
             number: string;
         };
+        /** @description A supervisor's message to an agent. */
+        "trunkline.channels.v1.AgentMessage": {
+            /**
+             * Format: uint64
+             * @description It rises with each message of the agent, with gaps.
+             */
+            number: string;
+            /**
+             * Format: int64
+             * @description When the agent confirmed it, in Unix time; zero while it is unread.
+             */
+            readAtMs: string;
+            /** @description The sender's name, or the request's `author` when that is no person's login. */
+            senderName: string;
+            /**
+             * Format: int64
+             * @description When it was sent, in Unix time.
+             */
+            sentAtMs: string;
+            /** @description The text; empty when its key is lost. */
+            text: string;
+        };
         "trunkline.channels.v1.Attribute": {
             key: string;
             value: string;
@@ -7769,6 +7938,20 @@ export interface components {
             threadId: string;
             title: string;
         };
+        /** @description The message that the agent has read. */
+        "trunkline.channels.v1.ConfirmAgentMessageRequest": {
+            /** @description The recipient, `agt_…`. */
+            agentId?: string;
+            /** @description The login of the person who confirms, which the gateway sets. A key leaves it empty. */
+            author?: string;
+            /**
+             * Format: uint64
+             * @description The message's number.
+             */
+            number?: string;
+        };
+        /** @description The message counts as read. */
+        "trunkline.channels.v1.ConfirmAgentMessageResponse": Record<string, never>;
         "trunkline.channels.v1.Customer": {
             address: string;
             aliases: string[];
@@ -7844,6 +8027,10 @@ export interface components {
         };
         /** @description A customer's history at one company. */
         "trunkline.channels.v1.GetTimelineResponse": {
+            /** @description Whether calls may be missing from `items`, because reporting did not answer. */
+            callsMissing: boolean;
+            /** @description The name in the customer's newest thread that has one, or else in a linked customer's; empty if there is none. */
+            customerName: string;
             /** @description Threads and calls, newest first; at most 50. */
             items: components["schemas"]["trunkline.channels.v1.TimelineItem"][];
             /** @description The customers that are linked with this one. */
@@ -7884,6 +8071,11 @@ export interface components {
         };
         /** @description The change is durable. */
         "trunkline.channels.v1.LinkCustomerResponse": Record<string, never>;
+        /** @description An agent's messages. */
+        "trunkline.channels.v1.ListAgentMessagesResponse": {
+            /** @description Oldest first. */
+            messages: components["schemas"]["trunkline.channels.v1.AgentMessage"][];
+        };
         /** @description Canned replies. */
         "trunkline.channels.v1.ListCannedRepliesResponse": {
             /** @description The token for the next page; empty at the end. */
@@ -8130,6 +8322,25 @@ export interface components {
             /** @description The case. */
             case?: components["schemas"]["trunkline.channels.v1.Case"];
         };
+        /** @description A message to send. */
+        "trunkline.channels.v1.SendAgentMessageRequest": {
+            /** @description The recipient, `agt_…`. */
+            agentId?: string;
+            /** @description The sender, at most 320 bytes. The gateway sets it to the login of a person. */
+            author?: string;
+            /** @description The client's id for the message, `cmd_…`. While the message is listed, a repeat returns the first result. */
+            commandId?: string;
+            /** @description The text, 1 to 500 characters. */
+            text?: string;
+        };
+        /** @description The message is stored. */
+        "trunkline.channels.v1.SendAgentMessageResponse": {
+            /**
+             * Format: uint64
+             * @description Its number.
+             */
+            number: string;
+        };
         /** @description A bot's reply. */
         "trunkline.channels.v1.SendBotReplyRequest": {
             /** @description The company, `cmp_…`. */
@@ -8323,6 +8534,11 @@ export interface components {
             customerTyping: boolean;
             /** @description The kind of inbox, as in Thread. */
             inboxKind: string;
+            /**
+             * Format: uint64
+             * @description The number of the customer's last message; zero if there is none.
+             */
+            lastIncomingNumber: string;
             /**
              * @description The kind of the last message.
              * @enum {string}
@@ -10928,7 +11144,7 @@ export interface components {
              *     a number have none.
              */
             names: components["schemas"]["trunkline.directory.v1.DisplayName"][];
-            /** @description The company's other changes that wait with them, without details. */
+            /** @description The company's other changes that wait with them. A `detail` lists the changed keys, as `name, terms`, without their values. */
             otherChanges: components["schemas"]["trunkline.directory.v1.Change"][];
             /**
              * @description How it ended; unspecified while it is pending.
@@ -11683,6 +11899,8 @@ export interface components {
         "trunkline.media.v1.ConnectPhoneResponse": {
             /** @description The SDP answer. */
             answer: string;
+            /** @description The TURN servers, if the node has any. Configure them before the offer becomes the local description. */
+            iceServers: components["schemas"]["trunkline.media.v1.IceServer"][];
         };
         /** @description Begins a consultation. Names one of the three targets. */
         "trunkline.media.v1.ConsultCallRequest": {
@@ -11764,6 +11982,15 @@ export interface components {
         };
         /** @description The caller hears music. */
         "trunkline.media.v1.HoldCallResponse": Record<string, never>;
+        /** @description TURN servers and their credentials. As JSON it is a browser's `RTCIceServer`. */
+        "trunkline.media.v1.IceServer": {
+            /** @description The password. It opens allocations for ten minutes; an open one outlasts it. */
+            credential: string;
+            /** @description The servers, as `turns:turn.example.com:443?transport=tcp` (RFC 7065). */
+            urls: string[];
+            /** @description The Unix second at which the credentials expire, a colon, and the id of the agent or the flow. */
+            username: string;
+        };
         /** @description Brings the three together. */
         "trunkline.media.v1.JoinCallRequest": {
             /** @description The agent that talks to the caller, `agt_…`. */
@@ -12077,7 +12304,7 @@ export interface components {
              */
             surveyedCount: string;
         };
-        /** @description An agent's objection to answers, and its decision. */
+        /** @description An objection to answers, and its decision. */
         "trunkline.quality.v1.Appeal": {
             /** @description All answers after the decision; empty before it. */
             answers: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
@@ -12087,7 +12314,7 @@ export interface components {
             decision: string;
             /** @description The score before the appeal. */
             firstScore?: components["schemas"]["trunkline.quality.v1.Score"];
-            /** @description The agent's grounds. */
+            /** @description The grounds. */
             grounds: string;
             /** @description The questions. */
             keys: string[];
@@ -12296,12 +12523,36 @@ export interface components {
             /** @description The first three entrants. */
             top: components["schemas"]["trunkline.quality.v1.ContestPlace"][];
         };
+        /** @description A correction. */
+        "trunkline.quality.v1.CorrectEvaluationRequest": {
+            /** @description The answers that change, at least one. */
+            answers?: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The `revision` that the evaluator read; ABORTED when it is another. */
+            baseRevision?: number;
+            /** @description The reason, which the agent and the client read. */
+            comment?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The evaluation, `evl_…`. */
+            evaluationId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.CorrectEvaluationResponse": {
+            /** @description The evaluation. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
         /** @description The decision of an appeal. */
         "trunkline.quality.v1.DecideAppealRequest": {
             /** @description The answers that change. Only appealed questions can, and those that depend on them. */
             answers?: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
             /** @description The login of the author. */
             author?: string;
+            /** @description The `revision` that the evaluator read; ABORTED when it has changed. Zero for the one at which the appeal was raised. */
+            baseRevision?: number;
             /** @description The grounds of the decision. */
             comment?: string;
             /** @description The company, `cmp_…`. */
@@ -12412,17 +12663,19 @@ export interface components {
         "trunkline.quality.v1.Evaluation": {
             /** @description The agent, `agt_…`. */
             agentId: string;
-            /** @description The appeal, if there is one. */
+            /** @description The open appeal that is decided next, or else the latest one. `reviews` has all, and the corrections. */
             appeal?: components["schemas"]["trunkline.quality.v1.Appeal"];
             /**
              * Format: int64
-             * @description Unix time until which the agent can appeal; zero before the release.
+             * @description Unix time until which appeals are taken: 14 days after the release or the latest decision; zero before the release.
              */
             appealUntilMs: string;
             /** @description The evaluator's answers and comments. Absent in lists. */
             assessment?: components["schemas"]["trunkline.quality.v1.Assessment"];
             /** @description The evaluator's login. */
             author: string;
+            /** @description The kinds of review that can begin now. Absent in lists. */
+            availableReviews: ("REVIEW_KIND_UNSPECIFIED" | "REVIEW_KIND_AGENT_APPEAL" | "REVIEW_KIND_CLIENT_APPEAL" | "REVIEW_KIND_CORRECTION")[];
             /** @description The company, `cmp_…`. */
             companyId: string;
             /** @description The contact, `ctc_…`. */
@@ -12440,10 +12693,16 @@ export interface components {
             formVersion: number;
             /** @description The coaching notes, oldest first. */
             notes: components["schemas"]["trunkline.quality.v1.CoachingNote"][];
+            /** @description The kinds of the open appeals, in the order in which they are decided. */
+            openReviews: ("REVIEW_KIND_UNSPECIFIED" | "REVIEW_KIND_AGENT_APPEAL" | "REVIEW_KIND_CLIENT_APPEAL" | "REVIEW_KIND_CORRECTION")[];
             /** @description The queue, `que_…`. */
             queueId: string;
             /** @description How many recordings the contact has. */
             recordingCount: number;
+            /** @description The appeals and corrections, oldest first. The answers of the last decided one count. Absent in lists. */
+            reviews: components["schemas"]["trunkline.quality.v1.Review"][];
+            /** @description From 1. Each decision and correction adds one. */
+            revision: number;
             /** @description The score that counts; absent before the first submission. */
             score?: components["schemas"]["trunkline.quality.v1.Score"];
             /**
@@ -12568,6 +12827,11 @@ export interface components {
             evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
         };
         /** @description The result. */
+        "trunkline.quality.v1.GetOwnCallResponse": {
+            /** @description The recordings that have the agent, in order. */
+            recordings: components["schemas"]["trunkline.quality.v1.OwnRecording"][];
+        };
+        /** @description The result. */
         "trunkline.quality.v1.GetOwnQualityResponse": {
             /** @description The current contests of the companies that the agent served in the last four weeks. */
             contests: components["schemas"]["trunkline.quality.v1.ContestStanding"][];
@@ -12577,6 +12841,15 @@ export interface components {
             kpi?: components["schemas"]["trunkline.quality.v1.Kpi"];
             /** @description The month. */
             month: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetOwnTranscriptResponse": {
+            /** @description The messages in order, at most 200. */
+            messages: components["schemas"]["trunkline.channels.v1.Message"][];
+            /** @description The thread's kind of inbox and its customer's name and address. It has a state only when it is erased. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+            /** @description Whether more messages follow. Ask again after the last one. */
+            truncated: boolean;
         };
         /** @description The result. */
         "trunkline.quality.v1.GetQualityFiguresResponse": {
@@ -12824,6 +13097,17 @@ export interface components {
             /** @description The contest. */
             contest?: components["schemas"]["trunkline.quality.v1.Contest"];
         };
+        /** @description An agent's part of a recording. */
+        "trunkline.quality.v1.OwnRecording": {
+            /** @description The holds and consultations within those spans. */
+            holds: components["schemas"]["trunkline.media.v1.AudioSpan"][];
+            /** @description The pauses of the recording within them. */
+            pauses: components["schemas"]["trunkline.media.v1.AudioSpan"][];
+            /** @description The recording's number within the contact, from 1. */
+            recording: number;
+            /** @description When the agent was with the customer. */
+            spans: components["schemas"]["trunkline.media.v1.AudioSpan"][];
+        };
         /** @description How often agents said a phrase. */
         "trunkline.quality.v1.PhraseFigures": {
             /** @description The agents' parts of calls in which it was looked for. */
@@ -12932,6 +13216,26 @@ export interface components {
             /** @description The evaluation. */
             evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
         };
+        /** @description A client's appeal. */
+        "trunkline.quality.v1.RaiseClientAppealRequest": {
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The grounds, which evaluators and the agent read. */
+            comment?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The evaluation, `evl_…`. */
+            evaluationId?: string;
+            /** @description The questions. */
+            keys?: string[];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.RaiseClientAppealResponse": {
+            /** @description The evaluation, as GetEvaluation returns it. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
         /** @description Records a defect. */
         "trunkline.quality.v1.RaiseDefectRequest": {
             /** @description The author. Required; the gateway fills it in for a person. */
@@ -12968,6 +13272,42 @@ export interface components {
             contactCount: string;
             /** @description The reason; `other`; or empty where the agent chose none. */
             reason: string;
+        };
+        /** @description An appeal or a correction of a released evaluation. */
+        "trunkline.quality.v1.Review": {
+            /** @description All answers after the decision. */
+            answers: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
+            /** @description The login that appealed for the client. */
+            appellant: string;
+            /** @description The login of the evaluator that decided it. */
+            author: string;
+            /** @description The questions whose answers it changed, added or removed. */
+            changedKeys: string[];
+            /**
+             * Format: int64
+             * @description Unix time of its decision. While it is open this is zero, and the fields below are empty.
+             */
+            decidedAtMs: string;
+            /** @description The grounds of the decision, or the reason for the correction. */
+            decision: string;
+            /** @description The grounds of the appeal. */
+            grounds: string;
+            /** @description The appealed questions. */
+            keys: string[];
+            /**
+             * @description What began it.
+             * @enum {string}
+             */
+            kind: "REVIEW_KIND_UNSPECIFIED" | "REVIEW_KIND_AGENT_APPEAL" | "REVIEW_KIND_CLIENT_APPEAL" | "REVIEW_KIND_CORRECTION";
+            /** @description The score before the decision. */
+            previousScore?: components["schemas"]["trunkline.quality.v1.Score"];
+            /**
+             * Format: int64
+             * @description Unix time of its beginning.
+             */
+            raisedAtMs: string;
+            /** @description The score after it. */
+            score?: components["schemas"]["trunkline.quality.v1.Score"];
         };
         /** @description Closes or reopens a defect. */
         "trunkline.quality.v1.ReviewDefectRequest": {
@@ -17534,6 +17874,126 @@ export interface operations {
             };
         };
     };
+    GetOwnCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The evaluated agent, `agt_…`. */
+                agent_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetOwnCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetOwnRecording: {
+        parameters: {
+            query?: {
+                /** @description The recording's number within the contact, from 1; zero for the first. */
+                recording?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The evaluated agent, `agt_…`. */
+                agent_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A part of a file. Over REST, the parts are the body of the answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetOwnTranscript: {
+        parameters: {
+            query?: {
+                /** @description Only messages after this number; zero for all. */
+                afterNumber?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The evaluated agent, `agt_…`. */
+                agent_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetOwnTranscriptResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetDeskContact: {
         parameters: {
             query?: never;
@@ -18448,6 +18908,117 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.GetListeningResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListAgentMessages: {
+        parameters: {
+            query?: {
+                /** @description The login of the person who asks, which the gateway sets. A key leaves it empty. */
+                author?: string;
+                /** @description Leaves out the messages that the agent has confirmed. */
+                unread?: boolean;
+            };
+            header?: never;
+            path: {
+                /** @description The recipient, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description An agent's messages. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListAgentMessagesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SendAgentMessage: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The recipient, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SendAgentMessageRequest"];
+            };
+        };
+        responses: {
+            /** @description The message is stored. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SendAgentMessageResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ConfirmAgentMessage: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The recipient, `agt_…`. */
+                agent_id: string;
+                /** @description The message's number. */
+                number: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.ConfirmAgentMessageRequest"];
+            };
+        };
+        responses: {
+            /** @description The message counts as read. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ConfirmAgentMessageResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -21145,6 +21716,46 @@ export interface operations {
             };
         };
     };
+    CorrectEvaluation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.CorrectEvaluationRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.CorrectEvaluationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     DecideAppeal: {
         parameters: {
             query?: never;
@@ -21405,6 +22016,46 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.quality.v1.GetEvaluationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RaiseClientAppeal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.RaiseClientAppealRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.RaiseClientAppealResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -23301,7 +23952,7 @@ export interface operations {
     ListProposals: {
         parameters: {
             query?: {
-                /** @description How many proposals, at most 1,000; zero for the pending ones and the last 100 others. */
+                /** @description How many proposals, at most 1,000; zero for the pending ones and the last 100 others, or fewer with over 1 MiB of text. */
                 pageSize?: number;
                 /** @description `next_page_token` of the previous page; empty for the first page. */
                 pageToken?: string;
