@@ -3,7 +3,7 @@
 import { api, body } from '../api/client';
 import { passing, Problem } from '../api/problem';
 import { Headset, hid, pairedHeadset } from './headset';
-import { Link, Unreachable, type Command, type NodeState } from './link';
+import { Link, Unreachable, type Answer, type Command, type NodeState } from './link';
 import { MuteKeeper } from './mute';
 import { instanceId, preferences } from './preferences';
 import { permissionDenied, Sound } from './sound';
@@ -216,7 +216,7 @@ export class Engine {
         const problem = error instanceof Problem ? error : undefined;
         if (problem?.reason === 'PHONE_ELSEWHERE') this.end('elsewhere');
         else if (problem && problem.reason !== 'OTHER_NODE' && !passing(problem)) this.end('failed', 'refused');
-        else if (error instanceof Unreachable && !this.alive) this.update({ trouble: 'unreachable' });
+        else if (error instanceof Unreachable && !this.alive) this.update({ trouble: error.trouble });
       }
       const soon = Date.now() - since < RETRY_MS.soonForMs;
       // By now the node has given the call up.
@@ -228,13 +228,13 @@ export class Engine {
     this.connecting = false;
   }
 
-  private async exchange(offer: string, takeOver: boolean): Promise<string> {
+  private exchange(offer: string, takeOver: boolean): Promise<Answer> {
     const request = api.POST('/v1/agents/{agent_id}:connectPhone', {
       params: { path: { agent_id: this.agentId } },
       body: { instanceId: instanceId(), offer, takeOver, opus: this.opus },
       signal: AbortSignal.timeout(OFFER_WITHIN_MS),
     });
-    return (await body(request)).answer;
+    return body(request);
   }
 
   private use(link: Link, first: NodeState): void {

@@ -25,6 +25,7 @@ export function ConnectionQuality(): ReactNode {
       </svg>
       <b>{t(poor ? 'phone.quality.poor' : 'phone.quality.good')}</b>
       {t('phone.quality.figures', { ms: quality.roundTripMs, loss: Math.ceil(quality.lossPercent) })}
+      {quality.relayed && ', TURN'}
     </span>
   );
 }

@@ -4,9 +4,9 @@ import { useSyncExternalStore } from 'react';
 
 import type { MessageId } from '../i18n/languages';
 import type { Engine } from './engine';
-import type { Call, Quality } from './link';
+import type { Call, NetworkTrouble, Quality } from './link';
 
-export type Trouble = 'insecure' | 'microphone' | 'denied' | 'blocked' | 'unreachable' | 'refused';
+export type Trouble = 'insecure' | 'microphone' | 'denied' | 'blocked' | 'refused' | NetworkTrouble;
 
 export interface PhoneState {
   /** `elsewhere`: another tab or computer has the phone. `asleep`: the computer slept, and its person is not back yet. */
@@ -38,7 +38,7 @@ export function statusMessage({ status, trouble, call, signedOut }: PhoneState):
 }
 
 /** How long a call that the person places waits for the phone to connect. */
-const PREPARE_MS = 5000;
+const PREPARE_MS = 10_000;
 
 let state = OFF;
 let engine: Engine | undefined;

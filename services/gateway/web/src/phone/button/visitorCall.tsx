@@ -6,14 +6,15 @@ import { useEffect, useRef, useState, type ReactNode } from 'react';
 
 import { Problem } from '../../api/problem';
 import { useText } from '../../i18n/text';
-import { Link, type Command, type NodeState } from '../link';
+import { Link, Unreachable, type Answer, type Command, type NodeState } from '../link';
 import { permissionDenied, Sound } from '../sound';
 
 /** A visitor cannot reconnect, so the page waits for the network as long as the node does. */
 const LOST_AFTER_MS = 20_000;
 const DIGITS = [...'123456789*0#'];
 
-type Outcome = 'idle' | 'ended' | 'lost' | 'insecure' | 'microphone' | 'noMicrophone' | 'busy' | 'tooOften' | 'failed';
+type Outcome =
+  'idle' | 'ended' | 'lost' | 'insecure' | 'microphone' | 'noMicrophone' | 'busy' | 'tooOften' | 'loopback' | 'failed';
 type Progress = { phase: Outcome } | { phase: 'calling' } | { phase: 'talking'; since: number; muted: boolean };
 
 export async function askButton<T>(flowId: string, offer?: string): Promise<T> {
@@ -24,6 +25,7 @@ export async function askButton<T>(flowId: string, offer?: string): Promise<T> {
 }
 
 function outcomeOf(error: unknown): Outcome {
+  if (error instanceof Unreachable && error.trouble === 'loopback') return 'loopback';
   if (!(error instanceof Problem)) return 'failed';
   if (error.reason === 'TOO_OFTEN') return 'tooOften';
   return error.reason === 'BUTTON_BUSY' || error.reason === 'NO_ROOM' ? 'busy' : 'failed';
@@ -66,7 +68,7 @@ export function useVisitorCall(flowId: string) {
       return finish(permissionDenied(error) ? 'microphone' : 'noMicrophone');
     }
     try {
-      const first = await call.link.open(async (offer) => (await askButton<{ answer: string }>(flowId, offer)).answer);
+      const first = await call.link.open((offer) => askButton<Answer>(flowId, offer));
       call.link.onState = take;
       call.link.onLost = () => finish('lost');
       call.link.setMicrophone(call.sound.microphone);
