@@ -291,11 +291,12 @@ def check_restarts(chart: str) -> None:
         ("maintenance.enabled=true", ""),
         ("settings.gateway.passwords=false", "gateway"),
         ("settings.media.ring_ms=0", "media"),
-        ("media.advertised.node1=203.0.113.99", "media"),
+        ("media.advertised.node1=203.0.113.99", "media turn"),
         ("settings.agent_state.log_keep=5", "agent-state"),
         ("channels.bucket=s3://other", "channels"),
         ("backup.bucket=s3://other", "channels dialler directory reporting"),
-        ("settings.log.kept_ms=0", " ".join(sorted(before))),
+        ("settings.log.kept_ms=0", " ".join(sorted(set(before) - {"turn"}))),
+        ("turn.userQuota=5", "turn"),
     ]:
         after = workloads(render(chart, "one-site-values.yaml", "--set", change))
         restarted = " ".join(sorted(name for name in before if before[name] != after[name]))
@@ -344,6 +345,25 @@ def check_sites(chart: str) -> None:
     """Media nodes in different zones take over each other's calls unless zones are sites."""
     for values, sites in [("one-site-values.yaml", False), ("three-sites-values.yaml", True)]:
         check(("media.site=" in json.dumps(render(chart, values))) == sites, f"{values}: zones should be sites: {sites}")
+
+
+def check_turn(chart: str) -> None:
+    """coturn relays only to the media nodes' port for browsers, and only media has its secret."""
+    values = "turn.mediaNetworks={10.1.77.9/20},media.ports.webrtc=7700,networkPolicy.enabled=false"
+    things = render(chart, "one-site-values.yaml", "--set", values)
+    networks = workloads(things)["turn"]["spec"]["containers"][0]["env"][0]["value"].split()
+    nodes = [f"203.0.113.{it}-203.0.113.{it}" for it in (11, 12, 13)]
+    for machine, expected in [
+        ("10.2.0.1", ["10.1.64.0-10.1.79.255", *nodes]),
+        ("10.1.70.0", ["10.1.64.0-10.1.69.255", "10.1.70.1-10.1.79.255", *nodes]),
+        ("203.0.113.11", ["10.1.64.0-10.1.79.255", *nodes[1:]]),
+    ]:
+        peers = subprocess.check_output(["bash", Path(chart, "files/allowed-peers.sh"), machine, *networks], text=True).split()
+        check(peers == [f"allowed-peer-ip={it}" for it in expected], f"on {machine} coturn has {peers}")
+    egress = [thing["spec"]["egress"] for thing in things if thing["kind"] == "NetworkPolicy"]
+    check(egress == [[{"ports": [{"port": 7700, "protocol": "UDP"}]}]], f"coturn may send to {egress}")
+    holders = [name for name, _, spec in pods(things) if "turn_secret" in secret_folders(spec)]
+    check(holders == ["trunkline-media"], f"the secret of coturn is in {holders}")
 
 
 def check_alerts(chart: str) -> None:
@@ -429,6 +449,7 @@ def main(chart, program):
     check_proxies(chart)
     check_jobs(chart)
     check_sites(chart)
+    check_turn(chart)
     check_alerts(chart)
     check_reference(chart)
     check_metrics(chart)

@@ -66,3 +66,7 @@
 - {release: a-release-whose-name-is-far-too-long, values: {}, says: "the release name a-release-whose-name-is-far-too-long is too long"}
 - {values: {load: {enabled: true}}, says: "load.keySecret: name a Secret"}
 - {values: {load: {enabled: true, keySecret: key}}, says: "load.scenario: expected a scenario"}
+- {values: {turn: {host: turn.example.com}}, says: "turn.tlsSecret: name a Secret"}
+- {values: {turn: {host: turn.example.com, tlsSecret: a}}, says: "turn.secret: name a Secret"}
+- {values: {turn: {host: turn.example.com, tlsSecret: a, secret: b}}, says: "turn.mediaNetworks: name the networks"}
+- {values: {turn: {mediaNetworks: [10.0.0.1]}}, says: "turn.mediaNetworks: `10.0.0.1` is no network"}

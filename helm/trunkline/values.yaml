@@ -179,6 +179,20 @@ media:
   nodeSelector: {}
   tolerations: []
 
+# coturn, for browsers whose network lets out only TLS to port 443. Its pods need machines without media.
+turn:
+  host: ""                 # the DNS name of its Service's address; no coturn when empty
+  tlsSecret: ""            # a Secret with tls.crt and tls.key for that name, from an authority that browsers trust
+  secret: ""               # a Secret whose key `secret` signs the credentials; coturn also accepts its other keys
+  mediaNetworks: []        # the networks of the media nodes; not needed with media.advertised
+  userQuota: 100           # allocations at one pod: of one agent, or of all visitors of one call button
+  totalQuota: 2000         # and of all together
+  replicas: 2
+  service: {type: LoadBalancer, annotations: {}}
+  resources: {requests: {cpu: 250m, memory: 256Mi}, limits: {memory: 1Gi}}
+  nodeSelector: {}
+  tolerations: []
+
 # One owns, the others stand by.
 routing:
   replicas: 2              # they share the cells, and each is the standby of the others

@@ -45,6 +45,7 @@ media:
   soundsClaim: sounds
   tlsSecret: trunkline-sip-tls
   files: [trunk-passwords, trunkline-recordings]
+turn: {host: turn.example.com, tlsSecret: turn-tls, secret: trunkline-turn}   # on a further machine
 directory: {replicas: 2}
 billing: {replicas: 2}
 reporting: {replicas: 2, files: [trunkline-mail]}

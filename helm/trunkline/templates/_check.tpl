@@ -25,7 +25,7 @@
 {{- fail (printf "%s.storage: `%s` is no amount of the form 10Gi" $key $of.storage) }}
 {{- end }}
 {{- end }}
-{{- range $key, $networks := dict "media.trunks" $media.trunks "networkPolicy.nodeNetworks" .Values.networkPolicy.nodeNetworks }}
+{{- range $key, $networks := dict "media.trunks" $media.trunks "networkPolicy.nodeNetworks" .Values.networkPolicy.nodeNetworks "turn.mediaNetworks" (.Values.turn).mediaNetworks }}
 {{- range $networks }}
 {{- if not (regexMatch "^([0-9]{1,3}\\.){3}[0-9]{1,3}/([0-9]|[12][0-9]|3[0-2])$" .) }}
 {{- fail (printf "%s: `%s` is no network of the form 10.1.0.0/16" $key .) }}
@@ -62,6 +62,17 @@
 {{- end }}
 {{- if ne (len $used) (len (uniq $numbers)) }}
 {{- fail (printf "media.ports: %s must differ" (join ", " $used)) }}
+{{- end }}
+{{- if (.Values.turn).host }}
+{{- if not .Values.turn.tlsSecret }}{{ fail "turn.tlsSecret: name a Secret with the certificate of turn.host" }}{{ end }}
+{{- if not .Values.turn.secret }}{{ fail "turn.secret: name a Secret whose key `secret` has at least 16 random characters" }}{{ end }}
+{{- if not (or .Values.turn.mediaNetworks $media.advertised) }}
+{{- fail "turn.mediaNetworks: name the networks of the media nodes, as 10.1.0.0/24; coturn relays to no other address" }}
+{{- end }}
+{{- if not (include "trunkline.webrtcPort" .) }}{{ fail "media.ports.webrtc: name a port, because 7600 is taken and coturn is confined to one" }}{{ end }}
+{{- if ((.Values.settings.media).webrtc).turn_urls }}
+{{- fail "settings.media.webrtc.turn_urls: is for a TURN server of your own; leave it out, or leave turn.host empty" }}
+{{- end }}
 {{- end }}
 {{- range $of := list "media" "gateway" }}
 {{- with index $.Values $of "autoscaling" }}

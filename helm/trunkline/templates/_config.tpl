@@ -76,6 +76,10 @@ s3_endpoint: {{ . | quote }}
 {{- $_ := set $given.media.plane "prompt_dir" "/sounds/prompts" }}
 {{- $_ := set $given.media.plane "music_dir" "/sounds/music" }}
 {{- end }}
+{{- with (.Values.turn).host }}
+{{- $urls := list (printf "turns:%s:443?transport=tcp" .) }}
+{{- $_ := set $given.media "webrtc" (dict "turn_urls" $urls "turn_secret" (dict "file" "/files/turn_secret/secret")) }}
+{{- end }}
 {{- $given = mergeOverwrite $given (include "trunkline.storeSettings" . | fromJson) }}
 {{- if .Values.tls.enabled }}
 {{- $_ := set $given "tls" (dict "files" "/tls" "domain" (include "trunkline.domain" .) "mode" .Values.tls.mode) }}

@@ -78,6 +78,7 @@ name, so these folders cannot be those of a service's `files`.
   "messages" ($stores.messages).secret
   "recordings_bucket" ($stores.recordings).secret
   "recordings_key" ($root.Values.recordings).keySecret
+  "turn_secret" ($root.Values.turn).secret
   "backup_bucket" ($stores.backup).secret }}
 {{- /* The commands that work on all stores need those of media's files that settings.media.recordings names. */}}
 {{- if hasKey (index . 1) "media" }}
