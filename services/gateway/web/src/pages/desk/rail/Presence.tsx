@@ -11,7 +11,7 @@ import { Action } from '../../../parts/Action';
 import { Since } from '../../../parts/Since';
 import { Refusal, Why } from '../../../parts/Why';
 import { usePhone } from '../../../phone';
-import { breakEndsAtMs, contactSlots, inCall, type State } from '../../staff/activity';
+import { breakEndsAtMs, contactSlots, inCall, type State, stateOf } from '../../staff/activity';
 import { AgentState, StateMark } from '../../staff/AgentState';
 import { BreakFields, breakIn } from '../../staff/BreakFields';
 import { shortcutProps } from '../Command';
@@ -67,7 +67,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
     <section aria-label={t('desk.myState')}>
       <div className="spread presence">
         <b role="status">{outdated ? t('desk.reconnecting') : <AgentState of={agent} />}</b>
-        {agent.sessionId && !outdated && (
+        {agent.sessionId && !outdated && stateOf(agent) !== 'unreachable' && (
           <span className="quiet">
             <Since at={agent.sinceMs} />
           </span>
