@@ -40,12 +40,11 @@ need_cargo() {
 # Of the sound packages, the second has the prompts, the first only the name `en` for their directory.
 need_calls() { need_packages curl sip-tester asterisk-core-sounds-en asterisk-core-sounds-en-wav asterisk-moh-opsound-wav; }
 
-# Tests start Dovecot themselves, on loopback. The package would also start a server for the whole network.
-need_dovecot() {
-    need_command openssl openssl
-    [[ ! -x /usr/lib/dovecot/imap ]] || return 0
-    need_packages dovecot-imapd
-    [[ ! -d /run/systemd/system ]] || as_root systemctl disable --now dovecot >/dev/null 2>&1 || say "could not stop the system's Dovecot"
+# need_server PACKAGE UNIT PROGRAM. Tests start the server themselves. The package would also start one for the whole network.
+need_server() {
+    [[ ! -x $3 ]] || return 0
+    need_packages "$1"
+    [[ ! -d /run/systemd/system ]] || as_root systemctl disable --now "$2" >/dev/null 2>&1 || say "could not stop the system's $2"
 }
 
 need_venv() { python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv; }

@@ -160,7 +160,7 @@ lint_scripts() {
     linters=$(target)/python-linters
     shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready \
         crates/connectors/tests/peers/ready crates/keys/tests/peers/ready crates/places/tests/peers/ready \
-        services/quality/tests/peers/ready || return
+        services/quality/tests/peers/ready helm/trunkline/files/*.sh || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
     "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
     "$linters/bin/ruff" check --no-cache chaos/rounds/peers services/quality/tests/peers || return
@@ -204,7 +204,7 @@ start_peers() {
     export TRUNKLINE_WEBHOOK_LIBRARY
     TRUNKLINE_INVOICE_VALIDATORS=$(crates/invoices/tests/validators/ready) || stop "no validators for the tests of invoices"
     if has_mailpit; then
-        need_dovecot
+        need_server dovecot-imapd dovecot /usr/lib/dovecot/imap
         TRUNKLINE_INBOX_PEERS=$(crates/connectors/tests/peers/ready) || stop "no servers for the tests of inboxes"
         export TRUNKLINE_INBOX_PEERS
     fi
@@ -267,6 +267,14 @@ run_browser() {
     need_command chromium chromium
     need_command npm nodejs npm
     step 'browser' playwright_tests services/gateway/web/check --demo "$(target)/debug/trunkline-loadtest" "${part[@]}"
+    runs extended || return 0
+    if unshare --map-root-user --net true 2>/dev/null; then
+        need_packages firefox-esr iproute2 openssl pulseaudio socat
+        need_server coturn coturn /usr/bin/turnserver
+        step 'turn and firefox' playwright_tests services/gateway/web/check --network "$(target)/debug/trunkline"
+    else
+        skip_step 'turn and firefox' 'needs a network namespace'
+    fi
 }
 
 # One smoke run; its output is kept for the comparison.

@@ -19,6 +19,8 @@ export default defineConfig<object, WorkerOptions>({
     // One worker, because each worker starts a demo of its own.
     { name: 'demo', testMatch: DEMO, workers: 1, use: { withDemo: true } },
     { name: 'cluster', testMatch: /\.spec\.ts$/, testIgnore: DEMO, fullyParallel: true },
+    // `./check --network` sets this, inside a network namespace of their own.
+    ...(process.env.TRUNKLINE_NETNS ? [{ name: 'network', testMatch: /\.network\.ts$/, workers: 1 }] : []),
     // Only `./dev bench floor` sets this: a benchmark is no test.
     ...(process.env.TRUNKLINE_BENCH ? [{ name: 'bench', testMatch: /\.bench\.ts$/, timeout: 900_000 }] : []),
   ],

@@ -8,10 +8,10 @@ import type { LaunchOptions } from '@playwright/test';
 /** A name for loopback that the portal does not recognise as loopback. */
 export const OTHER_HOST = 'portal.test';
 
-function onPath(...names: string[]): string {
+export function onPath(...names: string[]): string {
   const dirs = (process.env.PATH ?? '').split(path.delimiter);
   const found = names.flatMap((name) => dirs.map((dir) => path.join(dir, name))).find((it) => existsSync(it));
-  if (!found) throw new Error('missing: Chromium (Debian package chromium), or its path in CHROMIUM');
+  if (!found) throw new Error(`missing: ${names.join(' or ')} on the PATH`);
   return found;
 }
 

@@ -107,7 +107,10 @@ export const test = base.extend<Fixtures, WorkerOptions & WorkerClusters>({
         ...options,
       });
       contexts.push(context);
-      context.on('weberror', (it) => errors.push(String(it.error())));
+      context.on('weberror', (it) => {
+        // Firefox logs a connection that fails as if a script had thrown it.
+        if (!String(it.error()).startsWith('WebRTC: ICE failed')) errors.push(String(it.error()));
+      });
       context.on('console', (it) => {
         // A refused request is no error of the page: the page reports it.
         if (it.type() === 'error' && !it.text().startsWith('Failed to load resource')) errors.push(it.text());
