@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-3k6iXK-9.js";

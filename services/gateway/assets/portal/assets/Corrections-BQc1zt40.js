@@ -1,1 +1,0 @@
-export{n as EarlierState}from"./Corrections-Dk4I028I.js";

@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-UT0V6kk8.js";

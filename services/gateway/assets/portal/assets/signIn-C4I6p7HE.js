@@ -1,0 +1,1 @@
+export{r as signIn}from"./signIn-tn814Zta.js";
