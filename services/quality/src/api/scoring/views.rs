@@ -74,6 +74,11 @@ pub(super) async fn whole(port: &Port, mut it: Evaluation) -> Result<api::Evalua
     let (appeal, now) = (current_appeal(&it), port.context().platform.clock.now());
     let available = ReviewKind::ALL.into_iter().filter(|kind| it.admits(*kind, now).is_ok());
     let available_reviews = available.map(review_kind).collect();
+    let first_answers = answers(it.assessment.answers.clone());
+    // A program that knows no `reviews` takes the answers of a decided appeal, or else those of the assessment.
+    if appeal.as_ref().is_none_or(|it| it.answers.is_empty()) {
+        it.assessment.answers = it.answers().to_vec();
+    }
     let notes = it.notes.into_iter().map(|(author, at, comment)| api::CoachingNote {
         author,
         added_at_ms: at.0,
@@ -88,6 +93,7 @@ pub(super) async fn whole(port: &Port, mut it: Evaluation) -> Result<api::Evalua
         appeal,
         reviews: it.reviews.into_iter().map(review).collect(),
         available_reviews,
+        first_answers,
         notes: notes.collect(),
         ..summary
     })
@@ -133,8 +139,9 @@ fn review(it: Review) -> api::Review {
 /// The open appeal that is decided next, or else the latest one.
 fn current_appeal(it: &Evaluation) -> Option<api::Appeal> {
     let latest = || it.reviews.iter().rfind(|it| it.kind != ReviewKind::Correction);
-    let api::Review { keys, grounds, author, decision, answers, previous_score, .. } =
+    let api::Review { keys, grounds, author, decision, decided_at_ms, previous_score, .. } =
         review(it.open_appeals().next().or_else(latest)?.clone());
+    let answers = if decided_at_ms == 0 { Vec::new() } else { answers(it.answers().to_vec()) };
     let first_score = previous_score.or_else(|| it.score.as_ref().map(score));
     Some(api::Appeal { keys, grounds, author, decision, answers, first_score })
 }

@@ -209,6 +209,13 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
         assert_eq!((status, answer["reason"].as_str().unwrap_or_default()), expected, "{answer}");
     }
     comes_to(150, 700);
+    let points = || {
+        let it = &cluster.get(&evaluation).unwrap()["evaluation"];
+        ["assessment", "appeal"].map(|part| {
+            list(&it[part], "answers").iter().map(|it| int(it, "point_count")).collect::<Vec<_>>()
+        })
+    };
+    assert_eq!(points(), [vec![1, 1], vec![0, 2]], "a decided appeal has the answers that count");
     let appeal = json!({"author": "ines", "keys": ["tone"], "comment": "marker-client 4111111111111111"});
     for (key, company) in [(BETA_KEY, "cmp_alpha"), (BETA_KEY, "cmp_beta"), (OPERATOR_KEY, "cmp_alpha")] {
         assert_eq!(post(key, format!("{}:appeal", path(company, "evaluations")), &appeal).0, 404);
@@ -217,6 +224,7 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
     let read =
         ["client", "verdict", "appeal", "decision", "note"].map(|it| seen.contains(&format!("marker-{it}")));
     assert_eq!(read, [true, true, false, false, false], "{seen}");
+    assert_eq!(points(), [vec![0, 2], vec![]], "beside an open appeal the assessment has them");
     cluster.post(&format!("{assignment}:decide"), &verdict("olga", 3, "tone", 1)).unwrap();
     comes_to(75, 450);
     assert_eq!([paid(&month), paid(&next_month)], [150_000_000, -75_000_000]);
@@ -231,10 +239,7 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
         .collect::<Vec<_>>();
     assert_eq!(previous, [5_000, 7_500, 5_000]);
     let person = json!({"address": CALLER});
-    let exported = until("the export", || {
-        let exported = cluster.post(&format!("{ALPHA}/personal-data:export"), &person)?;
-        hold(exported.to_string().contains("marker-"), &exported).map(|_| exported.clone())
-    });
+    let exported = until("the export", || cluster.post(&format!("{ALPHA}/personal-data:export"), &person));
     assert_eq!(exported.to_string().matches("marker-").count(), 7, "{exported}");
     assert_eq!(exported.to_string().matches(" ************1111").count(), 7, "{exported}");
     cluster.post(&format!("{ALPHA}/personal-data:erase"), &person).unwrap();

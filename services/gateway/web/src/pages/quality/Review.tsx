@@ -24,11 +24,11 @@ export const standing = ({ assessment, reviews }: Evaluation): Assessment => ({
 export function Review({ of }: { of: Evaluation }): ReactNode {
   const t = useText();
   const { dayTime } = useFormats();
-  const { reviews, assessment, notes } = of;
+  const { reviews, firstAnswers, notes } = of;
   return (
     <>
       {[...reviews.entries()].map(([index, it]) => (
-        <ReviewEntry key={index} of={of} review={it} before={(reviews[index - 1] ?? assessment)?.answers ?? []} />
+        <ReviewEntry key={index} of={of} review={it} before={reviews[index - 1]?.answers ?? firstAnswers} />
       ))}
       {notes.length > 0 && (
         <section className="review">
