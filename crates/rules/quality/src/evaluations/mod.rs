@@ -19,7 +19,7 @@ use trunkline_model::vocabulary::{
 };
 
 pub(crate) use self::record::fold;
-pub use self::record::{Evaluation, EvaluationState, evaluation, form, of_period, open};
+pub use self::record::{Evaluation, EvaluationState, appealable, evaluation, form, of_period, open};
 pub use self::reviews::{Review, ReviewDecision, ReviewKind, Verdict, appeal, correct, decide_appeal};
 pub(crate) use self::score::basis_points;
 pub use self::score::{Score, asked, checked, fitting};

@@ -113,6 +113,13 @@ pub fn of_period(rows: &dyn Rows, owner: &str, period: &Range<Timestamp>) -> Vec
     ids.iter().filter_map(|it| evaluation(rows, it)).collect()
 }
 
+/// The evaluations that an agent can appeal. A correction reopens one of any age.
+pub fn appealable(rows: &dyn Rows, agent_id: &AgentId, now: Timestamp) -> Vec<Evaluation> {
+    let mut all = of_period(rows, agent_id.as_str(), &(Timestamp(0)..now));
+    all.retain(|it| it.admits(ReviewKind::AgentAppeal, now).is_ok());
+    all
+}
+
 /// The oldest evaluations of a company that wait for an evaluator.
 pub fn open(
     rows: &dyn Rows,

@@ -165,11 +165,20 @@ impl KpiService for QualityApi {
         let (own, period, now) =
             (agent_id.clone(), month.period.clone(), port.context().platform.clock.now());
         let read = port.read(move |rows| {
-            (evaluations::of_period(rows, own.as_str(), &period), contests::offered(rows, &own, now))
+            (
+                evaluations::of_period(rows, own.as_str(), &period),
+                evaluations::appealable(rows, &own, now),
+                contests::offered(rows, &own, now),
+            )
         });
-        let (all, offered) = read.await?;
+        let (all, appealable, offered) = read.await?;
         let mut answer =
             GetOwnQualityResponse { month: month.month.to_string(), ..GetOwnQualityResponse::default() };
+        answer.appealable_months = port.context().with_directory(|directory, now| {
+            let months = appealable.iter().filter_map(|it| LocalMonth::holding(directory, now, it.ended_at));
+            months.filter(|it| it.month != month.month).map(|it| it.month.to_string()).collect()
+        });
+        answer.appealable_months.dedup();
         for it in all.into_iter().rev().filter(evaluations::Evaluation::released) {
             answer.evaluations.push(views::whole(&port, it).await?);
         }

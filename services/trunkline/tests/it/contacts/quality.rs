@@ -190,6 +190,9 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
     let figures = cluster.get(&format!("{ALPHA}/quality?month={month}")).unwrap();
     assert_eq!(text(&list(&figures, "reasons")[0], "reason"), "Booking/Change");
 
+    let appealable = || cluster.get("/v1/agents/agt_1/quality").unwrap()["appealableMonths"].clone();
+    assert_eq!(appealable(), json!([]));
+
     // A correction and a client's appeal revise the closed month in the same way.
     let post =
         |key: &str, path: String, body: &Value| ask(cluster.http(), "POST", &path, key, Some(body)).unwrap();
@@ -209,6 +212,7 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
         assert_eq!((status, answer["reason"].as_str().unwrap_or_default()), expected, "{answer}");
     }
     comes_to(150, 700);
+    assert_eq!(appealable(), json!([month]));
     let points = || {
         let it = &cluster.get(&evaluation).unwrap()["evaluation"];
         ["assessment", "appeal"].map(|part| {

@@ -1,7 +1,7 @@
 import './quality.css';
 
 import { useMutation, useQuery } from '@tanstack/react-query';
-import { useNavigate, useSearch } from '@tanstack/react-router';
+import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { useRef, useState, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
@@ -32,13 +32,14 @@ export function MyQuality(): ReactNode {
   const [search, navigate, months] = [useSearch({ from: PAGE }), useNavigate({ from: PAGE }), useMonths()];
   const month = search.month ?? months[0] ?? '';
   const [{ agentId = '' }, refreshing, now] = [useSession(), useRefreshing(), useNow(60_000)];
+  const formats = useFormats();
   const allowed = useMay('ownQuality') && agentId !== '';
   const read = useQuery({ ...ownQualityQuery(agentId, month), enabled: allowed });
   const entering = useMutation({
     mutationFn: (it: Standing) => refreshing(enterContest(agentId, it.contest?.contestId ?? '', !it.entered)),
   });
   if (!allowed) return <Missing />;
-  const { kpi, evaluations = [], contests = [] } = read.data ?? {};
+  const { kpi, evaluations = [], contests = [], appealableMonths = [] } = read.data ?? {};
   return (
     <main id="main" className="page quality">
       <div className="heading">
@@ -46,6 +47,13 @@ export function MyQuality(): ReactNode {
         <MonthSelect value={month} pick={(it) => void navigate({ search: { month: it } })} />
       </div>
       <Late of={read} />
+      {appealableMonths.map((it) => (
+        <p key={it}>
+          <Link to={PAGE} search={{ month: it }}>
+            {t('review.otherMonth', { month: formats.month(it) })}
+          </Link>
+        </p>
+      ))}
       {kpi ? <KpiParts of={kpi} /> : read.data && <p className="lead quiet">{t('kpi.noneOwn')}</p>}
       <section>
         <h2>{t('scoring.evaluations')}</h2>
