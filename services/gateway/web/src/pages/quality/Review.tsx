@@ -73,7 +73,7 @@ function ReviewEntry({
           {t('review.about', { at: dayTime(review.raisedAtMs), questions: list(appealed) })}
         </p>
       )}
-      <Comment author={review.appellant} text={review.grounds} />
+      <Comment author={review.appellant && t('review.appellant', { login: review.appellant })} text={review.grounds} />
       <p>
         {decided(review)
           ? t(review.changedKeys.length > 0 ? 'review.changed' : 'review.unchanged', {
