@@ -32,6 +32,7 @@ export function PastContact({
       <span className="small quiet">{details.filter(Boolean).join(' · ')}</span>
       {notes.map((it) => (
         <span key={`${it.notedAtMs} ${it.text}`} className="small said">
+          {it.agentId !== contact.agentId && <b>{name(it.agentId)}: </b>}
           {it.text}
         </span>
       ))}
