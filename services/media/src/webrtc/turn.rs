@@ -36,7 +36,9 @@ pub(super) fn check(config: &WebrtcConfig) -> Result<(), String> {
     } else if urls.len() > URL_COUNT_MAX {
         Err(format!("turn_urls: expected at most {URL_COUNT_MAX}"))
     } else if urls.is_empty() && !secret.is_empty() {
-        Err("turn_urls: is needed with turn_secret".to_owned())
+        Err("turn_secret: needs turn_urls".to_owned())
+    } else if !urls.is_empty() && secret.is_empty() {
+        Err("turn_urls: needs turn_secret".to_owned())
     } else if !urls.is_empty() && secret.len() < SECRET_LEN_MIN {
         Err(format!("turn_secret: expected at least {SECRET_LEN_MIN} characters"))
     } else {
@@ -109,9 +111,9 @@ mod tests {
     #[test]
     fn urls_and_a_long_secret_come_together() {
         for (url_count, secret, refusal) in [
-            (0, SECRET, "turn_urls: is needed with turn_secret"),
+            (0, SECRET, "turn_secret: needs turn_urls"),
             (5, SECRET, "turn_urls: expected at most 4"),
-            (1, "", "turn_secret: expected at least 16 characters"),
+            (1, "", "turn_urls: needs turn_secret"),
             (1, &SECRET[1..], "turn_secret: expected at least 16 characters"),
         ] {
             assert_eq!(config(&vec!["turn:a.example"; url_count], secret).check().unwrap_err(), refusal);
