@@ -12306,7 +12306,7 @@ export interface components {
         };
         /** @description An objection to answers, and its decision. */
         "trunkline.quality.v1.Appeal": {
-            /** @description All answers after the decision; empty before it. */
+            /** @description The answers that count, with later corrections; empty before the decision. */
             answers: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
             /** @description The login of the evaluator that decided it. */
             author: string;
@@ -12670,7 +12670,7 @@ export interface components {
              * @description Unix time until which appeals are taken: 14 days after the release or the latest decision; zero before the release.
              */
             appealUntilMs: string;
-            /** @description The evaluator's answers and comments. Absent in lists. */
+            /** @description The evaluator's comments, and the answers that count unless `appeal` has answers. Absent in lists. */
             assessment?: components["schemas"]["trunkline.quality.v1.Assessment"];
             /** @description The evaluator's login. */
             author: string;
@@ -12687,6 +12687,8 @@ export interface components {
             endedAtMs: string;
             /** @description The evaluation, `evl_…`. */
             evaluationId: string;
+            /** @description The answers before any review. Absent in lists. */
+            firstAnswers: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
             /** @description The form, in the version that the evaluation began with. Absent in lists. */
             form?: components["schemas"]["trunkline.directory.v1.EvaluationForm"];
             /** @description The number of that version. */
@@ -12833,6 +12835,8 @@ export interface components {
         };
         /** @description The result. */
         "trunkline.quality.v1.GetOwnQualityResponse": {
+            /** @description The other months with an evaluation that the agent can appeal now, oldest first. */
+            appealableMonths: string[];
             /** @description The current contests of the companies that the agent served in the last four weeks. */
             contests: components["schemas"]["trunkline.quality.v1.ContestStanding"][];
             /** @description The released evaluations of the month's contacts, whole, newest first. */
