@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-F9NnPP5k.js";
