@@ -2,6 +2,7 @@
 import { parse } from '@formatjs/icu-messageformat-parser';
 
 const MESSAGES = /src\/i18n\/([a-z]+\/)?[a-z]+\.json$/;
+const SERVER_MESSAGES = /src\/i18n\/server\/[a-z]+\/[a-z]+\.json$/;
 
 export function readyMessages() {
   return {
@@ -18,8 +19,9 @@ export function readyMessages() {
       },
     }),
     transform(text, id) {
-      if (!MESSAGES.test(id)) return null;
-      const messages = Object.entries(JSON.parse(text)).map(([key, message]) => [key, parse(message)]);
+      if (!MESSAGES.test(id) && !SERVER_MESSAGES.test(id)) return null;
+      const shown = Object.entries(JSON.parse(text)).filter(([, message]) => message !== null);
+      const messages = MESSAGES.test(id) ? shown.map(([key, message]) => [key, parse(message)]) : shown;
       return { code: `export default ${JSON.stringify(Object.fromEntries(messages))}`, map: null, moduleType: 'js' };
     },
   };

@@ -1,6 +1,6 @@
 /** Messages and numbers in the reader's language, instants in the zone of the view. */
 
-import { useMemo, type ReactNode } from 'react';
+import { createContext, useContext, useMemo, type ReactNode } from 'react';
 import { FormattedMessage, useIntl } from 'react-intl';
 
 import { useZone } from '../app/zone';
@@ -18,6 +18,21 @@ export function useText(): (id: MessageId, values?: Values) => string {
 /** A message with parts set off: `<b>` in it is bold, and each element in `values` stays one. */
 export function Text({ id, values }: { id: MessageId; values?: Record<string, ReactNode> }): ReactNode {
   return <FormattedMessage id={id} values={values} />;
+}
+
+export const ServerTranslator = createContext<((message: string) => string) | undefined>(undefined);
+
+/** Translates a message of the server, which writes English. */
+export const useServerText = (): ((message: string) => string) => useContext(ServerTranslator) ?? String;
+
+/** A message of the server in the reader's language. One that has no translation is marked as English. */
+export function ServerText({ of, className }: { of: string; className?: string }): ReactNode {
+  const text = useServerText()(of);
+  return (
+    <span lang={/[а-я]/.test(text) ? undefined : 'en'} className={className}>
+      {text}
+    </span>
+  );
 }
 
 function formats(locale: string, zone: string) {

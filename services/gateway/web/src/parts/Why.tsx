@@ -3,9 +3,9 @@ import { useIntl } from 'react-intl';
 
 import { notInstalled, Problem } from '../api/problem';
 import type { MessageId } from '../i18n/languages';
-import { useText } from '../i18n/text';
+import { ServerText, useServerText, useText } from '../i18n/text';
 
-/** The messages of reasons that have no `refusal.REASON`. With neither, the gateway's English sentence is shown. */
+/** The messages of reasons that have no `refusal.REASON`. With neither, the gateway's own sentence is translated. */
 const KNOWN: Record<string, MessageId> = {
   UNAVAILABLE: 'problem.away',
   DEADLINE_EXCEEDED: 'problem.late',
@@ -41,18 +41,19 @@ const KNOWN: Record<string, MessageId> = {
 /** Why something failed, in words: never what a browser calls it. */
 export function Why({ of }: { of: unknown }): ReactNode {
   const t = useText();
+  const serverText = useServerText();
   const { messages } = useIntl();
   if (!of) return null;
-  if (!(of instanceof Problem)) return of instanceof Refusal ? of.message : t('late.silent');
+  if (!(of instanceof Problem)) return of instanceof Refusal ? serverText(of.message) : t('late.silent');
   const id = notInstalled(of) ? 'problem.absent' : KNOWN[of.reason];
   // `reporting does not answer now`: the service comes first.
   if (id) return t(id, { service: of.message.split(' ')[0] ?? '' });
   const own = `refusal.${of.reason}`;
   if (own in messages) return t(own as MessageId);
-  return <span lang="en">{of.message}</span>;
+  return <ServerText of={of.message} />;
 }
 
-/** A reason that the portal itself gives, in the reader's language. */
+/** A reason that the portal itself gives, or a problem from the body of an answer. */
 export class Refusal extends Error {}
 
 /** Why a deed failed, below its button. Empty while there is nothing to say, so that screen readers hear it come. */

@@ -2,6 +2,7 @@ import { createContext, useCallback, useContext, useEffect, useMemo, useState, t
 import { IntlProvider } from 'react-intl';
 
 import { localeOf, messagesOf, rememberLanguage, type Language, type Messages } from '../../i18n/languages';
+import { ServerTranslator } from '../../i18n/text';
 
 interface Choice {
   language: Language;
@@ -29,6 +30,11 @@ export function LanguageProvider(props: { language: Language; messages: Messages
       setSpoken((now) => (now.whole ? now : { language: first, messages: all, whole: true })),
     );
   }, [first]);
+  const [server, setServer] = useState<{ translate: (message: string) => string }>();
+  // This catalogue is large and seldom needed, so no page waits for it. Without it the server's messages stay English.
+  useEffect(() => {
+    if (language === 'ru') import('../../i18n/server/russian').then(setServer, () => {});
+  }, [language]);
   const show = useCallback(async (next: Language) => {
     setSpoken({ language: next, messages: await messagesOf(next), whole: true });
   }, []);
@@ -42,7 +48,7 @@ export function LanguageProvider(props: { language: Language; messages: Messages
   return (
     <Chosen value={choice}>
       <IntlProvider locale={localeOf(language)} messages={messages} defaultRichTextElements={rich}>
-        {props.children}
+        <ServerTranslator value={language === 'ru' ? server?.translate : undefined}>{props.children}</ServerTranslator>
       </IntlProvider>
     </Chosen>
   );

@@ -7,7 +7,7 @@ import { useNow } from '../../app/now';
 import { useSession } from '../../app/session';
 import { useLanguage } from '../../app/shell/Language';
 import { dayOf } from '../../format/time';
-import { useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Amount, useAmountIn } from '../../parts/Amount';
 import { DayField } from '../../parts/DateField';
@@ -75,9 +75,11 @@ function Preview({ company, month }: { company: string; month: string }): ReactN
       )}
       {problems.length > 0 && (
         <>
-          <ul className="missed" lang="en">
+          <ul className="missed">
             {problems.map((it) => (
-              <li key={it}>{it}</li>
+              <li key={it}>
+                <ServerText of={it} />
+              </li>
             ))}
           </ul>
           <label className="choice">

@@ -6,7 +6,7 @@ import { releaseWork, suspendedQuery, type Suspended as Work } from '../../api/b
 import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
 import { duration } from '../../format/duration';
-import { useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import type { Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
@@ -33,7 +33,7 @@ export function Suspended({ company }: { company: string }): ReactNode {
           ),
       },
       { id: 'agent', title: t('column.agent'), cell: (it) => (it.agentId ? name(it.agentId) : '–'), wide: true },
-      { id: 'why', title: t('suspended.why'), cell: (it) => <span lang="en">{it.reason}</span> },
+      { id: 'why', title: t('suspended.why'), cell: (it) => <ServerText of={it.reason} /> },
       {
         id: 'measured',
         title: t('column.measured'),

@@ -10,7 +10,7 @@ import { absent } from '../../api/problem';
 import { Missing } from '../../app/routes/Missing';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
-import { Text, useFormats, useText } from '../../i18n/text';
+import { Text, useFormats, useServerText, useText } from '../../i18n/text';
 import { Figures } from '../../parts/Figures';
 import { Late } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
@@ -93,14 +93,13 @@ export function CampaignPage(): ReactNode {
 function Explanation({ of, mode }: { of: CampaignStatus; mode: string }): ReactNode {
   const t = useText();
   const { shortPercent, weekday, time } = useFormats();
+  const detail = useServerText()(of.detail);
   const answered = Number(of.abandonedCount) + Number(of.connectedCount);
   const rate = shortPercent(Math.round((1e4 * Number(of.abandonedCount)) / Math.max(1, answered)) / 1e4);
   return (
     <p className="lead">
       {of.constraint === 'alarm' && `${t('campaign.alarm', { alarm: of.detail })} `}
-      {of.constraint !== 'alarm' && of.detail && (
-        <span lang="en">{of.detail.charAt(0).toUpperCase() + of.detail.slice(1)}. </span>
-      )}
+      {of.constraint !== 'alarm' && of.detail && `${detail.charAt(0).toUpperCase()}${detail.slice(1)}. `}
       {of.constraint === 'hours' &&
         of.opensAtMs !== '0' &&
         `${t('campaign.opens', { time: `${weekday(of.opensAtMs)}, ${time(of.opensAtMs)}` })} `}

@@ -2,7 +2,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { useEffect, useRef, type ReactNode } from 'react';
 
 import type { ListFormat, ListPreview } from '../../api/campaigns/lists';
-import { useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Failed } from '../../parts/Why';
 import { RowTable } from './RowTable';
 import { useCampaignWords } from './words';
@@ -128,8 +128,8 @@ export function FilePreview(props: Props): ReactNode {
       </div>
       <Failed of={read} />
       {obstacle && (
-        <p role="alert" className="missed" lang="en">
-          {obstacle}
+        <p role="alert" className="missed">
+          <ServerText of={obstacle} />
         </p>
       )}
       {read.data && !obstacle && children}

@@ -6,7 +6,7 @@ import { campaignsQuery, explainQuery, withdrawLead, type LeadExplanation } from
 import { suppress, type Suppressed } from '../../api/campaigns/doNotCall';
 import { useMay } from '../../app/session';
 import { phone } from '../../format/names';
-import { useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Failed } from '../../parts/Why';
 import { Attempts } from './Attempts';
@@ -99,15 +99,13 @@ function Verdict({ of }: { of: LeadExplanation }): ReactNode {
       </h3>
       <p className="small quiet">
         {t('campaign.find.row', { name: about, line: Number(lead.lineNumber), campaign: lead.campaignId })}{' '}
-        {answer === 'yes' && <span lang="en">{of.summary}</span>}
+        {answer === 'yes' && <ServerText of={of.summary} />}
       </p>
       <ul className="checks">
         {findings.map((it) => (
           <li key={`${it.rule} ${it.ruleSetId} ${it.text}`}>
             <span className={it.passed ? 'outcome' : 'outcome lost'}>{word('check', it.rule)}</span>
-            <span className={it.passed ? 'small quiet' : 'small missed'} lang="en">
-              {it.text}
-            </span>
+            <ServerText of={it.text} className={it.passed ? 'small quiet' : 'small missed'} />
           </li>
         ))}
       </ul>

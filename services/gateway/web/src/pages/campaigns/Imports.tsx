@@ -5,7 +5,7 @@ import { useState, type ReactNode } from 'react';
 import { withdrawList } from '../../api/campaigns/campaigns';
 import { rowsPage, saveResults, type CampaignPath, type LeadList } from '../../api/campaigns/lists';
 import { useMay } from '../../app/session';
-import { useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import type { Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
@@ -34,12 +34,7 @@ export function Imports({ lists }: { lists: LeadList[] }): ReactNode {
     const done = FATES.reduce((sum, of) => sum + Number(it[`${of}Count`]), 0);
     if (it.state === 'importing')
       return <progress aria-label={t('campaign.lists.importing')} max={it.rowCount} value={done} />;
-    if (it.state === 'failed')
-      return (
-        <span className="missed" lang="en">
-          {it.error}
-        </span>
-      );
+    if (it.state === 'failed') return <ServerText of={it.error} className="missed" />;
     return it.state === 'imported' ? dayTime(it.importedAtMs) : t('campaign.lists.withdrawn');
   };
   const columns: Column<LeadList>[] = [

@@ -19,7 +19,7 @@ import { SettingsLink } from '../../app/routes/SettingsLink';
 import { useMay, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dayOf } from '../../format/time';
-import { useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { DayField } from '../../parts/LazyDateField';
 import { Failed } from '../../parts/Why';
@@ -177,7 +177,11 @@ function Outcome({ of }: { of: Comparison }): ReactNode {
         {of.unplayedQueueIds.length > 0 && (
           <li>{t('whatIf.unplayed', { queues: list(of.unplayedQueueIds.map(name)) })}</li>
         )}
-        {of.moneyProblem && <li lang="en">{of.moneyProblem}</li>}
+        {of.moneyProblem && (
+          <li>
+            <ServerText of={of.moneyProblem} />
+          </li>
+        )}
         <li>
           {t('whatIf.runs', { count: of.runCount })} {of.currency && t('whatIf.moneyHow')}
         </li>

@@ -15,7 +15,7 @@ import {
   type Roster,
   type Week,
 } from '../../api/rosters';
-import { useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Failed } from '../../parts/Why';
 import { wordOf } from './figures';
@@ -118,16 +118,16 @@ export function DraftActions({ week, roster }: { week: Week; roster: Roster }): 
       )}
       <Failed of={run} />
       {solver?.problem && (
-        <p className="missed" lang="en">
-          {solver.problem}
+        <p className="missed">
+          <ServerText of={solver.problem} />
         </p>
       )}
       <ul>
         {violations.slice(0, VIOLATION_COUNT).map((it) => (
           <li key={`${it.agentId} ${it.fromMs} ${it.detail}`} className="outcome lost">
             {name(it.agentId)}, {weekday(it.fromMs)}: {t('roster.rule', { rule: wordOf(it.rule, 'ROSTER_RULE') })}{' '}
-            <span className="quiet" lang="en">
-              ({it.detail})
+            <span className="quiet">
+              (<ServerText of={it.detail} />)
             </span>
           </li>
         ))}

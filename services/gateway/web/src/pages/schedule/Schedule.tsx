@@ -13,7 +13,7 @@ import { SettingsLink } from '../../app/routes/SettingsLink';
 import { useMayPlanGroups } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dateOf, dayOf } from '../../format/time';
-import { useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { AdherenceNow } from './AdherenceNow';
 import { CoverChart } from './CoverChart';
@@ -158,7 +158,7 @@ function Verdict({ roster }: { roster: Roster }): ReactNode {
       )}
       {roster.needProblem && (
         <p className="lead quiet">
-          {t('roster.noNeed')} <span lang="en">{roster.needProblem}</span>
+          {t('roster.noNeed')} <ServerText of={roster.needProblem} />
         </p>
       )}
     </>

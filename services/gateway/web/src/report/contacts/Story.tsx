@@ -2,7 +2,7 @@ import { useState, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
 import type { Contact, Fact } from '../../api/queries';
-import { useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useText } from '../../i18n/text';
 import type { Span } from './seconds';
 import { story } from './story';
 
@@ -28,7 +28,7 @@ export function Story({ company, contact, facts, counted }: Props): ReactNode {
           ? facts.map((fact) => (
               <li key={fact.eventId}>
                 <span className="quiet">{clock(fact.occurredAtMs)}</span>
-                <span lang="en">{fact.text}</span>
+                <ServerText of={fact.text} />
                 <span className="small quiet">{fact.name}</span>
               </li>
             ))

@@ -8,7 +8,7 @@ import { Dialog, Heading, Modal, ModalOverlay } from 'react-aria-components';
 import { needsInvitation, peopleQuery, type Person } from '../../../api/admin/access';
 import { installationQuery, usePublicAddress } from '../../../api/admin/installation';
 import { Problem } from '../../../api/problem';
-import { useText } from '../../../i18n/text';
+import { ServerText, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { Why } from '../../../parts/Why';
 import { useInvitations } from './useInvitations';
@@ -108,11 +108,7 @@ function Failure({ of }: { of: unknown }): ReactNode {
   return (
     <p className="missed">
       <Why of={of} />{' '}
-      {of instanceof Problem && of.reason.startsWith('MAIL_') && (
-        <span className="quiet" lang="en">
-          {of.message}
-        </span>
-      )}
+      {of instanceof Problem && of.reason.startsWith('MAIL_') && <ServerText of={of.message} className="quiet" />}
     </p>
   );
 }

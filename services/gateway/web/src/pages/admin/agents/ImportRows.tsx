@@ -4,7 +4,7 @@ import { useState, type ReactNode } from 'react';
 
 import type { ImportPlan, SheetCell } from '../../../api/admin/configuration';
 import type { MessageId } from '../../../i18n/languages';
-import { useText } from '../../../i18n/text';
+import { useServerText, useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
 import { add, partsOf, textOf, textsOf, type Fields, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
@@ -49,6 +49,7 @@ const nameIn = ({ columns }: ImportPlan, row: Row) =>
 export function RefusedRows({ of, correct }: { of: ImportPlan; correct: (cell: SheetCell) => void }): ReactNode {
   const t = useText();
   const { kind } = useWords();
+  const serverText = useServerText();
   const { change, newId } = useSetup();
   const define = (what: Kind, name: string) => {
     const id = newId(what, name);
@@ -57,7 +58,7 @@ export function RefusedRows({ of, correct }: { of: ImportPlan; correct: (cell: S
   const rows = of.rows.filter((it) => it.problems.length > 0);
   if (rows.length === 0) return null;
   const why = ({ code, subject, reason }: Row['problems'][number]) =>
-    CAUSES[code] ? t(CAUSES[code], { subject }) : reason;
+    CAUSES[code] ? t(CAUSES[code], { subject }) : serverText(reason);
   const heading = t('setup.import.why');
   const save = () =>
     download(

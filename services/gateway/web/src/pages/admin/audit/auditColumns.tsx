@@ -3,7 +3,7 @@ import { useMemo, type ReactNode } from 'react';
 
 import type { Audited } from '../../../api/admin/audit';
 import { useNames } from '../../../api/names';
-import { useFormats, useText } from '../../../i18n/text';
+import { ServerText, useFormats, useText } from '../../../i18n/text';
 import type { Column } from '../../../parts/DataTable';
 import { ACTIONS, ACTORS } from './auditText';
 
@@ -33,8 +33,8 @@ export function useAuditColumns(): Column<Audited>[] {
         <>
           {word(ACTIONS, it.action)}
           {it.detail && (
-            <p className="small quiet token" lang="en">
-              {it.detail}
+            <p className="small quiet token">
+              <ServerText of={it.detail} />
             </p>
           )}
         </>

@@ -3,7 +3,7 @@ import { useState, type ReactNode } from 'react';
 
 import type { Difference, FieldProblem } from '../../../api/admin/configuration';
 import { phone } from '../../../format/names';
-import { useText } from '../../../i18n/text';
+import { useServerText, useText } from '../../../i18n/text';
 import { useFieldSource, useSetup } from './context';
 import { changeOf, idOf, same, type Edit, type Fields, type Json, type Kind } from './edits';
 import { SECTIONS, useWords } from './words';
@@ -117,12 +117,15 @@ function differing(before: Json | undefined, after: Json | undefined): (Json | u
   return lists.some((it) => it.length > 0) ? lists : [before, after];
 }
 
-/** A sentence of the server, with names in the place of ids. */
+/** A sentence of the server, with names in the place of ids, and labels in the place of keys. */
 export function Reason({ of }: { of: string }): ReactNode {
   const { name } = useFieldSource();
-  const named = of.replaceAll(/(?<!`)\b[a-z]{3}_[a-z0-9-]+/g, name);
-  // The server writes English; a page may have translated the sentence.
-  return <span lang={/[а-я]/i.test(of) ? undefined : 'en'}>{named.charAt(0).toUpperCase() + named.slice(1)}</span>;
+  const { label, option } = useWords();
+  const text = useServerText()(of);
+  // Only a translation tells the document's keys, in backticks, from the user's values.
+  const labelled = text === of ? of : text.replaceAll(/`([^`]+)`/g, (_, key: string) => `«${option(label(key))}»`);
+  const named = labelled.replaceAll(/(?<![`«])\b[a-z]{3}_[a-z0-9-]+/g, name);
+  return <span lang={/[а-я]/.test(text) ? undefined : 'en'}>{named.charAt(0).toUpperCase() + named.slice(1)}</span>;
 }
 
 /** Problems or notices, each with a link to its form. */

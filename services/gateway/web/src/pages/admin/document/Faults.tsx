@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 
 import type { Fault } from '../../../api/admin/configuration';
-import { useText } from '../../../i18n/text';
+import { ServerText, useText } from '../../../i18n/text';
 
 /** What is wrong with a document, each with the way to its line. */
 export function Faults({ title, of, go }: { title: string; of: Fault[]; go: (line: number) => void }): ReactNode {
@@ -18,7 +18,7 @@ export function Faults({ title, of, go }: { title: string; of: Fault[]; go: (lin
                 {t('config.line', { line: fault.lineNumber })}
               </button>
             )}{' '}
-            <span lang="en">{fault.reason}</span>
+            <ServerText of={fault.reason} />
           </li>
         ))}
       </ul>

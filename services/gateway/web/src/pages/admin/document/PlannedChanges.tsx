@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 
 import type { Change, Plan } from '../../../api/admin/configuration';
 import { useNames } from '../../../api/names';
-import { useText } from '../../../i18n/text';
+import { ServerText, useText } from '../../../i18n/text';
 
 const KINDS = {
   CHANGE_KIND_RETIRED: 'change.retired',
@@ -45,8 +45,8 @@ export function ChangeList({ of }: { of: Change[] }): ReactNode {
                 )}
                 {/* `offer_timeout 15 s → 20 s; …` */}
                 {change.detail && (
-                  <p className="small" lang="en">
-                    {change.detail}
+                  <p className="small">
+                    <ServerText of={change.detail} />
                   </p>
                 )}
               </li>

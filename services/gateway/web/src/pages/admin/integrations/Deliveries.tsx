@@ -11,7 +11,7 @@ import {
   type WebhookPath,
   type WebhookStatus,
 } from '../../../api/admin/webhooks';
-import { useFormats, useText } from '../../../i18n/text';
+import { ServerText, useFormats, useText } from '../../../i18n/text';
 import { Choice } from '../../../parts/Choice';
 import { DataTable, type Column } from '../../../parts/DataTable';
 import { Late } from '../../../parts/Late';
@@ -156,9 +156,7 @@ function State({ of, why }: { of: string; why: string }): ReactNode {
   return (
     <>
       <span className={`outcome ${TONES[of] ?? 'lost'}`}>{t('setup.webhook.state', { state: of })}</span>{' '}
-      <span className="small quiet" lang="en">
-        {why}
-      </span>
+      <ServerText of={why} className="small quiet" />
     </>
   );
 }

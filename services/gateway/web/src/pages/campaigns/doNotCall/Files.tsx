@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 
 import { stateOf, undoFile, type DoNotCallFile } from '../../../api/campaigns/doNotCall';
 import { useMay } from '../../../app/session';
-import { useFormats, useText } from '../../../i18n/text';
+import { ServerText, useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { DataTable, type Column } from '../../../parts/DataTable';
 import { useCampaignWords } from '../words';
@@ -61,8 +61,8 @@ export function FileResult({ scope, of }: { scope: Scope; of: DoNotCallFile }): 
         </>
       )}
       {of.error && (
-        <span role="alert" className="missed" lang="en">
-          {of.error}
+        <span role="alert" className="missed">
+          <ServerText of={of.error} />
         </span>
       )}
     </span>

@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 
 import type { Supply, ZoneSupply } from '../../../api/campaigns/steering';
 import { cityOf } from '../../../format/time';
-import { useFormats, useText } from '../../../i18n/text';
+import { ServerText, useFormats, useText } from '../../../i18n/text';
 import type { Column } from '../../../parts/DataTable';
 import { Rows } from '../../../parts/Rows';
 import { localTime } from './localTime';
@@ -14,12 +14,7 @@ export function Zones({ of: { zones, countedAtMs } }: { of: Supply }): ReactNode
   const times = (it: ZoneSupply, atMs: string) =>
     [...new Set(it.timeZones.map((zone) => localTime(atMs, countedAtMs, zone, locale)))].join(' / ') || '–';
   const opening = (it: ZoneSupply) => {
-    if (it.obstacle)
-      return (
-        <span className="missed" lang="en">
-          {it.obstacle}
-        </span>
-      );
+    if (it.obstacle) return <ServerText of={it.obstacle} className="missed" />;
     if (it.changesAtMs === '0') return t(it.open ? 'campaign.zones.always' : 'campaign.zones.closed');
     if (it.open) return t('campaign.zones.until', { time: times(it, it.changesAtMs) });
     const minutes = Math.ceil((Number(it.changesAtMs) - Number(countedAtMs)) / 60_000);

@@ -5,7 +5,7 @@ import { useNames } from '../../../api/names';
 import { termsQuery, type Report } from '../../../api/reports/reporting';
 import { preciseDuration } from '../../../format/duration';
 import type { MessageId } from '../../../i18n/languages';
-import { useFormats, useText } from '../../../i18n/text';
+import { ServerText, useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { compared, corrections, differs, type Ratio, type Revised } from '../../../report/figures/corrections';
 import type { Period } from './period';
@@ -70,8 +70,7 @@ export function Corrections({
     <section>
       <h2>{t('corrections.title', { day: date(report.publishedAtMs) })}</h2>
       <p className="quiet">
-        {t(published.ruleChange ? 'state.ruleChange' : 'corrections.late')}{' '}
-        <span lang="en">{published.ruleChange}</span>
+        {t(published.ruleChange ? 'state.ruleChange' : 'corrections.late')} <ServerText of={published.ruleChange} />
       </p>
       <Revisions company={company} of={corrections(published)} period={period} />
     </section>

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 
 import { useNames } from '../../../api/names';
 import { explainQuery, type Explanation } from '../../../api/queries';
-import { useText } from '../../../i18n/text';
+import { ServerText, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { ContactActions } from './ContactActions';
 import { reasonId } from './reason';
@@ -22,9 +22,11 @@ export function Explained({ contact, queueId }: { contact: string; queueId: stri
       {it && (
         <>
           {it.staffing && <Staff of={it.staffing} queueId={queueId} />}
-          <ul lang="en" className="releases">
+          <ul className="releases">
             {it.releases.map((release) => (
-              <li key={release}>{release}</li>
+              <li key={release}>
+                <ServerText of={release} />
+              </li>
             ))}
           </ul>
           {it.candidates.length > 0 && <p className="small quiet">{t('why.closest')}</p>}
@@ -33,7 +35,9 @@ export function Explained({ contact, queueId }: { contact: string; queueId: stri
               {it.candidates.map((candidate) => (
                 <div key={candidate.agentId}>
                   <dt>{name(candidate.agentId)}</dt>
-                  <dd lang="en">{candidate.reason}</dd>
+                  <dd>
+                    <ServerText of={candidate.reason} />
+                  </dd>
                 </div>
               ))}
             </dl>
