@@ -1,7 +1,7 @@
 // Extracts the string literals of Rust source, as xgettext does for C.
 
 const TOKEN =
-  /\/\/.*|\/\*[^]*?\*\/|\bb?r(#*)"(?<raw>[^]*?)"\1|"(?<quoted>(?:[^"\\]|\\[^])*)"|'(?:[^'\\]|\\.[^']*)'|(?<test>#\[cfg\(test\)\])|(?<callee>\b[\w:]+!?|#!?|) ?[([{]|[)\]};]/gu;
+  /\/\/.*|\/\*[^]*?\*\/|\bb?r(#*)"(?<raw>[^]*?)"\1|"(?<quoted>(?:[^"\\]|\\[^])*)"|'(?:[^'\\]|\\.[^']*)'|(?<test>#\[(?:cfg\(test\)|test)\])|(?<callee>\b(?:self\.)?[\w:]+!?|#!?|) ?[([{]|[)\]};]/gu;
 
 /** What these calls say goes to a log or to a developer. */
 const UNSHOWN_CALL =
@@ -34,7 +34,7 @@ function numbered(format) {
 export function rustStrings(source) {
   const found = [];
   const calls = [];
-  /** The depth of the `#[cfg(test)]` item that is being skipped. */
+  /** The depth of the test item that is being skipped. */
   let testDepth = -1;
   for (const { 0: token, groups, index: offset } of source.matchAll(TOKEN)) {
     const text = groups.raw ?? (groups.quoted && unescaped(groups.quoted));

@@ -5,10 +5,10 @@ import { rustStrings } from './rustStrings.js';
 
 const ROOT = new URL('../../../../', import.meta.url);
 const CATALOGUE = new URL('../src/i18n/server/ru/', import.meta.url);
-/** Messages of libraries and of the operating system, which are not in our source. */
+/** Messages that are no literal of our source: those of libraries, and those that code joins from single words. */
 const EXTERNAL = 'external.json';
 
-const TESTS = /\b(\w+_)?(tests?|samples?|fixture|support)(\/|\.rs)/;
+const TESTS = /\b((\w+_)?tests?|samples?|fixture|(test_)?support)(\/|\.rs)/;
 
 /** Source whose text the portal does not show. Every other file needs translations, a new one too. */
 const UNSHOWN = [
@@ -19,11 +19,13 @@ const UNSHOWN = [
   /^crates\/audio\/src\/(plane|wire\/(rtp|sdp))|^crates\/replay\/src\/(cdr|queue_log|bank|files)/,
   /^services\/agent-state\/src\/(raft|store|clocks|lead|lib|outbox)|^services\/gateway\/src\/api\/openapi/,
   /^services\/media\/src\/(failover|node\/(follow|mod)|webrtc\/(port|turn))/,
+  // Facts that belong to no contact, which only the command line prints.
+  /^proto\/src\/prose\/(audit|campaigns|quality|reports|threads|workforce)/,
   // Words that are searched for in text.
   /^crates\/connectors\/src\/(mail\/(kind|quotation|refusal)|sms\/keywords)|\/card_number\//,
   /^crates\/rules\/(speech\/|dialler\/src\/place\/zone_names)/,
   // Documents, which have a language of their own.
-  /^crates\/invoices\/src\/(language|pdf|ubl|cii)|^services\/billing\/src\/print\/words/,
+  /^crates\/invoices\/src\/(language|pdf|ubl|cii)|^services\/billing\/src\/print\/(cause|words)/,
 ];
 
 /** A word with something before or after it. A single word is more often a key than a message. */

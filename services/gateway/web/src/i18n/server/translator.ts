@@ -16,8 +16,8 @@ interface Translation {
   matchedLength: number;
 }
 
-/** `{0}` as it is, `{0*}` translated in turn, `{0|файл|файла|файлов}` the form for that number. */
-export const ARGUMENT = /\{(\d+)(\*)?(?:\|([^}]*))?\}/g;
+/** `{0}` as it is, `{0*}` translated in turn, `{0=}` as it is with its commas, `{0|файл|файла|файлов}` the form for that number. */
+export const ARGUMENT = /\{(\d+)([*=])?(?:\|([^}]*))?\}/g;
 
 const QUOTED = /`[^`]*`|"[^"]*"|«[^»]*»|“[^”]*”/g;
 /** Where the server joins messages. */
@@ -31,6 +31,11 @@ const MESSAGE_LENGTH_MAX = 8000;
 const READING_COUNT_MAX = 20_000;
 const CACHED_COUNT_MAX = 2000;
 
+/** A duration as the document writes it: `1h30m`. */
+const DURATION = /^(\d+(ms|[dhms]))+$/;
+const UNITS: Record<string, string> = { d: 'дн.', h: 'ч', m: 'мин', s: 'с', ms: 'мс' };
+const duration = (text: string): string => text.replaceAll(/[a-z]+/g, (unit) => ` ${UNITS[unit]} `).trim();
+
 const plurals = new Intl.PluralRules('ru');
 
 /** What the catalogue does not know, such as a mail server's answer, stays as it is. */
@@ -39,6 +44,8 @@ export function translator(catalogue: Catalogue): (message: string) => string {
     const literals = format.split(/\{\d+\}/);
     return template === null ? [] : [{ literals, literalLength: literals.join('').length, template }];
   });
+  // Of two equal readings the first wins, which must be the more specific entry's.
+  entries.sort((one, other) => other.literalLength - one.literalLength);
   const cache = new Map<string, string>();
   return (message) => {
     if (message.length > MESSAGE_LENGTH_MAX) return message;
@@ -60,6 +67,7 @@ class MessageReader {
   read(text: string): Translation {
     const known = this.readings.get(text);
     if (known) return known;
+    if (DURATION.test(text)) return { text: duration(text), matchedLength: 1 };
     let best = { text, matchedLength: 0 };
     if (this.readings.size > READING_COUNT_MAX) return best;
     this.readings.set(text, best);
@@ -73,22 +81,24 @@ class MessageReader {
       const values = argumentsOf(message, literals);
       if (!values) continue;
       let matchedLength = literalLength;
-      const text = template.replaceAll(ARGUMENT, (_, index: string, nested?: string, forms?: string) => {
+      const text = template.replaceAll(ARGUMENT, (_, index: string, mark?: string, forms?: string) => {
         const value = values[Number(index)] ?? '';
         if (forms !== undefined) return pluralForm(value, forms.split('|'));
-        if (!nested) return value;
+        // Counting it as explained keeps a reading that splits it from winning.
+        if (mark === '=') matchedLength += value.split('; ')[0]?.length ?? 0;
+        if (mark !== '*') return value;
         const inner = this.read(value);
         matchedLength += inner.matchedLength;
         return inner.text;
       });
-      if (matchedLength >= DISTINCT_LENGTH_MIN || !/\b[a-z]+ [a-z]+\b/.test(unquoted(text)))
-        yield { text, matchedLength };
+      if (matchedLength >= DISTINCT_LENGTH_MIN || !hasEnglish(text)) yield { text, matchedLength };
     }
   }
 
   private *asTwo(message: string): Generator<Translation> {
     for (const [at, separator] of this.joints(message)) {
       const [left, right] = [this.read(message.slice(0, at)), this.read(message.slice(at + separator.length))];
+      if (separator === '' && left.matchedLength === 0 && hasEnglish(left.text)) continue;
       yield { text: left.text + separator + right.text, matchedLength: left.matchedLength + right.matchedLength };
     }
   }
@@ -115,6 +125,8 @@ class MessageReader {
 /** Blanks out what is quoted, which is the user's text, and keeps every position. */
 const unquoted = (text: string): string =>
   text.replaceAll(QUOTED, (it) => it[0] + '\0'.repeat(it.length - 2) + it.at(-1));
+
+const hasEnglish = (text: string): boolean => /\b[a-z]+ [a-z]+\b/.test(unquoted(text));
 
 /** The arguments with which a format string gives this message. Each but the last is as short as it can be. */
 function argumentsOf(message: string, literals: string[]): string[] | undefined {
