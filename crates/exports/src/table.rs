@@ -14,6 +14,8 @@ pub enum Kind {
     },
     /// An instant, shown in the time zone of the table.
     Time,
+    /// A text such as `2027-03-01`, which a workbook has as a date.
+    Date,
     Duration,
     Share,
 }
@@ -49,8 +51,13 @@ impl Column {
     }
 
     /// The same column under a heading in words. Only for CSV and XLSX.
-    pub fn with_title(&self, title: &'static str) -> Self {
+    pub(crate) fn with_title(&self, title: &'static str) -> Self {
         Self { name: Cow::Borrowed(title), kind: self.kind }
+    }
+
+    /// Its key in a catalogue of translations. A user's own heading has none.
+    pub(crate) fn key(&self) -> Option<&'static str> {
+        if let Cow::Borrowed(name) = self.name { Some(name) } else { None }
     }
 
     pub fn name(&self) -> &str {
@@ -117,7 +124,7 @@ impl Value {
         matches!(
             (self, kind),
             (Value::Missing, _)
-                | (Value::Text(_), Kind::Text)
+                | (Value::Text(_), Kind::Text | Kind::Date)
                 | (Value::Whole(_), Kind::Whole)
                 | (Value::Decimal(_), Kind::Decimal { .. })
                 | (Value::Time(_), Kind::Time)

@@ -85,7 +85,7 @@ impl ParquetWriter {
 fn field(column: &Column) -> String {
     let name = column.name_with_unit();
     match column.kind() {
-        Kind::Text => format!("OPTIONAL BYTE_ARRAY {name} (STRING); "),
+        Kind::Text | Kind::Date => format!("OPTIONAL BYTE_ARRAY {name} (STRING); "),
         Kind::Whole | Kind::Duration => format!("OPTIONAL INT64 {name}; "),
         Kind::Decimal { places } => format!("OPTIONAL INT64 {name} (DECIMAL(18,{places})); "),
         Kind::Time => format!("OPTIONAL INT64 {name} (TIMESTAMP(MILLIS,true)); "),
@@ -99,7 +99,7 @@ const DECIMAL_MAX: u64 = 999_999_999_999_999_999;
 impl ColumnBuffer {
     fn new(kind: Kind) -> Self {
         let values = match kind {
-            Kind::Text => Values::Texts { text: BytesMut::new(), ends: Vec::new() },
+            Kind::Text | Kind::Date => Values::Texts { text: BytesMut::new(), ends: Vec::new() },
             Kind::Share => Values::Doubles(Vec::new()),
             Kind::Whole | Kind::Decimal { .. } | Kind::Time | Kind::Duration => Values::Integers(Vec::new()),
         };

@@ -85,6 +85,7 @@ fn look(column: &Column) -> Format {
         Kind::Decimal { places: 0 } => "0".to_owned(),
         Kind::Decimal { places } => format!("0.{}", "0".repeat(usize::from(places))),
         Kind::Time => "yyyy-mm-dd hh:mm:ss".to_owned(),
+        Kind::Date => "yyyy-mm-dd".to_owned(),
         Kind::Duration => "[h]:mm:ss".to_owned(),
         Kind::Share => "0.00%".to_owned(),
     };
@@ -95,7 +96,7 @@ fn look(column: &Column) -> Format {
 fn width(column: &Column) -> f64 {
     let least = match column.kind() {
         Kind::Time => 19,
-        Kind::Text => 16,
+        Kind::Text | Kind::Date => 16,
         Kind::Whole | Kind::Decimal { .. } | Kind::Duration | Kind::Share => 10,
     };
     let name = u32::try_from(column.name().chars().count()).unwrap_or(u32::MAX);
@@ -115,6 +116,9 @@ impl RowWriter for XlsxWriter {
             let at = (self.page_row_count, place);
             match value {
                 Value::Missing | Value::Share { of: 0, .. } => {}
+                Value::Text(text) if column.kind() == Kind::Date => {
+                    page.write_datetime_with_format(at.0, at.1, ExcelDateTime::parse_from_str(text)?, look)?;
+                }
                 Value::Text(text) => {
                     let length = text.encode_utf16().count();
                     if length > CELL_LENGTH_MAX {

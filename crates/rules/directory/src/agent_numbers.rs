@@ -15,7 +15,7 @@ pub struct AgentNumbers {
 
 impl AgentNumbers {
     /// The prefix of a masked agent id.
-    pub const PREFIX: &str = "agt_no-";
+    const PREFIX: &str = "agt_no-";
     /// Stands for every agent that was never defined.
     pub const OTHER: &str = "agt_other";
 
@@ -36,8 +36,12 @@ impl AgentNumbers {
 
     /// The agent that a masked id stands for.
     pub fn uncover(&self, text: &str) -> Option<&AgentId> {
-        let number: usize = text.strip_prefix(Self::PREFIX)?.parse().ok()?;
-        self.agents.get(number.checked_sub(1)?)
+        self.agents.get(Self::number_of(text)?.checked_sub(1)?)
+    }
+
+    /// The number in a masked id.
+    pub fn number_of(text: &str) -> Option<usize> {
+        text.strip_prefix(Self::PREFIX)?.parse().ok()
     }
 }
 

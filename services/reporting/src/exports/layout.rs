@@ -1,10 +1,11 @@
 //! Lays rows out for a file. Software gets ids and names under stable column names; people get names alone, in their language.
 
 use trunkline_directory_rules::AgentNumbers;
-use trunkline_exports::{Table, Value};
+use trunkline_exports::{Column, Kind, Table, TranslatedTable, Translation, Value};
 
+use super::TRANSLATIONS;
 use super::names::ExportNames;
-use super::translation::Translation;
+use super::record::ExportTable;
 
 #[derive(Clone, Copy)]
 enum Lookup {
@@ -26,25 +27,25 @@ const NAME_COLUMNS: [(&str, &str, Lookup); 7] = [
 ];
 
 pub(super) struct Layout {
-    /// The table as the file has it.
-    pub(super) table: Table,
+    pub(super) shown: TranslatedTable,
     /// The columns of the rows that come in.
     sources: Vec<String>,
-    /// For each column of the file: its place in `sources`, and whether it shows names.
+    /// For each column that `shown` takes: its place in `sources`, and whether it shows names.
     cells: Vec<(usize, Option<Lookup>)>,
     names: ExportNames,
-    translation: Option<Translation>,
 }
 
 impl Layout {
-    pub(super) fn new(mut table: Table, names: ExportNames, translation: Option<Translation>) -> Self {
+    pub(super) fn new(mut table: Table, names: ExportNames, language: &str) -> Self {
+        let translation = Translation::of(TRANSLATIONS, language);
         let (mut sources, mut cells) = (Vec::<String>::new(), Vec::new());
         for column in std::mem::take(&mut table.columns) {
             let Some((ids, _, lookup)) = NAME_COLUMNS.into_iter().find(|it| it.1 == column.name()) else {
                 cells.push((sources.len(), None));
                 sources.push(column.name().to_owned());
-                let heading = translation.as_ref().and_then(|it| it.heading(column.name()));
-                table.columns.push(heading.map(|it| column.with_title(it)).unwrap_or(column));
+                // Software knows the day as a text.
+                let dated = translation.is_some() && column.name() == "day";
+                table.columns.push(if dated { Column::new("day", Kind::Date) } else { column });
                 continue;
             };
             let place =
@@ -56,8 +57,9 @@ impl Layout {
                 table.columns.push(column);
             }
         }
-        table.name = translation.as_ref().and_then(|it| it.code("table", table.name)).unwrap_or(table.name);
-        Self { table, sources, cells, names, translation }
+        let totals = table.name == ExportTable::CompanyIntervals.as_str();
+        let shown = TranslatedTable::new(table, translation, if totals { &["queue_id"] } else { &[] });
+        Self { shown, sources, cells, names }
     }
 
     pub(super) fn row(&self, row: &[Value]) -> Vec<Value> {
@@ -65,7 +67,7 @@ impl Layout {
         let cell = |&(place, lookup): &(usize, Option<Lookup>)| {
             let Value::Text(text) = &row[place] else { return row[place].clone() };
             let shown = match lookup {
-                None => self.word(&self.sources[place], text),
+                None => None,
                 Some(Lookup::Ids) => {
                     return Value::text(
                         text.split(' ').map(|id| self.name(id)).collect::<Vec<_>>().join("; "),
@@ -76,18 +78,18 @@ impl Layout {
             };
             Value::text(shown.filter(|it| !it.is_empty()).unwrap_or(text))
         };
-        self.cells.iter().map(cell).collect()
+        self.shown.row(self.cells.iter().map(cell).collect())
     }
 
     fn word(&self, column: &str, code: &str) -> Option<&str> {
-        self.translation.as_ref()?.code(column, code)
+        self.shown.translation.as_ref()?.code(column, code)
     }
 
     fn name(&self, id: &str) -> String {
         if let Some(name) = self.names.by_id.get(id).filter(|it| !it.is_empty()) {
             return name.clone();
         }
-        if let Some(number) = id.strip_prefix(AgentNumbers::PREFIX) {
+        if let Some(number) = AgentNumbers::number_of(id) {
             return format!("{} {number}", self.word("agent", "numbered").unwrap_or("Agent"));
         }
         if id == AgentNumbers::OTHER {
@@ -107,13 +109,17 @@ impl Layout {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::{BTreeMap, BTreeSet};
+    use std::collections::BTreeMap;
 
     use jiff::tz::TimeZone;
+    use trunkline_exports::{LANGUAGES, codes};
+    use trunkline_model::contact::Origin;
+    use trunkline_model::facts::{CompletionResult, FlowOutReason};
+    use trunkline_model::vocabulary::{Channel, ContactEndCause, Party, TermMetric, TermPeriod};
+    use trunkline_reporting_rules::Verdict;
+    use trunkline_work::WorkActivity;
 
-    use super::super::record::ExportTable;
     use super::super::tables::table;
-    use super::super::translation::LANGUAGES;
     use super::*;
 
     fn layout(what: ExportTable, language: &str) -> Layout {
@@ -125,7 +131,7 @@ mod tests {
             wrap_up_codes: map(&[("sale", "Продажа"), ("plain", "")]),
             fields: [("scr_a".to_owned(), map(&[("city", "Город")]))].into(),
         };
-        Layout::new(table(what, TimeZone::UTC), names, Translation::of(language))
+        Layout::new(table(what, TimeZone::UTC), names, language)
     }
 
     /// Lays out a row with these texts, and compares the cells that are not empty.
@@ -135,7 +141,7 @@ mod tests {
         let value =
             |column: &String| Value::text(given.iter().find(|it| it.0 == column).map_or("", |it| it.1));
         let row = layout.row(&layout.sources.iter().map(value).collect::<Vec<_>>());
-        let cells = layout.table.columns.iter().zip(row).filter_map(|(column, value)| match value {
+        let cells = layout.shown.table.columns.iter().zip(row).filter_map(|(column, value)| match value {
             Value::Text(text) => Some(format!("{}={text}", column.name())),
             _ => None,
         });
@@ -166,15 +172,37 @@ mod tests {
     }
 
     #[test]
-    fn every_sheet_and_column_has_a_heading_of_its_own_in_every_language() {
+    fn only_software_gets_the_day_as_a_text_and_totals_with_a_column_for_the_queue() {
+        let columns =
+            |what, place: usize| ["", "ru"].map(|it| layout(what, it).shown.table.columns.remove(place));
+        assert_eq!(columns(ExportTable::Terms, 0).map(|it| it.kind()), [Kind::Text, Kind::Date]);
+        assert_eq!(
+            columns(ExportTable::CompanyIntervals, 1).each_ref().map(Column::name),
+            ["queue_id", "Поступило"]
+        );
+    }
+
+    #[test]
+    fn every_sheet_column_and_code_has_a_text_in_every_language() {
+        let codes = [
+            ("channel", codes!(Channel)),
+            ("flow_out_reason", codes!(FlowOutReason)),
+            ("cause", codes!(ContactEndCause)),
+            ("origin", codes!(Origin)),
+            ("completion_result", codes!(CompletionResult)),
+            ("activity", codes!(WorkActivity)),
+            ("metric", codes!(TermMetric)),
+            ("period", codes!(TermPeriod)),
+            ("ended_by", codes!(Party: Caller Agent System Outside => crate::rows::party_word)),
+            ("verdict", codes!(Verdict: Kept Missed Open)),
+            ("outcome", vec!["answered", "abandoned", "flowed_out", "waiting"]),
+            ("script_state", vec!["completed", "partial"]),
+        ];
+        let names = NAME_COLUMNS.map(|it| it.0).join(" ");
+        let verbatim = names + " contact_id caller dialled reference subject notes currency term value";
         for what in ExportTable::ALL {
             for language in LANGUAGES {
-                let Table { name, columns, .. } = layout(what, language).table;
-                let headings: BTreeSet<_> = columns.iter().map(|it| it.name()).collect();
-                assert_eq!(headings.len(), columns.len(), "{name} has a heading twice");
-                for heading in headings.into_iter().chain([name]) {
-                    assert!(heading.starts_with(char::is_uppercase), "{language}: {heading}");
-                }
+                assert_eq!(layout(what, language).shown.gaps(&codes, &verbatim), [""; 0], "{language}");
             }
         }
     }

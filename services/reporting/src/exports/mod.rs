@@ -7,7 +7,7 @@
 //! | `runner.rs` | writes and delivers what is due |
 //! | `record.rs`, `store.rs` | exports and schedules as they are kept on disk |
 //! | `source.rs`, `tables.rs` | where rows come from, and the columns of each table |
-//! | `layout.rs`, `names.rs`, `translation.rs` | names for ids, and headings in the reader's language |
+//! | `layout.rs`, `names.rs`, `translations.tsv` | names for ids, and headings in the reader's language |
 //! | `amounts.rs` | asks billing what each contact costs |
 //! | `targets.rs` | folders, buckets and mail server of the settings |
 //!
@@ -25,7 +25,6 @@ mod source;
 mod store;
 mod tables;
 mod targets;
-mod translation;
 
 use std::sync::Arc;
 
@@ -43,6 +42,8 @@ use service::ExportApi;
 pub(crate) use source::{ReportSource, Source};
 pub(crate) use store::ExportStoreError;
 use targets::Targets;
+
+const TRANSLATIONS: &str = include_str!("translations.tsv");
 
 /// Resumes the exports that an earlier process left, and returns their service. Files are written only while `caught_up` is
 /// ready: before that, reports are incomplete.

@@ -22,7 +22,6 @@ use super::record::{ExportRecord, ExportRequest, ExportTable};
 use super::source::Source;
 use super::tables;
 use super::targets::Targets;
-use super::translation::Translation;
 
 /// The interval for checking whether reports have caught up, and for retrying after a disk error.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -56,7 +55,7 @@ pub(super) async fn run(
             ));
         }
         for (record, place) in deliver {
-            couriers.spawn(deliver_one(desk.clone(), targets.clone(), record, place));
+            couriers.spawn(deliver_one(desk.clone(), source.clone(), targets.clone(), record, place));
         }
         tokio::select! {
             biased;
@@ -122,10 +121,16 @@ async fn write_one(
     note(desk, move |desk| desk.written(&export_id, written)).await;
 }
 
-async fn deliver_one(desk: Arc<ExportQueue>, targets: Arc<Targets>, record: ExportRecord, place: usize) {
+async fn deliver_one(
+    desk: Arc<ExportQueue>,
+    source: Arc<dyn Source>,
+    targets: Arc<Targets>,
+    record: ExportRecord,
+    place: usize,
+) {
     let export_id = record.export_id.clone();
     let (path, _) = desk.places(&export_id);
-    let outcome = targets.deliver(&record, place, &path).await;
+    let outcome = targets.deliver(&*source, &record, place, &path).await;
     match &outcome {
         Ok(()) => tracing::info!(export_id, place, "export is delivered"),
         Err(failure) => {
@@ -159,13 +164,9 @@ fn write(
     let company_id = CompanyId::parse(&order.company_id).map_err(|error| error.to_string())?;
     let zone = jiff::tz::TimeZone::get(&order.time_zone).map_err(|error| error.to_string())?;
     let days = order.days().map_err(|error| error.to_string())?;
-    let layout = Layout::new(
-        tables::table(order.what, zone),
-        source.names(&company_id),
-        Translation::of(&order.language),
-    );
-    let mut file =
-        TableFile::create(path, order.format(), layout.table.clone()).map_err(|error| in_words(&error))?;
+    let layout = Layout::new(tables::table(order.what, zone), source.names(&company_id), &order.language);
+    let mut file = TableFile::create(path, order.format(), layout.shown.table.clone())
+        .map_err(|error| in_words(&error))?;
     let mut amounts = ContactAmounts::new(billing, &company_id);
     for day in &days {
         write_day(source, &mut amounts, &company_id, order, day, (&layout, &mut file), progress)?;

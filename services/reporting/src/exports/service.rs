@@ -9,7 +9,7 @@ use futures::Stream;
 use prost::Message;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
-use trunkline_exports::{Format, State, mail_address};
+use trunkline_exports::{Format, State, Translation, mail_address};
 use trunkline_model::vocabulary::CompanyId;
 use trunkline_reporting_api::v1::export_service_server::ExportService;
 use trunkline_reporting_api::v1::{
@@ -22,11 +22,11 @@ use trunkline_reporting_rules::{Period, Step};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
+use super::TRANSLATIONS;
 use super::queue::{ExportQueue, Progress, Refusal};
 use super::record::{Destination, ExportRecord, ExportRequest, ExportTable, Outcome, ScheduleRecord};
 use super::source::Source;
 use super::targets::Targets;
-use super::translation::LANGUAGES;
 
 const RECIPIENT_COUNT_MAX: usize = 20;
 /// Bytes of a file in one message, and messages that wait for a slow reader.
@@ -129,19 +129,9 @@ fn format_of(word: &str) -> Result<String, Status> {
 }
 
 fn language_of(language: String, format: &str) -> Result<String, Status> {
-    if language.is_empty() {
-        return Ok(language);
-    }
-    if !LANGUAGES.contains(&language.as_str()) {
-        return Err(invalid(
-            "UNKNOWN_LANGUAGE",
-            format!("language: expected one of {}", LANGUAGES.join(", ")),
-        ));
-    }
-    match Format::parse(format) {
-        Some(Format::Xlsx | Format::CsvSpreadsheet) => Ok(language),
-        _ => Err(invalid("FORMAT_WITHOUT_LANGUAGE", "language: only xlsx and csv_spreadsheet have one")),
-    }
+    Translation::requested(TRANSLATIONS, &language, format)
+        .map_err(|it| invalid(it.reason(), it.to_string()))?;
+    Ok(language)
 }
 
 fn status(refusal: &Refusal) -> Status {

@@ -339,8 +339,8 @@ mod tests {
     #[track_caller]
     fn check(what: ExportTable, row: Vec<Value>, expected: [&str; 2]) {
         let file = tempfile::NamedTempFile::new().unwrap();
-        let layout = Layout::new(table(what, TimeZone::UTC), ExportNames::default(), None);
-        let mut table = TableFile::create(file.path(), Format::Csv, layout.table.clone()).unwrap();
+        let layout = Layout::new(table(what, TimeZone::UTC), ExportNames::default(), "");
+        let mut table = TableFile::create(file.path(), Format::Csv, layout.shown.table.clone()).unwrap();
         table.write(&layout.row(&row)).unwrap();
         table.finish().unwrap();
         let text = std::fs::read_to_string(file.path()).unwrap();

@@ -3,11 +3,16 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use trunkline_exports::{Bucket, Email, ExportFile, Failure, Key, MailServer, Security, Target, deliver};
+use trunkline_exports::{
+    Bucket, Email, ExportFile, Failure, Key, MailServer, Security, Target, Translation, deliver,
+};
+use trunkline_model::vocabulary::CompanyId;
 use trunkline_runtime::error_chain;
 
+use super::TRANSLATIONS;
 use super::config::ExportsConfig;
-use super::record::{Destination, ExportRecord, Outcome};
+use super::record::{Destination, ExportRecord, ExportRequest, Outcome};
+use super::source::Source;
 
 /// Where files can go.
 pub(super) struct Targets {
@@ -51,6 +56,7 @@ impl Targets {
     /// Tries once to bring the file of an export to one of its destinations.
     pub(super) async fn deliver(
         &self,
+        source: &dyn Source,
         record: &ExportRecord,
         place: usize,
         path: &Path,
@@ -67,13 +73,9 @@ impl Targets {
             Destination::Mail(address) => {
                 let server = self.mail.as_ref().ok_or_else(|| gone("the mail server"))?;
                 let Outcome::Ready { row_count, .. } = record.outcome else { return Ok(()) };
-                let company = order.company_id.trim_start_matches("cmp_");
-                let what = order.what.as_str();
-                let subject = format!("{company}: {what} {}", order.period);
-                let text = format!(
-                    "{name} has the {what} of {company} in {} ({}): {row_count} rows.\r\n",
-                    order.period, order.time_zone
-                );
+                let company_id = CompanyId::parse(&order.company_id).map_err(|error| wrong(&error))?;
+                let company_name = source.names(&company_id).by_id.remove(&order.company_id);
+                let (subject, text) = mail_texts(order, company_name.as_deref(), row_count);
                 let id = format!("{}.{place}", record.export_id);
                 let letter = Email::new(address, &subject, &text, &id).map_err(|error| wrong(&error))?;
                 let key = Key::new([name.as_str()]).map_err(|error| wrong(&error))?;
@@ -104,6 +106,25 @@ impl Targets {
             }
         })
     }
+}
+
+/// The subject and the text of an export's mail, in the language of its file.
+fn mail_texts(order: &ExportRequest, company_name: Option<&str>, row_count: u64) -> (String, String) {
+    let ExportRequest { company_id, period, time_zone, .. } = order;
+    let (name, company, what) =
+        (order.file_name(), company_id.trim_start_matches("cmp_"), order.what.as_str());
+    let translation = Translation::of(TRANSLATIONS, &order.language);
+    let Some((what, text)) = translation.and_then(|it| it.code("table", what).zip(it.code("mail", "text")))
+    else {
+        let text =
+            format!("{name} has the {what} of {company} in {period} ({time_zone}): {row_count} rows.\r\n");
+        return (format!("{company}: {what} {period}"), text);
+    };
+    // A subject is one short line.
+    let company: String =
+        company_name.unwrap_or(company).chars().filter(|it| !it.is_control()).take(100).collect();
+    let text = text.replace("{zone}", time_zone).replace("{rows}", &row_count.to_string());
+    (format!("{company}: {what}, {period}"), text + "\r\n")
 }
 
 /// `contacts/company=cmp_aurora/day=2026-12-24/contacts.parquet`: DuckDB, Spark and others turn such folders into columns. The
@@ -168,4 +189,18 @@ fn mail_server(config: &ExportsConfig) -> Result<MailServer, String> {
         other => format!("mail_host: {}", error_chain(&other)),
     })?;
     Ok(server)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mail_has_the_language_of_its_file_and_the_name_of_the_company() {
+        let order = r#"{"company_id": "cmp_a", "what": "contacts", "period": "2027-03", "time_zone": "UTC",
+            "format": "xlsx", "language": "ru"}"#;
+        let (subject, text) = mail_texts(&serde_json::from_str(order).unwrap(), Some("АО «Луч»\n"), 7);
+        assert_eq!(subject, "АО «Луч»: Обращения, 2027-03");
+        assert_eq!(text, "Выгрузка во вложении. Строк: 7. Часовой пояс: UTC.\r\n");
+    }
 }
