@@ -167,7 +167,10 @@ impl LeadListService for ListApi {
         let request = request.into_inner();
         let (port, campaign) = self.api.reported_campaign(&request.company_id, &request.campaign_id)?;
         let list = port.list(&campaign.campaign_id, &request.list_id)?;
-        let parts = results::download(port, &campaign, list, &scratch_file(&self.api), &request.format)?;
+        let wording = download::FileWording::new(&request.language, &request.format)?
+            .with_names(&port, &list.company_id);
+        let parts =
+            results::download(port, &campaign, list, &scratch_file(&self.api), &request.format, wording)?;
         let parts = parts.map_ok(|it| pb::DownloadListResultsResponse {
             content: it.content,
             content_type: it.content_type,

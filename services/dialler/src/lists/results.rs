@@ -14,7 +14,7 @@ use trunkline_model::facts::campaigns::{Campaign, LeadNumber, RowFate};
 use trunkline_model::facts::decode_answers;
 use trunkline_runtime::paging::{PageSizes, Pager};
 
-use super::download::{Download, FilePart};
+use super::download::{Download, FilePart, FileWording};
 use super::{READ_COUNT, blocking, invalid, zone_of};
 use crate::port::Port;
 
@@ -47,15 +47,16 @@ pub(super) fn shown_row(row: &RowRecord, cells: Vec<String>) -> pb::LeadRow {
         fate: row.fate.as_str().to_owned(),
         remark: row.remarks.first().cloned().unwrap_or_default(),
         other_remarks: row.remarks.iter().skip(1).cloned().collect(),
-        remark_text: remarks_text(row),
+        remark_text: remarks_text(row, &FileWording::default()),
         cells,
         numbers: Vec::new(),
         lead_id: if row.fate == RowFate::Refused { String::new() } else { row.lead_id.to_string() },
     }
 }
 
-fn remarks_text(row: &RowRecord) -> String {
-    row.remarks.iter().map(|it| remark_text(it)).collect::<Vec<_>>().join(" ")
+fn remarks_text(row: &RowRecord, wording: &FileWording) -> String {
+    let texts = row.remarks.iter().map(|it| wording.word("import_remark", it).unwrap_or(remark_text(it)));
+    texts.collect::<Vec<_>>().join(" ")
 }
 
 pub(super) fn shown_remark(tally: &RemarkTally) -> pb::RemarkCount {
@@ -104,9 +105,13 @@ pub(super) fn download(
     list: ListRecord,
     path: &Path,
     format: &str,
+    wording: FileWording,
 ) -> Result<BoxStream<'static, Result<FilePart, Status>>, Status> {
     let fields = answer_fields(&port, &list, campaign);
-    let answers = fields.iter().map(|it| Column::titled(&format!("answer_{it}")));
+    let answers = fields.iter().map(|(name, label)| match wording.word("answer", "") {
+        Some(answer) => Column::titled(&format!("{answer}: {}", wording.either(name, label))),
+        None => Column::titled(&format!("answer_{name}")),
+    });
     let columns = list
         .columns
         .iter()
@@ -115,16 +120,16 @@ pub(super) fn download(
         .chain(answers)
         .chain(CORRECTION_COLUMNS)
         .collect();
-    let table = Table { name: "results", columns, time_zone: zone_of(&port, campaign) };
-    let name =
-        format!("{}-results", list.title.rsplit_once('.').map_or(list.title.as_str(), |(stem, _)| stem));
+    let layout = wording.layout(Table { name: "results", columns, time_zone: zone_of(&port, campaign) });
+    let stem = list.title.rsplit_once('.').map_or(list.title.as_str(), |(stem, _)| stem);
+    let name = format!("{stem}-{}", layout.table.name.to_lowercase());
     let runtime = Handle::current();
-    Download::start(path, (&name, format), table, move |file| {
+    Download::start(path, (&name, format), layout, move |file| {
         let mut after = 0;
         loop {
             let rows = port.read(|index| {
                 let rows = index.rows(&list.list_id, after + 1, READ_COUNT).into_iter();
-                rows.map(|row| (result(index, &list, &row), row)).collect::<Vec<_>>()
+                rows.map(|row| (result(index, &list, &row, &wording), row)).collect::<Vec<_>>()
             })?;
             let Some((_, last)) = rows.last() else { return Ok(()) };
             after = last.line_number;
@@ -141,13 +146,13 @@ pub(super) fn download(
                     answers.extend(decode_answers(&runtime.block_on(port.open(sealed))?));
                 }
                 let answers =
-                    fields.iter().map(|it| Value::text(answers.get(it).cloned().unwrap_or_default()));
+                    fields.iter().map(|it| Value::text(answers.get(&it.0).cloned().unwrap_or_default()));
                 let mut values: Vec<Value> =
                     cells.into_iter().map(Value::text).chain(result).chain(answers).collect();
                 for sealed in &corrections {
                     values.push(Value::text(runtime.block_on(port.numbers(sealed))?.join(", ")));
                 }
-                file.row(&values)?;
+                file.row(values)?;
             }
         }
     })
@@ -159,9 +164,13 @@ fn result(
     index: Index<'_>,
     list: &ListRecord,
     row: &RowRecord,
+    wording: &FileWording,
 ) -> (Vec<Value>, Vec<String>, [Vec<LeadNumber>; 2]) {
-    let mut values =
-        vec![Value::count(row.line_number), Value::text(row.fate.as_str()), Value::text(remarks_text(row))];
+    let mut values = vec![
+        Value::count(row.line_number),
+        Value::text(row.fate.as_str()),
+        Value::text(remarks_text(row, wording)),
+    ];
     let Some(lead) = index.lead(&row.lead_id).filter(|_| row.fate != RowFate::Refused) else {
         values.resize(RESULT_COLUMNS.len(), Value::Missing);
         return (values, Vec::new(), Default::default());
@@ -175,6 +184,8 @@ fn result(
     let open = state.closed.is_none() && list.withdrawn_at.is_none();
     let last = state.last_attempt_id.as_ref().and_then(|it| index.attempt(it));
     let called = last.as_ref().filter(|it| it.node_id.is_some()).map(|it| it.attempt_id.contact_id());
+    let outcome =
+        state.last_outcome.map_or("", |it| wording.word("outcome", it.as_str()).unwrap_or(it.as_str()));
     values.extend([
         Value::text(row.lead_id.as_str()),
         Value::text(if state.calling {
@@ -187,8 +198,8 @@ fn result(
         Value::text(state.closed.map_or(if open { "" } else { "withdrawn" }, |it| it.as_str())),
         Value::count(state.attempt_count.into()),
         Value::time(last.as_ref().map_or(0, |it| it.permitted_at.0)),
-        Value::text(state.last_outcome.map_or("", |it| it.as_str())),
-        Value::text(state.last_code.as_str()),
+        Value::text(outcome),
+        Value::text(wording.name(&state.last_code)),
         Value::time(if open && !state.calling { state.turn().1.0 } else { 0 }),
         Value::text(state.linked_contact_id.as_ref().or(called.as_ref()).map_or("", |it| it.as_str())),
         Value::text(suppression.map_or("", |it| it.source.as_str())),
@@ -200,17 +211,45 @@ fn result(
     )
 }
 
-/// The fields of the scripts that the campaign's agents see, each once.
-fn answer_fields(port: &Port, list: &ListRecord, campaign: &Campaign) -> Vec<String> {
+/// The names and labels of the fields of the scripts that the campaign's agents see, each once.
+fn answer_fields(port: &Port, list: &ListRecord, campaign: &Campaign) -> Vec<(String, String)> {
     port.context().with_directory(|directory, now| {
         let own = directory.scripts(now).filter(|it| it.company_id == list.company_id);
         let shown = own.filter(|it| it.queues.is_empty() || it.queues.contains(&campaign.queue_id));
-        let mut names = Vec::new();
+        let mut names = Vec::<(String, String)>::new();
         for field in shown.flat_map(|it| it.fields()) {
-            if !names.contains(&field.name) {
-                names.push(field.name.clone());
+            if names.iter().all(|it| it.0 != field.name) {
+                names.push((field.name.clone(), field.label.clone()));
             }
         }
         names
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_dialler_rules::list::REMARKS;
+    use trunkline_exports::{LANGUAGES, codes};
+    use trunkline_model::facts::campaigns::{CloseReason, SuppressionSource};
+
+    use super::*;
+
+    #[test]
+    fn every_column_and_code_has_a_text_in_every_language() {
+        for language in LANGUAGES {
+            let codes = [
+                ("import_fate", codes!(RowFate)),
+                ("import_remark", if language == "en" { Vec::new() } else { REMARKS.to_vec() }),
+                ("lead_state", vec!["calling", "waiting", "closed"]),
+                ("close_reason", codes!(CloseReason)),
+                ("do_not_call", codes!(SuppressionSource)),
+            ];
+            let columns = RESULT_COLUMNS.into_iter().chain(CORRECTION_COLUMNS).collect();
+            let table = Table { name: "results", columns, time_zone: jiff::tz::TimeZone::UTC };
+            let layout = FileWording::new(language, "xlsx").unwrap().layout(table);
+            // The outcome has the words of the file of attempts.
+            let verbatim = "last_outcome wrap_up_code contact_id added_numbers wrong_numbers";
+            assert_eq!(layout.gaps(&codes, verbatim), [""; 0], "{language}");
+        }
+    }
 }

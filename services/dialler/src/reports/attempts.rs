@@ -18,7 +18,7 @@ use trunkline_model::vocabulary::{CampaignId, Millis, Timestamp};
 
 use super::Counts;
 use crate::api::invalid;
-use crate::lists::download::{Download, FilePart};
+use crate::lists::download::{Download, FilePart, FileWording};
 use crate::lists::{READ_COUNT, zone_of};
 use crate::port::Port;
 
@@ -183,11 +183,18 @@ impl Attempts {
     pub fn download(
         self,
         path: &Path,
+        campaign_title: &str,
         format: &str,
+        wording: FileWording,
     ) -> Result<BoxStream<'static, Result<FilePart, Status>>, Status> {
         let table = Table { name: "attempts", columns: COLUMNS.to_vec(), time_zone: self.zone.clone() };
-        let (name, runtime) = (format!("{}-attempts-{}", self.campaign_id, self.period), Handle::current());
-        Download::start(path, (&name, format), table, move |file| {
+        let (layout, runtime) = (wording.layout(table), Handle::current());
+        let campaign = wording.either(self.campaign_id.as_str(), campaign_title);
+        let name = format!("{campaign}-{}-{}", layout.table.name.to_lowercase(), self.period);
+        Download::start(path, (&name, format), layout, move |file| {
+            let lists = self.port.read(|index| index.lists(&self.campaign_id))?;
+            let titles: BTreeMap<_, _> =
+                lists.iter().map(|it| (it.list_id.as_str(), it.title.as_str())).collect();
             self.each(|attempt, settlement, machine| {
                 let AttemptRecord { attempt_id, lead_id, evidence, .. } = attempt;
                 let (lead, notice, caller_id) = self.port.read(|index| {
@@ -197,12 +204,14 @@ impl Attempts {
                     lead.iter().flat_map(|it| &it.numbers).find(|it| it.digest == attempt.number_digest);
                 let number = runtime.block_on(self.port.open(called.map_or("", |it| it.sealed.as_str())))?;
                 let time = |at: Option<Timestamp>| Value::time(at.map_or(0, |it| it.0));
-                let (zones, sources): (Vec<_>, Vec<_>) = local_times(evidence).map(|it| (it.1, it.2)).unzip();
-                file.row(&[
+                let list_id = lead.as_ref().map_or("", |it| it.list_id.as_str());
+                let zones = || local_times(evidence);
+                let clock_times = zones().map(|it| it.0).collect::<Vec<_>>().join("; ");
+                file.row(vec![
                     Value::time(attempt.permitted_at.0),
                     Value::text(attempt_id.as_str()),
                     Value::text(lead_id.as_str()),
-                    Value::text(lead.as_ref().map_or("", |it| it.list_id.as_str())),
+                    Value::text(wording.either(list_id, titles.get(list_id).copied().unwrap_or_default())),
                     lead.as_ref().map_or(Value::Missing, |it| Value::count(it.line_number)),
                     Value::text(number),
                     Value::text(attempt.mode.as_str()),
@@ -216,21 +225,21 @@ impl Attempts {
                     },
                     Value::Duration(settlement.ring_ms.0),
                     Value::Duration(settlement.talk_ms.0),
-                    Value::text(settlement.wrap_up_code.as_str()),
+                    Value::text(wording.name(&settlement.wrap_up_code)),
                     attempt
                         .node_id
                         .as_ref()
                         .map_or(Value::Missing, |_| Value::text(attempt_id.contact_id().as_str())),
-                    Value::text(evidence.local_times.join(" ")),
-                    Value::text(evidence.rule_sets.join(" ")),
+                    Value::text(wording.either(&evidence.local_times.join(" "), &clock_times)),
+                    wording.joined(evidence.rule_sets.iter().map(|it| wording.name(it))),
                     Value::count(evidence.directory_revision),
                     time(evidence.consent_at),
                     time(evidence.registry_dated_at),
                     Value::count(evidence.connected_count),
                     Value::count(evidence.abandoned_count),
                     Value::count(evidence.uncovered_count),
-                    Value::text(zones.join(" ")),
-                    Value::text(sources.join(" ")),
+                    wording.joined(zones().map(|it| it.1)),
+                    wording.joined(zones().map(|it| wording.word("zone_sources", it.2).unwrap_or(it.2))),
                     Value::text(notice.as_ref().map_or("", |it| it.status.as_str())),
                     Value::text(notice.map(|it| it.reason).unwrap_or_default()),
                     Value::text(caller_id),
@@ -304,7 +313,36 @@ fn bounds(period: &str, zone: &TimeZone) -> Option<(Timestamp, Timestamp)> {
 
 #[cfg(test)]
 mod tests {
+    use trunkline_dialler_rules::ZoneSource;
+    use trunkline_exports::{LANGUAGES, codes};
+    use trunkline_model::facts::campaigns::{AttemptCause, DialMode};
+    use trunkline_model::facts::{
+        AnsweredBy, DeliveryStatus, EXPIRED_REASON, HELD_REASON, OPTED_OUT_REASON, REVOKED_REASON,
+    };
+
     use super::*;
+
+    #[test]
+    fn every_column_and_code_has_a_text_in_every_language() {
+        let sources =
+            codes!(ZoneSource: Column Unrecorded Region NumberZones Prefix RuleSet Country Campaign);
+        let codes = [
+            ("mode", codes!(DialMode)),
+            ("cause", codes!(AttemptCause)),
+            ("outcome", codes!(AttemptOutcome)),
+            ("zone_sources", sources),
+            ("delivery", codes!(DeliveryStatus: Queued Sending Unconfirmed Sent Failed Delivered Read)),
+            ("delivery_reason", vec![EXPIRED_REASON, HELD_REASON, OPTED_OUT_REASON, REVOKED_REASON]),
+            ("answered_by", codes!(AnsweredBy: Person Machine Unknown)),
+            ("machine_message", vec!["left", "missed"]),
+        ];
+        let verbatim = "list_id number wrap_up_code contact_id local_times rule_sets time_zones caller_id";
+        for language in LANGUAGES {
+            let table = Table { name: "attempts", columns: COLUMNS.to_vec(), time_zone: TimeZone::UTC };
+            let layout = FileWording::new(language, "xlsx").unwrap().layout(table);
+            assert_eq!(layout.gaps(&codes, verbatim), [""; 0], "{language}");
+        }
+    }
 
     #[test]
     fn a_period_has_the_hours_of_its_zone() {

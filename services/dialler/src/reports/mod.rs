@@ -13,7 +13,8 @@ use trunkline_dialler_api::v1::campaign_report_service_server::CampaignReportSer
 use trunkline_model::facts::campaigns::Campaign;
 
 use self::attempts::Attempts;
-use crate::api::DiallerApi;
+use crate::api::{DiallerApi, id};
+use crate::lists::download::FileWording;
 use crate::lists::{blocking, scratch_file};
 
 #[tonic::async_trait]
@@ -57,14 +58,16 @@ impl CampaignReportService for DiallerApi {
     ) -> Result<Response<Self::DownloadAttemptsStream>, Status> {
         let request = request.into_inner();
         let (port, campaign) = self.reported_campaign(&request.company_id, &request.campaign_id)?;
+        let company_id = id(&request.company_id)?;
+        let wording = FileWording::new(&request.language, &request.format)?.with_names(&port, &company_id);
         let attempts = Attempts::of(port, &campaign, &request.period, "%Y-%m")?;
-        let parts = attempts.download(&scratch_file(self), &request.format)?.map_ok(|it| {
-            pb::DownloadAttemptsResponse {
+        let parts = attempts
+            .download(&scratch_file(self), &campaign.title, &request.format, wording)?
+            .map_ok(|it| pb::DownloadAttemptsResponse {
                 content: it.content,
                 content_type: it.content_type,
                 file_name: it.file_name,
-            }
-        });
+            });
         Ok(Response::new(parts.boxed()))
     }
 }

@@ -194,6 +194,7 @@ impl ResultsArgs {
             campaign_id: self.of.campaign,
             list_id: self.list,
             format: self.format.unwrap_or_else(|| by_name.to_owned()),
+            language: String::new(),
         };
         let mut parts = client.download_list_results(request).await.map_err(refused)?.into_inner();
         // The file gets its name only when it is whole.

@@ -17,7 +17,7 @@ pub use do_not_call::may_have_address;
 pub use numbers::typed_number;
 pub(crate) use prepared::PreparedKeys;
 pub use prepared::PreparedTexts;
-pub use remarks::{RowNotice, RowRefusal, remark_text};
+pub use remarks::{REMARKS, RowNotice, RowRefusal, remark_text};
 pub(crate) use row::NUMBER_COUNT_MAX;
 pub use row::{ListedLead, NewRow, Objection, RowRules};
 

@@ -19,6 +19,9 @@ macro_rules! remarks {
             }
         )*
 
+        /// The word of every [`RowRefusal`] and [`RowNotice`].
+        pub const REMARKS: &[&str] = &[$($($word,)*)*];
+
         /// The sentence for the word of a [`RowRefusal`] or [`RowNotice`]. Any other remark stays as it is.
         pub fn remark_text(remark: &str) -> &str {
             match remark {
