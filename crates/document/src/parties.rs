@@ -15,6 +15,10 @@ pub(super) const UNTAXED: [(&str, &str); 5] =
 struct PartyDetails<'a> {
     address: Option<&'a Spanned<schema::Address>>,
     vat_id: Option<&'a Text>,
+    tax_number: Option<&'a Text>,
+    kpp: Option<&'a Text>,
+    signatory: Option<&'a Text>,
+    signatory_position: Option<&'a Text>,
     registration: Option<&'a Text>,
     electronic_address: Option<&'a Text>,
     contact: Option<&'a Spanned<schema::Contact>>,
@@ -55,13 +59,17 @@ impl Lower {
         let particulars = PartyDetails {
             address: node.address.as_ref(),
             vat_id: node.vat_id.as_ref(),
+            tax_number: node.tax_number.as_ref(),
+            kpp: node.kpp.as_ref(),
+            signatory: node.signatory.as_ref(),
+            signatory_position: node.signatory_position.as_ref(),
             registration: node.registration.as_ref(),
             electronic_address: node.electronic_address.as_ref(),
             contact: node.contact.as_ref(),
         };
         let name = self.text(at, "name", &node.name);
         let party = LegalParty {
-            tax_number: self.optional_text(at, "tax_number", node.tax_number.as_ref()),
+            accountant: self.optional_text(at, "accountant", node.accountant.as_ref()),
             ..self.party(at, name, &particulars)
         };
         let account = node.account.as_ref().map(|node| {
@@ -81,6 +89,10 @@ impl Lower {
         let particulars = PartyDetails {
             address: node.address.as_ref(),
             vat_id: node.vat_id.as_ref(),
+            tax_number: node.tax_number.as_ref(),
+            kpp: node.kpp.as_ref(),
+            signatory: node.signatory.as_ref(),
+            signatory_position: node.signatory_position.as_ref(),
             registration: node.registration.as_ref(),
             electronic_address: node.electronic_address.as_ref(),
             contact: node.contact.as_ref(),
@@ -104,6 +116,7 @@ impl Lower {
             vat_category,
             vat_rate_milli_percent,
             vat_reason: self.optional_text(at, "vat_reason", node.vat_reason.as_ref()),
+            contract: self.optional_text(at, "contract", node.contract.as_ref()),
             profile: self
                 .one_of(at, "profile", node.profile.as_ref(), &InvoiceProfile::ALL, InvoiceProfile::as_str)
                 .unwrap_or_default(),
@@ -126,6 +139,10 @@ impl Lower {
         LegalParty {
             name,
             vat_id: vat_id(&self.optional_text(at, "vat_id", node.vat_id)),
+            tax_number: self.optional_text(at, "tax_number", node.tax_number),
+            kpp: self.optional_text(at, "kpp", node.kpp),
+            signatory: self.optional_text(at, "signatory", node.signatory),
+            signatory_position: self.optional_text(at, "signatory_position", node.signatory_position),
             registration: self.optional_text(at, "registration", node.registration),
             endpoint_scheme,
             endpoint,
@@ -162,6 +179,8 @@ impl Lower {
             holder: self.optional_text(at, "holder", node.holder.as_ref()),
             number: self.text(at, "number", &node.number),
             bic: self.optional_text(at, "bic", node.bic.as_ref()),
+            bank: self.optional_text(at, "bank", node.bank.as_ref()),
+            correspondent: self.optional_text(at, "correspondent", node.correspondent.as_ref()),
         }
     }
 }

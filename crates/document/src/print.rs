@@ -313,6 +313,7 @@ fn agent(it: &Agent) -> Map {
     Map::default()
         .text("id", &it.agent_id)
         .text("name", &it.name)
+        .nonempty("public_name", &it.public_name)
         .count("cell", it.cell.0, 0)
         .nonempty("staff_number", &it.staff_number)
         .optional("team", it.team_id.as_ref())

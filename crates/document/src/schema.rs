@@ -387,6 +387,8 @@ parts! {
         id: Text = NEEDED, "`agt_…`";
         /// The name that is shown.
         name: Text = NEEDED, "text";
+        /// The name that customers see in chats and messages.
+        public_name: Option<Text> = NOTHING, "text";
         /// The partition of the logs that it serves. After a change, the agent is signed out when idle.
         cell: Option<DocumentSchema> = "0", "number";
         /// Its number in the personnel records, by which an import recognises it.

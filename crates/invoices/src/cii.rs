@@ -101,10 +101,10 @@ fn agreement(xml: &mut Xml, document: &Document) {
     xml.group("ram:SellerTradeParty", |xml| party(xml, document, &document.seller));
     xml.group("ram:BuyerTradeParty", |xml| party(xml, document, &document.buyer));
     for (name, id) in [
-        ("ram:BuyerOrderReferencedDocument", &document.order),
-        ("ram:ContractReferencedDocument", &document.contract),
+        ("ram:BuyerOrderReferencedDocument", document.order.as_ref()),
+        ("ram:ContractReferencedDocument", en16931::contract(document)),
     ] {
-        xml.group(name, |xml| xml.optional("ram:IssuerAssignedID", id.as_ref()));
+        xml.group(name, |xml| xml.optional("ram:IssuerAssignedID", id));
     }
     if let Some(items) = &document.items {
         xml.group("ram:AdditionalReferencedDocument", |xml| {
@@ -145,7 +145,9 @@ fn party(xml: &mut Xml, document: &Document, party: &Party) {
             xml.text_with("ram:URIID", &[("schemeID", &endpoint.scheme)], &endpoint.address);
         });
     }
-    for (number, scheme) in [(en16931::vat_id(document, party), "VA"), (party.tax_number.as_ref(), "FC")] {
+    for (number, scheme) in
+        [(en16931::vat_id(document, party), "VA"), (en16931::tax_number(document, party), "FC")]
+    {
         if let Some(number) = number {
             xml.group("ram:SpecifiedTaxRegistration", |xml| {
                 xml.text_with("ram:ID", &[("schemeID", scheme)], number)

@@ -27,8 +27,10 @@ pub struct Document {
     pub buyer_reference: Option<String>,
     /// The buyer's purchase order (BT-13).
     pub order: Option<String>,
-    /// The contract (BT-12).
+    /// The contract as people cite it (BT-12).
     pub contract: Option<String>,
+    /// Stands in for `contract` in XML, and is never printed.
+    pub contract_id: Option<String>,
     /// The documents that this one corrects (BG-3). A credit note has at least one.
     pub preceding: Vec<Preceding>,
     /// What is charged (BG-25), in the order in which people read it.
@@ -80,7 +82,7 @@ pub struct Party {
     pub address: Address,
     /// With the code of its country: `DE136695976` (BT-31, BT-48).
     pub vat_id: Option<String>,
-    /// The tax office's own number, for a seller without a VAT id (BT-32).
+    /// The tax office's own number; in Russia the INN. XML has only the seller's (BT-32).
     pub tax_number: Option<String>,
     /// In the register of companies (BT-30, BT-47).
     pub registration: Option<String>,
@@ -88,6 +90,17 @@ pub struct Party {
     pub endpoint: Option<Endpoint>,
     /// The person or desk to ask (BG-6, BG-9).
     pub contact: Option<Contact>,
+    /// The code of a Russian organisation's tax registration.
+    pub kpp: Option<String>,
+    pub signatories: Signatories,
+}
+
+/// The people who sign Russian documents. An empty text leaves a blank to fill in by hand.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Signatories {
+    pub name: String,
+    pub position: String,
+    pub accountant: String,
 }
 
 /// A postal address (BG-5, BG-8).
@@ -294,6 +307,10 @@ pub struct Account {
     pub number: String,
     /// The bank's BIC (BT-86).
     pub bic: Option<String>,
+    /// The name of the bank.
+    pub bank: Option<String>,
+    /// The bank's correspondent account.
+    pub correspondent: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -82,6 +82,16 @@ pub(crate) fn vat_id<'a>(document: &Document, party: &'a Party) -> Option<&'a St
     party.vat_id.as_ref().filter(|_| !outside_scope)
 }
 
+/// The tax number of `party`, which is borrowed from `document`. The standard has one only for the seller (BT-32).
+pub(crate) fn tax_number<'a>(document: &Document, party: &'a Party) -> Option<&'a String> {
+    party.tax_number.as_ref().filter(|_| std::ptr::eq(party, &document.seller))
+}
+
+/// The contract reference (BT-12).
+pub(crate) fn contract(document: &Document) -> Option<&String> {
+    document.contract.as_ref().or(document.contract_id.as_ref())
+}
+
 /// How the document is paid, by UNTDID 4461 (BT-81). German rules want a credit note to say so, too.
 pub(crate) fn payment_means(document: &Document) -> Option<&'static str> {
     match &document.payment.account {

@@ -32,6 +32,7 @@ pub use currency::{Currency, UnknownCurrency};
 pub use decimal::{Amount, Decimal};
 pub use document::{
     Account, Address, Adjustment, Contact, Day, Definition, Document, Effect, Endpoint, Items, Kind, Line,
-    Party, Payment, Period, Preceding, Share, TaxCurrency, Totals, Unit, Vat, VatCategory, VatTotal,
+    Party, Payment, Period, Preceding, Share, Signatories, TaxCurrency, Totals, Unit, Vat, VatCategory,
+    VatTotal,
 };
 pub use language::Language;

@@ -91,7 +91,7 @@ fn references(xml: &mut Xml, document: &Document) {
             });
         });
     }
-    xml.group("cac:ContractDocumentReference", |xml| xml.optional("cbc:ID", document.contract.as_ref()));
+    xml.group("cac:ContractDocumentReference", |xml| xml.optional("cbc:ID", en16931::contract(document)));
     if let Some(items) = &document.items {
         xml.group("cac:AdditionalDocumentReference", |xml| {
             xml.text("cbc:ID", &items.file);
@@ -122,7 +122,8 @@ fn party(xml: &mut Xml, document: &Document, party: &Party, profile: Profile) {
             xml.optional("cbc:CountrySubentity", address.region.as_ref());
             xml.group("cac:Country", |xml| xml.text("cbc:IdentificationCode", &address.country));
         });
-        for (number, scheme) in [(en16931::vat_id(document, party), "VAT"), (party.tax_number.as_ref(), "FC")]
+        for (number, scheme) in
+            [(en16931::vat_id(document, party), "VAT"), (en16931::tax_number(document, party), "FC")]
         {
             if let Some(number) = number {
                 xml.group("cac:PartyTaxScheme", |xml| {

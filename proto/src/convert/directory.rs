@@ -27,7 +27,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 24 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 25 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -94,6 +94,7 @@ facts! {
 /// Version 22: campaigns have settings for answering machines; an older directory would drop them likewise.
 /// Version 23: secrets are typed in, and agents may lack a SIP account; an older directory would refuse every further change.
 /// Version 24: sites and prompts have names, and questions of forms have choices and guidance; an older directory would drop them.
+/// Version 25: agents have public names, and the parties of invoices have Russian details; an older directory would drop them.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -103,6 +104,10 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::AgentDefined(it) if !it.public_name.is_empty() => 25,
+        DirectoryFact::OperatorDefined(it) if it.sellers.iter().any(|it| it.extended()) => 25,
+        DirectoryFact::CompanyDefined(it) if it.invoicing.as_ref().is_some_and(|it| it.extended()) => 25,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 25) => 25,
         DirectoryFact::OperatorDefined(it) if !it.sites.is_empty() => 24,
         DirectoryFact::PromptDefined(it) if !it.title.is_empty() => 24,
         DirectoryFact::CompanyDefined(it) if it.evaluation_forms.iter().any(has_choices_or_guidance) => 24,
@@ -410,6 +415,7 @@ message!(Agent {
     cell,
     site_id,
     skills,
+    public_name,
     sip_user,
     sip_ha1_md5,
     sip_ha1_sha256,

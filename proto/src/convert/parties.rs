@@ -21,9 +21,13 @@ message!(LegalParty {
     endpoint,
     contact_name,
     contact_phone,
-    contact_email
+    contact_email,
+    kpp,
+    signatory,
+    signatory_position,
+    accountant
 });
-message!(BankAccount { holder, number, bic });
+message!(BankAccount { holder, number, bic, bank, correspondent });
 message!(Invoicing {
     seller_id,
     party,
@@ -33,7 +37,8 @@ message!(Invoicing {
     vat_category,
     vat_rate_milli_percent,
     vat_reason,
-    profile
+    profile,
+    contract
 });
 since_ever!(InvoiceProfile as wire::InvoiceProfile: En16931, Peppol, Xrechnung);
 

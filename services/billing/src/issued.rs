@@ -5,6 +5,7 @@ use trunkline_billing_rules::{
     CostEntry, DisputeClaim, Document, Documents, InvoiceError, InvoiceInputs, InvoiceLine, Ledger,
     LineCredit, Month, Payment, Refused, Settled, Terms, Unpriced, month_again, pinned_terms,
 };
+use trunkline_model::facts::FileFormat;
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
@@ -43,6 +44,7 @@ pub(crate) enum IssuerCommand {
     },
     /// Stores the files that a document lacks.
     StoreFiles {
+        requested: FileFormat,
         invoice_id: InvoiceId,
     },
     /// Records passed-on costs. Each has a reference.

@@ -138,7 +138,7 @@ pub(crate) async fn own(
             }
             () = std::future::ready(()), if !without_files.is_empty() => {
                 if let Some((company_id, invoice_id)) = without_files.pop() {
-                    issuer.store_files(&company_id, &[invoice_id], &[]).await?;
+                    issuer.store_files(&company_id, &[invoice_id], &[], None).await?;
                 }
             }
         }
@@ -160,8 +160,8 @@ struct Issuer<'a> {
 impl Issuer<'_> {
     async fn take(&mut self, asked: IssuerRequest) -> Result<(), Stopped> {
         let IssuerRequest { company_id, order, answer } = asked;
-        if let IssuerCommand::StoreFiles { invoice_id } = &order {
-            self.store_files(&company_id, std::slice::from_ref(invoice_id), &[]).await?;
+        if let IssuerCommand::StoreFiles { invoice_id, requested } = &order {
+            self.store_files(&company_id, std::slice::from_ref(invoice_id), &[], Some(*requested)).await?;
         }
         let now = self.platform.clock.now();
         let (terms, mint) = (self.view.lock().terms.clone(), self.platform.mint.clone());
@@ -185,7 +185,7 @@ impl Issuer<'_> {
                 let issued: Vec<InvoiceId> = facts.iter().filter_map(issued_id).collect();
                 let facts: Vec<_> = facts.into_iter().map(|fact| self.record(fact, now)).collect();
                 if !issued.is_empty() {
-                    self.store_files(&company_id, &issued, &facts).await?;
+                    self.store_files(&company_id, &issued, &facts, None).await?;
                 }
                 self.append(facts).await?;
                 // Without an archive, the ledger is the only other place that knows the number.
@@ -209,6 +209,7 @@ impl Issuer<'_> {
         company_id: &CompanyId,
         invoice_ids: &[InvoiceId],
         decision: &[Recorded<BillingFact>],
+        requested: Option<FileFormat>,
     ) -> Result<(), Stopped> {
         let whose = company_id.clone();
         let mut docs = self.store.run(move |store| store.company_documents(&whose)).await?;
@@ -218,7 +219,10 @@ impl Issuer<'_> {
             let (printable, id) = (Printable::issued(&docs, document), invoice_id.clone());
             let stored = self.store.run(move |store| store.files(&id)).await?;
             let mut parts = Vec::new();
-            for format in FileFormat::ALL.into_iter().filter(|it| !stored.complete.contains_key(it)) {
+            // A stored act ends the rollback of billing. Unless its invoice does that too, it waits for its first download.
+            let act = document.has_act() && (document.says.extended() || requested == Some(FileFormat::Act));
+            let formats = FileFormat::ALL.into_iter().filter(|it| act || *it != FileFormat::Act);
+            for format in formats.filter(|it| !stored.complete.contains_key(it)) {
                 match printable.write(format, printable.language(), self.fonts).await {
                     Ok(content) => parts.extend(file_parts(format, &content)),
                     // A missing font, or a currency that XML cannot express, blocks no invoice. The download says why.
@@ -387,7 +391,7 @@ fn decide(
         IssuerCommand::MarkPaid { invoice_id, payment } => {
             mark_paid(documents, company_id, invoice_id, payment.as_ref(), now).map(document)
         }
-        IssuerCommand::StoreFiles { invoice_id } => Ok(document(Decision::Stands(invoice_id.clone()))),
+        IssuerCommand::StoreFiles { invoice_id, .. } => Ok(document(Decision::Stands(invoice_id.clone()))),
         IssuerCommand::Object(claim) => {
             disputed_work(store, terms, &docs, company_id, claim)?.and_then(|ledger| {
                 let inputs = DisputeInputs { terms, ledger: &ledger, documents, disputes };

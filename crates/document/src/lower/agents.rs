@@ -14,6 +14,7 @@ impl Lower {
         Agent {
             agent_id: self.id(at, "id", &node.id),
             name: self.text(at, "name", &node.name),
+            public_name: self.optional_text(at, "public_name", node.public_name.as_ref()),
             cell: Cell(self.whole(at, "cell", node.cell.as_ref(), "a cell: 0, 1, 2, …")),
             site_id: node.site.as_ref().map(|node| self.id(at, "site", node)),
             skills: self.texts(&format!("{at}.skills"), &node.skills),

@@ -12,9 +12,11 @@ pub(super) fn seller(it: &Seller) -> Map {
             .text("number", &it.account.number)
             .word("holder", &it.account.holder, &it.party.name)
             .nonempty("bic", &it.account.bic)
+            .nonempty("bank", &it.account.bank)
+            .nonempty("correspondent", &it.account.correspondent)
     });
     party(Map::default().text("id", &it.seller_id).text("name", &it.party.name), &it.party)
-        .nonempty("tax_number", &it.party.tax_number)
+        .nonempty("accountant", &it.party.accountant)
         .part("account", account)
         .nonempty("number_prefix", &it.number_prefix)
 }
@@ -26,6 +28,7 @@ pub(super) fn invoicing(it: &Invoicing, company_name: &str) -> Map {
     party(Map::default().text("seller", &it.seller_id).word("name", &it.party.name, company_name), &it.party)
         .word("language", &it.language, "en")
         .nonempty("reference", &it.reference)
+        .nonempty("contract", &it.contract)
         .count("payment_days", it.payment_day_count, 30)
         .text("vat", vat)
         .nonempty("vat_reason", &it.vat_reason)
@@ -57,4 +60,8 @@ fn party(map: Map, it: &LegalParty) -> Map {
         .nonempty("registration", &it.registration)
         .nonempty("electronic_address", &endpoint)
         .part("contact", contact)
+        .nonempty("tax_number", &it.tax_number)
+        .nonempty("kpp", &it.kpp)
+        .nonempty("signatory", &it.signatory)
+        .nonempty("signatory_position", &it.signatory_position)
 }

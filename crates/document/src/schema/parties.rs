@@ -16,9 +16,17 @@ parts! {
         address: Option<Spanned<Address>> = NEEDED, "keys";
         /// Its VAT id, with the code of the country. Without one it needs `tax_number` and `registration`.
         vat_id: Option<Text> = NOTHING, "`DE136695976`";
-        /// The tax office's own number.
+        /// The tax office's own number; in Russia the ИНН.
         tax_number: Option<Text> = NOTHING, "text";
-        /// Its entry in the register of companies.
+        /// The КПП of a Russian organisation.
+        kpp: Option<Text> = NOTHING, "`770101001`";
+        /// The person who signs Russian documents for it.
+        signatory: Option<Text> = NOTHING, "text, as `Иванов И. И.`";
+        /// That person's position.
+        signatory_position: Option<Text> = NOTHING, "text";
+        /// The accountant who signs its Russian invoices.
+        accountant: Option<Text> = NOTHING, "text";
+        /// Its entry in the register of companies; in Russia the ОГРН or ОГРНИП.
         registration: Option<Text> = NOTHING, "text, as `HRB 100200`";
         /// Where electronic documents reach it.
         electronic_address: Option<Text> = NOTHING, "e-mail address, or scheme and address, as `0204:991-01234-56`";
@@ -27,7 +35,7 @@ parts! {
         /// The account to which companies pay.
         account: Option<Spanned<Account>> = NOTHING, "keys";
         /// What the numbers of its invoices begin with. Two sellers have different ones.
-        number_prefix: Option<Text> = "\"\"", "at most 20 of A-Z, a-z, 0-9, `-`, `/`, `.`, `_`";
+        number_prefix: Option<Text> = "\"\"", "at most 20 of A-Z, a-z, А-Я, а-я, 0-9, `-`, `/`, `.`, `_`";
     }
 
     /// The address of a seller; a company's `invoicing` has the same keys.
@@ -62,8 +70,12 @@ parts! {
         number: Text = NEEDED, "`DE89 3704 0044 0532 0130 00`";
         /// The name of its holder. Without it, the seller.
         holder: Option<Text> = NOTHING, "text";
-        /// The bank's BIC.
+        /// The bank's BIC; in Russia its БИК.
         bic: Option<Text> = NOTHING, "text";
+        /// The name of the bank.
+        bank: Option<Text> = NOTHING, "text";
+        /// The correspondent account of a Russian bank.
+        correspondent: Option<Text> = NOTHING, "20 digits";
     }
 
     /// How a company is invoiced.
@@ -76,7 +88,15 @@ parts! {
         address: Option<Spanned<Address>> = NEEDED, "keys";
         /// Its VAT id, with the code of the country. Needed when it owes the tax.
         vat_id: Option<Text> = NOTHING, "`DE136695976`";
-        /// Its entry in the register of companies.
+        /// The tax office's own number; in Russia the ИНН.
+        tax_number: Option<Text> = NOTHING, "text";
+        /// The КПП of a Russian organisation.
+        kpp: Option<Text> = NOTHING, "`770101001`";
+        /// The person who signs Russian documents for it.
+        signatory: Option<Text> = NOTHING, "text, as `Иванов И. И.`";
+        /// That person's position.
+        signatory_position: Option<Text> = NOTHING, "text";
+        /// Its entry in the register of companies; in Russia the ОГРН or ОГРНИП.
         registration: Option<Text> = NOTHING, "text";
         /// Where electronic documents reach it.
         electronic_address: Option<Text> = NOTHING, "e-mail address, or scheme and address, as `0204:991-01234-56`";
@@ -86,6 +106,8 @@ parts! {
         language: Option<Text> = "en", "`en`, `de` or `ru`";
         /// What it asked to see on its invoices, such as a cost centre.
         reference: Option<Text> = NOTHING, "text";
+        /// The signed contract as its documents cite it.
+        contract: Option<Text> = NOTHING, "text, as `Договор № 14 от 12.01.2026`";
         /// The payment is due this many days after the day of issue.
         payment_days: Option<DocumentSchema> = "30", "0 to 365";
         /// The rate of VAT, or why there is none. `reverse_charge`: the company owes the tax; `outside_scope`: the service is not subject

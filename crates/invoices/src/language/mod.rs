@@ -3,6 +3,7 @@
 mod de;
 mod en;
 mod ru;
+pub(crate) mod ru_numerals;
 
 use jiff::civil::Date;
 
@@ -41,6 +42,14 @@ pub(crate) struct Translations {
     pub order: &'static str,
     pub reference: &'static str,
     pub vat_id: &'static str,
+    pub buyer_tax_number: &'static str,
+    pub buyer_registration: &'static str,
+    pub seller_vat_id: &'static str,
+    pub tax_number: &'static str,
+    pub inn: &'static str,
+    pub kpp: &'static str,
+    pub bank: &'static str,
+    pub correspondent: &'static str,
     pub to_pay: &'static str,
     pub credited: &'static str,
     pub by_day: &'static str,

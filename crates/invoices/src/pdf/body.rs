@@ -7,7 +7,7 @@ use super::face::Style;
 use super::sheet::{HEIGHT, Role};
 use crate::text::printable;
 use crate::totals::OUTSIDE_SCOPE;
-use crate::{Adjustment, Amount, Decimal, Effect, Kind, Line, Vat, VatCategory, VatTotal};
+use crate::{Adjustment, Amount, Decimal, Effect, Kind, Language, Line, Party, Vat, VatCategory, VatTotal};
 
 /// Where the totals begin.
 const TOTALS: f32 = 278.0;
@@ -231,9 +231,11 @@ impl Composer<'_> {
                 None => account.number.clone(),
             };
             self.sheet.open(Role::Table);
-            for (name, value) in
-                [(words.holder, &account.holder), (words.account, &number), (words.purpose, &document.number)]
-            {
+            let mut rows = vec![(words.holder, &account.holder), (words.account, &number)];
+            rows.extend(account.bank.iter().map(|it| (words.bank, it)));
+            rows.extend(account.correspondent.iter().map(|it| (words.correspondent, it)));
+            rows.push((words.purpose, &document.number));
+            for (name, value) in rows {
                 self.pair(notes(width), (name, quiet(9.0)), (value, plain(LINE_SIZE)));
             }
             self.sheet.close();
@@ -277,18 +279,43 @@ impl Composer<'_> {
         }
     }
 
+    /// A party's tax numbers and register entry, with their labels.
+    pub(super) fn identifiers(&self, party: &Party) -> Vec<String> {
+        let (words, russian) = (self.words, party.address.country == "RU");
+        let digits =
+            party.registration.as_ref().filter(|it| russian && it.bytes().all(|b| b.is_ascii_digit()));
+        // Other entries name their register themselves: `HRB 100200`.
+        let register = match (digits.map(String::len), self.language) {
+            (Some(13), Language::Russian) => "ОГРН",
+            (Some(15), Language::Russian) => "ОГРНИП",
+            (Some(_), Language::Russian) => "рег. №",
+            (Some(13 | 15), _) => "OGRN",
+            _ => "",
+        };
+        let ids = [
+            (if russian { words.inn } else { words.tax_number }, &party.tax_number),
+            (words.kpp, &party.kpp),
+            (register, &party.registration),
+            (words.seller_vat_id, &party.vat_id),
+        ];
+        ids.into_iter()
+            .filter_map(|(label, id)| Some(format!("{label}\u{a0}{}", id.as_ref()?).trim().to_owned()))
+            .collect()
+    }
+
     /// Draws each page's footer: the seller's legally required details and the page number.
     pub(super) fn feet(&mut self) {
         let seller = &self.document.seller;
         let address = &seller.address;
         let town = format!("{} {}", address.postcode, address.city);
+        let ids = self.identifiers(seller);
         let contact = seller.contact.iter().flat_map(|it| [&it.phone, &it.email]);
-        let ids = [&seller.registration, &seller.vat_id, &seller.tax_number].into_iter().flatten();
         let parts: Vec<&str> = [&seller.name, &address.street, &town]
             .into_iter()
-            .chain(ids)
+            .chain(&ids)
             .chain(contact)
-            .map(String::as_str)
+            .map(|it| it.trim())
+            .filter(|it| !it.is_empty())
             .collect();
         let text = parts.join(" · ");
         let (column, pages) = (Column::left(LEFT, RIGHT - LEFT - 50.0), self.sheet.pages.len());

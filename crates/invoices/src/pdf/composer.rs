@@ -72,6 +72,8 @@ pub(super) struct Composer<'a> {
     pub document: &'a Document,
     pub language: Language,
     pub words: &'static Translations,
+    /// What the head of each further page calls the document.
+    pub name: &'static str,
     pub sheet: Sheet,
     /// A character that no font has, and the text that contains it.
     pub lacking: Option<(char, String)>,
@@ -95,6 +97,7 @@ impl<'a> Composer<'a> {
             language,
             amount_width: amounts.map(width).fold(0.0, f32::max) + 1.0,
             words: language.words(),
+            name: language.words().name(document.kind),
             sheet: Sheet::new(),
             lacking: None,
             carried: None,
@@ -211,7 +214,7 @@ impl<'a> Composer<'a> {
         }
         self.sheet.turn(TOP);
         let column = Column::left(LEFT, RIGHT - LEFT);
-        let name = format!("{} {}", self.words.name(self.document.kind), self.number());
+        let name = format!("{} {}", self.name, self.number());
         let lines = self.wrap(&name, quiet(8.0), column.width);
         for (text, style) in lines.iter().take(1) {
             self.repeated(column, 52.0, text, *style);

@@ -52,6 +52,9 @@ impl Composer<'_> {
             (words.order, &document.order),
             (words.reference, &document.buyer_reference),
             (words.vat_id, &document.buyer.vat_id),
+            (words.buyer_tax_number, &document.buyer.tax_number),
+            (words.kpp, &document.buyer.kpp),
+            (words.buyer_registration, &document.buyer.registration),
         ];
         facts.extend(
             optional.into_iter().filter_map(|(name, value)| value.clone().map(|value| (name, value))),

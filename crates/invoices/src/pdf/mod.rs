@@ -10,6 +10,7 @@ mod factur_x;
 mod figures;
 mod front;
 mod render;
+mod russian;
 mod sheet;
 
 use composer::Composer;
@@ -17,7 +18,7 @@ use face::FontSet;
 use sheet::Sheet;
 
 use crate::text::printable;
-use crate::{Checked, Kind, Language};
+use crate::{Checked, Kind, Language, cii};
 
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Settings<'a> {
@@ -45,8 +46,21 @@ pub enum PdfError {
 /// When no font has a glyph for some character.
 pub fn write(document: Checked<'_>, settings: Settings<'_>) -> Result<Vec<u8>, PdfError> {
     let faces = FontSet::new(settings.fonts).ok_or(PdfError::Font)?;
-    let sheet = Composer::new(&document, settings.language, &faces).compose()?;
-    render::render(document, settings.language, &sheet, &faces)
+    let composer = Composer::new(&document, settings.language, &faces);
+    let title = format!("{} {}", settings.language.title(document.kind, document.period), composer.number());
+    // EN 16931 cannot express amounts with more than two decimal places. Such a PDF has no embedded XML.
+    let xml = cii::write(document).ok();
+    render::render(document, settings.language, &title, xml, &composer.compose()?, &faces)
+}
+
+/// The act of services rendered for an invoice, in Russian. It has no XML: programs would book the invoice twice.
+///
+/// # Errors
+/// When no font has a glyph for some character.
+pub fn write_act(invoice: Checked<'_>, fonts: &[&[u8]]) -> Result<Vec<u8>, PdfError> {
+    let faces = FontSet::new(fonts).ok_or(PdfError::Font)?;
+    let sheet = Composer::new(&invoice, Language::Russian, &faces).act()?;
+    render::render(invoice, Language::Russian, &russian::title(russian::ACT, &invoice), None, &sheet, &faces)
 }
 
 /// The first character of `text` that neither the built-in fonts nor `fonts` have.
@@ -57,6 +71,9 @@ pub fn missing_character(text: &str, fonts: &[&[u8]]) -> Result<Option<char>, Pd
 impl Composer<'_> {
     /// All pages, from top to bottom.
     fn compose(mut self) -> Result<Sheet, PdfError> {
+        if self.language == Language::Russian && self.document.seller.address.country == "RU" {
+            return self.russian_invoice();
+        }
         self.front();
         self.lines();
         self.totals();
@@ -64,6 +81,10 @@ impl Composer<'_> {
             self.payment();
         }
         self.explanations();
+        self.finish()
+    }
+
+    fn finish(mut self) -> Result<Sheet, PdfError> {
         self.feet();
         match self.lacking {
             Some((letter, text)) => Err(PdfError::Letter { letter, text }),

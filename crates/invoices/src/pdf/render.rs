@@ -23,11 +23,13 @@ use super::face::FontSet;
 use super::factur_x;
 use super::sheet::{Child, HEIGHT, Role, Shape, Sheet, WIDTH};
 use crate::text::clean_line;
-use crate::{Checked, Kind, Language, cii};
+use crate::{Checked, Language};
 
 pub(super) fn render(
     document: Checked<'_>,
     language: Language,
+    title: &str,
+    xml: Option<String>,
     sheet: &Sheet,
     faces: &FontSet<'_>,
 ) -> Result<Vec<u8>, PdfError> {
@@ -65,10 +67,8 @@ pub(super) fn render(
         .month(issued_on.month().unsigned_abs())
         .day(issued_on.day().unsigned_abs());
     let words = language.words();
-    let number = if document.kind == Kind::Preview { words.not_issued } else { &document.number };
-    let title = format!("{} {number}", language.title(document.kind, document.period));
     let metadata = Metadata::new()
-        .title(clean_line(&title).into_owned())
+        .title(clean_line(title).into_owned())
         .authors(vec![clean_line(&document.seller.name).into_owned()])
         .language(words.tag.to_owned())
         .creation_date(date)
@@ -77,8 +77,6 @@ pub(super) fn render(
     pdf.set_outline(outline(sheet));
     pdf.set_tag_tree(tree(sheet, &identifiers, words.tag));
 
-    // EN 16931 cannot express amounts with more than two decimal places. Such a PDF has no embedded XML.
-    let xml = cii::write(document).ok();
     let hybrid = xml.is_some();
     if let Some(xml) = xml {
         let file = EmbeddedFile {

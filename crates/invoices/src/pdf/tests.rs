@@ -4,7 +4,7 @@ use super::composer::{Composer, LEFT, RIGHT};
 use super::face::FontSet;
 use super::figures::transfer;
 use super::sheet::{HEIGHT, Mark, Shape};
-use crate::{Document, Language, sample};
+use crate::{Decimal, Document, Language, Line, Unit, VatCategory, sample};
 
 const LONG: &str = "Verwaltungsgesellschaft für Donaudampfschifffahrtselektrizitätenhauptbetriebswerkbauunterbeamte und andere mbH & Co. KG";
 
@@ -27,7 +27,9 @@ fn check(document: &Document, pages: std::ops::RangeInclusive<usize>) {
     for language in [Language::English, Language::German, Language::Russian] {
         let sheet = Composer::new(document, language, &faces).compose().unwrap();
         assert!(pages.contains(&sheet.pages.len()), "{language:?}: {} pages", sheet.pages.len());
-        for (number, page) in sheet.pages.iter().enumerate() {
+        let act = Composer::new(document, Language::Russian, &faces);
+        let act = if language == Language::Russian { act.act().unwrap().pages } else { Vec::new() };
+        for (number, page) in sheet.pages.iter().chain(&act).enumerate() {
             let places = places(page, &faces);
             for (index, here) in places.iter().enumerate() {
                 let (left, right, top, bottom, text) = here;
@@ -69,6 +71,8 @@ fn long_names_are_wrapped() {
     document.definitions[0].term = LONG.to_owned();
     document.payment.terms = LONG.repeat(4);
     check(&document, 2..=4);
+    "RU".clone_into(&mut document.seller.address.country);
+    check(&document, 2..=4);
 }
 
 #[test]
@@ -105,4 +109,49 @@ fn a_transfer_in_euro_can_be_scanned() {
     assert_eq!(transfer(&sample::credit_note()), None);
     let yen = crate::Currency::new("JPY").unwrap();
     assert_eq!(transfer(&Document { currency: yen, ..invoice }), None);
+}
+
+fn text_of(document: &Document, language: Language) -> String {
+    let faces = FontSet::new(&[]).unwrap();
+    let sheet = Composer::new(document, language, &faces).compose().unwrap();
+    let texts: Vec<_> = sheet.pages.iter().flat_map(|it| places(it, &faces)).map(|it| it.4).collect();
+    texts.join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_sole_proprietor_without_vat_signs_alone_and_numbers_have_labels() {
+    let mut document =
+        Document { contract: None, contract_id: Some("ctr_a/1".to_owned()), ..sample::invoice() };
+    "RU".clone_into(&mut document.seller.address.country);
+    document.seller.tax_number = Some("500100732259".to_owned());
+    document.seller.registration = Some("304500116000157".to_owned());
+    document.buyer.registration = Some("HRB 7".to_owned());
+    document.totals.vat[0].vat.category = VatCategory::Exempt;
+    document.totals.vat[0].reason = Some("УСН".to_owned());
+    for (language, expected) in [
+        (Language::Russian, "ИНН 500100732259, ОГРНИП 304500116000157"),
+        (Language::Russian, "Без НДС (УСН): —"),
+        (Language::Russian, "Индивидуальный предприниматель (подпись"),
+        (Language::English, "Your registration HRB 7"),
+        (Language::German, "USt-IdNr. DE123456788"),
+    ] {
+        let text = text_of(&document, language);
+        assert!(text.contains(expected) && !text.contains("ctr_"), "{expected}: {text}");
+    }
+}
+
+#[test]
+fn a_russian_quantity_times_its_price_is_the_amount() {
+    for (seconds, per, price, kopecks, expected) in [
+        (90, 60, 1_200, 1_800, "1,5 мин 12,00"),
+        (3_601, 3_600, 90_000, 90_025, "1,00028 ч 900,00"),
+        // 0.5 kopecks, which no rounded number of minutes reaches.
+        (5, 60, 6, 1, "5 с 0,06 за\u{a0}60\u{a0}с"),
+    ] {
+        let line = sample::line("", (seconds, 0), Unit::Second, (price, 2), kopecks);
+        assert_eq!(
+            super::russian::measure(&Line { per: Decimal::whole(per), ..line }, 2).join(" "),
+            expected
+        );
+    }
 }

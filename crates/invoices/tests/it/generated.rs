@@ -62,6 +62,7 @@ pub fn document(seed: u64) -> Document {
     }
     if rng.one_in(3) {
         document.buyer.name = rng.one_of(&TEXTS).to_owned();
+        document.buyer.tax_number = Some("33/444/55555".to_owned());
         document.buyer.contact.clone_from(&document.seller.contact);
         document.buyer.address.region = Some("Île-de-France".to_owned());
         document.payment.account = None;

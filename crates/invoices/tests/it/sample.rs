@@ -5,7 +5,8 @@
 use jiff::civil::{Date, date};
 use trunkline_invoices::{
     Account, Address, Adjustment, Amount, Contact, Currency, Day, Decimal, Definition, Document, Effect,
-    Endpoint, Kind, Line, Party, Payment, Period, Preceding, Share, Totals, Unit, Vat, VatCategory,
+    Endpoint, Kind, Line, Party, Payment, Period, Preceding, Share, Signatories, Totals, Unit, Vat,
+    VatCategory,
 };
 
 pub const VAT: Vat = Vat { category: VatCategory::Standard, rate: Decimal::whole(19) };
@@ -21,6 +22,8 @@ pub fn seller() -> Party {
         address: address("Hafenstraße 12", "20457", "Hamburg", "DE"),
         vat_id: Some("DE123456788".to_owned()),
         tax_number: None,
+        kpp: None,
+        signatories: Signatories::default(),
         registration: Some("HRB 100200, Amtsgericht Hamburg".to_owned()),
         endpoint: Some(Endpoint {
             scheme: "EM".to_owned(),
@@ -41,6 +44,8 @@ pub fn buyer() -> Party {
         address: address("Lindenallee 4", "50667", "Köln", "DE"),
         vat_id: Some("DE987654321".to_owned()),
         tax_number: None,
+        kpp: None,
+        signatories: Signatories::default(),
         registration: None,
         endpoint: Some(Endpoint { scheme: "EM".to_owned(), address: "rechnungen@aurora.example".to_owned() }),
         contact: None,
@@ -121,6 +126,7 @@ pub fn invoice() -> Document {
         buyer: buyer(),
         buyer_reference: Some("Cost centre 4711".to_owned()),
         order: Some("PO-88012".to_owned()),
+        contract_id: None,
         contract: Some("Aurora Travel, voice and messages".to_owned()),
         preceding: Vec::new(),
         lines,
@@ -141,7 +147,7 @@ pub fn invoice() -> Document {
             account: Some(Account {
                 holder: "Northwind Kundendienst GmbH".to_owned(),
                 number: "DE89 3704 0044 0532 0130 00".to_owned(),
-                bic: Some("COBADEFFXXX".to_owned()),
+                bic: Some("COBADEFFXXX".to_owned()), bank: None, correspondent: None,
             }),
         },
         definitions: definitions(),

@@ -12,15 +12,18 @@ crate::canonical! {
         Ageing { every_ms, by, most }
         Agent {
             agent_id, name, cell, site_id, skills, sip_user, sip_ha1_md5, sip_ha1_sha256, team_id, staff_number, team_company_id,
-            channels, pay_rule, work_rule_id, week_ms
-        }
+            channels, pay_rule, work_rule_id, week_ms; public_name
+        } + { "public_name": (!public_name.is_empty()).then_some(public_name) }
         AlertThresholds { wait_ms, service_level_basis_points, service_level_margin_basis_points, contact_count_min, break_ms }
         Announcement { after_ms, every_ms, prompt }
         ApiInbox { url, text_length_max, files, window_ms }
         ApiKey { name, key_sha256, company_id, expires_at, previous_sha256, previous_until, kept }
         Asking { prompt, wait_ms, tries }
         Band { above_ms, above_count, price, flat }
-        BankAccount { holder, number, bic }
+        BankAccount { holder, number, bic; bank, correspondent } + {
+            "bank": (!bank.is_empty()).then_some(bank),
+            "correspondent": (!correspondent.is_empty()).then_some(correspondent)
+        }
         Bitrix24 { default_user_number, users, creates_leads }
         Bitrix24User { agent_id, user_number }
         BlocklistEntry { number, company_id, reason }
@@ -89,12 +92,18 @@ crate::canonical! {
         }
         InboxBot { name, url, silence_ms }
         Invoicing {
-            seller_id, party, language, reference, payment_day_count, vat_category, vat_rate_milli_percent, vat_reason, profile
-        }
+            seller_id, party, language, reference, payment_day_count, vat_category, vat_rate_milli_percent, vat_reason, profile;
+            contract
+        } + { "contract": (!contract.is_empty()).then_some(contract) }
         LastAgent { within_ms, for_ms, wait_if_busy }
         LegalParty {
             name, street, address_extra, postcode, city, region, country, vat_id, tax_number, registration, endpoint_scheme,
-            endpoint, contact_name, contact_phone, contact_email
+            endpoint, contact_name, contact_phone, contact_email; kpp, signatory, signatory_position, accountant
+        } + {
+            "kpp": (!kpp.is_empty()).then_some(kpp),
+            "signatory": (!signatory.is_empty()).then_some(signatory),
+            "signatory_position": (!signatory_position.is_empty()).then_some(signatory_position),
+            "accountant": (!accountant.is_empty()).then_some(accountant)
         }
         Lending { borrowers, service_level_basis_points, free_agent_count }
         MailOauth { token_url, client_id, scope }

@@ -221,6 +221,13 @@ pub struct IssuedDocument {
     pub cancelling: bool,
 }
 
+impl IssuedDocument {
+    /// Whether its parties have details that came with version 12 of the billing log.
+    pub fn extended(&self) -> bool {
+        self.seller.extended() || self.invoicing.extended()
+    }
+}
+
 /// A form in which an issued document is stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FileFormat {
@@ -228,15 +235,17 @@ pub enum FileFormat {
     Ubl,
     /// The lines as CSV.
     Csv,
+    /// The act of services rendered (акт оказанных услуг), a PDF.
+    Act,
 }
 
 impl FileFormat {
     /// Every format, in declaration order.
-    pub const ALL: [Self; 3] = [Self::Pdf, Self::Ubl, Self::Csv];
+    pub const ALL: [Self; 4] = [Self::Pdf, Self::Ubl, Self::Csv, Self::Act];
 
     pub const fn extension(self) -> &'static str {
         match self {
-            Self::Pdf => "pdf",
+            Self::Pdf | Self::Act => "pdf",
             Self::Ubl => "xml",
             Self::Csv => "csv",
         }

@@ -12,6 +12,17 @@ pub struct Seller {
     pub number_prefix: String,
 }
 
+impl Seller {
+    /// Whether it has details that came with version 25 of the directory log.
+    pub fn extended(&self) -> bool {
+        let account = &self.account;
+        self.party.extended()
+            || !account.bank.is_empty()
+            || !account.correspondent.is_empty()
+            || !self.number_prefix.is_ascii()
+    }
+}
+
 /// A party of an invoice. A text is empty when there is none.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct LegalParty {
@@ -27,7 +38,7 @@ pub struct LegalParty {
     pub country: String,
     /// With the code of its country: `DE136695976`.
     pub vat_id: String,
-    /// The tax office's own number, for a seller without a VAT id.
+    /// The tax office's own number; in Russia the INN.
     pub tax_number: String,
     /// In the register of companies.
     pub registration: String,
@@ -38,6 +49,25 @@ pub struct LegalParty {
     pub contact_name: String,
     pub contact_phone: String,
     pub contact_email: String,
+    /// The code of a Russian organisation's tax registration (КПП).
+    pub kpp: String,
+    /// The person who signs Russian invoices and acts.
+    pub signatory: String,
+    pub signatory_position: String,
+    /// The accountant who signs a Russian seller's invoices.
+    pub accountant: String,
+}
+
+impl LegalParty {
+    pub fn russian(&self) -> bool {
+        self.country == "RU"
+    }
+
+    fn extended(&self) -> bool {
+        [&self.kpp, &self.signatory, &self.signatory_position, &self.accountant]
+            .iter()
+            .any(|it| !it.is_empty())
+    }
 }
 
 /// A bank account; all texts are empty when there is none.
@@ -47,7 +77,12 @@ pub struct BankAccount {
     pub holder: String,
     /// The IBAN, or another number where there are none.
     pub number: String,
+    /// In Russia the BIK.
     pub bic: String,
+    /// The name of the bank.
+    pub bank: String,
+    /// The bank's correspondent account.
+    pub correspondent: String,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -68,6 +103,15 @@ pub struct Invoicing {
     pub vat_reason: String,
     /// The rules that its XML invoices follow.
     pub profile: InvoiceProfile,
+    /// The signed contract as documents cite it, with number and date; may be empty.
+    pub contract: String,
+}
+
+impl Invoicing {
+    /// Whether it has details that came with version 25 of the directory log.
+    pub fn extended(&self) -> bool {
+        self.party.extended() || !self.party.tax_number.is_empty() || !self.contract.is_empty()
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]

@@ -7,7 +7,7 @@ mod external;
 mod inboxes;
 mod integrations;
 mod invoice_profile;
-mod parties;
+pub(crate) mod parties;
 mod pay;
 mod people;
 mod plan;

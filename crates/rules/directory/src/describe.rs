@@ -225,6 +225,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             secret("sip_ha1_md5", &it.sip_ha1_md5),
             secret("sip_ha1_sha256", &it.sip_ha1_sha256),
             optional("team", it.team_id.as_ref()),
+            field("public_name", &it.public_name),
             field("staff_number", &it.staff_number),
             optional("team_company", it.team_company_id.as_ref()),
             list("channels", &it.channels.iter().map(channel_text).collect::<Vec<_>>()),

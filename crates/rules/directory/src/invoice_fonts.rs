@@ -26,13 +26,17 @@ pub const BUILT_IN_CHARACTERS: &[RangeInclusive<u32>] = &[
 pub(super) fn font_notices(wanted: &DesiredState) -> Vec<Problem> {
     let mut texts: Vec<(String, Vec<&String>)> = Vec::new();
     for (index, seller) in wanted.operator.wanted.sellers.iter().enumerate() {
-        let printed = party_texts(&seller.party).into_iter().chain([&seller.account.holder]);
+        let printed =
+            party_texts(&seller.party).into_iter().chain([&seller.account.holder, &seller.account.bank]);
         texts.push((format!("{}.sellers[{index}]", wanted.operator.path), printed.collect()));
     }
     for company in &wanted.companies {
         let Some(invoicing) = &company.wanted.invoicing else { continue };
-        let printed =
-            party_texts(&invoicing.party).into_iter().chain([&invoicing.reference, &invoicing.vat_reason]);
+        let printed = party_texts(&invoicing.party).into_iter().chain([
+            &invoicing.reference,
+            &invoicing.vat_reason,
+            &invoicing.contract,
+        ]);
         texts.push((format!("{}.invoicing", company.path), printed.collect()));
         for placed in
             wanted.contracts.iter().filter(|it| it.wanted.contract.company_id == company.wanted.company_id)
@@ -55,6 +59,18 @@ pub(super) fn font_notices(wanted: &DesiredState) -> Vec<Problem> {
     notices.collect()
 }
 
-fn party_texts(it: &LegalParty) -> [&String; 7] {
-    [&it.name, &it.street, &it.address_extra, &it.postcode, &it.city, &it.region, &it.registration]
+fn party_texts(it: &LegalParty) -> [&String; 11] {
+    [
+        &it.name,
+        &it.street,
+        &it.address_extra,
+        &it.postcode,
+        &it.city,
+        &it.region,
+        &it.registration,
+        &it.tax_number,
+        &it.signatory,
+        &it.signatory_position,
+        &it.accountant,
+    ]
 }

@@ -46,6 +46,7 @@ pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
     }
     notices.extend(guaranteed_too_many(wanted));
     notices.extend(crate::invoice_fonts::font_notices(wanted));
+    notices.extend(crate::check::parties::russia::seller_notices(wanted));
     notices
 }
 

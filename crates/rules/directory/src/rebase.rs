@@ -157,6 +157,7 @@ impl Rebase for Agent {
             sip_ha1_sha256,
             team_id,
             staff_number,
+            public_name,
             team_company_id,
             channels,
             pay_rule,
@@ -168,6 +169,7 @@ impl Rebase for Agent {
         whole(cell, &before.cell, &after.cell);
         whole(site_id, &before.site_id, &after.site_id);
         whole(team_id, &before.team_id, &after.team_id);
+        whole(public_name, &before.public_name, &after.public_name);
         whole(staff_number, &before.staff_number, &after.staff_number);
         whole(team_company_id, &before.team_company_id, &after.team_company_id);
         whole(work_rule_id, &before.work_rule_id, &after.work_rule_id);

@@ -275,6 +275,19 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
             "credit note 20 issued to cmp_aurora: -4.68 EUR, corrects inv_2026-19",
         ),
         (
+            "russian",
+            BillingFact::CreditNoteIssued {
+                invoice_id: id("inv_2026-20"),
+                corrects: id("inv_2026-19"),
+                company_id: id("cmp_aurora"),
+                number: 20,
+                total: euros(-130_000),
+                cause: None,
+                document: Some(Box::new(russian_document())),
+            },
+            "credit note 20 issued to cmp_aurora: -0.13 EUR, corrects inv_2026-19",
+        ),
+        (
             "explained",
             BillingFact::CreditNoteIssued {
                 invoice_id: id("inv_2026-20"),
@@ -380,7 +393,32 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
             },
             "5 of 13 bytes of inv_2026-19.pdf stored",
         ),
+        (
+            "act",
+            BillingFact::DocumentFileStored {
+                invoice_id: id("inv_2026-19"),
+                company_id: id("cmp_aurora"),
+                number: 4,
+                part: FilePart {
+                    format: FileFormat::Act,
+                    offset: 0,
+                    byte_count: 4,
+                    content: b"%PDF".to_vec(),
+                },
+            },
+            "4 of 4 bytes of inv_2026-19.pdf stored",
+        ),
     ]
+}
+
+fn russian_document() -> IssuedDocument {
+    let mut document = IssuedDocument { lines: Vec::new(), vat: Vec::new(), days: Vec::new(), ..document() };
+    let Seller { party, account, .. } = &mut document.seller;
+    [party.kpp, party.signatory, party.signatory_position, party.accountant] =
+        ["770101001", "Орлов П. С.", "Директор", "Белова А. И."].map(str::to_owned);
+    [account.bank, account.correspondent, document.invoicing.contract] =
+        ["Банк", "30101810400000000225", "Договор № 14"].map(str::to_owned);
+    document
 }
 
 /// A document with an XML profile, and one line with every detail.
@@ -450,6 +488,7 @@ fn document() -> IssuedDocument {
                 holder: "Northwind GmbH".to_owned(),
                 number: "DE89370400440532013000".to_owned(),
                 bic: "COBADEFFXXX".to_owned(),
+                ..BankAccount::default()
             },
             number_prefix: "NW-".to_owned(),
         },
@@ -462,6 +501,7 @@ fn document() -> IssuedDocument {
             vat_category: "S".to_owned(),
             vat_rate_milli_percent: 19_000,
             vat_reason: String::new(),
+            contract: String::new(),
             profile: Default::default(),
         },
         company_name: "Aurora".to_owned(),

@@ -101,6 +101,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
                         holder: "Meridian Nord GmbH".to_owned(),
                         number: "DE89 3704 0044 0532 0130 00".to_owned(),
                         bic: "COBADEFFXXX".to_owned(),
+                        ..BankAccount::default()
                     },
                     number_prefix: "MN-".to_owned(),
                 }],
@@ -120,6 +121,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
                     vat_category: "E".to_owned(),
                     vat_rate_milli_percent: 19_000,
                     vat_reason: "By a law".to_owned(),
+                    contract: String::new(),
                     profile: Default::default(),
                 })),
                 ..samples::company("aurora")
@@ -590,5 +592,6 @@ fn party(name: &str) -> LegalParty {
         contact_name: "Accounts".to_owned(),
         contact_phone: "+49 40 5550 100".to_owned(),
         contact_email: "accounts@meridian.example".to_owned(),
+        ..LegalParty::default()
     }
 }

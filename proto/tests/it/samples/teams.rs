@@ -46,6 +46,13 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
             "agent agt_anna defined without skills",
         ),
         (
+            "public",
+            DirectoryFact::AgentDefined(Agent {
+                public_name: "Анна".to_owned(), ..samples::agent("anna")
+            }),
+            "agent agt_anna defined without skills",
+        ),
+        (
             "limited",
             DirectoryFact::PersonDefined(Person {
                 teams,

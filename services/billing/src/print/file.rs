@@ -53,6 +53,7 @@ impl Printable {
     }
 
     fn bytes(&self, format: FileFormat, language: Language, fonts: &[Vec<u8>]) -> Result<Vec<u8>, String> {
+        let language = if format == FileFormat::Act { Language::Russian } else { language };
         let print = Print { kind: self.kind, issued: &self.says, currency: self.currency, language };
         let mut document = print.document().map_err(|error| error.to_string())?;
         document.notes.extend(self.credited_contact(language));
@@ -67,9 +68,13 @@ impl Printable {
                 };
                 ubl::write(checked, profile).map(String::into_bytes).map_err(|error| error.to_string())
             }
-            FileFormat::Pdf => {
+            FileFormat::Pdf | FileFormat::Act => {
                 let fonts: Vec<&[u8]> = fonts.iter().map(Vec::as_slice).collect();
-                pdf::write(checked, pdf::Settings { language, fonts: &fonts }).map_err(|error| match error {
+                let written = match format {
+                    FileFormat::Act => pdf::write_act(checked, &fonts),
+                    _ => pdf::write(checked, pdf::Settings { language, fonts: &fonts }),
+                };
+                written.map_err(|error| match error {
                     pdf::PdfError::Letter { .. } => format!("{error} to the setting `billing.invoice_fonts`"),
                     _ => error.to_string(),
                 })

@@ -34,7 +34,9 @@ pub(crate) fn explain(lines: &[InvoiceLine], currency: Currency, language: Langu
     let mut explained: Vec<ExplainedLine> = lines.iter().map(explain).collect();
     let ids = |index: usize| LineId::parse(&lines[index].line_id);
     disambiguate(&mut explained, |index| ids(index).map(|it| fill(writer.words.version, &[it.version])));
-    disambiguate(&mut explained, |index| ids(index).map(|it| it.contract.to_owned()));
+    disambiguate(&mut explained, |index| {
+        ids(index).map(|it| fill(writer.words.contract, &[it.contract.trim_start_matches("ctr_")]))
+    });
     disambiguate(&mut explained, |index| Some((index + 1).to_string()));
     explained
 }
@@ -198,7 +200,10 @@ impl LineWriter {
         if matches!(line.kind, InvoiceLineKind::Credit | InvoiceLineKind::Bonus) {
             sentences.extend(self.service(line, details));
         }
-        sentences.extend(correction_cause(line).map(|it| fill(words.cause, &[it])));
+        sentences.extend(correction_cause(line).map(|it| match self.language {
+            Language::Russian => fill(words.cause, &[&super::cause::in_russian(it)]),
+            Language::English | Language::German => fill(words.cause, &[it]),
+        }));
         sentences.join(" ")
     }
 

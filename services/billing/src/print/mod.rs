@@ -1,5 +1,6 @@
 //! Turns an invoice, a credit note or the preview of one into the document that people and programs read.
 
+mod cause;
 mod file;
 mod lines;
 mod quantity;
@@ -11,8 +12,8 @@ mod tests;
 use jiff::civil::Date;
 use trunkline_invoices::{
     Account, Address, Adjustment, Amount, Contact, Day, Decimal, Definition, Document, Effect, Endpoint,
-    Kind, Language, Line, Payment, Period, Preceding, Refused, Share, Totals, Unit, UnknownCurrency, Vat,
-    VatCategory, VatTotal,
+    Kind, Language, Line, Payment, Period, Preceding, Refused, Share, Signatories, Totals, Unit,
+    UnknownCurrency, Vat, VatCategory, VatTotal,
 };
 use trunkline_model::facts::{
     BankAccount, InvoiceLine, InvoiceLineKind, Invoicing, IssuedDocument, LegalParty, Seller,
@@ -126,7 +127,8 @@ impl Print<'_> {
             buyer: party(buyer),
             buyer_reference: said(reference),
             order: None,
-            contract: said(&contracts.join(", ")),
+            contract: said(&issued.invoicing.contract),
+            contract_id: said(&contracts.join(", ")),
             preceding,
             definitions: definitions(&issued.lines, words),
             lines,
@@ -237,6 +239,12 @@ fn party(it: &LegalParty) -> trunkline_invoices::Party {
         },
         vat_id: said(&it.vat_id),
         tax_number: said(&it.tax_number),
+        kpp: said(&it.kpp),
+        signatories: Signatories {
+            name: it.signatory.clone(),
+            position: it.signatory_position.clone(),
+            accountant: it.accountant.clone(),
+        },
         registration: said(&it.registration),
         endpoint: said(&it.endpoint).map(|address| Endpoint { scheme: it.endpoint_scheme.clone(), address }),
         contact: said(&it.contact_name).map(|name| Contact {
@@ -248,7 +256,13 @@ fn party(it: &LegalParty) -> trunkline_invoices::Party {
 }
 
 fn account_of(it: &BankAccount) -> Option<Account> {
-    said(&it.number).map(|number| Account { holder: it.holder.clone(), number, bic: said(&it.bic) })
+    said(&it.number).map(|number| Account {
+        holder: it.holder.clone(),
+        number,
+        bic: said(&it.bic),
+        bank: said(&it.bank),
+        correspondent: said(&it.correspondent),
+    })
 }
 
 /// What the units of contracts with one price mean. The prices of others have names that the contract explains.

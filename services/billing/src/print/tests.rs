@@ -81,6 +81,7 @@ fn document() -> IssuedDocument {
                 holder: "Northwind Kundendienst GmbH".to_owned(),
                 number: "DE89 3704 0044 0532 0130 00".to_owned(),
                 bic: String::new(),
+                ..BankAccount::default()
             },
             number_prefix: "NW-".to_owned(),
         },
@@ -93,6 +94,7 @@ fn document() -> IssuedDocument {
             vat_category: "S".to_owned(),
             vat_rate_milli_percent: 19_000,
             vat_reason: String::new(),
+            contract: String::new(),
             profile: Default::default(),
         },
         company_name: "Aurora".to_owned(),
@@ -201,8 +203,8 @@ fn lines_that_would_share_a_name_get_their_version_or_contract() {
         [
             "Calls, contract version 1",
             "Calls, contract version 2",
-            "Chats, ctr_a",
-            "Chats, ctr_b",
+            "Chats, contract a",
+            "Chats, contract b",
             "Mail, 5",
             "Mail, 6"
         ]

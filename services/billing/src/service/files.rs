@@ -10,6 +10,7 @@ use trunkline_billing_api::v1::{
     ListRatedItemsResponse,
 };
 use trunkline_billing_rules::{Draft, Problem, Refused};
+use trunkline_exports::LANGUAGES;
 use trunkline_invoices::{Kind, Language};
 use trunkline_model::facts::{FileFormat, InvoiceLine, IssuedDocument};
 use trunkline_model::vocabulary::{CompanyId, Currency, InvoiceId, ItemId};
@@ -33,6 +34,7 @@ struct FileContent {
     invoice_id: Option<InvoiceId>,
     /// The document, or why it cannot be printed: the company has no invoicing settings. Its items are still available.
     printable: Result<Printable, Status>,
+    act_available: bool,
     currency: Option<Currency>,
     month: String,
     item_source: ItemSource,
@@ -40,7 +42,7 @@ struct FileContent {
     credited_lines: Option<Vec<String>>,
     /// The file's name without its extension.
     name: String,
-    /// The English names of its lines, by id, for the files of items.
+    /// The names of its lines, by id, for the files of items.
     line_names: BTreeMap<String, String>,
 }
 
@@ -49,16 +51,23 @@ pub(super) async fn download(
     request: DownloadInvoiceRequest,
 ) -> Result<BoxStream<'static, Result<DownloadInvoiceResponse, Status>>, Status> {
     let company_id = company(&request.company_id)?;
+    let translated =
+        request.format() == InvoiceFormat::ItemsXlsx && LANGUAGES.contains(&request.language.as_str());
+    let names_in = if translated { requested_language(&request.language)? } else { Language::English };
     let told = match request.invoice_id.as_str() {
-        PREVIEW => running(bills, &company_id, &request.month).await?,
-        invoice_id => issued(bills, &company_id, invoice_id).await?,
+        PREVIEW => running(bills, &company_id, &request.month, names_in).await?,
+        invoice_id => issued(bills, &company_id, invoice_id, names_in).await?,
     };
     if request.format() == InvoiceFormat::ItemsXlsx {
-        return workbook(bills, &company_id, &told).await;
+        return workbook(bills, &company_id, &told, &request.language).await;
     }
     let csv = "text/csv; charset=utf-8";
     let (format, media_type) = match request.format() {
         InvoiceFormat::Unspecified | InvoiceFormat::Pdf => (FileFormat::Pdf, "application/pdf"),
+        InvoiceFormat::Act if told.act_available => (FileFormat::Act, "application/pdf"),
+        InvoiceFormat::Act => {
+            return Err(unprintable("only an issued invoice of a seller in Russia has an act"));
+        }
         InvoiceFormat::Ubl => (FileFormat::Ubl, "application/xml"),
         InvoiceFormat::Csv => (FileFormat::Csv, csv),
         InvoiceFormat::Items | InvoiceFormat::ItemsXlsx => {
@@ -68,6 +77,9 @@ pub(super) async fn download(
         }
     };
     let (printable, mut name) = (told.printable?, told.name);
+    if format == FileFormat::Act {
+        name = format!("Акт-{name}");
+    }
     let language = match request.language.as_str() {
         "" => printable.language(),
         code => requested_language(code)?,
@@ -75,14 +87,17 @@ pub(super) async fn download(
     let write =
         async || printable.write(format, language, &bills.fonts).await.map_err(|why| unprintable(&why));
     let content = match told.invoice_id {
-        Some(invoice_id) if language == printable.language() => {
+        Some(invoice_id) if language == printable.language() || format == FileFormat::Act => {
             match bills.stored(&invoice_id, format).await? {
                 Some(content) => content,
                 None => {
                     // If it cannot be written, this says why.
                     write().await?;
                     bills
-                        .order(&company_id, IssuerCommand::StoreFiles { invoice_id: invoice_id.clone() })
+                        .order(
+                            &company_id,
+                            IssuerCommand::StoreFiles { invoice_id: invoice_id.clone(), requested: format },
+                        )
                         .await?;
                     bills
                         .stored(&invoice_id, format)
@@ -104,7 +119,12 @@ fn unprintable(why: &str) -> Status {
     status_of(RejectionKind::FailedPrecondition, "NOT_PRINTABLE", why)
 }
 
-async fn issued(bills: &BillingApi, company_id: &CompanyId, invoice_id: &str) -> Result<FileContent, Status> {
+async fn issued(
+    bills: &BillingApi,
+    company_id: &CompanyId,
+    invoice_id: &str,
+    names_in: Language,
+) -> Result<FileContent, Status> {
     let invoice_id = invoice(invoice_id)?;
     read_back(&bills.view.lock())?;
     let docs = bills.company_documents(company_id).await?;
@@ -118,17 +138,23 @@ async fn issued(bills: &BillingApi, company_id: &CompanyId, invoice_id: &str) ->
     });
     Ok(FileContent {
         invoice_id: Some(invoice_id),
+        act_available: found.has_act(),
         credited_lines,
         month: says.month.clone(),
         item_source: ItemSource::Invoice(found.corrects.as_ref().unwrap_or(&found.invoice_id).clone()),
         name: says.printed_number.replace('/', "-"),
-        line_names: line_names(&says.lines, Some(found.currency)),
+        line_names: line_names(&says.lines, Some(found.currency), names_in),
         printable: Ok(Printable::issued(&docs, found)),
         currency: Some(found.currency),
     })
 }
 
-async fn running(bills: &BillingApi, company_id: &CompanyId, month: &str) -> Result<FileContent, Status> {
+async fn running(
+    bills: &BillingApi,
+    company_id: &CompanyId,
+    month: &str,
+    names_in: Language,
+) -> Result<FileContent, Status> {
     let month = {
         let view = bills.view.lock();
         super::caught_up(&view)?;
@@ -142,18 +168,23 @@ async fn running(bills: &BillingApi, company_id: &CompanyId, month: &str) -> Res
     };
     Ok(FileContent {
         invoice_id: None,
+        act_available: false,
         credited_lines: None,
         item_source: ItemSource::Preview,
         month: month.to_string(),
         name: format!("{company_id}-{month}-{PREVIEW}"),
         currency: draft.currency,
-        line_names: line_names(&draft.lines, draft.currency),
+        line_names: line_names(&draft.lines, draft.currency, names_in),
         printable: as_issued(draft).and_then(printable),
     })
 }
 
-fn line_names(lines: &[InvoiceLine], currency: Option<Currency>) -> BTreeMap<String, String> {
-    let explained = currency.map(|it| explain(lines, it, Language::English)).unwrap_or_default();
+fn line_names(
+    lines: &[InvoiceLine],
+    currency: Option<Currency>,
+    language: Language,
+) -> BTreeMap<String, String> {
+    let explained = currency.map(|it| explain(lines, it, language)).unwrap_or_default();
     lines.iter().zip(explained).map(|(line, it)| (line.line_id.clone(), it.name)).collect()
 }
 
@@ -222,13 +253,14 @@ async fn workbook(
     bills: &BillingApi,
     company_id: &CompanyId,
     told: &FileContent,
+    language: &str,
 ) -> Result<BoxStream<'static, Result<DownloadInvoiceResponse, Status>>, Status> {
     let (zone, staff) = {
         let view = bills.view.lock();
         (view.terms.time_zone().to_owned(), view.terms.staff().clone())
     };
     let currency = told.currency.map(|it| it.to_string()).unwrap_or_default();
-    let mut workbook = Workbook::create(&bills.folder, &zone, &currency).await?;
+    let mut workbook = Workbook::create(&bills.folder, &zone, &currency, language).await?;
     let mut page_token = String::new();
     loop {
         let page = bills.items(company_id.as_str(), told, page_token).await?;
@@ -241,7 +273,7 @@ async fn workbook(
         }
         page_token = page.next_page_token;
         if page_token.is_empty() {
-            return workbook.send(format!("{}-items.xlsx", told.name)).await;
+            return workbook.send(&told.name).await;
         }
     }
 }

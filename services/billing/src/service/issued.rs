@@ -166,6 +166,7 @@ pub(super) fn answer(document: &Document, language: Language, now: Timestamp) ->
         replacement_invoice_id: document.replacement.as_ref().map(ToString::to_string).unwrap_or_default(),
         dispute_id: document.dispute_id.as_ref().map(ToString::to_string).unwrap_or_default(),
         credited_items: Vec::new(),
+        act_available: document.has_act(),
     }
 }
 

@@ -50,6 +50,7 @@ impl World {
             vat_category: "S".to_owned(),
             vat_rate_milli_percent: 19_000,
             vat_reason: String::new(),
+            contract: String::new(),
             profile: Default::default(),
         };
         let operator = Operator { sellers: vec![seller], ..samples::operator() };

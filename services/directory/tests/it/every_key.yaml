@@ -49,7 +49,11 @@ operator:
       registration: HRB 7
       electronic_address: "9930:DE136695976"
       contact: { name: Accounts, phone: "+49 40 5550100", email: bills@meridian.example }
-      account: { number: DE89 3704 0044 0532 0130 00, holder: Meridian Holding, bic: COBADEFFXXX }
+      account: { number: DE89 3704 0044 0532 0130 00, holder: Meridian Holding, bic: COBADEFFXXX, bank: Hafenbank, correspondent: "30101810400000000225" }
+      kpp: "027401001"
+      signatory: Eva Roth
+      signatory_position: Director
+      accountant: Jan Alt
       number_prefix: ME-
   pay:
     - name: staff
@@ -101,6 +105,11 @@ companies:
       electronic_address: "0204:991-01234-56"
       language: de
       reference: CC-4
+      contract: No. 14 of 12 January 2026
+      tax_number: 33/444/55555
+      kpp: "770101001"
+      signatory: Ida Lenz
+      signatory_position: Director
       payment_days: 14
       vat: exempt
       vat_reason: Financial service
@@ -296,6 +305,7 @@ agents:
   - id: agt_niko
     name: Niko
     staff_number: "0042"
+    public_name: Zoe
     team: tem_late
     site: sit_athens
     skills: [skl_greek, skl_loans 5]

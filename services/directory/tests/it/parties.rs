@@ -198,3 +198,29 @@ fn a_script_that_needs_another_font_is_noticed() {
     assert_eq!(noticed("Οδός Ερμού 7 – Đường Nguyễn Huệ"), "");
     assert!(noticed("銀座 4").starts_with("the built-in fonts lack `銀`"));
 }
+
+#[test]
+fn russian_numbers_are_checked_and_a_seller_without_newer_keys_gets_notices() {
+    let seller = "    - { id: sel_north, name: N, address: { street: A 1, city: Тула, country: RU }, tax_number: 7700123459, kpp: 770001001,
+        registration: 1267700123459, account: { number: 40702810200000012345, bic: 044525225, correspondent: 30101810400000000225 } }\n";
+    let buyer = "address: { street: A 1, city: Тула, country: RU }, tax_number: 500100732259, vat: 22 %";
+    assert_eq!(reasons(seller, buyer), "");
+    for (right, wrong, reason) in [
+        ("7700123459", "7700213459", "the check digits of this INN are wrong"),
+        ("500100732259", "500100732258", "the check digits of this INN are wrong"),
+        ("500100732259", "50010073225", "an INN has 10 digits, or 12 for a sole proprietor"),
+        ("7700123459", "500100732259", "a sole proprietor has no KPP"),
+        ("770001001", "77000100", "a KPP has 9 characters, as 770101001"),
+        ("1267700123459", "304500116000158", "the check digit of this OGRN is wrong"),
+        ("044525225", "44525225", "a BIK has 9 digits"),
+        ("40702", "4072", "a Russian account number has 20 digits"),
+        ("40702", "40802", "this account number does not match the BIK: check both"),
+        ("30101", "30102", "this account number does not match the BIK: check both"),
+    ] {
+        assert_eq!(reasons(&seller.replace(right, wrong), &buyer.replace(right, wrong)).trim_end(), reason);
+    }
+    let earlier = seller.replace(", kpp: ", "/").replace(", correspondent: 30101810400000000225", "");
+    assert_eq!(reasons(&earlier, buyer), "");
+    let wanted = crate::common::read(&with(&earlier, &format!("seller: sel_north, {buyer}"))).wanted;
+    assert!(notices(&wanted).iter().any(|it| it.path == "operator.sellers[0].tax_number"));
+}

@@ -214,6 +214,7 @@ fn company(company: Company) -> facts::Company {
         vat_category: "Z".to_owned(),
         vat_rate_milli_percent: 0,
         vat_reason: String::new(),
+        contract: String::new(),
         profile: Default::default(),
     };
     let campaign = Campaign {

@@ -9,6 +9,8 @@ use crate::vocabulary::{
 pub struct Agent {
     pub agent_id: AgentId,
     pub name: String,
+    /// The name that customers see; may be empty.
+    pub public_name: String,
     pub cell: Cell,
     pub site_id: Option<SiteId>,
     pub skills: Vec<SkillLevel>,
@@ -38,6 +40,7 @@ impl Agent {
     pub fn new(agent_id: AgentId, cell: Cell) -> Self {
         Self {
             name: agent_id.to_string(),
+            public_name: String::new(),
             sip_user: agent_id.to_string(),
             agent_id,
             cell,

@@ -56,6 +56,11 @@ impl Document {
         self.net_micros.saturating_add(self.says.tax_micros)
     }
 
+    /// Whether an act of services rendered goes with it.
+    pub fn has_act(&self) -> bool {
+        self.corrects.is_none() && self.says.seller.party.russian()
+    }
+
     pub fn line(&self, line_id: &str) -> Option<&InvoiceLine> {
         self.says.lines.iter().find(|it| it.line_id == line_id)
     }

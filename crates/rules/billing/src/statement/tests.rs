@@ -192,6 +192,7 @@ impl Story {
             vat_category: "S".to_owned(),
             vat_rate_milli_percent: 19_000,
             vat_reason: String::new(),
+            contract: String::new(),
             profile: Default::default(),
         };
         let seller = Seller {

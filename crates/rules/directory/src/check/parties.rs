@@ -1,5 +1,7 @@
 //! Rules about the parties of invoices: what the law and EN 16931 ask of them, so that a month can be invoiced when it is over.
 
+pub(crate) mod russia;
+
 use super::{Check, NAME_LEN_MAX};
 use crate::Problem;
 use trunkline_model::facts::{Invoicing, LegalParty, Seller};
@@ -41,14 +43,18 @@ impl Check<'_> {
     fn seller(&mut self, at: &str, seller: &Seller) {
         let party = &seller.party;
         self.party(at, party);
+        if seller.extended() {
+            self.problems.extend(russia::seller_problems(at, seller));
+        }
         if party.vat_id.is_empty() && (party.tax_number.is_empty() || party.registration.is_empty()) {
             let why = "a seller has a `vat_id`, or both `tax_number` and `registration` (EN 16931, BR-CO-26)";
             self.problem(at, why);
         }
-        let plain = |b: u8| b.is_ascii_alphanumeric() || b"-/._".contains(&b);
+        let plain = |c: char| c.is_ascii_alphanumeric() || ('А'..='я').contains(&c) || "Ёё-/._".contains(c);
         let prefix = &seller.number_prefix;
-        if prefix.len() > PREFIX_LEN_MAX || !prefix.bytes().all(plain) {
-            let why = format!("expected at most {PREFIX_LEN_MAX} of A-Z, a-z, 0-9, `-`, `/`, `.`, `_`");
+        if prefix.chars().count() > PREFIX_LEN_MAX || !prefix.chars().all(plain) {
+            let why =
+                format!("expected at most {PREFIX_LEN_MAX} of A-Z, a-z, А-Я, а-я, 0-9, `-`, `/`, `.`, `_`");
             self.problem(format!("{at}.number_prefix"), why);
         }
         let account = &seller.account;
@@ -59,7 +65,13 @@ impl Check<'_> {
         if account.number.trim().is_empty() && !account.holder.is_empty() {
             self.problem(format!("{at}.account.number"), "an account has a number");
         }
-        for (key, text) in [("number", &account.number), ("holder", &account.holder), ("bic", &account.bic)] {
+        for (key, text) in [
+            ("number", &account.number),
+            ("holder", &account.holder),
+            ("bic", &account.bic),
+            ("bank", &account.bank),
+            ("correspondent", &account.correspondent),
+        ] {
             self.length(format!("{at}.account.{key}"), text);
         }
     }
@@ -96,6 +108,10 @@ impl Check<'_> {
             let at = format!("{}.invoicing", placed.path);
             self.party(&at, &invoicing.party);
             self.length(format!("{at}.reference"), &invoicing.reference);
+            self.length(format!("{at}.contract"), &invoicing.contract);
+            if invoicing.extended() {
+                self.problems.extend(russia::party_problems(&at, &invoicing.party));
+            }
             if invoicing.payment_day_count > PAYMENT_DAY_COUNT_MAX {
                 let why = format!("{} is outside 0 to {PAYMENT_DAY_COUNT_MAX}", invoicing.payment_day_count);
                 self.problem(format!("{at}.payment_days"), why);
@@ -178,6 +194,10 @@ impl Check<'_> {
             ("address.city", &party.city),
             ("address.region", &party.region),
             ("tax_number", &party.tax_number),
+            ("kpp", &party.kpp),
+            ("signatory", &party.signatory),
+            ("signatory_position", &party.signatory_position),
+            ("accountant", &party.accountant),
             ("registration", &party.registration),
             ("electronic_address", &party.endpoint),
             ("contact.name", &party.contact_name),
@@ -188,7 +208,7 @@ impl Check<'_> {
         }
     }
 
-    fn length(&mut self, path: String, text: &str) {
+    pub(super) fn length(&mut self, path: String, text: &str) {
         if text.len() > NAME_LEN_MAX {
             self.problem(path, format!("a text here has at most {NAME_LEN_MAX} bytes"));
         }

@@ -17,6 +17,7 @@ impl Check<'_> {
         for placed in agents {
             let (path, agent) = (&placed.path, &placed.wanted);
             self.name(path, &agent.name);
+            self.length(format!("{path}.public_name"), &agent.public_name);
             self.cell(path, agent.cell);
             self.skills_of(&format!("{path}.skills"), &agent.skills);
             self.sip_account(path, agent);

@@ -25,11 +25,15 @@ fn party_text(it: &LegalParty) -> String {
         ("", &it.country),
         ("VAT id ", &it.vat_id),
         ("tax number ", &it.tax_number),
+        ("KPP ", &it.kpp),
         ("registration ", &it.registration),
         ("documents to ", &endpoint),
         ("contact ", &it.contact_name),
         ("", &it.contact_phone),
         ("", &it.contact_email),
+        ("signatory ", &it.signatory),
+        ("position ", &it.signatory_position),
+        ("accountant ", &it.accountant),
     ])
 }
 
@@ -39,6 +43,8 @@ pub(super) fn seller_text(it: &Seller) -> String {
         ("account ", &it.account.number),
         ("of ", &it.account.holder),
         ("BIC ", &it.account.bic),
+        ("bank ", &it.account.bank),
+        ("correspondent account ", &it.account.correspondent),
         ("numbers from ", &it.number_prefix),
     ]);
     let between = if more.is_empty() { "" } else { ", " };
@@ -56,7 +62,12 @@ pub(super) fn invoicing_text(it: &Invoicing) -> String {
         _ => "zero".to_owned(),
     };
     let profile = if it.profile == InvoiceProfile::En16931 { "" } else { it.profile.as_str() };
-    let more = listed(&[("profile ", profile), ("reference ", &it.reference), ("because ", &it.vat_reason)]);
+    let more = listed(&[
+        ("profile ", profile),
+        ("reference ", &it.reference),
+        ("contract ", &it.contract),
+        ("because ", &it.vat_reason),
+    ]);
     let between = if more.is_empty() { "" } else { ", " };
     format!(
         "by {} to {}, VAT {vat}, payable within {} days, in {}{between}{more}",

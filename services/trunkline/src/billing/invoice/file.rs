@@ -23,7 +23,7 @@ pub(super) async fn write(
     out: Option<&Path>,
 ) -> Result<(), Failure> {
     let binary = match wanted.format {
-        InvoiceFormat::Pdf => Some("PDF"),
+        InvoiceFormat::Pdf | InvoiceFormat::Act => Some("PDF"),
         InvoiceFormat::ItemsXlsx => Some("workbook"),
         _ => None,
     };

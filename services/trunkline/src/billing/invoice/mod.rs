@@ -59,6 +59,9 @@ struct Form {
     /// Write a Factur-X/ZUGFeRD PDF. A month that is not issued is marked as such.
     #[arg(long)]
     pdf: bool,
+    /// Write the act of services rendered, a PDF. Only of an issued invoice of a seller in Russia.
+    #[arg(long)]
+    act: bool,
     /// Write EN 16931 XML, as UBL 2.1 in the company's profile. Only of an issued document.
     #[arg(long)]
     ubl: bool,
@@ -81,6 +84,7 @@ impl Form {
     fn file(&self) -> Option<InvoiceFormat> {
         let forms = [
             (self.pdf, InvoiceFormat::Pdf),
+            (self.act, InvoiceFormat::Act),
             (self.ubl, InvoiceFormat::Ubl),
             (self.csv, InvoiceFormat::Csv),
             (self.items, InvoiceFormat::Items),

@@ -47,6 +47,7 @@ fn invoicing(category: &str, rate_milli_percent: u32) -> Invoicing {
         vat_category: category.to_owned(),
         vat_rate_milli_percent: rate_milli_percent,
         vat_reason: String::new(),
+        contract: String::new(),
         profile: Default::default(),
     }
 }
