@@ -7383,6 +7383,7 @@ export interface components {
             roundingMs: string;
         };
         "trunkline.billing.v1.Invoice": {
+            actAvailable: boolean;
             balance: components["schemas"]["trunkline.billing.v1.WorkPart"][];
             buyerName: string;
             companyId: string;
@@ -11123,6 +11124,8 @@ export interface components {
         "trunkline.directory.v1.ProposalView": {
             /** @description The author of the revision that made it. */
             author: string;
+            /** @description The name of the person with the login `author`; empty if unknown. */
+            authorName: string;
             /** @description The author's comment on that revision. */
             comment: string;
             /**
@@ -11132,6 +11135,8 @@ export interface components {
             decidedAtMs: string;
             /** @description The person or key that decided. */
             decidedBy: string;
+            /** @description The name of the person with the login `decided_by`; empty if unknown. */
+            decidedByName: string;
             /** @description SHA-256 of its content, hex. */
             digest: string;
             /**
@@ -11421,6 +11426,8 @@ export interface components {
         "trunkline.directory.v1.SettingsProposal": {
             /** @description The author of the change. */
             author: string;
+            /** @description The name of the person with the login `author`; empty if unknown. */
+            authorName: string;
             /** @description The proposed values. */
             json: string;
             /**
@@ -11432,6 +11439,8 @@ export interface components {
             reason: string;
             /** @description The manager who rejected it; empty while it is pending. */
             rejectedBy: string;
+            /** @description The name of the person with the login `rejected_by`; empty if unknown. */
+            rejectedByName: string;
         };
         /** @description What a change of settings did. */
         "trunkline.directory.v1.SettingsResult": {
@@ -11459,8 +11468,8 @@ export interface components {
         /** @description A column of a spreadsheet. */
         "trunkline.directory.v1.SheetColumn": {
             /**
-             * @description One of `id`, `staff_number`, `name`, `first_name`, `last_name`, `email`, `team`, `site`, `skills`, `channels`, `extension`
-             *     and `password`; empty for a column that is not imported.
+             * @description One of `id`, `staff_number`, `name`, `first_name`, `last_name`, `public_name`, `email`, `team`, `site`, `skills`, `channels`,
+             *     `extension` and `password`; empty for a column that is not imported.
              */
             field: string;
             /** @description Its heading. */
@@ -12385,6 +12394,8 @@ export interface components {
             agentId: string;
             /** @description The login of the evaluator whose answers are the reference. */
             author: string;
+            /** @description The name of the person with the login `author`; empty if unknown, and in a list. */
+            authorName: string;
             /** @description The calibration, `clb_…`. */
             calibrationId: string;
             /** @description Whether it takes no more scores, and shows all of them. */
@@ -12421,6 +12432,8 @@ export interface components {
             assessment?: components["schemas"]["trunkline.quality.v1.Assessment"];
             /** @description The login of the author. */
             author: string;
+            /** @description The name of the person with the login `author`; empty if unknown. */
+            authorName: string;
             /** @description The score. */
             score?: components["schemas"]["trunkline.quality.v1.Score"];
         };
@@ -12476,6 +12489,8 @@ export interface components {
             addedAtMs: string;
             /** @description The login of the author. */
             author: string;
+            /** @description The name of the person with the login `author`; empty if unknown. */
+            authorName: string;
             /** @description The note. */
             comment: string;
         };
@@ -13283,8 +13298,12 @@ export interface components {
             answers: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
             /** @description The login that appealed for the client. */
             appellant: string;
+            /** @description The name of the person with the login `appellant`; empty if unknown. */
+            appellantName: string;
             /** @description The login of the evaluator that decided it. */
             author: string;
+            /** @description The name of the person with the login `author`; empty if unknown. */
+            authorName: string;
             /** @description The questions whose answers it changed, added or removed. */
             changedKeys: string[];
             /**
@@ -14368,6 +14387,8 @@ export interface components {
         };
         /** @description A contact at an agent's desk. */
         "trunkline.reporting.v1.GetDeskContactResponse": {
+            /** @description The agent's public name; empty if none is set. */
+            agentPublicName: string;
             /** @description The name of the company. */
             companyName: string;
             /**
@@ -20318,6 +20339,8 @@ export interface operations {
             query?: {
                 /** @description `csv`, `csv_spreadsheet` or `xlsx`; `csv` when empty. */
                 format?: string;
+                /** @description `en` or `ru`, for a file with words and names in place of codes and ids. Not with `csv`. Empty for software. */
+                language?: string;
                 /** @description `2027-03`, `2027-03-15`, or two of these with `..` between: at most 366 days. The current month when empty. */
                 period?: string;
             };
@@ -20777,6 +20800,8 @@ export interface operations {
             query?: {
                 /** @description `csv`, `csv_spreadsheet` or `xlsx`; `csv` when empty. */
                 format?: string;
+                /** @description `en` or `ru`, for a file with words and names in place of codes and ids. Not with `csv`. Empty for software. */
+                language?: string;
             };
             header?: never;
             path: {
@@ -23561,7 +23586,7 @@ export interface operations {
     DownloadInvoice: {
         parameters: {
             query?: {
-                format?: "INVOICE_FORMAT_UNSPECIFIED" | "INVOICE_FORMAT_PDF" | "INVOICE_FORMAT_UBL" | "INVOICE_FORMAT_CSV" | "INVOICE_FORMAT_ITEMS" | "INVOICE_FORMAT_ITEMS_XLSX";
+                format?: "INVOICE_FORMAT_UNSPECIFIED" | "INVOICE_FORMAT_PDF" | "INVOICE_FORMAT_UBL" | "INVOICE_FORMAT_CSV" | "INVOICE_FORMAT_ITEMS" | "INVOICE_FORMAT_ITEMS_XLSX" | "INVOICE_FORMAT_ACT";
                 language?: string;
                 month?: string;
             };
@@ -28897,7 +28922,10 @@ export interface operations {
     };
     DownloadRoster: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `en` or `ru`, for headings in that language and names in place of ids. Empty for software. */
+                language?: string;
+            };
             header?: never;
             path: {
                 /** @description The staff group, `stg_…`. */
