@@ -13,4 +13,5 @@ pub mod kernel;
 #[cfg(any(test, feature = "samples"))]
 pub mod samples;
 pub mod stores;
+pub mod text;
 pub mod vocabulary;

@@ -8,6 +8,7 @@ use tonic::Status;
 use trunkline_directory_rules::Directory;
 use trunkline_model::contact::QueueEntry;
 use trunkline_model::facts::{Agent, Queue};
+use trunkline_model::text::search_key;
 use trunkline_model::vocabulary::{AgentId, Channel, ContactId, Millis, QueueId, TermPeriod, Timestamp};
 use trunkline_reporting_api::v1::{self as api, ColleaguePresence};
 use trunkline_reporting_rules::{Period, Quarter};
@@ -44,7 +45,7 @@ impl ReportingApi {
             let message = format!("search is longer than {SEARCH_BYTES_MAX} bytes");
             return Err(status_of(RejectionKind::InvalidArgument, "MALFORMED_FILTER", message));
         }
-        let search = request.search.to_lowercase();
+        let search = search_key(&request.search);
         let matches = |text: &str| search.split_whitespace().all(|word| text.contains(word));
         let contact_id: Option<ContactId> = optional(&request.contact_id)?;
         let (book, now) = (self.book.lock(), self.clock.now());
@@ -70,9 +71,9 @@ impl ReportingApi {
             let mut found: Vec<&Queue> = directory
                 .queues(now)
                 .filter(|it| it.company_id == company_id && it.plan.channel == channel)
-                .filter(|it| matches(&it.name.to_lowercase()))
+                .filter(|it| matches(&search_key(&it.name)))
                 .collect();
-            found.sort_by(|left, right| left.name.cmp(&right.name));
+            found.sort_by_cached_key(|it| search_key(&it.name));
             let backlogs = self.backlogs(&book, now);
             for queue in found {
                 let backlog = Some(backlog(&backlogs, &queue.queue_id));
@@ -88,7 +89,7 @@ impl ReportingApi {
         }
 
         others.retain(|(_, agent)| search.is_empty() || matches(&searchable(agent, directory, now)));
-        others.sort_by(|left, right| (left.0, &left.1.name).cmp(&(right.0, &right.1.name)));
+        others.sort_by_cached_key(|(presence, agent)| (*presence, search_key(&agent.name)));
         let first = others.iter().take(COLLEAGUE_COUNT_MAX);
         Ok(api::ListTransferTargetsResponse {
             colleagues: first.map(|(presence, agent)| colleague(&book, agent, *presence)).collect(),
@@ -252,12 +253,14 @@ fn colleague(book: &ReportState, agent: &Agent, presence: ColleaguePresence) -> 
     }
 }
 
-/// The words by which a colleague is found, in lower case.
+/// The words by which a colleague is found, as a search key.
 fn searchable(agent: &Agent, directory: &Directory, now: Timestamp) -> String {
-    let mut words = vec![agent.name.as_str()];
+    let mut words = vec![agent.name.as_str(), agent.public_name.as_str()];
     let skills = agent.skills.iter().filter_map(|it| directory.skill(&it.skill_id, now));
     words.extend(skills.map(|it| it.name.as_str()));
     words.extend(agent.team_id.as_ref().and_then(|it| directory.team(it, now)).map(|it| it.name.as_str()));
     words.extend(agent.site_id.as_ref().map(|it| it.as_str().trim_start_matches("sit_")));
-    words.join(" ").to_lowercase()
+    let sites = directory.operator(now).into_iter().flat_map(|it| &it.sites);
+    words.extend(sites.filter(|it| Some(&it.site_id) == agent.site_id.as_ref()).map(|it| it.name.as_str()));
+    search_key(&words.join(" "))
 }

@@ -6,7 +6,7 @@ use crate::support;
 
 use support::*;
 use tonic::{Code, Status};
-use trunkline_model::facts::{AgentFact, Company, DirectoryFact, ReleaseOutcome, Script, WrapUpCode};
+use trunkline_model::facts::{Agent, AgentFact, Company, DirectoryFact, ReleaseOutcome, Script, WrapUpCode};
 use trunkline_model::samples::{self, Call, id};
 use trunkline_model::vocabulary::{AgentId, Owner, Timestamp};
 use trunkline_reporting::ReportingConfig;
@@ -251,6 +251,26 @@ async fn an_agent_finds_available_colleagues_first_and_only_the_queues_of_its_co
     let request = api::ListAgentQueuesRequest { agent_id: served.agent_id.to_string() };
     let queues = running.client.clone().list_agent_queues(request).await.unwrap().into_inner().queues;
     assert_eq!(queues, Vec::from_iter(queue.backlog.clone()));
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn colleagues_are_found_and_sorted_by_the_russian_alphabet() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let _writers = LogWriters::open(&log).await;
+    let mut directory = LogWriter::open(&log, "directory/0", 2).await;
+    let named = [("a", "Жукова Алена"), ("b", "Ёлкина Алёна"), ("c", "Егорова Алёна"), ("d", "Ким Олег")];
+    let agents = named.map(|(id, name)| Agent { name: name.to_owned(), ..samples::agent(id) });
+    directory.write(0, agents.map(DirectoryFact::AgentDefined)).await;
+    let running = a_minute_later(&log, dir.path()).await;
+    let (agent_id, search) = ("agt_anna".to_owned(), "алена".to_owned());
+    let request = api::ListTransferTargetsRequest { agent_id, contact_id: String::new(), search };
+    let found = running.client.clone().list_transfer_targets(request).await.unwrap().into_inner().colleagues;
+    assert_eq!(
+        found.iter().map(|it| it.colleague_id.as_str()).collect::<Vec<_>>(),
+        ["agt_c", "agt_b", "agt_a"]
+    );
     running.stop().await;
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use trunkline_model::text::search_key;
 use unicode_normalization::UnicodeNormalization;
 
 use super::sheet::folded;
@@ -12,7 +13,7 @@ const SLUG_LEN_MAX: usize = 48;
 /// The letters from `а` to `я`.
 const RUSSIAN: &str = "a b v g d e zh z i y k l m n o p r s t u f kh ts ch sh shch  y  e yu ya";
 
-/// Ids with their names, by the lower-case form of either.
+/// Ids with their names, by the search key of either.
 pub(super) struct Catalogue<'a>(BTreeMap<String, Vec<(&'a str, &'a str)>>);
 
 /// A name without the differences of case, spacing and Unicode form.
@@ -24,15 +25,18 @@ impl<'a> Catalogue<'a> {
     pub(super) fn new(entries: impl Iterator<Item = (&'a str, &'a str)>) -> Self {
         let mut all: BTreeMap<String, Vec<(&str, &str)>> = BTreeMap::new();
         for entry in entries {
-            all.entry(key(entry.1)).or_default().push(entry);
+            all.entry(search_key(&key(entry.1))).or_default().push(entry);
             all.insert(entry.0.to_owned(), vec![entry]);
         }
         Self(all)
     }
 
-    /// The ids that a text names.
+    /// The ids that a text names. `е` stands for `ё`, unless a name has the very spelling.
     pub(super) fn find(&self, text: &str) -> Vec<&'a str> {
-        self.0.get(&key(text)).into_iter().flatten().map(|(id, _)| *id).collect()
+        let typed = key(text);
+        let alike = self.0.get(&search_key(&typed)).into_iter().flatten();
+        let exact = alike.clone().any(|(_, name)| key(name) == typed);
+        alike.filter(|(_, name)| !exact || key(name) == typed).map(|(id, _)| *id).collect()
     }
 
     /// The name that a text is probably meant to be.

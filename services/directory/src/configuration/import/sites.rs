@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 use trunkline_directory_api::v1 as pb;
 use trunkline_model::facts::{Operator, Site};
+use trunkline_model::text::search_key;
 use trunkline_model::vocabulary::SiteId;
 
 use super::edit;
@@ -23,7 +24,8 @@ impl<'a> Sites<'a> {
 
     pub(super) fn id_of(&self, typed: &str) -> Result<SiteId, &'static str> {
         let wanted = key(typed);
-        match self.all.iter().find(|it| key(&it.name) == wanted) {
+        let alike = || self.all.iter().find(|it| search_key(&key(&it.name)) == search_key(&wanted));
+        match self.all.iter().find(|it| key(&it.name) == wanted).or_else(alike) {
             Some(site) => Ok(site.site_id.clone()),
             None if typed.len() > NAME_BYTES_MAX => Err("the name of the site is too long"),
             None => SiteId::parse(typed)
