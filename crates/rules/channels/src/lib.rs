@@ -15,6 +15,7 @@
 //! | STOP and START | `decision/opt_outs.rs` |
 //! | opt-outs for the journal, and notices after a recovery | `fold/recovery.rs`, `decision/recovery.rs` |
 //! | what a reply may contain; customers' addresses; a person's role in a message | `reply.rs`; `address.rs`; `parties.rs` |
+//! | the names that customers see | `names.rs` |
 //! | supervisors' messages to agents | `agent_messages.rs`, `decision/agent_messages.rs` |
 
 pub mod address;
@@ -24,6 +25,7 @@ mod decision;
 mod delivery;
 mod fold;
 mod index;
+pub mod names;
 mod parties;
 mod records;
 mod recovery;

@@ -5,9 +5,11 @@ use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1 as api;
 use trunkline_channels_api::v1::desk_service_server::DeskService;
 use trunkline_channels_rules::{
-    CaseChange, NewMessage, Rejection, ThreadRecord, TransferTarget, address, due_at, hex_digest, reply,
+    CaseChange, NewMessage, Rejection, ThreadRecord, TransferTarget, address, due_at, hex_digest, names,
+    reply,
 };
 use trunkline_model::facts::{CaseStatus, Inbox, InboxKind};
+use trunkline_model::text::search_key;
 use trunkline_model::vocabulary::{
     AgentId, CannedReplyId, ContactId, CustomerId, Millis, Party, ThreadId, Timestamp,
 };
@@ -114,7 +116,7 @@ impl Desk {
         }
         Ok(api::MessageContent {
             text,
-            sender_name: streams::first_name(&self.port, &self.agent_id),
+            sender_name: streams::public_name(&self.port, &self.agent_id),
             template: it.template.clone(),
             cc: it.cc.iter().map(|typed| email("cc", typed)).collect::<Result<_, _>>()?,
             ..api::MessageContent::default()
@@ -284,13 +286,13 @@ impl DeskService for ChannelsApi {
         let thread = desk.readable()?;
         let name = views::customer(&desk.port, &thread).await?.0.name;
         let queue_id = desk.port.read(|index| Some(index.live(&desk.contact_id)?.visit?.queue_id))?;
-        let agent_name = streams::first_name(&desk.port, &desk.agent_id);
+        let agent_name = streams::public_name(&desk.port, &desk.agent_id);
         let case_number =
             if thread.case_number == 0 { String::new() } else { thread.case_number.to_string() };
         let mut replies: Vec<api::DeskCannedReply> = desk.port.context().with_directory(|directory, now| {
             let company = directory.last_company(&thread.company_id, now).map_or("", |it| it.name.as_str());
             let values = [
-                ("first_name", name.split_whitespace().next().unwrap_or_default()),
+                ("first_name", names::given_name(&name)),
                 ("name", name.as_str()),
                 ("agent_name", agent_name.as_str()),
                 ("company", company),
@@ -309,10 +311,10 @@ impl DeskService for ChannelsApi {
             })
             .collect()
         });
-        replies.sort_by(|one, other| one.title.cmp(&other.title));
         let pager = Pager::new(it.page_size, &it.page_token, PageSizes::WHOLE)?;
-        let (replies, next_page_token) =
-            pager.page(replies, |it| (TextKey(it.title.clone()), it.canned_reply_id.clone()));
+        let key = |it: &api::DeskCannedReply| (TextKey(search_key(&it.title)), it.canned_reply_id.clone());
+        replies.sort_by_cached_key(key);
+        let (replies, next_page_token) = pager.page(replies, key);
         Ok(Response::new(api::ListCannedRepliesResponse { replies, next_page_token }))
     }
 

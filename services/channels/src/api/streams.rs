@@ -7,7 +7,7 @@ use tokio::time::{Instant, sleep_until};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 use trunkline_channels_api::v1 as api;
-use trunkline_channels_rules::{LiveContact, Phase, ThreadRecord};
+use trunkline_channels_rules::{LiveContact, Phase, ThreadRecord, names};
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{AgentId, CustomerId, Millis, Party, ThreadId};
 use trunkline_proto::convert::message_kind_number;
@@ -44,10 +44,10 @@ async fn changed(topic: &mut watch::Receiver<()>) {
     }
 }
 
-pub(super) fn first_name(port: &Port, agent_id: &AgentId) -> String {
+pub(super) fn public_name(port: &Port, agent_id: &AgentId) -> String {
     port.context().with_directory(|directory, now| {
-        let name = directory.last_agent(agent_id, now).and_then(|agent| agent.name.split_whitespace().next());
-        name.unwrap_or_default().to_owned()
+        let agent = directory.last_agent(agent_id, now);
+        agent.map_or("", |it| names::shown_to_customers(&it.public_name, &it.name)).to_owned()
     })
 }
 
@@ -244,7 +244,7 @@ impl VisitorStream {
             typing_until.map_or(*wake_at, |until| until.min(*wake_at))
         };
         let agent_name =
-            live.as_ref().and_then(LiveContact::agent_id).map(|agent_id| first_name(port, agent_id));
+            live.as_ref().and_then(LiveContact::agent_id).map(|agent_id| public_name(port, agent_id));
         Ok(api::WatchVisitorThreadResponse {
             thread_id: thread_id.to_string(),
             state: views::state(thread, live.as_ref()).into(),

@@ -292,9 +292,16 @@ impl<'a> Import<'a> {
     /// The keys that a row gives its agent.
     fn keys(&self, row: &mut RowReader<'_>, name: &str) -> Map<String, Value> {
         let mut keys = Map::new();
-        for (key, value) in
-            [("name", name), ("staff_number", row.get("staff_number")), ("sip_user", row.get("extension"))]
-        {
+        let public_name = row.get("public_name").split_whitespace().collect::<Vec<_>>().join(" ");
+        if public_name.len() > TEXT_LEN_MAX {
+            row.refuse("public_name", "TOO_LONG", "it is too long".to_owned(), "", String::new());
+        }
+        for (key, value) in [
+            ("name", name),
+            ("public_name", public_name.as_str()),
+            ("staff_number", row.get("staff_number")),
+            ("sip_user", row.get("extension")),
+        ] {
             if !value.is_empty() {
                 keys.insert(key.to_owned(), value.into());
             }

@@ -157,3 +157,25 @@ async fn channels_are_imported_and_only_an_agent_that_takes_calls_needs_an_exten
     let chat = json!({ "channels": [{ "channel": "chat" }], "sip_user": null });
     process.apply_edits(vec![change("agent agt_ada", &chat)], &[]).await;
 }
+
+#[tokio::test]
+async fn russian_names_match_in_either_spelling_and_a_public_name_outlasts_a_file_without_it() {
+    let world = World::new();
+    let process = configured(&world).await;
+    let team = |id: &str, name: &str| add(&format!("team {id}"), &json!({"id": id, "name": name}));
+    process.apply_edits(vec![team("tem_a", "Приём"), team("tem_b", "Все"), team("tem_c", "Всё")], &[]).await;
+    let table =
+        "ФИО;Имя для клиентов;Группа;Площадка\nЁлкина Алёна;Алёна П.;прием;Орёл\nКим Олег;;всё;Орел\n";
+    let edits = read(&process, table.as_bytes(), Vec::new()).await.edits;
+    expect![[r#"
+        {"sites":[{"id":"sit_orel","name":"Орёл"}]}
+        {"id":"agt_elkina-alena","name":"Ёлкина Алёна","public_name":"Алёна П.","sip_user":"1002","site":"sit_orel","team":"tem_a"}
+        {"id":"agt_kim-oleg","name":"Ким Олег","sip_user":"1003","site":"sit_orel","team":"tem_c"}
+    "#]].assert_eq(&edits.iter().map(|it| it.json.clone() + "\n").collect::<String>());
+    process.apply_edits(edits, &[]).await;
+
+    let moved = read(&process, "ФИО;Группа\nЁлкина Алёна;Все\n".as_bytes(), Vec::new()).await.edits;
+    process.apply_edits(moved, &[]).await;
+    let back = read(&process, table.as_bytes(), Vec::new()).await.edits;
+    assert_eq!(back.iter().map(|it| it.json.as_str()).collect::<Vec<_>>(), [r#"{"team":"tem_a"}"#]);
+}

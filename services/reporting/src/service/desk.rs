@@ -105,6 +105,10 @@ impl ReportingApi {
             let scripts = scripts_of(&book, &company_id, &queue_id, contact_id, now);
             let answer = GetDeskContactResponse {
                 contact: Some(record_answer(&record, &book.work_of(&record))),
+                agent_public_name: directory
+                    .last_agent(agent_id, now)
+                    .map(|it| it.public_name.clone())
+                    .unwrap_or_default(),
                 company_name: company.map(|it| it.name.clone()).unwrap_or_default(),
                 queue_name: queue.map(|it| it.name.clone()).unwrap_or_default(),
                 wrap_up_codes: company

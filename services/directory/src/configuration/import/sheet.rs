@@ -10,8 +10,8 @@ const COLUMN_COUNT_MAX: usize = 200;
 const TITLE_ROW_COUNT_MAX: usize = 20;
 
 /// Each field with the headings that stand for it, as [`folded`] makes them.
-pub(super) const FIELDS: [(&str, &str); 12] = [
-    ("id", "agentid"),
+pub(super) const FIELDS: [(&str, &str); 13] = [
+    ("id", "agentid idоператора"),
     (
         "staff_number",
         "staffnumber staffno staffid employeeid employeenumber employeeno personnelnumber personalnummer табельныиномер табномер",
@@ -19,6 +19,7 @@ pub(super) const FIELDS: [(&str, &str); 12] = [
     ("name", "name fullname agent agentname employee displayname mitarbeiter фио оператор сотрудник"),
     ("first_name", "firstname givenname forename vorname имя"),
     ("last_name", "lastname surname familyname nachname фамилия"),
+    ("public_name", "publicname nameforcustomers offentlichername имядляклиентов публичноеимя псевдоним"),
     ("email", "email emailaddress mail workmail workemail login почта электроннаяпочта элпочта"),
     ("team", "team teamname group gruppe группа команда"),
     ("site", "site location office standort площадка"),
