@@ -73,6 +73,11 @@ impl Directory {
         self.names(at, |it| it == company_id, |it| skills.contains(it), |it| named && agents.contains(it))
     }
 
+    /// The name of the person with this login; empty for another author, such as an API key.
+    pub fn person_name(&self, login: &str, at: Timestamp) -> String {
+        self.person(login, at).map(|it| it.name.clone()).unwrap_or_default()
+    }
+
     /// Adds the names that only the operator's staff read: teams, calendars and sites.
     fn for_staff(&self, mut names: Names, at: Timestamp) -> Names {
         let name =

@@ -44,8 +44,12 @@ fn view(
         pb::SettingsProposal {
             json: settings.values(&DirectoryFact::CompanyDefined(it.proposed.clone())).to_string(),
             author: it.record.author.clone(),
+            author_name: snapshot.directory.person_name(&it.record.author, it.record.proposal.proposed_at),
             proposed_at_ms: it.record.proposal.proposed_at.0,
             rejected_by: rejection.map(|it| it.author.clone()).unwrap_or_default(),
+            rejected_by_name: rejection
+                .map(|it| snapshot.directory.person_name(&it.author, it.decided_at))
+                .unwrap_or_default(),
             reason: rejection.map(|it| it.reason.clone()).unwrap_or_default(),
         }
     });

@@ -196,10 +196,12 @@ test('a change waits for the client, and its author goes on after a rejection', 
   await button(page, 'Send for approval').click();
   await expect(page.getByRole('note')).toContainText('waits for the client’s approval');
   const manager = await signIn('manager', `/${HELIO}/agreement/approvals`);
+  await expect(manager.getByRole('main')).toContainText(/\bEva\b/);
   await button(manager, /^Reject/).click();
   await submit(manager, 'Reject', { Reason: 'Too easy' });
   await page.reload();
   await expect(page.getByRole('note')).toContainText('Too easy');
+  for (const name of ['Eva', 'Ines']) await expect(page.getByRole('note')).toContainText(name);
   await button(page, 'Continue with the rejected version').click();
   await expect(mark).toHaveValue('50');
   await mark.fill('70');

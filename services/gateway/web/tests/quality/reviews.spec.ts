@@ -168,6 +168,7 @@ test('an evaluator corrects a score, the client appeals it, and a second evaluat
     await button(ada, 'Decide the appeal').click();
     await submit(ada, 'Decide the appeal', { Grounds });
   }
+  await expect(ada.locator('.review')).toContainText(['Olga Petrova: ', /Ines: .*Ada: /]);
   await client.reload();
   await expect(client.locator('.review')).toHaveText([
     /^Correction/,

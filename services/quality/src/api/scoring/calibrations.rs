@@ -51,6 +51,7 @@ impl CalibrationPath {
                 assessment: convert::assessment(&assessment),
                 score: Some(views::score(&Score::of(&form, &assessment.answers))),
                 agreement_basis_points: it.agreement(&form, &author),
+                author_name: views::person_name(port, &author),
                 author,
             });
         }
@@ -63,7 +64,15 @@ impl CalibrationPath {
             .collect();
         let (thread_id, recording_count) = views::sources(port, it.contact_id.clone()).await?;
         let form = convert::evaluation_form(&form);
-        Ok(Some(api::Calibration { thread_id, recording_count, form, entries, questions, ..summary(&it) }))
+        Ok(Some(api::Calibration {
+            thread_id,
+            recording_count,
+            form,
+            entries,
+            questions,
+            author_name: views::person_name(port, &it.author),
+            ..summary(&it)
+        }))
     }
 }
 

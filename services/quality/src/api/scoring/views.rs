@@ -80,9 +80,15 @@ pub(super) async fn whole(port: &Port, mut it: Evaluation) -> Result<api::Evalua
         it.assessment.answers = it.answers().to_vec();
     }
     let notes = it.notes.into_iter().map(|(author, at, comment)| api::CoachingNote {
+        author_name: person_name(port, &author),
         author,
         added_at_ms: at.0,
         comment,
+    });
+    let reviews = it.reviews.into_iter().map(review).map(|it| api::Review {
+        appellant_name: person_name(port, &it.appellant),
+        author_name: person_name(port, &it.author),
+        ..it
     });
     Ok(api::Evaluation {
         thread_id,
@@ -91,7 +97,7 @@ pub(super) async fn whole(port: &Port, mut it: Evaluation) -> Result<api::Evalua
         author: it.author,
         assessment: convert::assessment(&it.assessment),
         appeal,
-        reviews: it.reviews.into_iter().map(review).collect(),
+        reviews: reviews.collect(),
         available_reviews,
         first_answers,
         notes: notes.collect(),
@@ -104,6 +110,10 @@ pub(super) async fn for_client(port: &Port, it: Evaluation) -> Result<api::Evalu
         .context()
         .with_directory(|directory, now| directory.operator(now).is_some_and(|it| it.agents_unnamed));
     whole(port, it.for_client(unnamed)).await
+}
+
+pub(super) fn person_name(port: &Port, login: &str) -> String {
+    port.context().with_directory(|directory, now| directory.person_name(login, now))
 }
 
 fn review_kind(kind: ReviewKind) -> i32 {

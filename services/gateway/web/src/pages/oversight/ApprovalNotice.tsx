@@ -29,7 +29,11 @@ export default function ApprovalNotice({ company }: { company: string }): ReactN
       </h2>
       {forced.map((it) => (
         <p key={it.proposalId} className="outcome lost token">
-          {t('approvals.outcome', { outcome: it.outcome, author: it.decidedBy, at: dayTime(it.decidedAtMs) })}{' '}
+          {t('approvals.outcome', {
+            outcome: it.outcome,
+            author: it.decidedByName || it.decidedBy,
+            at: dayTime(it.decidedAtMs),
+          })}{' '}
           {it.reason}
         </p>
       ))}

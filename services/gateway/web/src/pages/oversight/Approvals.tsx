@@ -68,14 +68,18 @@ function ProposalArticle({ company, of }: { company: string; of: Proposal }): Re
     <article>
       <Heading>{title}</Heading>
       <p className="small quiet">
-        {t('approvals.proposed', { author: of.author, at: dayTime(of.proposedAtMs) })}{' '}
+        {t('approvals.proposed', { author: of.authorName || of.author, at: dayTime(of.proposedAtMs) })}{' '}
         {pending &&
           (of.plannedAtMs === '0' ? t('approvals.atOnce') : t('approvals.planned', { at: dayTime(of.plannedAtMs) }))}
       </p>
       {of.comment && <p className="said">{of.comment}</p>}
       {!pending && (
         <p className={`outcome ${tone}`}>
-          {t('approvals.outcome', { outcome: of.outcome, author: of.decidedBy, at: dayTime(of.decidedAtMs) })}{' '}
+          {t('approvals.outcome', {
+            outcome: of.outcome,
+            author: of.decidedByName || of.decidedBy,
+            at: dayTime(of.decidedAtMs),
+          })}{' '}
           {of.effectiveAtMs !== '0' && t('approvals.inForce', { at: dayTime(of.effectiveAtMs) })}
         </p>
       )}

@@ -24,7 +24,7 @@ import { Late } from '../../parts/Late';
 import { Failed } from '../../parts/Why';
 import { Conversation } from './Conversation';
 import { FormSheet } from './FormSheet';
-import { useAuthor, useDraft, useRefreshing, useShare } from './hooks';
+import { authorOf, useAuthor, useDraft, useRefreshing, useShare } from './hooks';
 import type { Seeker } from './player/Player';
 import { useChoices } from './Questions';
 
@@ -63,7 +63,7 @@ function Loaded({ of, form }: { of: Calibration; form: Form }): ReactNode {
         <p className="quiet">
           {t(of.closed ? 'calibration.closedLead' : 'calibration.lead', {
             count: of.participantCount,
-            author: of.author,
+            author: authorOf(of),
           })}
         </p>
         {of.closed && <Agreement of={of} form={form} />}
@@ -120,7 +120,7 @@ function Agreement({ of, form }: { of: Calibration; form: Form }): ReactNode {
     { id: 'question', title: t('scoring.question'), cell: (it) => it.text },
     ...entries.map((entry) => ({
       id: `by ${entry.author}`,
-      title: entry.author === of.author ? t('calibration.reference', { author: entry.author }) : entry.author,
+      title: entry.author === of.author ? t('calibration.reference', { author: authorOf(entry) }) : authorOf(entry),
       cell: (it: Question) => (
         <span className={said(entry, it) === said(entries[0], it) ? '' : 'short'}>{said(entry, it)}</span>
       ),
@@ -155,7 +155,7 @@ function Agreement({ of, form }: { of: Calibration; form: Form }): ReactNode {
         (it) =>
           it.assessment?.feedback && (
             <p key={it.author} className="said">
-              <b>{it.author}:</b> {it.assessment.feedback}
+              <b>{authorOf(it)}:</b> {it.assessment.feedback}
             </p>
           ),
       )}

@@ -4,7 +4,7 @@ import type { Answer, Assessment, Evaluation, EvaluationReview, Question } from 
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Refusal } from '../../parts/Why';
-import { useReviewing, useShare } from './hooks';
+import { authorOf, useReviewing, useShare } from './hooks';
 import { useChoices } from './Questions';
 
 export const kindOf = (kind: EvaluationReview['kind']): string => kind.replace('REVIEW_KIND_', '');
@@ -38,7 +38,7 @@ export function Review({ of }: { of: Evaluation }): ReactNode {
               <li key={it.addedAtMs}>
                 <p className="said">{it.comment}</p>
                 <span className="small quiet">
-                  {it.author}, {dayTime(it.addedAtMs)}
+                  {authorOf(it)}, {dayTime(it.addedAtMs)}
                 </span>
               </li>
             ))}
@@ -73,7 +73,10 @@ function ReviewEntry({
           {t('review.about', { at: dayTime(review.raisedAtMs), questions: list(appealed) })}
         </p>
       )}
-      <Comment author={review.appellant && t('review.appellant', { login: review.appellant })} text={review.grounds} />
+      <Comment
+        author={review.appellant && t('review.appellant', { login: review.appellantName || review.appellant })}
+        text={review.grounds}
+      />
       <p>
         {decided(review)
           ? t(review.changedKeys.length > 0 ? 'review.changed' : 'review.unchanged', {
@@ -89,7 +92,7 @@ function ReviewEntry({
           {it.text}: {word(it, before)} → <b>{word(it, review.answers)}</b>
         </p>
       ))}
-      <Comment author={review.author} text={review.decision} />
+      <Comment author={authorOf(review)} text={review.decision} />
     </section>
   );
 }

@@ -7,6 +7,8 @@ import { useSession } from '../../app/session';
 import { useFormats, useText } from '../../i18n/text';
 import { Refusal } from '../../parts/Why';
 
+export const authorOf = (it: { author: string; authorName: string }): string => it.authorName || it.author;
+
 /** The author of a change. For a person, the gateway replaces it by the login. */
 export const useAuthor = (): string => useSession().name || 'portal';
 

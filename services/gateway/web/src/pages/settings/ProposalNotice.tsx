@@ -19,8 +19,12 @@ export function ProposalNotice({ of: { proposal, inForceJson }, resume, revert }
   const t = useText();
   const { dayTime } = useFormats();
   if (!proposal) return null;
-  const { author, rejectedBy, reason } = proposal;
-  const values = { author, rejectedBy, time: dayTime(proposal.proposedAtMs) };
+  const { author, authorName, rejectedBy, rejectedByName, reason } = proposal;
+  const values = {
+    author: authorName || author,
+    rejectedBy: rejectedByName || rejectedBy,
+    time: dayTime(proposal.proposedAtMs),
+  };
   return (
     <div className="proposal-notice" role="note">
       <p>
