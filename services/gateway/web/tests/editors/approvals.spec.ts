@@ -102,7 +102,7 @@ test('every scope reads in Russian on a laptop, without an id', async ({ cluster
     await expect(marked('del', text)).toBeVisible();
   for (const text of ['записывается', 'Предложение', 'сб 10:00–14:00', 'и оплачен', 'Тон разговора', '80 %', '180 дн.'])
     await expect(marked('ins', text)).toBeVisible();
-  await expect(page.getByText(/перемещено с места/)).toHaveCount(1);
+  await expect(page.getByText(/перенос с места/)).toHaveCount(1);
 
   const folded = page.getByRole('main').locator('details:not([open]) > summary');
   while ((await folded.count()) > 0) await folded.first().click();

@@ -6,6 +6,7 @@ import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
 import { partsOf, slug, textOf, titleOf, unused, type Fields } from '../changes/edits';
 import { ReviewButton } from '../changes/Review';
+import { partTitle } from '../changes/titles';
 import {
   Problems,
   ReferenceField,
@@ -104,7 +105,7 @@ function Campaign({ of }: { of: Fields }): ReactNode {
   ]);
   const trunks = partsOf(useSetup().items('operator')[0]?.value.trunks).map((it): Option => [
     textOf(it.id),
-    textOf(it.id),
+    partTitle(it),
   ]);
   const agentless = of.mode === 'agentless';
   return (

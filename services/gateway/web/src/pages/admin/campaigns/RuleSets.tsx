@@ -53,7 +53,13 @@ function RuleSet({ of }: { of: Fields }): ReactNode {
     <>
       <TextField k="name" />
       {/* Applying a preset copies its values, so a saved rule set names none. */}
-      <SelectField k="preset" options={[['', '–'], ...PRESETS.map((it): Option => [it, it])]} />
+      <SelectField
+        k="preset"
+        options={[
+          ['', '–'],
+          ...PRESETS.map((it): Option => [it, t('campaign.rules.preset', { id: it.replaceAll('-', '_') })]),
+        ]}
+      />
       <TextField k="review" wide />
       {!of.review && <p className="whole outcome lost">{t('campaign.rules.unchecked')}</p>}
       <TextsField k="regions" placeholder="DE, US-FL" />
@@ -63,7 +69,7 @@ function RuleSet({ of }: { of: Fields }): ReactNode {
         <SingleDateField k="from" />
         <SingleDateField k="until" />
         <WeekField k="hours" />
-        <TextsField k="holidays" placeholder="12-25, easter+1" />
+        <TextsField k="holidays" placeholder="01-01, 12-25" />
         <TextField k="holiday_hours" placeholder="09:00-20:00" />
         <TextsField k="time_zones" wide />
         <ChipsField k="modes" options={modes} empty={any} />

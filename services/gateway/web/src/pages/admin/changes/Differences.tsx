@@ -87,8 +87,10 @@ function Row({ of, undo }: { of: Delta; undo?: (it: Delta) => void }): ReactNode
           const [old, next] = differing(before[key], after[key]).map((it) => words.value(key, it));
           return (
             <p key={key} className="small clamped">
-              <span className="quiet">{words.label(key)}:</span> {old !== '–' && <del>{old}</del>}{' '}
-              {(next !== '–' || old === '–') && <ins>{next}</ins>}
+              <span className="quiet">
+                {key === 'name' && /agent|person/.test(of.kind) ? t('people.name') : words.label(key)}:
+              </span>{' '}
+              {old !== '–' && <del>{old}</del>} {(next !== '–' || old === '–') && <ins>{next}</ins>}
             </p>
           );
         })}

@@ -115,7 +115,7 @@ export function NewItem({ kind, client, title, done }: Props): ReactNode {
         )}
         {!NUMBERED.has(kind) && kind !== 'contract' && (
           <label>
-            {words.label('name')}
+            {kind === 'agent' ? t('people.name') : words.label('name')}
             <input name="name" required pattern=".*\S.*" maxLength={100} autoComplete="off" />
           </label>
         )}
