@@ -22,11 +22,11 @@ const WITH_VISITORS = /\/src\/api\/(attachments|eventText|problem)\./;
 
 /** The fields of the set-up, which the settings pages have too. They need no dialog, so they stay apart from its lists. */
 const FIELDS =
-  /\/src\/(pages\/admin\/(changes\/(Differences|words)|fields\/(Fields|fields|Groups|ids|Lines|scope|spans))|parts\/LazyDateField)\./;
+  /\/src\/(pages\/admin\/(changes\/(Differences|words)|forms\/inboxKinds|fields\/(domain|Fields|fields|Groups|ids|Lines|scope|spans))|parts\/LazyDateField)\./;
 
 /** What all lists and forms of the set-up have. In one piece it packs better than in ten. A module that these import, and that imports them, belongs here too. */
 const SETUP =
-  /\/src\/pages\/admin\/(changes\/Review|fields\/Skills|lists\/(address|blanks|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))\./;
+  /\/src\/pages\/admin\/(agents\/channels|changes\/Review|fields\/Skills|lists\/(address|blanks|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))\./;
 
 /** Small controls that the desk's panes share. In one piece they pack better. */
 const DESK_CONTROLS = /\/src\/pages\/desk\/(Command|CustomerRequested|Icon)\./;

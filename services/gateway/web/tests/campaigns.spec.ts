@@ -86,7 +86,7 @@ test('a list is previewed and imported, its lead is called, and the portal says 
   await expect(page.getByRole('heading', { name: /^Not called any more/ })).toBeVisible();
   await expectAccessible(page);
   await page.getByRole('link', { name: 'Compliance' }).click();
-  await expect(page.getByRole('row', { name: /^Europe\/Berlin/ })).toContainText('The number’s prefix');
+  await expect(page.getByRole('row', { name: /^Berlin/ })).toContainText('The number’s prefix');
 
   const number = '+493023125199';
   await cluster.post('/v1/companies/{company_id}/do-not-call', { company_id: HELIO, numbers: [number] });
@@ -182,12 +182,12 @@ test('Call later shows the lead’s time, and refuses one outside the calling ho
   await phones.carrier.connected();
   await button(desk, 'Call later').click();
   const dialog = desk.getByRole('dialog');
-  const field = dialog.getByRole('group', { name: `When (${ZONE} time)` });
+  const field = dialog.getByRole('group', { name: `When (${ZONE === 'Europe/Berlin' ? 'Berlin' : 'New York'} time)` });
   const enterLeadHour = async (hour: number) => {
     const due = toTimeZone(now.add({ months: 2 }).set({ day: 15, hour, minute: 30 }), ZONE);
     for (const part of ['day', 'month', 'year', 'hour', 'minute'] as const)
       await field.locator(`[data-type=${part}]`).pressSequentially(String(due[part]));
-    await expect(dialog.getByRole('status')).toHaveText(new RegExp(`^For the lead: .* 15 .*${hour}:30 \\(Asia/Tokyo`));
+    await expect(dialog.getByRole('status')).toHaveText(new RegExp(`^For the lead: .* 15 .*${hour}:30 \\(Tokyo`));
   };
   await enterLeadHour(23);
   await button(dialog, 'Call later').click();

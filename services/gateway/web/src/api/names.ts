@@ -3,6 +3,7 @@
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { useMemo } from 'react';
 
+import { compareNames } from '../format/text';
 import { useText } from '../i18n/text';
 import { api, body } from './client';
 
@@ -73,7 +74,7 @@ export function useNamed(
     () =>
       (data?.names ?? [])
         .filter((it) => it.id.startsWith(`${prefix}_`))
-        .toSorted((one, other) => Number(one.removed) - Number(other.removed) || one.name.localeCompare(other.name)),
+        .toSorted((one, other) => Number(one.removed) - Number(other.removed) || compareNames(one.name, other.name)),
     [data, prefix],
   );
 }

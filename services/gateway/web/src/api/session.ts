@@ -2,6 +2,7 @@
 
 import { queryOptions } from '@tanstack/react-query';
 
+import { compareNames } from '../format/text';
 import { session, takenFromAddress, type Signed } from '../session/key';
 import { fetchSigned, setGatewayDeadline } from './client';
 import { Problem } from './problem';
@@ -44,6 +45,7 @@ export const sessionQuery = (by: Signed) =>
       const known = (await response.json()) as Session;
       const deadlineMs = Math.max(known.requestMsMax ?? 0, known.longRequestMsMax ?? 0);
       if (deadlineMs > 0) setGatewayDeadline(deadlineMs);
+      known.companies.sort((one, other) => compareNames(one.companyName, other.companyName));
       return known;
     },
     enabled: by === session.now(),

@@ -9,6 +9,8 @@ import {
   type DateValue,
 } from '@internationalized/date';
 
+import { compareNames } from './text';
+
 export const QUARTER_MS = 900_000;
 
 export function startOfDay(date: CalendarDate, zone: string): number {
@@ -63,5 +65,29 @@ export function knownZone(zone: string): boolean {
   }
 }
 
-/** `Europe/Berlin` as “Berlin”. */
-export const cityOf = (zone: string): string => zone.replace(/^.*\//, '').replaceAll('_', ' ');
+export const zoneText = (
+  timeZone: string,
+  locale: string,
+  timeZoneName: Intl.DateTimeFormatOptions['timeZoneName'],
+): string =>
+  new Intl.DateTimeFormat(locale, { timeZone, timeZoneName }).formatToParts().find((it) => it.type === 'timeZoneName')
+    ?.value ?? timeZone;
+
+/** By their English names. It is filled when the Russian messages load. */
+export const russianCities = new Map<string, string>();
+
+/** `Europe/Moscow` as “Moscow” or «Москва». In Russian, browsers call the only zone of a country after the country. */
+export function cityOf(zone: string, locale: string): string {
+  const city = zone.replace(/^.*\//, '').replaceAll('_', ' ');
+  if (!locale.startsWith('ru') || zone === 'UTC' || !knownZone(zone)) return city;
+  return russianCities.get(city) ?? zoneText(zone, locale, 'shortGeneric');
+}
+
+/** All zones by name, each with its present offset: `Knox (UTC-6)`. */
+export const zoneChoices = (locale: string): [id: string, name: string][] =>
+  [...new Set([ownZone(), 'UTC', ...Intl.supportedValuesOf('timeZone')])]
+    .map((id): [string, string] => [
+      id,
+      `${cityOf(id, locale)} (${zoneText(id, 'en', 'shortOffset').replace('GMT', 'UTC')})`,
+    ])
+    .toSorted((one, other) => compareNames(one[1], other[1]));

@@ -5,6 +5,7 @@ import { FormattedMessage, useIntl } from 'react-intl';
 
 import { useZone } from '../app/zone';
 import { decimal, exact, exactMoney, money, unitPrice, type Exact } from '../format/money';
+import { zoneText, cityOf } from '../format/time';
 import type { MessageId } from './languages';
 
 type Values = Record<string, string | number | boolean>;
@@ -82,10 +83,8 @@ function formats(locale: string, zone: string) {
     weekdayName: (day: number, weekday: 'short' | 'long') =>
       new Intl.DateTimeFormat(locale, { weekday, timeZone: 'UTC' }).format(Date.UTC(2024, 0, day)),
     /** The zone in the reader's language, as “Central European Time”. */
-    zoneName: (ms: number) =>
-      new Intl.DateTimeFormat(locale, { timeZone: zone, timeZoneName: 'longGeneric' })
-        .formatToParts(ms)
-        .find((part) => part.type === 'timeZoneName')?.value ?? zone,
+    zoneName: () => zoneText(zone, locale, 'longGeneric'),
+    city: (id: string) => cityOf(id, locale),
     monthOf: date({ month: 'long', year: 'numeric' }),
     date: date({ day: 'numeric', month: 'long', year: 'numeric' }),
     /** `2026-12` as “December 2026”. */

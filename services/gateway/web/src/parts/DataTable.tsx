@@ -1,7 +1,6 @@
 import {
   createSortedRowModel,
   rowSortingFeature,
-  sortFn_basic,
   tableFeatures,
   useTable,
   type SortingState,
@@ -9,6 +8,7 @@ import {
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
 import { useLayoutEffect, useMemo, useRef, useState, type ReactNode } from 'react';
 
+import { compareNames } from '../format/text';
 import { useRowKeys } from './rowKeys';
 
 const ROW_PX = 33;
@@ -41,10 +41,12 @@ interface Props<T> {
   onEnd?: () => void;
 }
 
+const compare = (one: number | string = 0, other: number | string = 0) =>
+  typeof one === 'string' ? compareNames(one, String(other)) : one - Number(other) || 0;
+
 const features = tableFeatures({
   rowSortingFeature,
   sortedRowModel: createSortedRowModel(),
-  sortFns: { basic: sortFn_basic },
 });
 
 /** Rows of 32 px under a header that stays. Of many rows only those in view are drawn. */
@@ -60,7 +62,7 @@ export function DataTable<T extends object>(props: Props<T>): ReactNode {
           id: key,
           accessorFn: by ?? (() => 0),
           enableSorting: Boolean(by),
-          sortFn: 'basic' as const,
+          sortFn: (one: { original: T }, other: { original: T }) => compare(by?.(one.original), by?.(other.original)),
         })),
       [columns],
     ),

@@ -1,24 +1,19 @@
 import { useNavigate } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import type { Session } from '../../api/session';
-import { useFormats, useText } from '../../i18n/text';
+import { useText } from '../../i18n/text';
 import { useClientFilter } from '../client';
 import { roleOf, useSession } from '../session';
 import { NavigationIcon } from './NavigationIcon';
 import { withClient } from './places';
 import { usePlace } from './usePlace';
 
-export function useClientsByName(): Session['companies'] {
-  const { locale } = useFormats();
-  return useSession().companies.toSorted((one, other) => one.companyName.localeCompare(other.companyName, locale));
-}
-
 /** The header's choice of a client. Agents have none, because their pages show all of their work. */
 export function ClientFilter(): ReactNode {
   const t = useText();
   const navigate = useNavigate();
-  const [who, clients, client] = [useSession(), useClientsByName(), useClientFilter()];
+  const [who, client] = [useSession(), useClientFilter()];
+  const clients = who.companies;
   const { page, route, query } = usePlace();
   if (roleOf(who) === 'agent' || !clients[0]) return null;
   if (clients.length === 1) {

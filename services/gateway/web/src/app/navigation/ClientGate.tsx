@@ -6,7 +6,6 @@ import { useText } from '../../i18n/text';
 import { ALL_CLIENTS, useClient } from '../client';
 import { useMay, useSession } from '../session';
 import { useTitle } from '../title';
-import { useClientsByName } from './ClientFilter';
 import { addressOf, type Address } from './places';
 import { usePlace } from './usePlace';
 
@@ -29,7 +28,7 @@ export function ClientGate(): ReactNode {
 
 function Question({ title, address }: { title: MessageId; address: (client: string) => Address }): ReactNode {
   const t = useText();
-  const [clients, configures] = [useClientsByName(), useMay('configure')];
+  const [clients, configures] = [useSession().companies, useMay('configure')];
   useTitle(t(title));
   return (
     <main id="main" className="page">

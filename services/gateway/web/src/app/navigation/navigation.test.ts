@@ -3,7 +3,6 @@ import { expect, test, vi } from 'vitest';
 import { router } from '../router';
 import { groupsOf } from './groups';
 import { commandOf } from './keys';
-import { matcher } from './matching';
 import { addressOf, placeOf, placesOf, withClient } from './places';
 import { SECTION_NAMES } from '../../pages/admin/lists/Section';
 
@@ -72,11 +71,4 @@ test.each([
   ['0', 'Digit0', false, true, 9],
 ])('the key %s at %s, shift %s, after g %s', (key, code, shiftKey, prefixed, command) => {
   expect(commandOf({ key, code, shiftKey }, prefixed)).toBe(command);
-});
-
-test('names match in any case and order, with е for ё', () => {
-  expect(matcher('ОТЧЕТ')('Отчёты')).toBe(true);
-  expect(matcher('алёна елк')('Ёлкина Алена')).toBe(true);
-  expect(matcher('what if')('What-if')).toBe(true);
-  expect(matcher('-')('What-if')).toBe(false);
 });

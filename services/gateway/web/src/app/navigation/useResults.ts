@@ -1,7 +1,7 @@
+import { matcher, searchKey } from '../../format/text';
 import { useText } from '../../i18n/text';
 import { useClient } from '../client';
 import { may, useSession } from '../session';
-import { matcher } from './matching';
 import { addressOf, placesOf } from './places';
 import { useSetupIndex, type SearchResult } from './setupIndex';
 import { usePlace } from './usePlace';
@@ -19,7 +19,7 @@ export function useResults(text: string): { scope: string; results: SearchResult
   const numbers = contacts && !who.callersMasked;
   const scope = setup ? 'setup' : numbers ? 'numbers' : contacts ? 'ids' : 'pages';
   const results: SearchResult[] = [];
-  if (!text) return { scope, results };
+  if (!searchKey(text).trim()) return { scope, results };
   if (contacts && CONTACT_ID.test(text)) {
     results.push({ title: text, detail: t('find.contact'), address: addressOf(`/$company/calls/${text}`, client) });
   } else if (numbers && PHONE_NUMBER.test(text)) {

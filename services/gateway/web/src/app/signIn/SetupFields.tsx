@@ -1,12 +1,13 @@
-import type { ReactNode } from 'react';
+import { useMemo, type ReactNode } from 'react';
 
-import { ownZone } from '../../format/time';
-import { useText } from '../../i18n/text';
+import { zoneChoices, ownZone } from '../../format/time';
+import { useFormats, useText } from '../../i18n/text';
 
 /** What an empty cluster asks of its first administrator, besides a password. */
 export function SetupFields(): ReactNode {
   const t = useText();
-  const zones = [...new Set([ownZone(), ...Intl.supportedValuesOf('timeZone'), 'UTC'])];
+  const { locale } = useFormats();
+  const zones = useMemo(() => zoneChoices(locale), [locale]);
   return (
     <>
       <label htmlFor="operatorName">{t('firstRun.operator')}</label>
@@ -19,9 +20,11 @@ export function SetupFields(): ReactNode {
         required
       />
       <label htmlFor="timeZone">{t('firstRun.zone')}</label>
-      <select id="timeZone" name="timeZone">
-        {zones.map((it) => (
-          <option key={it}>{it}</option>
+      <select id="timeZone" name="timeZone" defaultValue={ownZone()}>
+        {zones.map(([id, name]) => (
+          <option key={id} value={id}>
+            {name}
+          </option>
         ))}
       </select>
       <label htmlFor="name">{t('firstRun.name')}</label>

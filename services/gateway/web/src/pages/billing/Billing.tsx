@@ -12,6 +12,7 @@ import { useClientFilter } from '../../app/client';
 import { useNow } from '../../app/now';
 import { useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
+import { compareNames } from '../../format/text';
 import { dayOf } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
@@ -52,7 +53,7 @@ export function Billing(): ReactNode {
       : read.data;
   // Until the chosen month is there, the page must not offer to issue the invoices of the previous one.
   const ofMonth = overview?.month === month ? overview : undefined;
-  const unissued = ofMonth?.uninvoicedCompanyIds.toSorted((one, other) => name(one).localeCompare(name(other))) ?? [];
+  const unissued = ofMonth?.uninvoicedCompanyIds.toSorted((one, other) => compareNames(name(one), name(other))) ?? [];
   return (
     <main id="main" className="page billing">
       <h1>{t('nav.billing')}</h1>

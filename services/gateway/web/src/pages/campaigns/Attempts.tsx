@@ -8,7 +8,7 @@ import { useCampaignWords, wordOf } from './words';
 export function Attempts({ of, evidence = false }: { of: Attempt[]; evidence?: boolean }): ReactNode {
   const t = useText();
   const word = useCampaignWords();
-  const { dayTime, date } = useFormats();
+  const { dayTime, date, city } = useFormats();
   if (of.length === 0) return null;
   const recorded = (it: NonNullable<Attempt['evidence']>) =>
     t('campaign.find.permit', {
@@ -17,7 +17,7 @@ export function Attempts({ of, evidence = false }: { of: Attempt[]; evidence?: b
       times: it.localTimes
         .map((time, nth) => {
           const source = word('zoneSource', it.zoneSources[nth] ?? 'unrecorded').toLowerCase();
-          return `${time.slice(11, 16)} ${/\[(.+)]/.exec(time)?.[1] ?? ''} (${source})`;
+          return `${time.slice(11, 16)} ${city(/\[(.+)]/.exec(time)?.[1] ?? '')} (${source})`;
         })
         .join(', '),
       consent: it.consentAtMs ? date(it.consentAtMs) : '–',

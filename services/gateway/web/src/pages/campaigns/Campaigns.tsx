@@ -9,6 +9,7 @@ import { useNames } from '../../api/names';
 import { useClient } from '../../app/client';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
+import { sortedByName } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
@@ -80,7 +81,7 @@ export function Campaigns(): ReactNode {
         <DataTable
           label={t('nav.campaigns')}
           columns={columns}
-          rows={read.data.campaigns}
+          rows={sortedByName(read.data.campaigns, (it) => `${name(it.companyId)} ${it.campaign?.title}`)}
           id={(it) => `${it.companyId} ${it.campaign?.campaignId}`}
         />
       )}

@@ -30,7 +30,7 @@ const overLimit = ({ abandonedCount, connectedCount, limitBasisPoints }: Day) =>
 /** The evidence that a campaign kept the rules, day by day. */
 export function Compliance(): ReactNode {
   const t = useText();
-  const { zone, number, shortPercent, calendarDay } = useFormats();
+  const { zone, number, shortPercent, calendarDay, city } = useFormats();
   const word = useCampaignWords();
   const path = useCampaignPath();
   const navigate = useNavigate({ from: '/$company/campaigns/$campaign/compliance' });
@@ -90,7 +90,7 @@ export function Compliance(): ReactNode {
               columns={[
                 {
                   id: 'day',
-                  title: t('campaign.compliance.day', { zone: timeZone }),
+                  title: t('campaign.compliance.day', { zone: city(timeZone) }),
                   cell: (it) => calendarDay(it.period),
                 },
                 ...figures,
@@ -109,7 +109,7 @@ export function Compliance(): ReactNode {
             <DataTable
               label={t('campaign.compliance.zones')}
               columns={[
-                { id: 'zone', title: t('campaign.compliance.zone'), cell: (it) => it.timeZone },
+                { id: 'zone', title: t('campaign.compliance.zone'), cell: (it) => city(it.timeZone) },
                 {
                   id: 'source',
                   title: t('campaign.compliance.zoneSource'),

@@ -10,6 +10,7 @@ import { useAgents } from '../../api/operator';
 import { Missing } from '../../app/routes/Missing';
 import { may, useMay, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
+import { compareNames } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Why } from '../../parts/Why';
@@ -137,7 +138,7 @@ function Choose(): ReactNode {
         <select value="" onChange={(event) => void navigate({ to: '/desk', search: { agent: event.target.value } })}>
           <option value="">–</option>
           {agents
-            ?.toSorted((one, other) => one.name.localeCompare(other.name))
+            ?.toSorted((one, other) => compareNames(one.name, other.name))
             .map((it) => (
               <option key={it.agentId} value={it.agentId}>
                 {it.name}

@@ -10,6 +10,7 @@ import { namesQuery } from '../../api/names';
 import { allAgents } from '../../api/operator';
 import { useNow } from '../../app/now';
 import { useTitle } from '../../app/title';
+import { compareNames } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
@@ -104,7 +105,7 @@ const PageFilters = memo(function PageFilterList(): ReactNode {
   const sites = [...new Set([...(roster?.agents ?? []).map((it) => it.siteId), ...sessionSites.split(' ')])]
     .filter(Boolean)
     .map((id) => ({ id, name: siteName(id) }))
-    .toSorted((one, other) => one.name.localeCompare(other.name));
+    .toSorted((one, other) => compareNames(one.name, other.name));
   const channels = [...new Set(roster?.queues.map((it) => channelName(it.channel)))];
   return (
     <>

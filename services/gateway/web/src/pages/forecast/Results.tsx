@@ -2,6 +2,7 @@ import { useMemo, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
 import type { WhatIfCompany, WhatIfResult } from '../../api/reports/forecast';
+import { compareNames } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
 
@@ -89,6 +90,6 @@ export function Results({ label, of, currency }: Props): ReactNode {
     .flatMap(([alternative, result], nth) =>
       (result?.companies ?? []).map((it) => Object.assign({ alternative, first: nth === 0 }, it)),
     )
-    .toSorted((one, other) => name(one.companyId).localeCompare(name(other.companyId)));
+    .toSorted((one, other) => compareNames(name(one.companyId), name(other.companyId)));
   return <DataTable label={label} columns={columns} rows={rows} id={(it) => it.companyId + it.alternative} />;
 }

@@ -15,6 +15,7 @@ import {
 import { useNow } from '../../app/now';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
+import { sortedByName } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Rows } from '../../parts/Rows';
@@ -218,7 +219,7 @@ function Breakdowns({ company, of }: { company: string; of: QualityFigures }): R
       <Rows
         title={t('scoring.agents')}
         none={t('scoring.noContacts')}
-        rows={of.agents}
+        rows={sortedByName(of.agents, (it) => name(it.agentId))}
         id={(it) => it.agentId}
         columns={[
           {

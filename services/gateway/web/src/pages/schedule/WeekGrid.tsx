@@ -5,6 +5,7 @@ import { Button, Dialog, Heading, Modal, ModalOverlay } from 'react-aria-compone
 
 import { useNames } from '../../api/names';
 import { changeShifts, useRosterChange, type Roster, type Shift, type Week } from '../../api/rosters';
+import { matcher, compareNames } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { Failed } from '../../parts/Why';
 import { dayAt, DAYS, groupShifts, midnight, useRosterFormats } from './figures';
@@ -29,8 +30,8 @@ export function WeekGrid({ week, roster }: { week: Week; roster: Roster }): Reac
   const shifts = groupShifts(roster.shifts, (it) => `${it.agentId} ${dayAt(roster, it.fromMs)}`);
   const broken = new Set(roster.violations.map((it) => `${it.agentId} ${it.fromMs}`));
   const agents = roster.agents
-    .filter((it) => name(it.agentId).toLowerCase().includes(sought.toLowerCase()))
-    .toSorted((one, other) => name(one.agentId).localeCompare(name(other.agentId)));
+    .filter((it) => matcher(sought)(name(it.agentId)))
+    .toSorted((one, other) => compareNames(name(one.agentId), name(other.agentId)));
   const onLeave = (agentId: string, ms: number) =>
     roster.leave.some((it) => it.agentId === agentId && Number(it.fromMs) <= ms && ms < Number(it.toMs));
   const button = (agentId: string, day: number, shift: Shift | undefined) => {
@@ -122,6 +123,7 @@ export function WeekGrid({ week, roster }: { week: Week; roster: Roster }): Reac
 
 function ShiftForm({ week, cell, zone, done }: { week: Week; cell: Cell; zone: string; done: () => void }): ReactNode {
   const t = useText();
+  const { city } = useFormats();
   const change = useRosterChange();
   const { shift } = cell;
   const write = useMutation({
@@ -137,7 +139,7 @@ function ShiftForm({ week, cell, zone, done }: { week: Week; cell: Cell; zone: s
   return (
     <form className="fields" onSubmit={submit}>
       <label>
-        {t('roster.start', { zone })}
+        {t('roster.start', { zone: city(zone) })}
         <input name="start" type="time" required defaultValue={shift ? clockText(shift.fromMs, zone) : '09:00'} />
       </label>
       <label>

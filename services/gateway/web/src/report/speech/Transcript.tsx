@@ -5,6 +5,7 @@ import { Children, useState, type ReactNode } from 'react';
 import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
 import { duration } from '../../format/duration';
+import { matcher, searchKey } from '../../format/text';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { useSpeech, type Line, type Speech } from './api';
@@ -29,8 +30,8 @@ export function Transcript({ companyId, contactId, recording = 1, positionMs = -
   const [wanted, setWanted] = useState('');
   const { analysis, transcript, state } = read.data ?? {};
   const current = transcript?.lines.findLast((it) => Number(it.fromMs) <= positionMs);
-  const words = wanted.trim().toLowerCase();
-  const lines = transcript?.lines.filter((it) => it.text.toLowerCase().includes(words)) ?? [];
+  const words = searchKey(wanted).trim();
+  const lines = transcript?.lines.filter((it) => matcher(words)(it.text)) ?? [];
   const breaks = (['hold', 'pause'] as const).flatMap((kind) =>
     (analysis?.[`${kind}s`] ?? []).map(({ fromMs, toMs }) => ({ kind, fromMs, ms: Number(toMs) - Number(fromMs) })),
   );
@@ -83,7 +84,7 @@ export function Transcript({ companyId, contactId, recording = 1, positionMs = -
                 </li>
               ) : (
                 // oxlint-disable-next-line react/jsx-key -- as above
-                <Said companyId={companyId} of={it} words={[words]} current={it === current} onSeek={onSeek}>
+                <Said companyId={companyId} of={it} words={words.split(' ')} current={it === current} onSeek={onSeek}>
                   {read.data && <Remarks of={it} speech={read.data} />}
                 </Said>
               ),
@@ -113,7 +114,8 @@ export function Said({ companyId, of, words, current, onSeek, children }: SaidPr
   const pattern = words
     .filter(Boolean)
     .map((it) => it.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'))
-    .join('|');
+    .join('|')
+    .replaceAll(/[её]/gi, '[её]');
   const parts = pattern ? of.text.split(new RegExp(`(${pattern})`, 'i')) : [of.text];
   return (
     <li aria-current={current || undefined}>

@@ -4,6 +4,7 @@ import { useMemo, type ReactNode } from 'react';
 import { addKey, keysQuery, revokeKey, rotateKey, type Key } from '../../../api/admin/access';
 import { useNames } from '../../../api/names';
 import { useSession } from '../../../app/session';
+import { sortedByName } from '../../../format/text';
 import { dateOf, startOfDay } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
@@ -52,7 +53,7 @@ export function Keys({ show }: { show: (secret: Secret) => void }): ReactNode {
         title={t('keys.title')}
         none={read.data ? t('keys.none') : ''}
         columns={columns}
-        rows={read.data ?? []}
+        rows={sortedByName(read.data ?? [], (it) => it.name)}
         id={(it) => it.name}
       />
       <Late of={read} />

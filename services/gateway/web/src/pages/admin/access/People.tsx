@@ -5,6 +5,7 @@ import { useMemo, type ReactNode } from 'react';
 import { addPerson, invite, peopleQuery, type Person } from '../../../api/admin/access';
 import { usePublicAddress } from '../../../api/admin/installation';
 import { useNames } from '../../../api/names';
+import { sortedByName } from '../../../format/text';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { DataTable, type Column } from '../../../parts/DataTable';
@@ -53,7 +54,13 @@ export function People({ of, chosen }: { of: Person[]; chosen: string | undefine
   return (
     <section>
       <h2>{t('people.title', { count: of.length })}</h2>
-      <DataTable label={t('people.people')} columns={columns} rows={of} id={(it) => it.login} selected={chosen} />
+      <DataTable
+        label={t('people.people')}
+        columns={columns}
+        rows={sortedByName(of, (it) => it.name || it.login)}
+        id={(it) => it.login}
+        selected={chosen}
+      />
     </section>
   );
 }

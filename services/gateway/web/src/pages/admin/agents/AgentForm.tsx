@@ -47,6 +47,7 @@ export function AgentForm({ of, close }: { of: Item; close: () => void }): React
         <Editable of={of}>
           <div className="block pair">
             <TextField k="name" label={t('people.name')} required />
+            <TextField k="public_name" />
             <TextField k="staff_number" />
             <SignIn />
             <ReferenceField k="team" to="team" none="–" />

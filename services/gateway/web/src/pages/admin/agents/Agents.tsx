@@ -3,6 +3,7 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { lazy, Suspense, useMemo, useRef, useState, type ReactNode } from 'react';
 
 import { useTitle } from '../../../app/title';
+import { matcher, compareNames } from '../../../format/text';
 import { useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { useSetup } from '../changes/context';
@@ -37,14 +38,13 @@ export function Agents(): ReactNode {
   const logins = useMemo(() => new Map(people.map((it) => [it.value.agent, textOf(it.value.login)])), [people]);
   const sites = useMemo(() => siteIds([], all), [all]);
   const found = useMemo(() => {
-    const query = q.toLowerCase();
+    const matches = matcher(q);
     return (served ? agentsOf(served, all) : all).filter(
       ({ key, value }) =>
         (!team || value.team === team) &&
         (!site || value.site === site) &&
         (!skill || textsOf(value.skills).some((it) => hasSkill(it, skill))) &&
-        (!query ||
-          [value.name, value.sip_user, value.staff_number, logins.get(key)].join(' ').toLowerCase().includes(query)),
+        matches([value.name, value.public_name, value.sip_user, value.staff_number, logins.get(key)].join(' ')),
     );
   }, [all, served, logins, q, team, site, skill]);
   const chosen = item('agent', id);
@@ -55,7 +55,7 @@ export function Agents(): ReactNode {
     </select>
   );
   const save = () => {
-    const headings = ['Agent id', 'Staff number', 'Name', 'E-mail', 'Team', 'Site', 'Skills', 'Channels', 'Extension'];
+    const headings = t('agents.sheetHeadings').split(', ');
     const rows = found.map(({ key, value }: Item) => {
       const skills = textsOf(value.skills)
         .map((it) => it.replace(/^\S+/, name))
@@ -103,7 +103,7 @@ export function Agents(): ReactNode {
             'site',
             site,
             t('setup.agents.allSites'),
-            sites.map((it): Option => [it, name(it)]).toSorted((one, other) => one[1].localeCompare(other[1])),
+            sites.map((it): Option => [it, name(it)]).toSorted((one, other) => compareNames(one[1], other[1])),
           )}
           {filter('skill', skill, t('setup.agents.allSkills'), optionsOf(items('skill')))}
           {served && (

@@ -20,6 +20,7 @@ const FIELDS = [
   'name',
   'first_name',
   'last_name',
+  'public_name',
   'staff_number',
   'email',
   'team',

@@ -2,6 +2,7 @@
 
 import { useRef, type ReactNode } from 'react';
 
+import { compareNames } from '../../../format/text';
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
 import { partsOf, textOf, wordsOf } from '../changes/edits';
@@ -57,6 +58,7 @@ export function SiteNames(): ReactNode {
   const agents = useSetup().items('agent');
   const [listed, saved] = [partsOf(bound.value), partsOf(bound.saved)];
   const ids = siteIds([...saved, ...listed], agents);
+  const savedName = (id: string) => textOf(saved.find((it) => it.id === id)?.name) || wordsOf(id);
   const rename = (id: string, name: string) => {
     const sites = ids.flatMap((it) =>
       it === id ? (name ? [{ id, name }] : []) : listed.filter((one) => one.id === it),
@@ -66,23 +68,25 @@ export function SiteNames(): ReactNode {
   return (
     <Section title={label('sites')}>
       <p className="whole small quiet">{t('setup.sites.note')}</p>
-      {ids.toSorted().map((id) => {
-        const [name = '', former] = [listed, saved].map((all) => textOf(all.find((it) => it.id === id)?.name));
-        const count = agents.filter((it) => it.value.site === id).length;
-        // The label stays while the name is typed.
-        const named = former || (agents.some((it) => it.saved?.site === id) ? wordsOf(id) : label('site'));
-        return (
-          <label key={id} className={`entry ${name === former ? '' : 'edited'}`}>
-            <span className="caption small quiet">{`${named}, ${t('setup.agentCount', { count })}`}</span>
-            <DraftInput
-              placeholder={t('setup.sites.unnamed')}
-              maxLength={100}
-              value={name}
-              change={(it) => rename(id, it)}
-            />
-          </label>
-        );
-      })}
+      {ids
+        .toSorted((one, other) => compareNames(savedName(one), savedName(other)))
+        .map((id) => {
+          const [name = '', former] = [listed, saved].map((all) => textOf(all.find((it) => it.id === id)?.name));
+          const count = agents.filter((it) => it.value.site === id).length;
+          // The label stays while the name is typed.
+          const named = former || (agents.some((it) => it.saved?.site === id) ? wordsOf(id) : label('site'));
+          return (
+            <label key={id} className={`entry ${name === former ? '' : 'edited'}`}>
+              <span className="caption small quiet">{`${named}, ${t('setup.agentCount', { count })}`}</span>
+              <DraftInput
+                placeholder={t('setup.sites.unnamed')}
+                maxLength={100}
+                value={name}
+                change={(it) => rename(id, it)}
+              />
+            </label>
+          );
+        })}
       <Problems of={bound.all} />
     </Section>
   );

@@ -7,6 +7,7 @@ import { definitionsQuery, DIRECTORY, lastRevisionQuery, planChangeSet } from '.
 import type { ChangeSetPlan, FieldProblem } from '../../../api/admin/configuration';
 import { namesQuery } from '../../../api/names';
 import { useSession } from '../../../app/session';
+import { compareNames } from '../../../format/text';
 import type { MessageId } from '../../../i18n/languages';
 import { useText } from '../../../i18n/text';
 import type { Read } from '../../../parts/Late';
@@ -105,9 +106,8 @@ function groupBy<T>(all: Iterable<T>, key: (it: T) => string): Map<string, T[]> 
 
 /** Looks up definitions with their edits. It remembers each list, because thousands of agents are too many for every keystroke. */
 function lister(saved: ReadonlyMap<string, Item>): (kind: Kind, edits: Edit[]) => Item[] {
-  const { compare } = new Intl.Collator(undefined, { numeric: true });
   const named = [...saved.values()].map((it) => [titleOf(it), it] as const);
-  const sorted = named.toSorted(([one, a], [other, b]) => compare(one, other) || compare(a.key, b.key));
+  const sorted = named.toSorted(([one, a], [other, b]) => compareNames(one, other) || compareNames(a.key, b.key));
   const kinds = groupBy(
     sorted.map(([, it]) => it),
     (it) => it.kind,

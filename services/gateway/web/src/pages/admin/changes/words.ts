@@ -6,6 +6,7 @@ import { useIntl } from 'react-intl';
 import { phone } from '../../../format/names';
 import type { MessageId } from '../../../i18n/languages';
 import { useFormats, useText } from '../../../i18n/text';
+import { readableOrigin } from '../fields/domain';
 import { msOfSpan } from '../fields/spans';
 import { useFieldSource } from './context';
 import { isFields, type Json, type Kind } from './edits';
@@ -35,6 +36,7 @@ export const SECTIONS: Record<Kind, string> = {
 /** Keys whose values are the user's own text, which is never translated. */
 const TEXTS = new Set([
   'name',
+  'public_name',
   'title',
   'text',
   'code',
@@ -68,7 +70,7 @@ export interface Words {
 export function useWords(): Words {
   const t = useText();
   const { messages } = useIntl();
-  const { exactNumber, calendarDay, dayTime } = useFormats();
+  const { exactNumber, calendarDay, dayTime, city } = useFormats();
   const { name, promptTitle } = useFieldSource();
   return useMemo(() => {
     const known = (group: string) => (word: string) => {
@@ -92,6 +94,8 @@ export function useWords(): Words {
         );
       const text = String(of);
       if (TEXTS.has(key)) return text;
+      if (key === 'time_zone') return city(text);
+      if (key === 'origins') return readableOrigin(text);
       if (PROMPTS.test(key) && promptTitle) return promptTitle(text);
       const ms = msOfSpan(text);
       if (ms !== undefined)
@@ -103,5 +107,5 @@ export function useWords(): Words {
       return option(phone(text)).replaceAll(/\b[a-z]{3}_[a-z0-9-]+/g, name);
     };
     return { label, option, kind: known('kind'), value };
-  }, [t, messages, exactNumber, calendarDay, dayTime, name, promptTitle]);
+  }, [t, messages, exactNumber, calendarDay, dayTime, city, name, promptTitle]);
 }

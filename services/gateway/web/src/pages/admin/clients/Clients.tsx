@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { SettingsLink } from '../../../app/routes/SettingsLink';
 import { useTitle } from '../../../app/title';
 import { phone } from '../../../format/names';
-import { useText } from '../../../i18n/text';
+import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { useSetup } from '../changes/context';
 import { textOf, titleOf, type Item, type Kind } from '../changes/edits';
@@ -46,6 +46,7 @@ export function Clients(): ReactNode {
 /** All that belongs to one client. */
 function Client({ of }: { of: Item }): ReactNode {
   const t = useText();
+  const { city } = useFormats();
   const { items, name, read } = useSetup();
   const own = (kind: Kind) => items(kind).filter((it) => it.companyId === of.key);
   const calendars = items('calendar').filter((it) =>
@@ -98,7 +99,7 @@ function Client({ of }: { of: Item }): ReactNode {
                 <div className="spread">
                   <h2>{t('setup.nav.hours')}</h2>
                   <Link className="small" to="/setup/$section" params={{ section: 'hours' }} search={{ id: it.key }}>
-                    {titleOf(it)}, {textOf(it.value.time_zone)}
+                    {titleOf(it)}, {city(textOf(it.value.time_zone))}
                   </Link>
                 </div>
                 <Form item={it}>

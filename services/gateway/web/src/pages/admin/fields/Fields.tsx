@@ -2,8 +2,9 @@
 
 import './fields.css';
 
-import { useId, useState, type InputHTMLAttributes, type ReactNode } from 'react';
+import { useId, useMemo, useState, type InputHTMLAttributes, type ReactNode } from 'react';
 
+import { zoneChoices } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
 import { Reason } from '../changes/Differences';
@@ -185,7 +186,7 @@ export function PercentField({ fallback, ...props }: NumberProps): ReactNode {
   return <TextField {...props} {...{ show, read }} unit="%" inputMode="decimal" placeholder={fallback?.toString()} />;
 }
 
-const readTexts = (text: string) =>
+export const readTexts = (text: string) =>
   text
     .split(',')
     .map((it) => it.trim())
@@ -197,7 +198,9 @@ export function TextsField(props: FieldProps & { placeholder?: string }): ReactN
 }
 
 export function ZoneField(props: FieldProps): ReactNode {
-  return <TextField {...props} suggestions={Intl.supportedValuesOf('timeZone')} />;
+  const { locale } = useFormats();
+  const zones = useMemo(() => zoneChoices(locale), [locale]);
+  return <SelectField {...props} options={[['', '–'], ...zones]} />;
 }
 
 export function Options({ of }: { of: readonly Option[] }): ReactNode {

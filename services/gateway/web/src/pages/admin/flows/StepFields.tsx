@@ -14,11 +14,11 @@ import {
   SelectField,
   SpanField,
   TextField,
-  TextsField,
   TickField,
   WordField,
 } from '../fields/Fields';
 import { OwnProblems, Rows, Section } from '../fields/Groups';
+import { OriginsField } from '../fields/Origins';
 import { Part, useBound, usePlace } from '../fields/scope';
 import { PromptField } from '../prompts/PromptField';
 import { actionOf, renamed, without } from './steps';
@@ -52,7 +52,7 @@ export function FlowFields(): ReactNode {
                 <a href={`/call/${key}`} target="_blank" rel="noreferrer">{`${location.origin}/call/${key}`}</a>
               </p>
             )}
-            <TextsField k="origins" placeholder="https://shop.example" wide />
+            <OriginsField />
             <CountField k="calls_max" fallback={20} />
             <TickField k="external" on="yes" />
           </Part>

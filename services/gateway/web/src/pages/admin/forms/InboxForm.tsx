@@ -19,6 +19,7 @@ import {
   useChoices,
 } from '../fields/Fields';
 import { More, OwnProblems, Rows, Section } from '../fields/Groups';
+import { OriginsField } from '../fields/Origins';
 import { Part, useBound, usePlace } from '../fields/scope';
 import { SecretField } from '../secrets/SecretField';
 import { channelOf, kindOf, secretsOf, type InboxKind } from './inboxKinds';
@@ -102,7 +103,7 @@ function WebChatFields(): ReactNode {
   const mailboxes = useChoices('inbox').filter((it) => kindOf(it.value) === 'email');
   return (
     <>
-      <TextsField k="origins" wide placeholder="https://shop.example" />
+      <OriginsField />
       <TextField k="title" />
       <TextField k="color" placeholder="#1a73e8" />
       <LongText k="greeting" rows={3} />

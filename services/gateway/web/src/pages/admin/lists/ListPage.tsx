@@ -4,6 +4,7 @@ import { useMemo, useRef, type ReactNode } from 'react';
 
 import { useTitle } from '../../../app/title';
 import { phone } from '../../../format/names';
+import { matcher } from '../../../format/text';
 import type { MessageId } from '../../../i18n/languages';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
@@ -97,11 +98,11 @@ export function ItemList({ kind, chosen }: { kind: Kind; chosen?: Item }): React
   const [{ q = '', client: filter }, go] = useAddress();
   const frame = useRef<HTMLDivElement>(null);
   const [all, agents] = [items(kind), items('agent')];
-  const query = q.toLowerCase();
+  const matches = matcher(q);
   const found = all.filter(
     (it) =>
       (!filter || !it.companyId || it.companyId === filter || it.key === chosen?.key) &&
-      `${titleOf(it)} ${phone(it.key)} ${name(it.companyId)}`.toLowerCase().includes(query),
+      matches(`${titleOf(it)} ${phone(it.key)} ${name(it.companyId)}`),
   );
   const clients = ['', ...items('company').map((it) => it.key)];
   const rows = clients.flatMap((client): (Item | string)[] => {

@@ -2,6 +2,7 @@ import type { ReactNode } from 'react';
 
 import type { Found } from '../../../api/admin/privacy';
 import { phone } from '../../../format/names';
+import { compareNames } from '../../../format/text';
 import { useFormats, useText } from '../../../i18n/text';
 import type { Column } from '../../../parts/DataTable';
 import { Rows } from '../../../parts/Rows';
@@ -30,7 +31,7 @@ export function JoinedAddresses({ found, disabled, choose }: Props): ReactNode {
   const toggle = (address: string) =>
     choose(others.filter((it) => it.chosen !== (it.address === address)).map((it) => it.address));
   // The answer has the chosen ones first. In that order, a row would move away when it is ticked.
-  const rows = [typed ?? [], others.toSorted((one, other) => one.address.localeCompare(other.address))].flat();
+  const rows = [typed ?? [], others.toSorted((one, other) => compareNames(one.address, other.address))].flat();
   const joinedBy = (it: Row) => {
     const join = JOINS[it.joinedBy as keyof typeof JOINS];
     return join ? t(join, { address: phone(it.joinedWith) }) : '–';

@@ -7,6 +7,7 @@ import { hasVoice, rulesOf } from '../agents/channels';
 import { useSetup } from '../changes/context';
 import { idOf, partOf, set, textOf, textsOf, titleOf, type Item } from '../changes/edits';
 import { serves } from '../fields/Skills';
+import { readableOrigin } from '../fields/domain';
 import { blank, inboxParts } from '../lists/blanks';
 import { originsOf } from './site';
 import { SectionLink, StepField, StepForm, useAdd, type StepProps } from './Step';
@@ -44,7 +45,7 @@ export function ChatStep({ client, chat, agents, state }: StepProps): ReactNode 
   const [site = '–'] = textsOf(partOf(chat.value.web_chat).origins);
   return (
     <>
-      <p>{t('start.chat.has', { site, queue: queue ? titleOf(queue) : '–' })}</p>
+      <p>{t('start.chat.has', { site: readableOrigin(site), queue: queue ? titleOf(queue) : '–' })}</p>
       <div className="acts">
         <SectionLink kind="inbox" id={chat.key}>
           {t('start.chat.more')}

@@ -7,7 +7,6 @@ import type { ReactNode } from 'react';
 import { leadCallbacksQuery, type LeadCallback } from '../../../api/campaigns/steering';
 import { useNames } from '../../../api/names';
 import { useMay } from '../../../app/session';
-import { cityOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { DataTable, type Column } from '../../../parts/DataTable';
 import { Late } from '../../../parts/Late';
@@ -48,7 +47,7 @@ export function NextCallbacks({ count }: { count: number }): ReactNode {
 
 function CallbackTable({ label, paged = false }: { label: string; paged?: boolean }): ReactNode {
   const t = useText();
-  const { locale, zone } = useFormats();
+  const { locale, zone, city } = useFormats();
   const path = useCampaignPath();
   const name = useNames(useMay('supervise') ? '' : path.company_id);
   const read = useInfiniteQuery(leadCallbacksQuery(path, paged ? PAGE_SIZE : NEXT_COUNT));
@@ -64,7 +63,7 @@ function CallbackTable({ label, paged = false }: { label: string; paged?: boolea
           ? '–'
           : timeZones.map((it) => (
               <p key={it}>
-                <b>{time(dueAtMs, it)}</b> {cityOf(it)}
+                <b>{time(dueAtMs, it)}</b> {city(it)}
               </p>
             )),
     },

@@ -1,7 +1,6 @@
 import type { ReactNode } from 'react';
 
 import type { Supply, ZoneSupply } from '../../../api/campaigns/steering';
-import { cityOf } from '../../../format/time';
 import { ServerText, useFormats, useText } from '../../../i18n/text';
 import type { Column } from '../../../parts/DataTable';
 import { Rows } from '../../../parts/Rows';
@@ -10,7 +9,7 @@ import { localTime } from './localTime';
 /** The waiting leads by time zone, and when their calling hours end or open. */
 export function Zones({ of: { zones, countedAtMs } }: { of: Supply }): ReactNode {
   const t = useText();
-  const { number, locale } = useFormats();
+  const { number, locale, city } = useFormats();
   const times = (it: ZoneSupply, atMs: string) =>
     [...new Set(it.timeZones.map((zone) => localTime(atMs, countedAtMs, zone, locale)))].join(' / ') || '–';
   const opening = (it: ZoneSupply) => {
@@ -28,7 +27,7 @@ export function Zones({ of: { zones, countedAtMs } }: { of: Supply }): ReactNode
       ...heading('zone'),
       cell: (it) => (
         <span className={`outcome ${it.open ? '' : it.obstacle ? 'lost' : 'supply-waiting'}`}>
-          {it.timeZones.map(cityOf).join(' / ') || t('campaign.zones.unknown')}
+          {it.timeZones.map(city).join(' / ') || t('campaign.zones.unknown')}
         </span>
       ),
     },

@@ -10,14 +10,14 @@ import { Prices } from './Prices';
 /** One version of a contract, whole: prices, surcharges, fees, minimum and service credits. */
 export function Contract({ company, of, all }: { company: string; of: ContractVersion; all: Contracts }): ReactNode {
   const t = useText();
-  const { date } = useFormats();
+  const { date, city } = useFormats();
   const { tariff, currency } = of;
   const days = { version: of.version, from: date(of.fromMs), to: date(Number(of.toMs) - 1) };
   return (
     <section>
       <h2>{t(of.toMs === '0' ? 'contract.since' : 'contract.between', days)}</h2>
       <p className="quiet">
-        {t('contract.lead', { zone: tariff?.timeZone || all.timeZone })}{' '}
+        {t('contract.lead', { zone: city(tariff?.timeZone || all.timeZone) })}{' '}
         {t(of.pricedPer === 'PRICED_PER_SEGMENT' ? 'contract.perSegment' : 'contract.perContact')}
       </p>
       {tariff && (

@@ -9,6 +9,7 @@ import { useNow } from '../../../app/now';
 import { SettingsLink } from '../../../app/routes/SettingsLink';
 import { useTitle } from '../../../app/title';
 import { duration } from '../../../format/duration';
+import { sortedByName } from '../../../format/text';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { DataTable, type Column } from '../../../parts/DataTable';
@@ -154,7 +155,14 @@ function Agents({ company, of }: { company: string; of: Part[] }): ReactNode {
     ],
     [t, name, percent],
   );
-  return <DataTable label={t('speech.byAgent')} columns={columns} rows={of} id={(it) => it.agentId} />;
+  return (
+    <DataTable
+      label={t('speech.byAgent')}
+      columns={columns}
+      rows={sortedByName(of, (it) => name(it.agentId))}
+      id={(it) => it.agentId}
+    />
+  );
 }
 
 function Phrases({ company, of }: { company: string; of: SpeechReport['phrases'] }): ReactNode {

@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { useNames } from '../../../api/names';
 import { reportQuery } from '../../../api/reports/reporting';
 import { useNow } from '../../../app/now';
+import { sortedByName } from '../../../format/text';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { DataTable } from '../../../parts/DataTable';
@@ -31,7 +32,14 @@ export default function QueuesToday({ company }: { company: string }): ReactNode
     <section>
       <h2>{t('today.queues')}</h2>
       <Late of={read} />
-      {rows.length > 0 && <DataTable label={t('today.queues')} columns={columns} rows={rows} id={(row) => row.key} />}
+      {rows.length > 0 && (
+        <DataTable
+          label={t('today.queues')}
+          columns={columns}
+          rows={sortedByName(rows, (it) => name(it.key))}
+          id={(row) => row.key}
+        />
+      )}
     </section>
   );
 }

@@ -49,7 +49,7 @@ export function Today({ company, first }: Props): ReactNode {
         </>
       )}
       <p className="foot small quiet">
-        {read.data && t('today.counted', { time: formats.clock(read.dataUpdatedAt), zone: formats.zoneName(now) })}{' '}
+        {read.data && t('today.counted', { time: formats.clock(read.dataUpdatedAt), zone: formats.zoneName() })}{' '}
         <Link to="/$company/reports" params={{ company }}>
           {t('today.reports')}
         </Link>

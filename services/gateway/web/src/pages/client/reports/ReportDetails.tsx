@@ -187,12 +187,13 @@ function stateOf(report: Report): MessageId {
 
 function State({ of }: { of: Report }): ReactNode {
   const t = useText();
-  const { moment, date } = useFormats();
+  const { moment, date, city } = useFormats();
   const read = of.watermarks.map((it) => Number(it.occurredAtMs)).filter((it) => it > 0);
   return (
     <p className="foot small quiet">
       {t(stateOf(of), { revision: of.published?.revision ?? 0, day: date(of.publishedAtMs) })}{' '}
-      {read.length > 0 && t('state.upTo', { time: moment(Math.max(...read)) })} {t('state.zone', { zone: of.timeZone })}
+      {read.length > 0 && t('state.upTo', { time: moment(Math.max(...read)) })}{' '}
+      {t('state.zone', { zone: city(of.timeZone) })}
     </p>
   );
 }

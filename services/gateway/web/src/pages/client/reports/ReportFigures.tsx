@@ -3,6 +3,7 @@ import { useState, type ReactNode } from 'react';
 import { useNames } from '../../../api/names';
 import type { Report, Terms } from '../../../api/reports/reporting';
 import { Columns } from '../../../charts/Columns';
+import { sortedByName } from '../../../format/text';
 import { startsOfSteps, type Step } from '../../../format/time';
 import { useFormats, useText, type Formats } from '../../../i18n/text';
 import { DataTable } from '../../../parts/DataTable';
@@ -61,7 +62,7 @@ export function ReportFigures({ company, report, period, asked, until, terms }: 
       <DataTable
         label={t('nav.reports')}
         columns={columns}
-        rows={rows}
+        rows={by ? sortedByName(rows, (it) => it.name) : rows}
         id={(row) => row.key}
         total={Object.fromEntries(
           columns.map((column) => [column.id, column.id === 'name' ? t('reports.total') : column.cell(whole)]),

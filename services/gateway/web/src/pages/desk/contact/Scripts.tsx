@@ -48,10 +48,14 @@ export function Scripts({ agentId, slot, of, lead, folded }: Props): ReactNode {
   );
 }
 
-function usePlaceholders(agentId: string, { contact, companyName }: AtDesk, lead: Props['lead']): Values {
+function usePlaceholders(
+  agentId: string,
+  { contact, companyName, agentPublicName }: AtDesk,
+  lead: Props['lead'],
+): Values {
   const name = useNames();
   return new Map([
-    ['agent', name(agentId)],
+    ['agent', agentPublicName || name(agentId)],
     ['company', companyName],
     ['caller', phone(contact?.caller ?? '')],
     ['lead.name', lead?.name ?? ''],

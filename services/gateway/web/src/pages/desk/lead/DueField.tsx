@@ -10,7 +10,7 @@ const LOCAL_TIME = { weekday: 'short', day: 'numeric', month: 'short', hour: '2-
 /** The time of a later call in the view's zone, and the lead's local times where they differ. */
 export function DueField({ leadZones }: { leadZones: string[] }): ReactNode {
   const t = useText();
-  const { zone, locale } = useFormats();
+  const { zone, locale, city } = useFormats();
   const [due, setDue] = useState<CalendarDateTime | null>(() =>
     toCalendarDateTime(fromAbsolute(Date.now() + DAY_MS, zone)),
   );
@@ -24,12 +24,18 @@ export function DueField({ leadZones }: { leadZones: string[] }): ReactNode {
   };
   return (
     <>
-      <DateField label={t('campaign.desk.due', { zone })} name="due" isRequired value={due} onChange={setDue} />
+      <DateField
+        label={t('campaign.desk.due', { zone: city(zone) })}
+        name="due"
+        isRequired
+        value={due}
+        onChange={setDue}
+      />
       <div role="status" className="small">
         {leadZones
           .filter((it) => timeIn(it) !== timeIn(zone))
           .map((it) => (
-            <p key={it}>{t('campaign.desk.leadTime', { time: timeIn(it), zone: it })}</p>
+            <p key={it}>{t('campaign.desk.leadTime', { time: timeIn(it), zone: city(it) })}</p>
           ))}
       </div>
     </>

@@ -33,7 +33,8 @@ export function Composer(props: Props): ReactNode {
   const { mode } = editor.draft;
   const windowEnd = Number(thread.capabilities?.windowEndsAtMs ?? 0);
   const templatesOnly = mode === 'reply' && windowEnd > 0 && now >= windowEnd;
-  const name = thread.customer?.name.split(' ')[0] ?? '';
+  // The first word of a Cyrillic name may be the surname, or «ООО».
+  const name = thread.customer?.name.match(/^[^ Ѐ-ӿ]*/)?.[0];
   return (
     <div className={`composer ${mode === 'note' ? 'internal' : ''}`}>
       <div className="kinds">

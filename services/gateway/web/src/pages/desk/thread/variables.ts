@@ -1,5 +1,7 @@
 /** The `{variables}` that a canned reply leaves to the agent, and the `#word` that searches for a canned reply. */
 
+import { matcher, searchKey } from '../../../format/text';
+
 const VARIABLE = /(\{[\p{L}\d_][\p{L}\d_ ]*\})/u;
 
 /** A text in pieces: the odd ones are variables, with their braces. */
@@ -16,9 +18,8 @@ export const searchBefore = (text: string, caret: number): string | undefined =>
 
 /** The replies that have every word of the search. A match of the shortcut comes first, then one of the title. */
 export function matching<T extends { shortcut: string; title: string; text: string }>(all: T[], search: string): T[] {
-  const words = search.toLowerCase().split(/\s+/).filter(Boolean);
-  const has = (text: string) => words.every((it) => text.toLowerCase().includes(it));
-  const rank = (it: T) => (words.length > 0 && it.shortcut.toLowerCase() === words.join() ? 0 : has(it.title) ? 1 : 2);
+  const [has, typed] = [matcher(search), searchKey(search.trim())];
+  const rank = (it: T) => (typed && searchKey(it.shortcut) === typed ? 0 : has(it.title) ? 1 : 2);
   return all
     .filter((it) => has(`${it.shortcut} ${it.title} ${it.text}`))
     .toSorted((one, other) => rank(one) - rank(other));

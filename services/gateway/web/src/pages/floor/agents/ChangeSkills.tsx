@@ -6,6 +6,7 @@ import { changeSkills, rosterQuery, type Skill } from '../../../api/floor';
 import { useNamed, useNames } from '../../../api/names';
 import { Problem } from '../../../api/problem';
 import { useMay } from '../../../app/session';
+import { compareNames } from '../../../format/text';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import type { Outcome } from './OutcomeNotice';
@@ -140,7 +141,7 @@ function QueueField(): ReactNode {
   const queues = (useQuery(rosterQuery).data?.queues ?? [])
     .filter((it) => it.skills.length > 0)
     .map((it) => ({ id: it.queueId, title: `${name(it.companyId)} · ${name(it.queueId)}` }))
-    .toSorted((one, other) => one.title.localeCompare(other.title));
+    .toSorted((one, other) => compareNames(one.title, other.title));
   return (
     <label>
       {t('column.queue')}

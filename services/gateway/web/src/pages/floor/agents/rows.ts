@@ -2,13 +2,12 @@
 
 import type { FloorFilter, Roster, Skill } from '../../../api/floor';
 import type { Agent } from '../../../api/operator';
+import { compareNames, matcher } from '../../../format/text';
 import { stateOf, STATES, type State } from '../../staff/activity';
 
 /** What the configuration says of an agent. */
 export interface Member {
   name: string;
-  /** Name and extension in lower case. */
-  searched: string;
   extension: string;
   teamId: string;
   siteId: string;
@@ -31,8 +30,7 @@ export function membersOf({ agents, profiles }: Roster, name: (id: string) => st
   return new Map(
     agents.map(({ agentId, teamId, siteId, extension, profileIndex }) => {
       const { skills = [], companyIds = [] } = profiles[profileIndex] ?? {};
-      const searched = `${name(agentId)} ${extension}`.toLowerCase();
-      return [agentId, { name: name(agentId), searched, extension, teamId, siteId, skills, companyIds }];
+      return [agentId, { name: name(agentId), extension, teamId, siteId, skills, companyIds }];
     }),
   );
 }
@@ -40,7 +38,6 @@ export function membersOf({ agents, profiles }: Roster, name: (id: string) => st
 /** An agent that the roster does not have yet. */
 export const unlisted = (name: string): Member => ({
   name,
-  searched: name.toLowerCase(),
   extension: '',
   teamId: '',
   siteId: '',
@@ -89,11 +86,9 @@ export interface AgentFilter {
 }
 
 export function matching(rows: AgentRow[], { q = '', state, skills = [] }: AgentFilter): AgentRow[] {
-  const words = q.toLowerCase().split(/\s+/).filter(Boolean);
+  const matches = matcher(q);
   const inState = (row: AgentRow) => !state || (state === 'overdue' ? row.exceededLimitMs > 0 : row.state === state);
-  return rows.filter(
-    (row) => inState(row) && words.every((word) => row.searched.includes(word)) && hasSkills(row, skills),
-  );
+  return rows.filter((row) => inState(row) && matches(`${row.name} ${row.extension}`) && hasSkills(row, skills));
 }
 
 export function countByState(rows: AgentRow[]): Map<State, number> {
@@ -102,15 +97,18 @@ export function countByState(rows: AgentRow[]): Map<State, number> {
   return counts;
 }
 
-const collator = new Intl.Collator(undefined, { numeric: true });
-
 const ORDERS: Record<string, (one: AgentRow, other: AgentRow) => number> = {
-  name: (one, other) => collator.compare(one.name, other.name),
+  name: (one, other) => compareNames(one.name, other.name),
   time: (one, other) => Number(timed(other)) - Number(timed(one)) || one.since - other.since,
 };
 
-/** By `name` or `time`; otherwise the agents that need attention come first. */
+/** By `name` or `time`; otherwise the agents that need attention come first, and signed-out ones are by name. */
 export const sorted = (rows: AgentRow[], by = ''): AgentRow[] =>
   rows.toSorted(
-    Object.hasOwn(ORDERS, by) ? ORDERS[by] : (one, other) => one.urgency - other.urgency || one.since - other.since,
+    Object.hasOwn(ORDERS, by)
+      ? ORDERS[by]
+      : (one, other) =>
+          one.urgency - other.urgency ||
+          (one.state === 'out' ? 0 : one.since - other.since) ||
+          compareNames(one.name, other.name),
   );

@@ -3,6 +3,7 @@ import { useState, type ReactNode } from 'react';
 import { moveContact, pushContact, reprioritise } from '../../../api/desk/commands';
 import { useNames } from '../../../api/names';
 import { useQueues } from '../../../api/operator';
+import { compareNames } from '../../../format/text';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { STATE_NAMES } from '../../staff/activity';
@@ -76,7 +77,8 @@ function AgentField({ queueId }: { queueId: string }): ReactNode {
   if (!signedIn && rows.length > 0 && roster.data) setSignedIn(rows.filter((it) => it.state !== 'out'));
   const skills = roster.data?.queues.find((it) => it.queueId === queueId)?.skills ?? [];
   const found = matching(signedIn ?? [], { q }).toSorted(
-    (one, other) => Number(other.state === 'available') - Number(one.state === 'available'),
+    (one, other) =>
+      Number(other.state === 'available') - Number(one.state === 'available') || compareNames(one.name, other.name),
   );
   const group = (able: boolean) => found.filter((it) => hasSkills(it, skills) === able).slice(0, AGENT_COUNT_MAX);
   return (
