@@ -97,7 +97,7 @@ impl Settings {
     pub fn file_text(mut self, name: &str, text: &str) -> Result<Self, ConfigError> {
         for (section, node) in value::parse(name, text)? {
             if !matches!(node.value, Value::Table(_)) {
-                return Err(node.refuse(&section, "it stands outside a section"));
+                return Err(node.refuse_key(&section, "it stands outside a section"));
             }
             value::merge(&mut self.sections, section, node);
         }
@@ -143,8 +143,12 @@ impl Settings {
             let (path, text) = flag.split_once('=').unwrap_or((flag, ""));
             let path: Vec<String> = path.trim().split('.').map(str::to_owned).collect();
             if path.len() < 2 || path.iter().any(String::is_empty) || !flag.contains('=') {
+                // What follows the name may be a secret.
+                let name =
+                    flag.trim_start().split(|it: char| !it.is_alphanumeric() && !"._-".contains(it)).next();
+                let name = name.unwrap_or_default();
                 return Err(ConfigError(format!(
-                    "could not use flag --set {flag}: expected section.key=value"
+                    "could not use flag --set {name}: expected section.key=value"
                 )));
             }
             self.set(&path, text.to_owned(), Origin::Flag);
@@ -205,7 +209,7 @@ impl Settings {
                 known.sort_unstable();
                 let (path, node) = node.first_leaf(name);
                 let known = known.join(", ");
-                Err(node.refuse(&path, &format!("no such section, expected one of {known}")))
+                Err(node.refuse_key(&path, &format!("no such section, expected one of {known}")))
             }
         }
     }

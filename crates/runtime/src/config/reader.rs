@@ -268,7 +268,9 @@ impl<'de> MapAccess<'de> for Entries<'_> {
         self.value = Some((key, node));
         let name: StringDeserializer<Refusal> = key.clone().into_deserializer();
         // An unknown key is rejected here, so that the error names the key and not the section.
-        seed.deserialize(name).map(Some).map_err(|refusal| refusal.at(&format!("{}.{key}", self.path), node))
+        seed.deserialize(name).map(Some).map_err(|refusal| {
+            Refusal::Placed(node.refuse_key(&format!("{}.{key}", self.path), &refusal.to_string()))
+        })
     }
 
     fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Refusal> {

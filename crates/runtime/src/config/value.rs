@@ -56,6 +56,11 @@ impl Node {
         ConfigError(format!("could not use {path}{shown} from {}: {reason}", self.origin))
     }
 
+    /// The error for a key that is not known. It leaves the value out, because the key may be that of a secret, misspelt.
+    pub(super) fn refuse_key(&self, path: &str, reason: &str) -> ConfigError {
+        ConfigError(format!("could not use {path} from {}: {reason}", self.origin))
+    }
+
     /// The node at a dotted path below this one.
     pub(super) fn find(&self, path: &str) -> Option<&Node> {
         path.split('.').try_fold(self, |node, key| match &node.value {
@@ -105,7 +110,7 @@ impl Node {
                 let shown: Vec<String> = nodes.iter().filter_map(|node| node.shown(path)).collect();
                 format!("[{}]", shown.join(", "))
             }
-            Value::String(text) | Value::Text(text) => format!("{text:?}"),
+            Value::String(text) | Value::Text(text) => format!("{:?}", without_userinfo(text)),
             Value::Integer(number) => number.to_string(),
             Value::Float(number) => number.to_string(),
             Value::Boolean(value) => value.to_string(),
@@ -118,6 +123,12 @@ pub(super) fn secret(path: &str) -> bool {
     let key = path.rsplit('.').next().unwrap_or(path);
     let key = key.split('[').next().unwrap_or(key);
     key == "key" || ["password", "secret", "token", "_key", "ha1"].iter().any(|end| key.ends_with(end))
+}
+
+/// Hides the user and password of a URL (RFC 3986 §3.2.1). An e-mail address has no colon, and stays.
+fn without_userinfo(text: &str) -> String {
+    let parts = text.rsplit_once('@').and_then(|(before, host)| Some((before.split_once(':')?.0, host)));
+    parts.map_or_else(|| text.to_owned(), |(scheme, host)| format!("{scheme}:…@{host}"))
 }
 
 /// Merges `node` into the value at `key`: tables are merged, everything else is replaced.

@@ -200,26 +200,24 @@ fn a_name_nobody_knows_is_refused_with_those_that_are_known() {
     refused(
         file("[media]\nrtp_port = 1\n"),
         expect![[
-            r#"could not use media.rtp_port = 1 from file trunkline.toml line 2: no such setting, expected one of listen, rtp_port_min, trunks, mode, recorded, pin, trunk_password, limits"#
+            r#"could not use media.rtp_port from file trunkline.toml line 2: no such setting, expected one of listen, rtp_port_min, trunks, mode, recorded, pin, trunk_password, limits"#
         ]],
     );
     refused(
         environment(&[("TRUNKLINE_MEDIA__LIMITS__MAX", "1")]),
         expect![[
-            r#"could not use media.limits.max = "1" from environment variable TRUNKLINE_MEDIA__LIMITS__MAX: no such setting, expected one of contact_count_max, by_trunk"#
+            r#"could not use media.limits.max from environment variable TRUNKLINE_MEDIA__LIMITS__MAX: no such setting, expected one of contact_count_max, by_trunk"#
         ]],
     );
     refused(
         file("[medai]\nlisten = '127.0.0.1:1'\n"),
         expect![[
-            r#"could not use medai.listen = "127.0.0.1:1" from file trunkline.toml line 2: no such section, expected one of media"#
+            r#"could not use medai.listen from file trunkline.toml line 2: no such section, expected one of media"#
         ]],
     );
     refused(
         file("listen = '127.0.0.1:1'\n"),
-        expect![[
-            r#"could not use listen = "127.0.0.1:1" from file trunkline.toml line 1: it stands outside a section"#
-        ]],
+        expect![[r#"could not use listen from file trunkline.toml line 1: it stands outside a section"#]],
     );
 }
 
@@ -267,7 +265,7 @@ fn a_source_of_the_wrong_form_is_refused() {
     );
     refused(
         flags(&["recorded=true"]),
-        expect![[r#"could not use flag --set recorded=true: expected section.key=value"#]],
+        expect![[r#"could not use flag --set recorded: expected section.key=value"#]],
     );
     let garbled = std::ffi::OsString::from_vec(vec![0xff]);
     let error =
@@ -306,6 +304,21 @@ fn a_secret_is_never_shown() {
     let media = read(&flags(&["media.trunk_password=hunter2"])).unwrap();
     assert_eq!(media.trunk_password.reveal(), "hunter2");
     assert!(!format!("{media:?} {}", media.trunk_password).contains("hunter2"));
+}
+
+#[test]
+fn a_secret_in_the_wrong_place_is_not_shown() {
+    for given in [
+        file("[media]\ntrunk_pasword = 'hunter2'\n"),
+        file("pasword = 'hunter2'\n"),
+        environment(&[("TRUNKLINE_MEDAI__SECERT", "hunter2")]),
+        flags(&["trunk_password=hunter2"]),
+        flags(&["media.trunk_password:hunter2"]),
+        flags(&["media.listen=turn:anna:hunter2@example.com"]),
+    ] {
+        let error = read(&given).unwrap_err().to_string();
+        assert!(!error.contains("hunter2"), "{error}");
+    }
 }
 
 #[test]

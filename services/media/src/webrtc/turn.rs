@@ -31,8 +31,12 @@ pub(super) fn ice_servers(config: &WebrtcConfig, user: &str, now: Timestamp) -> 
 
 pub(super) fn check(config: &WebrtcConfig) -> Result<(), String> {
     let (urls, secret) = (&config.turn_urls, config.turn_secret.reveal());
-    if let Some(url) = urls.iter().find(|it| !is_turn_url(it)) {
-        Err(format!("turn_urls: `{url}` is not of the form turns:turn.example.com:443?transport=tcp"))
+    if let Some(index) = urls.iter().position(|it| !is_turn_url(it)) {
+        // The URL itself may hold a password.
+        Err(format!(
+            "turn_urls: URL {} is not of the form turns:turn.example.com:443?transport=tcp",
+            index + 1
+        ))
     } else if urls.len() > URL_COUNT_MAX {
         Err(format!("turn_urls: expected at most {URL_COUNT_MAX}"))
     } else if urls.is_empty() && !secret.is_empty() {
