@@ -81,7 +81,7 @@ export const lineItemsQuery = (company: string, month: string, lineId: string) =
   });
 
 /** The forms of a document, with the ending that each has. */
-export const FORMS = { PDF: 'pdf', UBL: 'xml', CSV: 'csv', ITEMS: 'csv' } as const;
+export const FORMS = { PDF: 'pdf', ACT: 'pdf', UBL: 'xml', CSV: 'csv', ITEMS: 'csv' } as const;
 export type Form = keyof typeof FORMS;
 
 /** Without a language, the file is the one that was issued. */

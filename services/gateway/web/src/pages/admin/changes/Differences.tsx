@@ -5,7 +5,7 @@ import type { Difference, FieldProblem } from '../../../api/admin/configuration'
 import { phone } from '../../../format/names';
 import { useServerText, useText } from '../../../i18n/text';
 import { useFieldSource, useSetup } from './context';
-import { changeOf, idOf, same, type Edit, type Fields, type Json, type Kind } from './edits';
+import { changeOf, idOf, isFields, same, type Edit, type Fields, type Json, type Kind } from './edits';
 import { SECTIONS, useWords } from './words';
 
 const PAGE_SIZE = 50;
@@ -84,7 +84,10 @@ function Row({ of, undo }: { of: Delta; undo?: (it: Delta) => void }): ReactNode
         {words.kind(of.kind)} <b>{title}</b>
         {owner && `, ${name(owner)}`}
         {keys.map((key) => {
-          const [old, next] = differing(before[key], after[key]).map((it) => words.value(key, it));
+          const sides = differing(before[key], after[key]);
+          const [old, next] = (key === 'sellers' || key === 'invoicing' ? changedDetails(sides) : sides).map((it) =>
+            words.value(key, it),
+          );
           return (
             <p key={key} className="small clamped">
               <span className="quiet">
@@ -117,6 +120,17 @@ function differing(before: Json | undefined, after: Json | undefined): (Json | u
   if (!Array.isArray(before) || !Array.isArray(after)) return [before, after];
   const lists = [only(before, after), only(after, before)];
   return lists.some((it) => it.length > 0) ? lists : [before, after];
+}
+
+/** Of one party of invoices, only its name and the keys that differ: all of them would not fit. */
+function changedDetails(sides: (Json | undefined)[]): (Json | undefined)[] {
+  const [before, after] = sides.map((it) => (Array.isArray(it) && it.length === 1 ? it[0] : it));
+  if (!isFields(before) || !isFields(after)) return sides;
+  const keys = Object.keys({ ...before, ...after }).filter((key) => !same(before[key], after[key]));
+  const shown = before.name ? ['name', ...keys] : keys;
+  return [0, 1].map((side) =>
+    Object.fromEntries(shown.map((key) => [key, changedDetails([before[key], after[key]])[side] ?? ''])),
+  );
 }
 
 /** A sentence of the server, with names in the place of ids, and labels in the place of keys. */

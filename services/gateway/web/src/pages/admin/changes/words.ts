@@ -89,7 +89,9 @@ export function useWords(): Words {
         return (
           Object.entries(of)
             .filter(([inner]) => inner !== 'id' || !partTitle(of))
-            .map(([inner, it]) => `${label(inner)}: ${value(inner, it)}`)
+            .map(
+              ([inner, it]) => `${label(key === 'sms' && inner === 'account' ? 'user' : inner)}: ${value(inner, it)}`,
+            )
             .join(', ') || '✓'
         );
       const text = String(of);

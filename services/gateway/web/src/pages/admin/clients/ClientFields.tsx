@@ -23,7 +23,7 @@ import {
   type Option,
 } from '../fields/Fields';
 import { More, Rows, Section } from '../fields/Groups';
-import { Part, useBound } from '../fields/scope';
+import { Part, useBound, valueAt } from '../fields/scope';
 import { LendingFields } from '../forms/SharingFields';
 import { QueuesField } from '../forms/SmallForms';
 import { SpeechFields } from './SpeechFields';
@@ -165,10 +165,8 @@ export function ClientFields(): ReactNode {
 function Invoicing(): ReactNode {
   const t = useText();
   const { option } = useWords();
-  const sellers = partsOf(useSetup().items('operator')[0]?.value.sellers).map((it): Option => [
-    textOf(it.id),
-    textOf(it.name),
-  ]);
+  const entities = partsOf(useSetup().items('operator')[0]?.value.sellers);
+  const sellers = entities.map((it): Option => [textOf(it.id), textOf(it.name)]);
   const invoicing = useBound('invoicing');
   const vat = textOf((invoicing.value as Fields | undefined)?.vat);
   const [first] = sellers;
@@ -181,19 +179,24 @@ function Invoicing(): ReactNode {
       </p>
     );
   }
+  const usual: Fields =
+    valueAt(entities[0], ['address', 'country']) === 'RU'
+      ? { address: { country: 'RU' }, vat: '22 %', language: 'ru' }
+      : { address: {}, vat: '19 %' };
   const taxed = !UNTAXED.includes(vat);
   return (
     <>
-      <TickField k="invoicing" label={t('setup.client.invoiced')} on={{ seller: first[0], address: {}, vat: '19 %' }} />
+      <TickField k="invoicing" label={t('setup.client.invoiced')} on={{ seller: first[0], ...usual }} />
       {invoicing.value && (
         <Part at="invoicing">
           <SelectField k="seller" options={sellers} />
           <TextField k="name" label={t('setup.client.legalName')} />
           <AddressFields />
+          <TextField k="contract" placeholder={t('setup.party.contract')} />
           <SelectField
             k="vat"
             options={[
-              [taxed ? vat : '19 %', t('setup.client.taxed')],
+              [taxed ? vat : textOf(usual.vat), t('setup.client.taxed')],
               ...UNTAXED.map((it): Option => [it, option(it)]),
             ]}
           />

@@ -5,7 +5,7 @@ import { lazy, Suspense, type ReactNode } from 'react';
 import { useText } from '../../../i18n/text';
 import { SiteNames } from '../agents/SiteFields';
 import { partsOf, textOf, unused } from '../changes/edits';
-import { AddressFields } from '../fields/Address';
+import { AccountFields, AddressFields } from '../fields/Address';
 import { CountField, SpanField, TextField, TextsField, TickField, WordField, ZoneField } from '../fields/Fields';
 import { Rows, Section } from '../fields/Groups';
 import { MoneyField } from '../fields/Money';
@@ -100,13 +100,9 @@ export function OperatorForm(): ReactNode {
         {() => (
           <>
             <TextField k="name" required />
-            <AddressFields />
-            <TextField k="tax_number" />
+            <AddressFields seller />
             <TextField k="number_prefix" />
-            <Part at="account">
-              <TextField k="number" label="IBAN" />
-              <TextField k="bic" label="BIC" />
-            </Part>
+            <AccountFields />
           </>
         )}
       </Rows>

@@ -58,6 +58,10 @@ export function ContractStep({ client, contract, state }: StepProps): ReactNode 
           <SectionLink kind="company" id={client.key}>
             {t('start.contract.more')}
           </SectionLink>
+          <SectionLink kind="operator">{t('setup.party.ours')}</SectionLink>
+          <SectionLink kind="company" id={client.key}>
+            {t('setup.party.theirs')}
+          </SectionLink>
         </div>
       </>
     );

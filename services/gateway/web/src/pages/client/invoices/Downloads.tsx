@@ -6,7 +6,13 @@ import { useLanguage } from '../../../app/shell/Language';
 import { useText } from '../../../i18n/text';
 import { Why } from '../../../parts/Why';
 
-const WORDS = { PDF: 'document.pdf', UBL: 'document.xml', CSV: 'document.lines', ITEMS: 'document.items' } as const;
+const WORDS = {
+  PDF: 'document.pdf',
+  ACT: 'document.act',
+  UBL: 'document.xml',
+  CSV: 'document.lines',
+  ITEMS: 'document.items',
+} as const;
 
 /** A document's files as they were issued, and with `translation` its PDF in the reader's language. A credit note has no items. */
 export function Downloads(props: { company: string; of: Issued; translation?: boolean }): ReactNode {
@@ -16,7 +22,9 @@ export function Downloads(props: { company: string; of: Issued; translation?: bo
   const saving = useMutation({
     mutationFn: ([form, wanted]: [Form, string]) => saveDocument(company, of, form, wanted),
   });
-  const forms = (Object.keys(FORMS) as Form[]).filter((form) => form !== 'ITEMS' || !of.correctsInvoiceId);
+  const forms = (Object.keys(FORMS) as Form[])
+    .filter((form) => form !== 'ACT' || of.actAvailable)
+    .filter((form) => form !== 'ITEMS' || !of.correctsInvoiceId);
   return (
     <div className="acts downloads" role="group" aria-label={t('document.download', { number: of.number })}>
       {forms.map((form) => (
