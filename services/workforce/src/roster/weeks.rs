@@ -2,6 +2,7 @@
 
 use futures::stream::{Iter, iter};
 use tonic::{Request, Response, Status};
+use trunkline_exports::{Format, Translation};
 use trunkline_model::facts::workforce::{RequestStatus, WorkforceFact};
 use trunkline_model::vocabulary::{AgentId, StaffGroupId, SwapId};
 use trunkline_proto::convert::workforce::{read_shifts, shifts};
@@ -9,7 +10,7 @@ use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_tables::text::{Text, encoding};
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_api::v1::roster_service_server::RosterService;
-use trunkline_workforce_rules::roster::sheet::{self, SheetRow};
+use trunkline_workforce_rules::roster::sheet::{self, SheetRow, SheetWording};
 use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
 
 use super::{RosterApi, instant, views};
@@ -92,7 +93,9 @@ impl RosterService for RosterApi {
     ) -> Answer<Self::DownloadRosterStream> {
         let week = self.week(&request.get_ref().staff_group_id, &request.get_ref().week)?;
         let file_name = format!("roster-{}-{}.csv", week.staff_group_id, week.monday);
-        let content = self.read(move |planner| Ok(sheet::write(planner, &week))).await?.into();
+        let wording = wording(&request.get_ref().language)?;
+        let content =
+            self.read(move |planner| Ok(sheet::write(planner, &week, wording.as_ref()))).await?.into();
         let file = wire::DownloadRosterResponse {
             content,
             content_type: "text/csv; charset=utf-8".to_owned(),
@@ -247,14 +250,29 @@ fn week_view(
     }
 }
 
-/// The rows of the first sheet and separator that give the headings. Text that is not Unicode is read as Windows-1252: ids,
-/// dates and times are the same in every code page, and a name that is misread matches no agent.
+fn wording(language: &str) -> Result<Option<SheetWording>, Status> {
+    let words =
+        Translation::requested(include_str!("translations.tsv"), language, Format::CsvSpreadsheet.as_str());
+    Ok(words.map_err(|it| invalid(it.reason(), it.to_string()))?.map(|words| SheetWording {
+        headings: sheet::COLUMNS.map(|it| words.heading(it).unwrap_or(it)),
+        name: words.heading("name").unwrap_or("name"),
+        yes: words.code("pinned", "yes").unwrap_or("yes"),
+        // A Russian spreadsheet does not split a line at commas.
+        separator: if language == "ru" { ';' } else { ',' },
+    }))
+}
+
+/// The rows of the first sheet and separator that give the headings. Text that is not Unicode is read as Windows-1252, or with
+/// Russian headings as Windows-1251: ids, dates and times are the same in every code page, and a misread name matches no agent.
 fn rows(bytes: &[u8]) -> Result<Vec<SheetRow>, String> {
     if bytes.starts_with(&[0x1f, 0x8b]) {
         return Err("this is a compressed file: unpack it".to_owned());
     }
-    let sheets =
-        Text::sheets_of("", bytes, None).or_else(|_| Text::sheets_of("", bytes, encoding("windows-1252")));
+    let read = |code_page| Text::sheets_of("", bytes, encoding(code_page));
+    let sheets = Text::sheets_of("", bytes, None).or_else(|_| {
+        read("windows-1252")
+            .map(|it| it.into_iter().chain(read("windows-1251").unwrap_or_default()).collect())
+    });
     for text in sheets.map_err(|fault| fault.reason)? {
         for separator in Text::SEPARATORS {
             let heading = |(_, cells): SheetRow| cells.is_ok_and(|it| sheet::headings(&it).is_some());
@@ -274,6 +292,16 @@ fn rows(bytes: &[u8]) -> Result<Vec<SheetRow>, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn translated_headings_are_read_back_also_in_a_code_page() {
+        for language in trunkline_exports::LANGUAGES {
+            let line = wording(language).unwrap().unwrap().headings.join(";");
+            let saved = encoding("windows-1251").unwrap().encode(&line).0;
+            let cells = rows(&saved).unwrap().remove(0).1.unwrap();
+            assert_eq!(sheet::headings(&cells), Some(std::array::from_fn(Some)), "{language}");
+        }
+    }
 
     #[test]
     fn a_file_gives_the_same_cells_however_it_was_saved() {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use trunkline_model::csv::{Row, is_formula};
 use trunkline_model::facts::workforce::{PlannedActivity, PlannedKind, Shift};
+use trunkline_model::text::search_key;
 use trunkline_model::vocabulary::{AgentId, Timestamp};
 
 use super::planner::SHIFT_COUNT_MAX;
@@ -11,19 +12,38 @@ use super::week::{Week, local};
 use super::{Planner, Rejection};
 
 /// The first four are needed.
-const COLUMNS: [&str; 7] = ["agent", "date", "start", "end", "breaks", "training", "pinned"];
+pub const COLUMNS: [&str; 7] = ["agent", "date", "start", "end", "breaks", "training", "pinned"];
+const RUSSIAN_COLUMNS: [&str; 7] =
+    ["оператор", "дата", "начало", "конец", "перерывы", "обучение", "закреплена"];
 const PROBLEM_COUNT_MAX: usize = 10;
 
 /// The number of a line, and its cells or why it cannot be split.
 pub type SheetRow = (usize, Result<Vec<String>, String>);
 
+/// The words of a file for people, which names agents by id only where a name would not be read back.
+pub struct SheetWording {
+    pub headings: [&'static str; 7],
+    pub name: &'static str,
+    pub yes: &'static str,
+    pub separator: char,
+}
+
 /// The draft, or else the published roster, as CSV. The column `name` is for the reader.
-pub fn write(planner: &Planner<'_>, week: &Week) -> String {
+pub fn write(planner: &Planner<'_>, week: &Week, wording: Option<&SheetWording>) -> String {
+    let agents = wording.map(|_| agents_by_key(planner, week)).unwrap_or_default();
+    let words =
+        wording.unwrap_or(&SheetWording { headings: COLUMNS, name: "name", yes: "yes", separator: ',' });
+    let mut row = Row::separated_by(words.separator);
+    let head = words.headings.into_iter().fold(&mut row, Row::text).text(words.name).end();
     let clock = |at: Timestamp| local(&week.zone, at).strftime("%H:%M").to_string();
     // The byte-order mark makes spreadsheets read names as UTF-8.
-    let (mut text, mut row) = (format!("\u{feff}{},name\r\n", COLUMNS.join(",")), Row::default());
+    let mut text = format!("\u{feff}{head}");
     for shift in planner.roster(week).shifts(true) {
-        row.plain(&shift.agent_id)
+        let name = planner.directory.agent(&shift.agent_id, planner.now).map_or("", |it| &it.name);
+        let unique = agents.get(&name.to_lowercase()).is_some_and(|it| *it == [&shift.agent_id]);
+        let readable = unique && name.starts_with(char::is_alphabetic);
+        let (agent, name) = if readable { (name, "") } else { (shift.agent_id.as_str(), name) };
+        row.text(agent)
             .plain(week.date(week.day_of(shift.from)))
             .plain(clock(shift.from))
             .plain(clock(shift.to));
@@ -35,9 +55,8 @@ pub fn write(planner: &Planner<'_>, week: &Week) -> String {
                 .map(|it| format!("{}-{}", clock(it.from), clock(it.to)));
             row.plain(spans.collect::<Vec<_>>().join(" "));
         }
-        let name = planner.directory.agent(&shift.agent_id, planner.now).map_or("", |it| &it.name);
         let name = if is_formula(name) { format!("'{name}") } else { name.to_owned() };
-        text += &row.optional(shift.pinned.then_some("yes")).text(&name).end();
+        text += &row.optional(shift.pinned.then_some(words.yes)).text(&name).end();
     }
     text
 }
@@ -45,8 +64,9 @@ pub fn write(planner: &Planner<'_>, week: &Week) -> String {
 /// The place of each of the columns, if a row has the needed headings.
 pub fn headings(cells: &[String]) -> Option<[Option<usize>; 7]> {
     let singular = |text: &str| text.trim().to_lowercase().trim_end_matches('s').to_owned();
-    let places = COLUMNS.map(|name| cells.iter().position(|it| singular(it) == singular(name)));
-    places[..4].iter().all(Option::is_some).then_some(places)
+    let place = |name: &str| cells.iter().position(|it| singular(it) == singular(name));
+    let places = [COLUMNS.map(place), RUSSIAN_COLUMNS.map(place)];
+    places.into_iter().find(|it| it[..4].iter().all(Option::is_some))
 }
 
 /// Reads the shifts below the headings. An agent is named by id, staff number or name.
@@ -61,14 +81,13 @@ pub fn read(planner: &Planner<'_>, week: &Week, rows: &[SheetRow]) -> Result<Vec
     if rows.len() - first - 1 > SHIFT_COUNT_MAX {
         return Err(malformed("a week has at most 10,000 shifts: divide the staff group"));
     }
-    let mut agents: BTreeMap<String, Vec<&AgentId>> = BTreeMap::new();
-    for agent in planner.directory.agents(planner.now.max(week.midnight(0))) {
-        for key in [agent.agent_id.as_str(), &agent.staff_number, &agent.name] {
-            let named = agents.entry(key.trim().to_lowercase()).or_default();
-            named.push(&agent.agent_id);
-            named.dedup();
-        }
+    let mut agents = agents_by_key(planner, week);
+    // A name is also found with `е` for `ё`, unless another agent has that spelling.
+    let mut respelt: BTreeMap<String, Vec<&AgentId>> = BTreeMap::new();
+    for (key, named) in agents.iter().filter(|(key, _)| !agents.contains_key(&search_key(key))) {
+        respelt.entry(search_key(key)).or_default().extend(named.iter().copied());
     }
+    agents.append(&mut respelt);
     let (mut shifts, mut problems) = (Vec::new(), Vec::new());
     for (line, cells) in rows[first + 1..].iter().filter(|row| heading(row).is_none()) {
         let read = cells.clone().and_then(|cells| {
@@ -92,6 +111,19 @@ pub fn read(planner: &Planner<'_>, week: &Week, rows: &[SheetRow]) -> Result<Vec
     }
 }
 
+/// The agents under each id, staff number and name, in lower case.
+fn agents_by_key<'a>(planner: &Planner<'a>, week: &Week) -> BTreeMap<String, Vec<&'a AgentId>> {
+    let mut agents: BTreeMap<String, Vec<&AgentId>> = BTreeMap::new();
+    for agent in planner.directory.agents(planner.now.max(week.midnight(0))) {
+        for key in [agent.agent_id.as_str(), &agent.staff_number, &agent.name] {
+            let named = agents.entry(key.trim().to_lowercase()).or_default();
+            named.push(&agent.agent_id);
+            named.dedup();
+        }
+    }
+    agents
+}
+
 /// `None` for a row without times, which is a day off.
 fn shift(
     week: &Week,
@@ -99,10 +131,11 @@ fn shift(
     cells: [&str; 7],
 ) -> Result<Option<Shift>, String> {
     let [agent, date, start, end, breaks, training, pinned] = cells;
-    if [start, end].iter().all(|it| it.is_empty() || it.eq_ignore_ascii_case("off")) {
+    if [start, end].iter().all(|it| ["", "off", "выходной"].contains(&it.to_lowercase().as_str())) {
         return Ok(None);
     }
-    let agent_id = match agents.get(&agent.to_lowercase()).filter(|_| !agent.is_empty()).map(Vec::as_slice) {
+    let named = agents.get(&agent.to_lowercase()).or_else(|| agents.get(&search_key(agent)));
+    let agent_id = match named.filter(|_| !agent.is_empty()).map(Vec::as_slice) {
         Some([only]) => (*only).clone(),
         Some(_) => return Err(format!("{} names several agents: use the id", quoted(agent))),
         None => return Err(format!("{} is not an agent's id, staff number or name", quoted(agent))),
@@ -127,8 +160,8 @@ fn shift(
         }
     }
     let pinned = match pinned.to_lowercase().as_str() {
-        "" | "no" | "false" | "0" => false,
-        "yes" | "true" | "1" | "x" => true,
+        "" | "no" | "нет" | "false" | "0" => false,
+        "yes" | "да" | "true" | "1" | "x" => true,
         _ => return Err(format!("pinned is {}: expected yes or no", quoted(pinned))),
     };
     Ok(Some(Shift { agent_id, from: at(start, false), to: at(minute(end)?, true), activities, pinned }))

@@ -61,8 +61,12 @@ impl Centre {
             DirectoryFact::CompanyDefined(samples::company("aurora")),
             DirectoryFact::QueueDefined(samples::queue("travel")),
         ];
-        let agent =
-            |name| DirectoryFact::AgentDefined(Agent { week_ms: Millis(40 * HOUR), ..samples::agent(name) });
+        // `a=Алёна` gives `agt_a` a name that no id can hold.
+        let agent = |entry: &str| {
+            let (id, name) = entry.split_once('=').unwrap_or((entry, entry));
+            let (name, week_ms) = (name.to_owned(), Millis(40 * HOUR));
+            DirectoryFact::AgentDefined(Agent { name, week_ms, ..samples::agent(id) })
+        };
         facts.extend(names.iter().copied().map(agent));
         // 1 March 2027.
         Self { directory: replay(&facts), rows: BTreeMap::new(), now: Timestamp(1_803_859_200_000) }

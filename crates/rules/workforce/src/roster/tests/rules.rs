@@ -118,6 +118,16 @@ fn a_night_shift_over_a_clock_change_is_as_long_as_its_instants() {
 }
 
 #[test]
+fn a_sheet_finds_a_russian_name_in_either_spelling_and_prefers_the_exact_one() {
+    let centre = Centre::with_agents(germany(), &["a=Алёна", "b=Петр", "c=Артём", "d=Артем"]);
+    for (name, agent_id) in [("алена", "agt_a"), ("Пётр", "agt_b"), ("Артём", "agt_c"), ("Артем", "agt_d")]
+    {
+        let shifts = centre.shifts(&centre.week(), &format!("{name},23,08:00,12:00")).unwrap();
+        assert_eq!(shifts[0].agent_id.as_str(), agent_id);
+    }
+}
+
+#[test]
 fn a_sheet_is_read_however_dates_and_times_are_written_and_refused_with_its_line() {
     let mut centre = Centre::new(germany());
     let week = centre.week();
@@ -143,11 +153,24 @@ fn a_sheet_is_read_however_dates_and_times_are_written_and_refused_with_its_line
         assert_eq!(centre.shifts(&week, rows).unwrap_err().to_string(), expected);
     }
     centre.draft(&week, plain);
-    let written = sheet::write(&centre.planner(), &week);
+    let written = sheet::write(&centre.planner(), &week, None);
     assert_eq!(
         written.lines().nth(1),
         Some("agt_anna,2027-03-23,08:00,16:30,12:00-12:30,14:00-15:00,yes,anna")
     );
+}
+
+#[test]
+fn a_file_for_people_has_names_where_they_are_read_back() {
+    let mut centre = Centre::with_agents(germany(), &["anna", "007"]);
+    let (week, rows) = (centre.week(), "agt_007,23,08:00,12:00|anna,23,09:00,13:00,,,yes");
+    centre.draft(&week, rows);
+    let wording = sheet::SheetWording { headings: sheet::COLUMNS, name: "note", yes: "да", separator: ';' };
+    let written = sheet::write(&centre.planner(), &week, Some(&wording));
+    let lines: Vec<_> = written.lines().skip(1).collect();
+    assert_eq!(lines, ["agt_007;2027-03-23;08:00;12:00;;;;007", "anna;2027-03-23;09:00;13:00;;;да;"]);
+    let read = |rows: &str| centre.shifts(&week, rows).unwrap();
+    assert_eq!(read(&lines.join("|").replace(';', ",")), read(rows));
 }
 
 #[test]
