@@ -151,7 +151,11 @@ pub(crate) fn proposal_view(state: &State, record: &ProposalRecord) -> pb::Propo
         digest: proposal.digest.clone(),
         scopes: proposal.scopes.iter().copied().map(approval_scope_number).collect(),
         author: record.author.clone(),
-        author_name: state.directory().person_name(&record.author, proposal.proposed_at),
+        author_name: state.directory().person_name(
+            &record.author,
+            &proposal.company_id,
+            proposal.proposed_at,
+        ),
         comment: revision
             .filter(|it| alone && it.transitions.is_empty())
             .map(|it| it.comment())
@@ -164,7 +168,7 @@ pub(crate) fn proposal_view(state: &State, record: &ProposalRecord) -> pb::Propo
         outcome: decision.map_or(0, |it| proposal_outcome_number(it.outcome)),
         decided_by: decision.map(|it| it.author.clone()).unwrap_or_default(),
         decided_by_name: decision
-            .map(|it| state.directory().person_name(&it.author, it.decided_at))
+            .map(|it| state.directory().person_name(&it.author, &proposal.company_id, it.decided_at))
             .unwrap_or_default(),
         reason: decision.map(|it| it.reason.clone()).unwrap_or_default(),
         decided_at_ms: decision.map_or(0, |it| it.decided_at.0),

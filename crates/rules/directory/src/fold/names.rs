@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Directory;
 use crate::rebase::Rebase;
 use crate::versions::Table;
-use trunkline_model::facts::{Agent, Calendar, Queue, Team};
+use trunkline_model::facts::{Agent, Calendar, Queue, Role, Team};
 use trunkline_model::vocabulary::{AgentId, Channel, Clause, CompanyId, SkillId, Timestamp, level_of};
 
 /// The name of a definition.
@@ -73,9 +73,14 @@ impl Directory {
         self.names(at, |it| it == company_id, |it| skills.contains(it), |it| named && agents.contains(it))
     }
 
-    /// The name of the person with this login; empty for another author, such as an API key.
-    pub fn person_name(&self, login: &str, at: Timestamp) -> String {
-        self.person(login, at).map(|it| it.name.clone()).unwrap_or_default()
+    /// The name of the author of something about a company; empty if the login is no person's. A client's API key can name any
+    /// login as its author, so agents and the people of other companies stay unnamed.
+    pub fn person_name(&self, login: &str, company_id: &CompanyId, at: Timestamp) -> String {
+        let person = self.person(login, at).filter(|it| it.role != Role::Agent);
+        person
+            .filter(|it| it.companies.is_empty() || it.companies.contains(company_id))
+            .map(|it| it.name.clone())
+            .unwrap_or_default()
     }
 
     /// Adds the names that only the operator's staff read: teams, calendars and sites.
@@ -172,7 +177,9 @@ pub(super) fn qualifies(agent: &Agent, queue: &Queue) -> bool {
 mod tests {
     use super::*;
     use crate::fixture::{agent, company, queue};
-    use trunkline_model::facts::{Company, DefinitionKind, DirectoryFact, Operator, Skill, WrapUpCode};
+    use trunkline_model::facts::{
+        Company, DefinitionKind, DirectoryFact, Operator, Person, Skill, WrapUpCode,
+    };
     use trunkline_model::kernel::replay;
     use trunkline_model::samples::{self, id, revision};
     use trunkline_model::vocabulary::SkillLevel;
@@ -215,6 +222,21 @@ mod tests {
             revision(3, 99),
             DirectoryFact::QueueDefined(queue("aurora", "planned")),
         ])
+    }
+
+    #[test]
+    fn an_author_is_named_unless_an_agent_or_of_another_company() {
+        for (role, company, name) in [
+            (Role::Administrator, None, "The kim"),
+            (Role::Manager, Some("cmp_aurora"), "The kim"),
+            (Role::Manager, Some("cmp_borealis"), ""),
+            (Role::Agent, None, ""),
+        ] {
+            let person =
+                Person { companies: company.map(id).into_iter().collect(), ..samples::person("kim", role) };
+            let directory: Directory = replay(&[revision(1, 0), DirectoryFact::PersonDefined(person)]);
+            assert_eq!(directory.person_name("kim", &id("cmp_aurora"), NOW), name);
+        }
     }
 
     /// Removed ones are in brackets.

@@ -41,15 +41,14 @@ fn view(
     let in_force_json = settings.values(&settings.in_force).to_string();
     let proposal = company.and_then(|it| snapshot.directory.settings_proposal(it)).map(|it| {
         let rejection = it.record.decision.as_ref();
+        let name = |login: &str, at| snapshot.directory.person_name(login, &it.proposed.company_id, at);
         pb::SettingsProposal {
             json: settings.values(&DirectoryFact::CompanyDefined(it.proposed.clone())).to_string(),
             author: it.record.author.clone(),
-            author_name: snapshot.directory.person_name(&it.record.author, it.record.proposal.proposed_at),
+            author_name: name(&it.record.author, it.record.proposal.proposed_at),
             proposed_at_ms: it.record.proposal.proposed_at.0,
             rejected_by: rejection.map(|it| it.author.clone()).unwrap_or_default(),
-            rejected_by_name: rejection
-                .map(|it| snapshot.directory.person_name(&it.author, it.decided_at))
-                .unwrap_or_default(),
+            rejected_by_name: rejection.map(|it| name(&it.author, it.decided_at)).unwrap_or_default(),
             reason: rejection.map(|it| it.reason.clone()).unwrap_or_default(),
         }
     });

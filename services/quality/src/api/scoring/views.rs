@@ -3,7 +3,7 @@
 use tonic::Status;
 use trunkline_directory_api::v1 as definitions;
 use trunkline_model::facts::quality::{Assessment, ErrorClass, QuestionAnswer};
-use trunkline_model::vocabulary::ContactId;
+use trunkline_model::vocabulary::{CompanyId, ContactId};
 use trunkline_proto::convert::quality as convert;
 use trunkline_quality_api::v1 as api;
 use trunkline_quality_rules::contact;
@@ -79,15 +79,16 @@ pub(super) async fn whole(port: &Port, mut it: Evaluation) -> Result<api::Evalua
     if appeal.as_ref().is_none_or(|it| it.answers.is_empty()) {
         it.assessment.answers = it.answers().to_vec();
     }
+    let name = |login: &str| person_name(port, login, &it.company_id);
     let notes = it.notes.into_iter().map(|(author, at, comment)| api::CoachingNote {
-        author_name: person_name(port, &author),
+        author_name: name(&author),
         author,
         added_at_ms: at.0,
         comment,
     });
     let reviews = it.reviews.into_iter().map(review).map(|it| api::Review {
-        appellant_name: person_name(port, &it.appellant),
-        author_name: person_name(port, &it.author),
+        appellant_name: name(&it.appellant),
+        author_name: name(&it.author),
         ..it
     });
     Ok(api::Evaluation {
@@ -112,8 +113,8 @@ pub(super) async fn for_client(port: &Port, it: Evaluation) -> Result<api::Evalu
     whole(port, it.for_client(unnamed)).await
 }
 
-pub(super) fn person_name(port: &Port, login: &str) -> String {
-    port.context().with_directory(|directory, now| directory.person_name(login, now))
+pub(super) fn person_name(port: &Port, login: &str, company_id: &CompanyId) -> String {
+    port.context().with_directory(|directory, now| directory.person_name(login, company_id, now))
 }
 
 fn review_kind(kind: ReviewKind) -> i32 {
