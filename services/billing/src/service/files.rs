@@ -10,7 +10,7 @@ use trunkline_billing_api::v1::{
     ListRatedItemsResponse,
 };
 use trunkline_billing_rules::{Draft, Problem, Refused};
-use trunkline_exports::LANGUAGES;
+use trunkline_exports::{LANGUAGES, LanguageError};
 use trunkline_invoices::{Kind, Language};
 use trunkline_model::facts::{FileFormat, InvoiceLine, IssuedDocument};
 use trunkline_model::vocabulary::{CompanyId, Currency, InvoiceId, ItemId};
@@ -51,15 +51,18 @@ pub(super) async fn download(
     request: DownloadInvoiceRequest,
 ) -> Result<BoxStream<'static, Result<DownloadInvoiceResponse, Status>>, Status> {
     let company_id = company(&request.company_id)?;
-    let translated =
-        request.format() == InvoiceFormat::ItemsXlsx && LANGUAGES.contains(&request.language.as_str());
+    let translated = request.format() == InvoiceFormat::ItemsXlsxTranslated;
+    if translated && !LANGUAGES.contains(&request.language.as_str()) {
+        let error = LanguageError::Unknown;
+        return Err(status_of(RejectionKind::InvalidArgument, error.reason(), error.to_string()));
+    }
     let names_in = if translated { requested_language(&request.language)? } else { Language::English };
     let told = match request.invoice_id.as_str() {
         PREVIEW => running(bills, &company_id, &request.month, names_in).await?,
         invoice_id => issued(bills, &company_id, invoice_id, names_in).await?,
     };
-    if request.format() == InvoiceFormat::ItemsXlsx {
-        return workbook(bills, &company_id, &told, &request.language).await;
+    if translated || request.format() == InvoiceFormat::ItemsXlsx {
+        return workbook(bills, &company_id, &told, if translated { &request.language } else { "" }).await;
     }
     let csv = "text/csv; charset=utf-8";
     let (format, media_type) = match request.format() {
@@ -70,7 +73,7 @@ pub(super) async fn download(
         }
         InvoiceFormat::Ubl => (FileFormat::Ubl, "application/xml"),
         InvoiceFormat::Csv => (FileFormat::Csv, csv),
-        InvoiceFormat::Items | InvoiceFormat::ItemsXlsx => {
+        InvoiceFormat::Items | InvoiceFormat::ItemsXlsx | InvoiceFormat::ItemsXlsxTranslated => {
             let currency = told.currency.map(|it| it.to_string()).unwrap_or_default();
             let content = item_rows(bills, &request.company_id, &told, &currency).await?;
             return Ok(parts(content, format!("{}-items.csv", told.name), csv));

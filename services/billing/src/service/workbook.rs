@@ -38,7 +38,7 @@ const COLUMNS: [Column; 13] = [
     Column::new("line_name", Kind::Text),
 ];
 
-/// Invoices have more languages than workbooks. Those get the file for software.
+/// Without a language, the file is for software.
 fn layout(time_zone: TimeZone, language: &str) -> TranslatedTable {
     let table = Table { name: "items", columns: COLUMNS.to_vec(), time_zone };
     let translation = Translation::of(include_str!("translations.tsv"), language);

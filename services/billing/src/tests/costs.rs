@@ -56,7 +56,8 @@ async fn rows(bills: &BillingApi, company_id: &CompanyId) -> Vec<Vec<String>> {
         invoice_id: "preview".to_owned(),
         month: "2026-01".to_owned(),
         format: InvoiceFormat::ItemsXlsx.into(),
-        ..DownloadInvoiceRequest::default()
+        // Programs that send a language with every format get the same workbook.
+        language: "ru".to_owned(),
     };
     let parts = bills.download_invoice(Request::new(request)).await.unwrap().into_inner();
     let parts: Vec<DownloadInvoiceResponse> = parts.try_collect().await.unwrap();
