@@ -7,8 +7,13 @@ import { Problem } from './problem';
 
 /** What the gateway calls the file (RFC 6266); `otherwise` when it gives no name. */
 function nameIn(response: Response, otherwise: string): string {
-  return /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? otherwise;
+  const header = response.headers.get('content-disposition') ?? '';
+  const encoded = /filename\*=UTF-8''([^;]+)/.exec(header)?.[1];
+  return encoded ? decodeURIComponent(encoded) : (/filename="([^"]+)"/.exec(header)?.[1] ?? otherwise);
 }
+
+/** The language of a table's file: the portal's, but none for plain CSV, which programs read. */
+export const fileLanguage = (format?: string): string => (format === 'csv' ? '' : document.documentElement.lang);
 
 /** Has the browser save what stands at a path. */
 export async function save(path: string, name: string): Promise<void> {

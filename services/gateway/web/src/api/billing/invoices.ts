@@ -3,7 +3,7 @@
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 
 import { api, body } from '../client';
-import { save } from '../files';
+import { fileLanguage, save } from '../files';
 import { unlessAbsent } from '../problem';
 import type { components } from '../schema';
 
@@ -81,19 +81,23 @@ export const lineItemsQuery = (company: string, month: string, lineId: string) =
   });
 
 /** The forms of a document, with the ending that each has. */
-export const FORMS = { PDF: 'pdf', ACT: 'pdf', UBL: 'xml', CSV: 'csv', ITEMS: 'csv' } as const;
+export const FORMS = { PDF: 'pdf', ACT: 'pdf', UBL: 'xml', CSV: 'csv', ITEMS: 'xlsx' } as const;
 export type Form = keyof typeof FORMS;
+
+const itemsWorkbook = () => ({ format: 'INVOICE_FORMAT_ITEMS_XLSX_TRANSLATED', language: fileLanguage() });
 
 /** Without a language, the file is the one that was issued. */
 export function saveDocument(company: string, of: Issued, form: Form, language: string): Promise<void> {
   const [owner, id] = [company, of.invoiceId].map(encodeURIComponent);
-  const query = new URLSearchParams({ format: `INVOICE_FORMAT_${form}`, language });
+  const query = new URLSearchParams(
+    form === 'ITEMS' ? itemsWorkbook() : { format: `INVOICE_FORMAT_${form}`, language },
+  );
   const name = `${of.number}${form === 'ITEMS' ? '-items' : ''}${language && `-${language}`}.${FORMS[form]}`;
   return save(`/v1/companies/${owner}/invoices/${id}/file?${query}`, name);
 }
 
 /** The items of a month that has no invoice yet. */
 export function saveRunningItems(company: string, month: string): Promise<void> {
-  const query = new URLSearchParams({ format: 'INVOICE_FORMAT_ITEMS', month });
-  return save(`/v1/companies/${encodeURIComponent(company)}/invoices/preview/file?${query}`, `${month}-items.csv`);
+  const query = new URLSearchParams({ ...itemsWorkbook(), month });
+  return save(`/v1/companies/${encodeURIComponent(company)}/invoices/preview/file?${query}`, `${month}-items.xlsx`);
 }

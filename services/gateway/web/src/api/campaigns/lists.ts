@@ -3,7 +3,7 @@
 import { queryOptions } from '@tanstack/react-query';
 
 import { api, body } from '../client';
-import { save } from '../files';
+import { fileLanguage, save } from '../files';
 import type { components } from '../schema';
 
 type Schemas = components['schemas'];
@@ -91,10 +91,13 @@ const base = (of: CampaignPath) =>
   `/v1/companies/${encodeURIComponent(of.company_id)}/campaigns/${encodeURIComponent(of.campaign_id)}`;
 
 export const saveResults = (of: CampaignPath, list: string, format: string) =>
-  save(`${base(of)}/lists/${encodeURIComponent(list)}/results?format=${format}`, 'results');
+  save(
+    `${base(of)}/lists/${encodeURIComponent(list)}/results?format=${format}&language=${fileLanguage(format)}`,
+    'results',
+  );
 
 export const saveAttempts = (of: CampaignPath, period: string, format: string) =>
-  save(`${base(of)}/attempts?${new URLSearchParams({ period, format })}`, 'attempts');
+  save(`${base(of)}/attempts?${new URLSearchParams({ period, format, language: fileLanguage(format) })}`, 'attempts');
 
 export const funnelQuery = (path: CampaignPath) =>
   queryOptions({

@@ -11,11 +11,12 @@ import { SettingsLink } from '../../app/routes/SettingsLink';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { decimal, exact } from '../../format/money';
+import { sortedByName } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Rows } from '../../parts/Rows';
 import { Failed } from '../../parts/Why';
-import { csv, download } from '../admin/lists/download';
+import { csv, download, separator } from '../admin/lists/download';
 import { KpiParts } from './KpiParts';
 import { MonthSelect, useMonths } from './MonthSelect';
 
@@ -35,9 +36,10 @@ export function Kpis(): ReactNode {
         const { amountMicros = '0', currency = '' } = it.amount ?? {};
         // An amount is no user's text, so a negative one keeps its sign and stays a number.
         const line = csv([[it.agentId, it.staffNumber, name(it.agentId), it.month, String(it.revision), currency]]);
-        return `${line.slice(1, -2)},${decimal(exact(amountMicros), 6)}\r\n`;
+        const amount = decimal(exact(amountMicros), 6).replace('.', separator() === ';' ? ',' : '.');
+        return `${line.slice(1, -2)}${separator()}${amount}\r\n`;
       });
-      const head = csv([['agent_id', 'staff_number', 'name', 'earned_in', 'revision', 'currency', 'amount']]);
+      const head = csv([t('kpi.payrollHeadings').split(', ')]);
       download(`bonuses-${month}.csv`, head + rows.join(''));
     },
   });
@@ -73,7 +75,7 @@ export function Kpis(): ReactNode {
         <Rows
           title={t('scoring.agents')}
           none={t('kpi.none')}
-          rows={read.data}
+          rows={sortedByName(read.data, (it) => name(it.agentId))}
           id={(it) => it.agentId}
           columns={[
             {

@@ -2,7 +2,7 @@ import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
 import { base64 } from '../../api/admin/configuration';
-import { save } from '../../api/files';
+import { fileLanguage, save } from '../../api/files';
 import { useNames } from '../../api/names';
 import {
   addLeave,
@@ -76,7 +76,10 @@ export function DraftActions({ week, roster }: { week: Week; roster: Roster }): 
               <input name="file" type="file" accept=".csv,.txt,.xlsx,.xls,.ods" required />
             </label>
           </Action>
-          <button type="button" onClick={() => run.mutate(() => save(file, 'roster.csv'))}>
+          <button
+            type="button"
+            onClick={() => run.mutate(() => save(`${file}?language=${fileLanguage()}`, 'roster.csv'))}
+          >
             {t('roster.download')}
           </button>
           <Action

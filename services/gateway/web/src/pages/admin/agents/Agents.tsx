@@ -2,6 +2,7 @@ import { Link } from '@tanstack/react-router';
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { lazy, Suspense, useMemo, useRef, useState, type ReactNode } from 'react';
 
+import { useLanguage } from '../../../app/shell/Language';
 import { useTitle } from '../../../app/title';
 import { matcher, compareNames } from '../../../format/text';
 import { useText } from '../../../i18n/text';
@@ -29,7 +30,8 @@ const hasSkill = (entry: string, skill: string) => entry.split(' ')[0] === skill
 /** All agents, with filters, changes to several at once, and the form of the chosen one. */
 export function Agents(): ReactNode {
   const t = useText();
-  const { label } = useWords();
+  const { label, option } = useWords();
+  const { language } = useLanguage();
   const { items, item, name, read, revision } = useSetup();
   const [{ id = '', q = '', team, site, skill, queue = '' }, go] = useAddress();
   const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set());
@@ -69,7 +71,7 @@ export function Agents(): ReactNode {
         name(textOf(value.team)),
         name(textOf(value.site)),
         skills,
-        channelsText(value),
+        channelsText(value, language === 'en' ? undefined : option),
         value.sip_user,
       ].map(textOf);
     });

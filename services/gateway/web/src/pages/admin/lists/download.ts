@@ -11,6 +11,9 @@ export function download(name: string, text: string): void {
 /** A cell that a spreadsheet does not take for a formula. */
 const cell = (text: string) => `"${text.replace(/^[=+\-@\t\r]/, "'$&").replaceAll('"', '""')}"`;
 
+/** A Russian spreadsheet has decimal commas, and does not split a line at them. */
+export const separator = (): string => (document.documentElement.lang === 'ru' ? ';' : ',');
+
 /** Rows as CSV, with the byte-order mark by which Excel knows UTF-8. */
 export const csv = (rows: string[][]): string =>
-  `\uFEFF${rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
+  `\uFEFF${rows.map((row) => `${row.map(cell).join(separator())}\r\n`).join('')}`;
