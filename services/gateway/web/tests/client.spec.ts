@@ -9,6 +9,7 @@ import { openPage, railOf } from './support/navigation';
 import type { Phones } from './support/phones';
 import { HELIO, HOSTILE, MARKUP, MIRA, REFUNDS, SUPPORT, TASKS, today, VERA } from './support/scene';
 import { until } from './support/until';
+import { workbook } from './russian/workbook';
 
 const company_id = HELIO;
 
@@ -128,9 +129,7 @@ test('a call of the running month is disputed from its page, and the operator an
   await submit(page, 'Dispute this call', { 'What is wrong?': 'A test call' });
   await page.getByRole('heading', { level: 1, name: '€0.60 disputed' }).waitFor();
   await page.getByRole('link', { name: /not invoiced yet$/ }).click();
-  const download = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Download the items so far' }).click();
-  expect(Buffer.concat(await (await (await download).createReadStream()).toArray()).toString()).toContain(contact);
+  expect((await workbook(page, 'Download the items so far')).rows.flat()).toContain(contact);
 
   const operator = await signIn('administrator', '/admin/billing');
   await operator.getByRole('link', { name: 'A test call' }).click();
