@@ -1,9 +1,10 @@
-// Every page of each role's navigation at 1366 × 768, in both languages, with long names.
+// Every page of each role's navigation at 1366 × 768, in both languages, with long names. Russian pages have no English.
 import type { Page } from '@playwright/test';
 
 import { expect, test } from '../support/fixtures';
 import { LAPTOP, layoutFaults, LONG_NAME } from '../support/layout';
 import { entriesOf, railOf } from '../support/navigation';
+import { englishOn, watchTypedTexts } from './english';
 import { settled, watchRequests } from './requests';
 
 /** Other tests share the demo, so the names change only on their way to this page. */
@@ -16,6 +17,7 @@ async function prepare(page: Page): Promise<void> {
       return new Response((await response.text()).replaceAll(/Northwind[^"]*|Aurora Travel GmbH/g, name), response);
     };
   }, LONG_NAME);
+  await watchTypedTexts(page);
   await watchRequests(page);
 }
 
@@ -40,6 +42,7 @@ for (const language of ['en', 'ru'] as const) {
         await expect(page.locator('h1').first()).not.toHaveText(/^(Nothing is here|This page could not be drawn)/);
         await settled(page);
         expect.soft(await layoutFaults(page), href).toEqual([]);
+        if (language === 'ru') expect.soft(await englishOn(page), href).toEqual([]);
         expect(await railOf(page).textContent(), href).toBe(groups);
         if (!href.includes('/wall')) expect(await placesOf(page), href).toEqual(places);
       }
