@@ -164,7 +164,7 @@ fn a_sheet_is_read_however_dates_and_times_are_written_and_refused_with_its_line
 fn a_file_for_people_has_names_where_they_are_read_back() {
     let mut centre = Centre::with_agents(germany(), &["anna", "007"]);
     let (week, rows) = (centre.week(), "agt_007,23,08:00,12:00|anna,23,09:00,13:00,,,yes");
-    centre.draft(&week, rows);
+    centre.draft(&week, centre.shifts(&week, rows).unwrap());
     let wording = sheet::SheetWording { headings: sheet::COLUMNS, name: "note", yes: "да", separator: ';' };
     let written = sheet::write(&centre.planner(), &week, Some(&wording));
     let lines: Vec<_> = written.lines().skip(1).collect();
