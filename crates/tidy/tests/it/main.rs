@@ -113,6 +113,7 @@ const EDGES: &[(&str, &[&str])] = &[
     ("kernel", &["vocabulary"]),
     ("vocabulary", &[]),
     ("csv", &[]),
+    ("text", &[]),
     ("stores", &["vocabulary"]),
     ("facts", &["vocabulary"]),
     ("samples", &["vocabulary", "facts"]),
