@@ -249,6 +249,10 @@ impl LineWriter {
 
     fn money(&self, micros: i64) -> String {
         let places = u8::try_from(self.currency.decimals()).unwrap_or_default();
-        format!("{} {}", self.language.number(Decimal::new(micros, 6), places), self.currency)
+        let currency = match (self.language, self.currency.as_str()) {
+            (Language::Russian, "RUB") => "₽",
+            (_, code) => code,
+        };
+        format!("{} {currency}", self.language.number(Decimal::new(micros, 6), places))
     }
 }
