@@ -133,7 +133,8 @@ fn a_sole_proprietor_without_vat_signs_alone_and_numbers_have_labels() {
         (Language::Russian, "Без НДС (УСН): —"),
         (Language::Russian, "Индивидуальный предприниматель (подпись"),
         (Language::English, "Your registration HRB 7"),
-        (Language::German, "USt-IdNr. DE123456788"),
+        (Language::English, "VAT ID DE123456788"),
+        (Language::German, "Ihr Registereintrag HRB 7"),
     ] {
         let text = text_of(&document, language);
         assert!(text.contains(expected) && !text.contains("ctr_"), "{expected}: {text}");

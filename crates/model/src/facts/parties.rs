@@ -110,7 +110,8 @@ pub struct Invoicing {
 impl Invoicing {
     /// Whether it has details that came with version 25 of the directory log.
     pub fn extended(&self) -> bool {
-        self.party.extended() || !self.party.tax_number.is_empty() || !self.contract.is_empty()
+        let inn = self.party.russian() && !self.party.tax_number.is_empty();
+        inn || self.party.extended() || !self.contract.is_empty()
     }
 }
 

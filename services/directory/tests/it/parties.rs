@@ -206,10 +206,10 @@ fn russian_numbers_are_checked_and_a_seller_without_newer_keys_gets_notices() {
     let buyer = "address: { street: A 1, city: Тула, country: RU }, tax_number: 500100732259, vat: 22 %";
     assert_eq!(reasons(seller, buyer), "");
     for (right, wrong, reason) in [
-        ("7700123459", "7700213459", "the check digits of this INN are wrong"),
+        (" 7700123459", " 7700213459", "the check digits of this INN are wrong"),
         ("500100732259", "500100732258", "the check digits of this INN are wrong"),
         ("500100732259", "50010073225", "an INN has 10 digits, or 12 for a sole proprietor"),
-        ("7700123459", "500100732259", "a sole proprietor has no KPP"),
+        (" 7700123459", " 500100732259", "a sole proprietor has no KPP"),
         ("770001001", "77000100", "a KPP has 9 characters, as 770101001"),
         ("1267700123459", "304500116000158", "the check digit of this OGRN is wrong"),
         ("044525225", "44525225", "a BIK has 9 digits"),

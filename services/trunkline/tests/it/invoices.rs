@@ -211,7 +211,7 @@ fn a_russian_invoice_has_its_details_and_an_act_that_never_changes() {
     }
     let xml = String::from_utf8(done(&cluster, &["invoice", "cmp_romashka", "СЧ-000001", "--ubl"])).unwrap();
     assert!(
-        xml.contains("Договор № 14") && xml.contains("7700123459") && !xml.contains("7800123452"),
+        xml.contains("Договор № 14") && xml.contains(">7700123459") && !xml.contains("7800123452"),
         "{xml}"
     );
 
