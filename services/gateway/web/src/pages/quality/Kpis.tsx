@@ -16,7 +16,7 @@ import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Rows } from '../../parts/Rows';
 import { Failed } from '../../parts/Why';
-import { csv, download, separator } from '../admin/lists/download';
+import { csv, download } from '../admin/lists/download';
 import { KpiParts } from './KpiParts';
 import { MonthSelect, useMonths } from './MonthSelect';
 
@@ -35,11 +35,14 @@ export function Kpis(): ReactNode {
       const rows = (await bonusesOf(month)).map((it) => {
         const { amountMicros = '0', currency = '' } = it.amount ?? {};
         // An amount is no user's text, so a negative one keeps its sign and stays a number.
-        const line = csv([[it.agentId, it.staffNumber, name(it.agentId), it.month, String(it.revision), currency]]);
-        const amount = decimal(exact(amountMicros), 6).replace('.', separator() === ';' ? ',' : '.');
-        return `${line.slice(1, -2)}${separator()}${amount}\r\n`;
+        const line = csv(
+          [[it.agentId, it.staffNumber, name(it.agentId), it.month, String(it.revision), currency]],
+          ',',
+        );
+        return `${line.slice(1, -2)},${decimal(exact(amountMicros), 6)}\r\n`;
       });
-      const head = csv([t('kpi.payrollHeadings').split(', ')]);
+      // Payroll software reads this file, so it is the same in every language.
+      const head = csv([['agent_id', 'staff_number', 'name', 'earned_in', 'revision', 'currency', 'amount']], ',');
       download(`bonuses-${month}.csv`, head + rows.join(''));
     },
   });

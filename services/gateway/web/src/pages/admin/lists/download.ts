@@ -12,8 +12,8 @@ export function download(name: string, text: string): void {
 const cell = (text: string) => `"${text.replace(/^[=+\-@\t\r]/, "'$&").replaceAll('"', '""')}"`;
 
 /** A Russian spreadsheet has decimal commas, and does not split a line at them. */
-export const separator = (): string => (document.documentElement.lang === 'ru' ? ';' : ',');
+const localSeparator = (): string => (document.documentElement.lang === 'ru' ? ';' : ',');
 
 /** Rows as CSV, with the byte-order mark by which Excel knows UTF-8. */
-export const csv = (rows: string[][]): string =>
-  `\uFEFF${rows.map((row) => `${row.map(cell).join(separator())}\r\n`).join('')}`;
+export const csv = (rows: string[][], separator: string = localSeparator()): string =>
+  `\uFEFF${rows.map((row) => `${row.map(cell).join(separator)}\r\n`).join('')}`;
