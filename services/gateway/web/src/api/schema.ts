@@ -23586,7 +23586,7 @@ export interface operations {
     DownloadInvoice: {
         parameters: {
             query?: {
-                format?: "INVOICE_FORMAT_UNSPECIFIED" | "INVOICE_FORMAT_PDF" | "INVOICE_FORMAT_UBL" | "INVOICE_FORMAT_CSV" | "INVOICE_FORMAT_ITEMS" | "INVOICE_FORMAT_ITEMS_XLSX" | "INVOICE_FORMAT_ACT";
+                format?: "INVOICE_FORMAT_UNSPECIFIED" | "INVOICE_FORMAT_PDF" | "INVOICE_FORMAT_UBL" | "INVOICE_FORMAT_CSV" | "INVOICE_FORMAT_ITEMS" | "INVOICE_FORMAT_ITEMS_XLSX" | "INVOICE_FORMAT_ACT" | "INVOICE_FORMAT_ITEMS_XLSX_TRANSLATED";
                 language?: string;
                 month?: string;
             };
