@@ -1,1 +1,0 @@
-export{n as EarlierState}from"./Corrections-B_v083LF.js";

@@ -1,1 +1,0 @@
-import{ut as e}from"./parts-3URtXMMJ.js";import{K as t}from"./fields-CsBrp9in.js";import{B as n}from"./packages-D9srQnvs.js";var r=n();function i(){let n=e();return r.jsxs(r.Fragment,{children:[r.jsx(t,{name:`first`,label:n(`roster.firstDay`),isRequired:!0}),r.jsx(t,{name:`last`,label:n(`roster.lastDay`)})]})}export{i as t};

@@ -1,0 +1,1 @@
+export{n as Transcript}from"./Transcript-CJeg6f6Q.js";

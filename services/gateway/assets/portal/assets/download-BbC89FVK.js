@@ -1,2 +1,0 @@
-function e(e,t){let n=document.createElement(`a`);n.href=URL.createObjectURL(new Blob([t])),n.download=e,n.click(),setTimeout(()=>URL.revokeObjectURL(n.href),6e4)}var t=e=>`"${e.replace(/^[=+\-@\t\r]/,`'$&`).replaceAll(`"`,`""`)}"`,n=e=>`﻿${e.map(e=>`${e.map(t).join(`,`)}\r
-`).join(``)}`;export{e as n,n as t};

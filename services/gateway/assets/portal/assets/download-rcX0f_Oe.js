@@ -1,0 +1,2 @@
+function e(e,t){let n=document.createElement(`a`);n.href=URL.createObjectURL(new Blob([t])),n.download=e,n.click(),setTimeout(()=>URL.revokeObjectURL(n.href),6e4)}var t=e=>`"${e.replace(/^[=+\-@\t\r]/,`'$&`).replaceAll(`"`,`""`)}"`,n=()=>document.documentElement.lang===`ru`?`;`:`,`,r=(e,r=n())=>`﻿${e.map(e=>`${e.map(t).join(r)}\r
+`).join(``)}`;export{e as n,r as t};

@@ -1,0 +1,1 @@
+export{r as signIn}from"./signIn-d4By9TNj.js";
