@@ -54,6 +54,7 @@ export function useAuditColumns(): Column<Audited>[] {
 /** A call leads to its story. */
 function Subject({ of: { companyId, subject } }: { of: Entry }): ReactNode {
   const name = useNames();
+  if (/^revision \d+$/.test(subject)) return <ServerText of={subject} />;
   if (!companyId || !subject.startsWith('ctc_')) return <span className="token">{name(subject) || '–'}</span>;
   return (
     <Link to="/$company/calls/$contact" params={{ company: companyId, contact: subject }} className="token unbroken">

@@ -99,6 +99,7 @@ export function useWords(): Words {
       if (key === 'time_zone') return city(text);
       if (key === 'origins') return readableOrigin(text);
       if (PROMPTS.test(key) && promptTitle) return promptTitle(text);
+      if (key === 'price') return text.replace(/per (minute|hour|1000?)$/, (it) => option(it.replace(' ', '_')));
       const ms = msOfSpan(text);
       if (ms !== undefined)
         return ms > 120_000 && ms % 60_000 === 0

@@ -180,7 +180,7 @@ function ActionFields({ action }: { action: string }): ReactNode {
           <CountField k="tries" fallback={3} />
           {action === 'rating' && <WordField k="scale" of="csat nps" required />}
           {action === 'digits' && <CountField k="least" fallback={1} />}
-          {action === 'digits' && <CountField k="most" />}
+          {action === 'digits' && <CountField k="most" label={t('setup.flow.mostDigits')} />}
           {action === 'digits' && <TickField k="secret" />}
         </Part>
       );

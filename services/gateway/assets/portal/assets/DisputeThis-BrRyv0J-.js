@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-s7X6z9aB.js";

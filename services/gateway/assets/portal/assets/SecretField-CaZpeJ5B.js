@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-kHZ9UszI.js";

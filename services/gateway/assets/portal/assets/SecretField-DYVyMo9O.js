@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-Bm_IopB5.js";
