@@ -29,6 +29,9 @@ export const watchTypedTexts = (page: Page) =>
       // A calendar or a flow without a name is called after the id that its document gave it.
       const id = typeof value === 'string' && /^(?:cal|flw)_(.)(.*)/.exec(value);
       if (id) typed.add(id[1]!.toUpperCase() + id[2]!.replaceAll('-', ' '));
+      // A trunk's only name is the id that was typed. A contact reason is a path; every other `reason` may be the server's.
+      if (key === 'trunkId') typed.add(String(value).replace(/^trk_/, ''));
+      if (key === 'reasons') (value as { reason?: string }).reason?.split('/').forEach((it) => typed.add(it));
       if (value && typeof value === 'object')
         for (const [inner, it] of Object.entries(value)) visit(Array.isArray(value) ? key : `${key}.${inner}`, it);
       return value;
