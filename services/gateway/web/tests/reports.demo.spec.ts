@@ -86,7 +86,10 @@ test('a report by agent has the agents’ names, and an earlier state says what 
   const { rows } = await report(cluster, to, 'agent');
   const { names } = await cluster.get('/v1/companies/{company_id}/names', AURORA);
   const page = await signIn('manager', `/cmp_aurora/reports?from=${to}&to=${to}&step=agent`);
-  const expected = rows.map(({ agentId }) => names.find((it) => it.id === agentId)?.name ?? 'Not answered by an agent');
+  const expected = rows
+    .map(({ agentId }) => names.find((it) => it.id === agentId)?.name ?? '')
+    .toSorted(new Intl.Collator('en').compare)
+    .map((it) => it || 'Not answered by an agent');
   await expect(page.getByRole('table', { name: 'Reports' }).locator('tbody td:first-child')).toHaveText(expected);
   // The month itself is published only a quarter of an hour into the next.
   const day = `${invoice.month}-15`;

@@ -37,7 +37,9 @@ export function ReportFigures({ company, report, period, asked, until, terms }: 
   const columns = useTallyColumns(company, t(by ? `column.${by}` : `step.${period.step}`));
   const stretches = stretchesOf(report);
   const all = callsOfReport(report, asked);
-  const rows = stretches.map((it): Row & { name: string } => {
+  // The row without an agent has no name, so it comes first.
+  const ordered = by ? sortedByName(stretches, (it) => named(it.of)) : stretches;
+  const rows = ordered.map((it): Row & { name: string } => {
     const name = by ? named(it.of) || t('reports.noAgent') : stepName(it.from, period.step, formats);
     return {
       key: `${it.from} ${it.of}`,
@@ -62,7 +64,7 @@ export function ReportFigures({ company, report, period, asked, until, terms }: 
       <DataTable
         label={t('nav.reports')}
         columns={columns}
-        rows={by ? sortedByName(rows, (it) => it.name) : rows}
+        rows={rows}
         id={(row) => row.key}
         total={Object.fromEntries(
           columns.map((column) => [column.id, column.id === 'name' ? t('reports.total') : column.cell(whole)]),
