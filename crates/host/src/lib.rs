@@ -29,6 +29,7 @@ pub mod owner_client;
 pub mod placement;
 pub mod platform;
 pub mod projection;
+pub mod search_index;
 pub mod session_token;
 pub mod snapshots;
 pub mod sources;

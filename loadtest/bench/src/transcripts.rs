@@ -9,9 +9,9 @@ use std::time::Instant;
 use serde_json::json;
 use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::CompanyId;
-use trunkline_quality::TranscriptIndex;
 use trunkline_rig::{Bar, BenchVerdict};
-use trunkline_speech::search::{Query, entry};
+use trunkline_runtime_host::search_index::SearchIndex;
+use trunkline_search::{Codes, Query, entry};
 
 const DAY_COUNT: u64 = 30;
 const DAY_MS: u64 = 86_400_000;
@@ -39,7 +39,7 @@ struct Corpus {
     words: Vec<String>,
     count: u64,
     company_id: CompanyId,
-    index: TranscriptIndex,
+    index: SearchIndex,
     byte_count: usize,
     _dir: tempfile::TempDir,
 }
@@ -52,7 +52,7 @@ impl Corpus {
         };
         let (words, dir) = ((0..VOCABULARY_LEN).map(word).collect(), tempfile::tempdir()?);
         let (company_id, index) =
-            ("cmp_bench".parse().map_err(io::Error::other)?, TranscriptIndex::new(dir.path().to_owned()));
+            ("cmp_bench".parse().map_err(io::Error::other)?, SearchIndex::new(dir.path().to_owned()));
         let mut corpus = Self { words, count, company_id, index, byte_count: 0, _dir: dir };
         for day in 0..DAY_COUNT {
             let numbers = (day * count).div_ceil(DAY_COUNT)..((day + 1) * count).div_ceil(DAY_COUNT);
@@ -60,9 +60,9 @@ impl Corpus {
                 let mut entries = Vec::new();
                 for number in first..numbers.end.min(first + 1_000) {
                     let (at_ms, id) = ((number * DAY_COUNT * DAY_MS / count) as i64, format!("{number:030}"));
-                    entries.extend(
-                        corpus.with_transcript(number, |speakers| entry(at_ms, &id, 1, KEY, speakers)),
-                    );
+                    entries.extend(corpus.with_transcript(number, |speakers| {
+                        entry(at_ms, &id, 1, KEY, Codes::ByPrefix, speakers)
+                    }));
                 }
                 corpus.index.add(&corpus.company_id, (day * DAY_MS) as i64, &entries, || true)?;
                 corpus.byte_count += entries.len();
@@ -99,8 +99,7 @@ impl Corpus {
             CANDIDATE_COUNT_MAX,
         )?;
         let mut read_count = 0;
-        let numbers =
-            candidates.iter().filter_map(|it| it.contact_id.parse().ok()).inspect(|_| read_count += 1);
+        let numbers = candidates.iter().filter_map(|it| it.id.parse().ok()).inspect(|_| read_count += 1);
         let hits = numbers.filter(|it| self.matches(query, *it)).take(PAGE_LEN).collect();
         Ok((hits, read_count))
     }
@@ -114,7 +113,9 @@ impl Corpus {
             ("two rare words", format!("{} {}", word(3_000), word(4_000))),
             ("a phrase of three words", format!("\"{} {} {}\"", word(3), word(20), word(40))),
         ];
-        texts.map(|(name, text)| (name, Query::parse(&text).expect("it has a word, and is short")))
+        texts.map(|(name, text)| {
+            (name, Query::parse(&text, Codes::ByPrefix).expect("it has a word, and is short"))
+        })
     }
 
     fn measure(&self, verdict: &mut BenchVerdict) -> io::Result<()> {

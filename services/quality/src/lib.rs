@@ -28,7 +28,7 @@ use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 
 pub use crate::config::QualityConfig;
 use crate::service::{Cells, Context};
-pub use crate::speech::{Candidate, SpeechConfig, TranscriptIndex};
+pub use crate::speech::SpeechConfig;
 
 /// Runs quality until shutdown: answers on `listener`, owns its share of the cells, and stands by for the others.
 pub fn run(

@@ -1,8 +1,8 @@
 //! Speech analytics without input or output: who speaks when, what goes to a speech-to-text server, which words are masked,
-//! and how transcripts are searched.
+//! and which phrases were said.
 //!
 //! Times are milliseconds from the start of a recording. The crate handles every sample of every recording, so it is
-//! optimised in debug builds too, and depends on nothing.
+//! optimised in debug builds too.
 
 mod audio;
 mod figures;
@@ -11,7 +11,6 @@ mod masking;
 mod numbers;
 mod phrases;
 mod piece;
-pub mod search;
 pub mod spans;
 #[cfg(test)]
 mod tests;

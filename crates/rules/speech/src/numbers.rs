@@ -1,6 +1,6 @@
 //! Reads the words of a transcript as digits, in English, Russian and German.
 
-use crate::phrases::words;
+use trunkline_search::words;
 
 const ONE_DIGIT: &str = "zero oh nought one two three four five six seven eight nine niner \
     ноль нуль один одна два две три четыре пять шесть семь восемь девять \

@@ -1,5 +1,7 @@
 //! Finds a phrase in a transcript that has errors.
 
+use trunkline_search::{words, words_of_lines};
+
 /// Words that reverse a sentence, in English, German, French, Spanish and Russian.
 const NEGATIONS: [&str; 18] = [
     "no",
@@ -21,21 +23,6 @@ const NEGATIONS: [&str; 18] = [
     "не",
     "никогда",
 ];
-
-/// The words of a text in lower case, without punctuation. `Don't` is `dont`, and `ё` is `е`.
-pub(crate) fn words(text: &str) -> Vec<String> {
-    let plain = text.to_lowercase().replace(['\'', '’'], "").replace('ё', "е");
-    plain.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).map(str::to_owned).collect()
-}
-
-/// The words of consecutive lines, each with the index of its line.
-pub(crate) fn words_of_lines(lines: &[&str]) -> Vec<(usize, String)> {
-    lines
-        .iter()
-        .enumerate()
-        .flat_map(|(index, line)| words(line).into_iter().map(move |it| (index, it)))
-        .collect()
-}
 
 /// The line of one speaker in which a phrase begins. One word in five may be wrong, missing or added, but no negation.
 ///

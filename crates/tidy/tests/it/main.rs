@@ -36,7 +36,7 @@ const LAYERS: &[(&str, &str)] = &[
     // An API that the host named would rebuild every service when it changes.
     (
         "crates/host",
-        "model directory-rules proto schemas agent-state-api routing-api runtime runtime-log runtime-places runtime-stores runtime-keys",
+        "model directory-rules proto schemas agent-state-api routing-api runtime runtime-log runtime-places runtime-stores runtime-keys search",
     ),
     ("crates/https", ""),
     ("crates/invoices", "model"),
@@ -48,7 +48,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("crates/rig", ""),
     ("crates/rules/agent-state", BELOW_RULES),
     ("crates/rules/billing", "model directory-rules work"),
-    ("crates/rules/channels", BELOW_RULES),
+    ("crates/rules/channels", "model directory-rules search"),
     ("crates/rules/dialler", "model directory-rules pacing"),
     ("crates/rules/directory", "model"),
     ("crates/rules/gateway", BELOW_RULES),
@@ -57,8 +57,9 @@ const LAYERS: &[(&str, &str)] = &[
     ("crates/rules/quality", BELOW_RULES),
     ("crates/rules/reporting", "model directory-rules work"),
     ("crates/rules/routing", BELOW_RULES),
+    ("crates/rules/search", ""),
     ("crates/rules/solver", ""),
-    ("crates/rules/speech", ""),
+    ("crates/rules/speech", "search"),
     ("crates/rules/webhooks", BELOW_RULES),
     ("crates/rules/work", "model"),
     ("crates/rules/workforce", "model directory-rules reporting-rules solver work"),
@@ -87,7 +88,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("services/gateway", "https"),
     ("services/media", "https media-audio media-sip rig"),
     // It reads the draft of a form for its preview.
-    ("services/quality", "directory-document https speech"),
+    ("services/quality", "directory-document https search speech"),
     ("services/reporting", "invariants workforce-rules exports work"),
     ("services/routing", ""),
     ("services/workforce", "exports replay tables solver"),

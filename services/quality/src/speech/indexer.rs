@@ -18,7 +18,7 @@ use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechResult, each_result, transcripts};
 use trunkline_runtime::id_generator::{contact_prefixes, time_of};
 use trunkline_runtime_keys::{Erasure, FinishedMark};
-use trunkline_speech::search::entry;
+use trunkline_search::{Codes, entry};
 
 use super::worker::POLL_INTERVAL;
 use super::{DAY_MS, arrived_at, blocking, id_ranges, is_deleted, kept_from, speakers};
@@ -148,7 +148,7 @@ async fn add_missing(port: &Port, (day, company_id): CompanyDay) -> Result<Optio
     let compared = port.read(move |rows| {
         let (mut indexed, mut missing) = (BTreeSet::new(), Vec::new());
         let len = index.scan_day(&company_id, day, &mut |it| {
-            indexed.insert((it.contact_id.to_vec(), it.recording));
+            indexed.insert((it.id.to_vec(), it.number));
         })?;
         for (first, end) in id_ranges(ms..ms + DAY_MS) {
             each_result(rows, &company_id, (&first, &end), |SpeechResult { key, phrases, .. }| {
@@ -180,7 +180,14 @@ async fn add(context: &Arc<Context>, key: RecordingKey) -> Result<Option<u64>, S
     let (secret, context) = (index_key(context, &key.company_id).await?, Arc::clone(context));
     blocking(move || {
         let at_ms = arrived_at(&key).0;
-        let entry = entry(at_ms, key.contact_id.as_str(), key.recording, secret, &speakers(&transcript));
+        let entry = entry(
+            at_ms,
+            key.contact_id.as_str(),
+            key.recording,
+            secret,
+            Codes::ByPrefix,
+            &speakers(&transcript),
+        );
         context.speech.index.add(&key.company_id, at_ms, &entry, || !is_deleted(&context, &key))?;
         Ok(Some(entry.len() as u64))
     })
@@ -228,13 +235,12 @@ fn erase(context: &Context, erasure: &Erasure) -> io::Result<()> {
     let Ok(company_id) = CompanyId::parse(&erasure.company_id) else { return Ok(()) };
     let index = &context.speech.index;
     if erasure.everyone {
-        index.remove(&company_id, i64::MIN..erasure.erased_at_ms + 1, |it| {
-            it.arrived_at_ms <= erasure.erased_at_ms
-        })?;
+        index
+            .remove(&company_id, i64::MIN..erasure.erased_at_ms + 1, |it| it.at_ms <= erasure.erased_at_ms)?;
     }
     erasure.contacts.iter().try_for_each(|contact| {
         let at_ms = time_of(&contact.contact_id).unwrap_or_default().0;
-        index.remove(&company_id, at_ms..at_ms + 1, |it| it.contact_id == contact.contact_id.as_bytes())
+        index.remove(&company_id, at_ms..at_ms + 1, |it| it.id == contact.contact_id.as_bytes())
     })
 }
 

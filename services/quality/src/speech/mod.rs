@@ -5,13 +5,12 @@
 //! | take waiting recordings, and retry | `worker.rs` |
 //! | measure a recording; transcribe it | `analysis.rs`; `transcription.rs` |
 //! | ask the speech-to-text server; ask media | `recogniser.rs` and `server.rs`; `files.rs` |
-//! | the search index on disk; fill and prune it | `index.rs`; `indexer.rs` |
+//! | fill and prune the search index | `indexer.rs` |
 //! | an evaluated agent's part of a recording | `own_recordings.rs` |
 //! | gRPC | `service.rs` |
 
 mod analysis;
 mod files;
-mod index;
 mod indexer;
 pub(crate) mod own_recordings;
 mod recogniser;
@@ -32,27 +31,25 @@ use trunkline_quality_rules::speech::{RecordingKey, SpeechStage};
 use trunkline_runtime::id_generator::{contact_prefixes, time_of};
 use trunkline_runtime_host::cell_host::request::blocking;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::search_index::{DAY_MS, SearchIndex};
 use trunkline_speech::Span;
 
 use self::files::RecordingFiles;
-pub use self::index::{Candidate, TranscriptIndex};
 pub(crate) use self::indexer::{IndexProgress, prune};
 pub use self::server::SpeechConfig;
 pub(crate) use self::service::SpeechApi;
 use crate::port::Port;
 use crate::service::Context;
 
-const DAY_MS: i64 = 86_400_000;
-
 /// What the cells of a process share.
 pub(crate) struct Speech {
     files: RecordingFiles,
-    index: Arc<TranscriptIndex>,
+    index: Arc<SearchIndex>,
 }
 
 impl Speech {
     pub fn new(platform: &Platform) -> Self {
-        let index = TranscriptIndex::new(platform.data_dir.join("quality").join("transcripts"));
+        let index = SearchIndex::new(platform.data_dir.join("quality").join("transcripts"));
         Self { files: RecordingFiles::new(platform), index: Arc::new(index) }
     }
 }

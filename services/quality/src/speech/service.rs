@@ -16,10 +16,11 @@ use trunkline_quality_rules::speech::{RecordingKey, SpeechResult, SpeechStage, e
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 use trunkline_runtime_host::cell_host::request::{id, invalid};
-use trunkline_speech::search::{QUERY_LEN_MAX, Query, QueryError};
+use trunkline_runtime_host::search_index::{Candidate, malformed_query};
+use trunkline_search::{Codes, Query};
 
 use super::worker::ANALYSIS_AGE_MAX;
-use super::{Candidate, arrived_at, blocking, id_ranges, indexer, is_deleted, speakers, transcription};
+use super::{arrived_at, blocking, id_ranges, indexer, is_deleted, speakers, transcription};
 use crate::port::Port;
 use crate::service::Cells;
 
@@ -88,12 +89,7 @@ impl SpeechService for SpeechApi {
     ) -> Result<Response<api::SearchTranscriptsResponse>, Status> {
         let request = request.into_inner();
         let company_id: CompanyId = id(&request.company_id)?;
-        let query = Query::parse(&request.query).map_err(|error| match error {
-            QueryError::Empty => invalid("MALFORMED_QUERY", "query: expected at least one word"),
-            QueryError::TooLong => {
-                invalid("MALFORMED_QUERY", format!("query: expected at most {QUERY_LEN_MAX} bytes"))
-            }
-        })?;
+        let query = Query::parse(&request.query, Codes::ByPrefix).map_err(malformed_query)?;
         let period = period(request.from_ms, request.to_ms)?;
         let pager = Pager::new(0, &request.page_token, PageSizes::new(PAGE_LEN, PAGE_LEN))?;
         let port = self.0.of_company(&company_id)?;
@@ -147,10 +143,10 @@ async fn hit(
     query: &Query,
     candidate: &Candidate,
 ) -> Result<Option<api::TranscriptHit>, Status> {
-    let Ok(contact_id) = candidate.contact_id.parse() else { return Ok(None) };
+    let Ok(contact_id) = candidate.id.parse() else { return Ok(None) };
     let (context, key) = (
         port.context(),
-        RecordingKey { company_id: company_id.clone(), contact_id, recording: candidate.recording },
+        RecordingKey { company_id: company_id.clone(), contact_id, recording: candidate.number },
     );
     let (transcript, wanted) = (
         context.speech.files.get::<api::Transcript>(&key, RecordingFileKind::Transcript).await?,
@@ -168,7 +164,7 @@ async fn hit(
         found.contains(&(speaker, counts[speaker] - 1))
     });
     lines.truncate(LINE_COUNT_MAX);
-    let Candidate { arrived_at_ms, contact_id, recording } = candidate.clone();
+    let Candidate { at_ms: arrived_at_ms, id: contact_id, number: recording } = candidate.clone();
     Ok(Some(api::TranscriptHit { contact_id, recording, arrived_at_ms, agent_id, lines }))
 }
 
@@ -225,15 +221,4 @@ fn period(from_ms: i64, to_ms: i64) -> Result<std::ops::Range<i64>, Status> {
         return Err(invalid("MALFORMED_PERIOD", "expected 0 <= from_ms < to_ms"));
     }
     Ok(period)
-}
-
-impl Cursor for Candidate {
-    fn to_token(&self) -> String {
-        (self.arrived_at_ms, self.recording, self.contact_id.clone()).to_token()
-    }
-
-    fn from_token(token: &str) -> Option<Self> {
-        let (arrived_at_ms, recording, contact_id) = Cursor::from_token(token)?;
-        Some(Self { arrived_at_ms, contact_id, recording })
-    }
 }

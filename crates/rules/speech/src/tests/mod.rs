@@ -1,6 +1,5 @@
 mod masking;
 
-use crate::search::{self, Query, QueryError};
 use crate::spans::difference;
 use crate::{Audio, Piece, Segment, Span, Speaker, TalkFigures, find_phrase};
 
@@ -133,40 +132,4 @@ fn a_negation_is_never_the_word_that_may_differ() {
     ] {
         assert_eq!(find_phrase(&[said], phrase), line, "{said}");
     }
-}
-
-#[test]
-fn the_index_finds_what_the_transcript_has() {
-    let speakers = [
-        vec!["I want a refund for my", "cancelled trip, booking 482913."],
-        vec!["Оформим возврат по e-mail."],
-    ];
-    for (query, found) in [
-        ("REFUND", true),
-        ("cancel возвр", true),
-        ("cancelled", true),
-        ("cancellation", false),
-        ("ref", false),
-        ("\"my cancelled trip\"", true),
-        ("«trip cancelled»", false),
-        ("“482913 оформим”", false),
-        ("e-mail 482913", true),
-        ("refund voucher", false),
-    ] {
-        let query = Query::parse(query).unwrap();
-        assert_eq!(query.find(&speakers).is_some(), found, "{query:?}");
-        for key in [None, Some(7)] {
-            let entry = search::entry(5, "ctc_a", 2, key, &speakers);
-            let (mut candidates, file) = (Vec::new(), [&entry[..], &entry[..entry.len() - 1]].concat());
-            let read_len = search::scan(&file, Some(&query.probe(Some(7))), &mut |it| {
-                candidates.push((it.arrived_at_ms, it.contact_id.to_vec(), it.recording));
-            });
-            assert_eq!(read_len, entry.len(), "a torn entry is not read");
-            assert_eq!(candidates, Vec::from_iter(found.then(|| (5, b"ctc_a".to_vec(), 2))), "{query:?}");
-        }
-    }
-    assert_eq!(
-        (Query::parse(" \"\" ?"), Query::parse(&"a".repeat(201))),
-        (Err(QueryError::Empty), Err(QueryError::TooLong))
-    );
 }

@@ -1,35 +1,92 @@
-//! The search index on disk: for each company and day of UTC, one file of `trunkline_speech::search` entries. All methods block.
+//! A search index on disk: for each company and day of UTC, one file of `trunkline_search` entries. All methods block.
 //!
-//! It is a cache of the transcripts that media keeps. A file that is deleted is filled again.
+//! It is a cache of transcripts (ADR 0055) or of threads (ADR 0089). Its service fills a deleted file again.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufWriter, Read as _, Write as _};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use parking_lot::Mutex;
-use trunkline_model::vocabulary::CompanyId;
-use trunkline_speech::search::{ENTRY_LEN_MAX, Entry, Probe, scan};
+use tonic::Status;
+use trunkline_model::vocabulary::{CompanyId, Millis};
+use trunkline_runtime::paging::Cursor;
+use trunkline_search::{ENTRY_LEN_MAX, Entry, Probe, QUERY_LEN_MAX, QueryError, scan};
 
-use super::DAY_MS;
+use crate::cell_host::request::invalid;
 
-/// A transcript that may match. Candidates sort by arrival.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Candidate {
-    /// Unix time at which the contact arrived.
-    pub arrived_at_ms: i64,
-    pub contact_id: String,
-    pub recording: u32,
+pub const DAY_MS: i64 = Millis::DAY.0;
+
+pub fn malformed_query(error: QueryError) -> Status {
+    match error {
+        QueryError::Empty => invalid("MALFORMED_QUERY", "query: expected at least one word"),
+        QueryError::TooLong => {
+            invalid("MALFORMED_QUERY", format!("query: expected at most {QUERY_LEN_MAX} bytes"))
+        }
+    }
 }
 
-pub struct TranscriptIndex {
+/// A document that may match. Candidates sort by time.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Candidate {
+    pub at_ms: i64,
+    pub id: String,
+    pub number: u32,
+}
+
+impl Cursor for Candidate {
+    fn to_token(&self) -> String {
+        (self.at_ms, self.number, self.id.clone()).to_token()
+    }
+
+    fn from_token(token: &str) -> Option<Self> {
+        let (at_ms, number, id) = Cursor::from_token(token)?;
+        Some(Self { at_ms, id, number })
+    }
+}
+
+/// The newest candidates below a cursor.
+pub struct CandidatePage<'a> {
+    newest: BTreeSet<Candidate>,
+    before: Option<&'a Candidate>,
+    count_max: usize,
+}
+
+impl<'a> CandidatePage<'a> {
+    pub fn new(before: Option<&'a Candidate>, count_max: usize) -> Self {
+        Self { newest: BTreeSet::new(), before, count_max }
+    }
+
+    fn is_full(&self) -> bool {
+        self.newest.len() >= self.count_max
+    }
+
+    pub fn offer(&mut self, at_ms: i64, id: &[u8], number: u32) {
+        if self.is_full() && self.newest.first().is_some_and(|it| at_ms < it.at_ms) {
+            return;
+        }
+        let candidate = Candidate { at_ms, id: String::from_utf8_lossy(id).into_owned(), number };
+        if self.before.is_none_or(|before| candidate < *before) {
+            self.newest.insert(candidate);
+        }
+        if self.newest.len() > self.count_max {
+            self.newest.pop_first();
+        }
+    }
+
+    pub fn newest_first(self) -> Vec<Candidate> {
+        self.newest.into_iter().rev().collect()
+    }
+}
+
+pub struct SearchIndex {
     dir: PathBuf,
     /// Held by each writer. It has the files that are known to end with a whole entry.
     whole: Mutex<BTreeSet<PathBuf>>,
 }
 
-impl TranscriptIndex {
+impl SearchIndex {
     /// The index in a folder, which need not exist.
     pub fn new(dir: PathBuf) -> Self {
         Self { dir, whole: Mutex::default() }
@@ -40,12 +97,29 @@ impl TranscriptIndex {
     }
 
     /// The length of a day's file in bytes; 0 without one.
-    pub(super) fn day_len(&self, company_id: &CompanyId, day: i64) -> u64 {
+    pub fn day_len(&self, company_id: &CompanyId, day: i64) -> u64 {
         fs::metadata(self.path(company_id, day)).map_or(0, |it| it.len())
     }
 
+    /// The days that have a file, each with its length.
+    pub fn day_lens(&self, company_id: &CompanyId) -> io::Result<BTreeMap<i64, u64>> {
+        let days = self.days(company_id, i64::MIN..i64::MAX)?.into_iter().map(|(ms, _)| ms / DAY_MS);
+        Ok(days.map(|day| (day, self.day_len(company_id, day))).collect())
+    }
+
+    /// Passes on the entries of all days that fit a probe, for an index whose entries may be younger than their files.
+    pub fn scan(
+        &self,
+        company_id: &CompanyId,
+        probe: &Probe,
+        each: &mut dyn FnMut(Entry<'_>),
+    ) -> io::Result<()> {
+        let days = self.days(company_id, i64::MIN..i64::MAX)?;
+        days.iter().rev().try_for_each(|(_, path)| read(path, Some(probe), each).map(drop))
+    }
+
     /// Returns the length of the day's entries.
-    pub(super) fn scan_day(
+    pub fn scan_day(
         &self,
         company_id: &CompanyId,
         day: i64,
@@ -61,7 +135,7 @@ impl TranscriptIndex {
     pub fn add(
         &self,
         company_id: &CompanyId,
-        arrived_at_ms: i64,
+        at_ms: i64,
         entries: &[u8],
         wanted: impl FnOnce() -> bool,
     ) -> io::Result<()> {
@@ -71,7 +145,7 @@ impl TranscriptIndex {
         }
         let dir = self.dir.join(company_id.as_str());
         fs::create_dir_all(&dir)?;
-        let path = self.path(company_id, arrived_at_ms.div_euclid(DAY_MS));
+        let path = self.path(company_id, at_ms.div_euclid(DAY_MS));
         let mut file = OpenOptions::new().create(true).append(true).open(&path)?;
         if !whole.remove(&path) {
             // A crash or a full disk may have left part of an entry.
@@ -84,7 +158,7 @@ impl TranscriptIndex {
         Ok(())
     }
 
-    /// The newest `count_max` candidates that arrived in `period` and sort below `before`, newest first.
+    /// The newest `count_max` candidates of `period` that sort below `before`, newest first.
     pub fn candidates(
         &self,
         company_id: &CompanyId,
@@ -93,29 +167,23 @@ impl TranscriptIndex {
         before: Option<&Candidate>,
         count_max: usize,
     ) -> io::Result<Vec<Candidate>> {
-        let last_ms = before.map_or(period.end, |it| it.arrived_at_ms.min(period.end));
-        let mut newest = BTreeSet::new();
+        let last_ms = before.map_or(period.end, |it| it.at_ms.min(period.end));
+        let mut page = CandidatePage::new(before, count_max);
         for (_, path) in self.days(company_id, period.start..last_ms.saturating_add(1))?.into_iter().rev() {
-            if newest.len() >= count_max {
+            if page.is_full() {
                 break;
             }
             read(&path, Some(probe), &mut |it| {
-                let contact_id = String::from_utf8_lossy(it.contact_id).into_owned();
-                let candidate =
-                    Candidate { arrived_at_ms: it.arrived_at_ms, contact_id, recording: it.recording };
-                if period.contains(&it.arrived_at_ms) && before.is_none_or(|before| candidate < *before) {
-                    newest.insert(candidate);
-                }
-                if newest.len() > count_max {
-                    newest.pop_first();
+                if period.contains(&it.at_ms) {
+                    page.offer(it.at_ms, it.id, it.number);
                 }
             })?;
         }
-        Ok(newest.into_iter().rev().collect())
+        Ok(page.newest_first())
     }
 
     /// Deletes the days that begin before an instant.
-    pub(super) fn remove_days(&self, company_id: &CompanyId, before_ms: i64) -> io::Result<()> {
+    pub fn remove_days(&self, company_id: &CompanyId, before_ms: i64) -> io::Result<()> {
         let mut whole = self.whole.lock();
         for (_, path) in self.days(company_id, i64::MIN..before_ms)? {
             whole.remove(&path);
@@ -125,7 +193,7 @@ impl TranscriptIndex {
     }
 
     /// Rewrites the days of a period without the entries that are `erased`.
-    pub(super) fn remove(
+    pub fn remove(
         &self,
         company_id: &CompanyId,
         period: Range<i64>,
@@ -197,31 +265,31 @@ fn read(path: &Path, probe: Option<&Probe>, each: &mut dyn FnMut(Entry<'_>)) -> 
 #[cfg(test)]
 mod tests {
     use trunkline_model::samples::id;
-    use trunkline_speech::search::{Query, entry};
+    use trunkline_search::{Codes, Query, entry};
 
     use super::*;
 
     #[test]
-    fn the_index_of_transcripts_pages_survives_a_torn_entry_and_forgets_what_is_removed() {
+    fn the_index_pages_survives_a_torn_entry_and_forgets_what_is_removed() {
         let dir = tempfile::tempdir().unwrap();
-        let (company, probe) = (id::<CompanyId>("cmp_a"), Query::parse("refund").unwrap().probe(None));
-        let add = |index: &TranscriptIndex, at, name: &str, len_max: usize| {
-            let entry = entry(at, name, 1, None, &[vec!["a refund"]]);
+        let (company, probe) =
+            (id::<CompanyId>("cmp_a"), Query::parse("refund", Codes::ByPrefix).unwrap().probe(None));
+        let add = |index: &SearchIndex, at, name: &str, len_max: usize| {
+            let entry = entry(at, name, 1, None, Codes::ByPrefix, &[vec!["a refund"]]);
             index.add(&company, at, &entry[..entry.len().min(len_max)], || true).unwrap();
         };
-        let index = TranscriptIndex::new(dir.path().to_owned());
+        let index = SearchIndex::new(dir.path().to_owned());
         add(&index, 5, "old", usize::MAX);
         add(&index, DAY_MS + 2, "erased", usize::MAX);
         add(&index, DAY_MS + 3, "torn", 30);
-        let index = TranscriptIndex::new(dir.path().to_owned());
+        let index = SearchIndex::new(dir.path().to_owned());
         for (at, name) in [(DAY_MS + 4, "new"), (DAY_MS + 4, "new"), (DAY_MS + 1, "late")] {
             add(&index, at, name, usize::MAX);
         }
         let page = |period, before: Option<&Candidate>| {
             index.candidates(&company, &probe, period, before, 2).unwrap()
         };
-        let names =
-            |page: &[Candidate]| page.iter().map(|it| it.contact_id.as_str()).collect::<Vec<_>>().join(" ");
+        let names = |page: &[Candidate]| page.iter().map(|it| it.id.as_str()).collect::<Vec<_>>().join(" ");
         let first = page(0..i64::MAX, None);
         assert_eq!(
             [names(&first), names(&page(0..i64::MAX, first.last())), names(&page(6..DAY_MS + 2, None))],
@@ -229,7 +297,7 @@ mod tests {
         );
         assert_eq!(index.candidates(&id("cmp_b"), &probe, 0..i64::MAX, None, 2).unwrap(), []);
 
-        index.remove(&company, 0..i64::MAX, |it| it.contact_id == b"erased").unwrap();
+        index.remove(&company, 0..i64::MAX, |it| it.id == b"erased").unwrap();
         index.remove_days(&company, DAY_MS).unwrap();
         assert_eq!(names(&index.candidates(&company, &probe, 0..i64::MAX, None, 9).unwrap()), "new late");
         assert!(!String::from_utf8_lossy(&fs::read(dir.path().join("cmp_a/1")).unwrap()).contains("erased"));

@@ -1,12 +1,16 @@
-//! Search in transcripts by signature files (Faloutsos and Christodoulakis, 1984).
+//! Full-text search in transcripts and threads, by signature files (Faloutsos and Christodoulakis, 1984).
 //!
-//! The index has one entry for each transcript: a Bloom filter of its words and of its pairs of words, and no text. A search
-//! reads every entry of its period, and then checks the few candidates against their transcripts. Entries are independent, so
-//! erasing a transcript removes every trace of it from the index.
+//! The index has one entry for each document: a Bloom filter of its words and of its pairs of words, and no text. A search
+//! reads every entry of its period, and then checks the few candidates against their documents. Entries are independent, so
+//! erasing a document removes every trace of it from the index.
+
+#[cfg(test)]
+mod tests;
+mod words;
 
 use std::collections::BTreeSet;
 
-use crate::phrases::{words, words_of_lines};
+pub use crate::words::{words, words_of_lines};
 
 /// The longest query, in bytes.
 pub const QUERY_LEN_MAX: usize = 200;
@@ -15,11 +19,11 @@ pub const ENTRY_LEN_MAX: usize = 1 << 18;
 
 /// A word of this many letters also finds longer words. Words are indexed by their prefixes of these lengths.
 const PREFIX_LENS: [usize; 2] = [5, 8];
-/// The bits of a word. Half of a filter's bits are set, so one transcript in 2¹⁴ is a false candidate.
+/// The bits of a word. Half of a filter's bits are set, so one document in 2¹⁴ is a false candidate.
 const WORD_BIT_COUNT: u64 = 14;
-/// The bits of a pair, which only narrows down the transcripts that have both words.
+/// The bits of a pair, which only narrows down the documents that have both words.
 const PAIR_BIT_COUNT: u64 = 5;
-/// Length, arrival, recording, whether the hashes are keyed, and the length of the contact's id.
+/// Length, time, number, whether the hashes are keyed, and the length of the id.
 const HEAD_LEN: usize = 4 + 8 + 4 + 1 + 1;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -29,11 +33,27 @@ pub enum QueryError {
     TooLong,
 }
 
-/// Words and quoted phrases, all of which a transcript must have.
+/// How words with a digit match. An index and its queries must agree.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Codes {
+    /// Like any other word.
+    ByPrefix,
+    /// Only whole. Order numbers share their first digits, so by prefix each would be a candidate for all others.
+    Whole,
+}
+
+impl Codes {
+    fn keeps_whole(self, word: &str) -> bool {
+        self == Self::Whole && word.bytes().any(|it| it.is_ascii_digit())
+    }
+}
+
+/// Words and quoted phrases, all of which a document must have.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Query {
     /// The words of each phrase. `e-mail` is a phrase too.
     terms: Vec<Vec<String>>,
+    codes: Codes,
 }
 
 impl Query {
@@ -41,7 +61,7 @@ impl Query {
     ///
     /// # Errors
     /// When it is empty or too long.
-    pub fn parse(text: &str) -> Result<Self, QueryError> {
+    pub fn parse(text: &str, codes: Codes) -> Result<Self, QueryError> {
         if text.len() > QUERY_LEN_MAX {
             return Err(QueryError::TooLong);
         }
@@ -53,25 +73,28 @@ impl Query {
             }
         }
         terms.retain(|it| !it.is_empty());
-        if terms.is_empty() { Err(QueryError::Empty) } else { Ok(Self { terms }) }
+        if terms.is_empty() { Err(QueryError::Empty) } else { Ok(Self { terms, codes }) }
     }
 
-    /// The lines in which a term begins, as speaker and line; `None` unless the transcript has every term.
-    pub fn find(&self, speakers: &[Vec<&str>]) -> Option<BTreeSet<(usize, usize)>> {
-        let said: Vec<_> = speakers.iter().map(|it| words_of_lines(it)).collect();
+    /// The lines in which a term begins, as field and line; `None` unless the document has every term.
+    pub fn find(&self, fields: &[Vec<&str>]) -> Option<BTreeSet<(usize, usize)>> {
+        let said: Vec<_> = fields.iter().map(|it| words_of_lines(it)).collect();
         let fits = |wanted: &str, word: &str| {
-            word == wanted || (word.starts_with(wanted) && wanted.chars().count() >= PREFIX_LENS[0])
+            word == wanted
+                || (word.starts_with(wanted)
+                    && wanted.chars().count() >= PREFIX_LENS[0]
+                    && !self.codes.keeps_whole(wanted))
         };
         let mut lines = BTreeSet::new();
         for term in &self.terms {
             let mut found = false;
-            for (speaker, words) in said.iter().enumerate() {
+            for (field, words) in said.iter().enumerate() {
                 for window in words
                     .windows(term.len())
                     .filter(|it| term.iter().zip(*it).all(|(wanted, (_, word))| fits(wanted, word)))
                 {
                     found = true;
-                    lines.insert((speaker, window[0].0));
+                    lines.insert((field, window[0].0));
                 }
             }
             if !found {
@@ -84,40 +107,51 @@ impl Query {
     /// What to look for in entries that were made with `key`, or without one.
     pub fn probe(&self, key: Option<u64>) -> Probe {
         let hashes = |key: u64| {
-            let words = self.terms.iter().flatten().filter_map(|it| prefixes(it).last());
+            let words = self.terms.iter().flatten().filter_map(|it| prefixes(it, self.codes).last());
             let words = words.map(|it| (hash(key, &[it]), WORD_BIT_COUNT));
             words.chain(self.terms.iter().flat_map(|it| it.windows(2)).map(|it| pair(key, it))).collect()
         };
-        Probe([hashes(0), hashes(key.unwrap_or(0))])
+        Probe(vec![[hashes(0), hashes(key.unwrap_or(0))]])
     }
 }
 
-/// The hashes of a query and the bits of each: for entries without a key, and for those with it.
-#[derive(Debug, Clone)]
-pub struct Probe([Vec<(u64, u64)>; 2]);
+/// The hashes of alternative queries and the bits of each: for entries without a key, and for those with it.
+#[derive(Debug, Clone, Default)]
+pub struct Probe(Vec<[Vec<(u64, u64)>; 2]>);
+
+impl Probe {
+    #[must_use]
+    pub fn or(self, other: Self) -> Self {
+        Self([self.0, other.0].concat())
+    }
+}
 
 #[derive(Debug, Clone, Copy)]
 pub struct Entry<'a> {
-    /// Unix time at which the contact arrived.
-    pub arrived_at_ms: i64,
-    pub contact_id: &'a [u8],
-    pub recording: u32,
+    /// The Unix time by which candidates sort.
+    pub at_ms: i64,
+    pub id: &'a [u8],
+    /// Tells apart the documents of one id, such as the recordings of a contact.
+    pub number: u32,
     pub bytes: &'a [u8],
 }
 
-/// The entry of a transcript, given each speaker's lines. Without `key`, the entry cannot be tested for words.
+/// The entry of a document, given each field's lines. No phrase spans two fields. Without `key`, the entry cannot be tested for words.
 pub fn entry(
-    arrived_at_ms: i64,
-    contact_id: &str,
-    recording: u32,
+    at_ms: i64,
+    id: &str,
+    number: u32,
     key: Option<u64>,
-    speakers: &[Vec<&str>],
+    codes: Codes,
+    fields: &[Vec<&str>],
 ) -> Vec<u8> {
     let mut hashes = Vec::new();
-    for lines in speakers {
+    for lines in fields {
         let said: Vec<String> = lines.iter().flat_map(|it| words(it)).collect();
         let key = key.unwrap_or(0);
-        hashes.extend(said.iter().flat_map(|it| prefixes(it)).map(|it| (hash(key, &[it]), WORD_BIT_COUNT)));
+        hashes.extend(
+            said.iter().flat_map(|it| prefixes(it, codes)).map(|it| (hash(key, &[it]), WORD_BIT_COUNT)),
+        );
         hashes.extend(said.windows(2).map(|it| pair(key, it)));
     }
     hashes.sort_unstable();
@@ -130,16 +164,10 @@ pub fn entry(
             filter[bit / 8] |= 1 << (bit % 8);
         }
     }
-    let len = (HEAD_LEN + contact_id.len() + filter.len()) as u32;
-    let flags = [u8::from(key.is_some()), contact_id.len() as u8];
-    let parts: [&[u8]; 6] = [
-        &len.to_le_bytes(),
-        &arrived_at_ms.to_le_bytes(),
-        &recording.to_le_bytes(),
-        &flags,
-        contact_id.as_bytes(),
-        &filter,
-    ];
+    let len = (HEAD_LEN + id.len() + filter.len()) as u32;
+    let flags = [u8::from(key.is_some()), id.len() as u8];
+    let parts: [&[u8]; 6] =
+        [&len.to_le_bytes(), &at_ms.to_le_bytes(), &number.to_le_bytes(), &flags, id.as_bytes(), &filter];
     parts.concat()
 }
 
@@ -150,7 +178,7 @@ pub fn scan(bytes: &[u8], probe: Option<&Probe>, each: &mut dyn FnMut(Entry<'_>)
         let set = |(hash, count): &(u64, u64)| {
             bits(*hash, *count, filter.len()).all(|bit| filter[bit / 8] & (1 << (bit % 8)) != 0)
         };
-        if probe.is_none_or(|it| it.0[usize::from(keyed)].iter().all(set)) {
+        if probe.is_none_or(|it| it.0.iter().any(|query| query[usize::from(keyed)].iter().all(set))) {
             each(entry);
         }
         read_len += entry.bytes.len();
@@ -160,27 +188,25 @@ pub fn scan(bytes: &[u8], probe: Option<&Probe>, each: &mut dyn FnMut(Entry<'_>)
 
 fn first_entry(bytes: &[u8]) -> Option<(Entry<'_>, bool, &[u8])> {
     let bytes = bytes.get(..u32::from_le_bytes(*bytes.first_chunk()?) as usize)?;
-    let (arrived_at_ms, rest) = bytes.get(4..)?.split_first_chunk()?;
-    let (recording, rest) = rest.split_first_chunk()?;
+    let (at_ms, rest) = bytes.get(4..)?.split_first_chunk()?;
+    let (number, rest) = rest.split_first_chunk()?;
     let ([keyed, id_len], rest) = rest.split_first_chunk::<2>()?;
-    let (contact_id, filter) = rest.split_at_checked(usize::from(*id_len))?;
-    let (arrived_at_ms, recording) = (i64::from_le_bytes(*arrived_at_ms), u32::from_le_bytes(*recording));
-    (!filter.is_empty()).then_some((
-        Entry { arrived_at_ms, contact_id, recording, bytes },
-        *keyed != 0,
-        filter,
-    ))
+    let (id, filter) = rest.split_at_checked(usize::from(*id_len))?;
+    let (at_ms, number) = (i64::from_le_bytes(*at_ms), u32::from_le_bytes(*number));
+    (!filter.is_empty()).then_some((Entry { at_ms, id, number, bytes }, *keyed != 0, filter))
 }
 
 /// A word's keys in the index, shortest first. A short word is its own key.
-fn prefixes(word: &str) -> impl Iterator<Item = &str> {
+fn prefixes(word: &str, codes: Codes) -> impl Iterator<Item = &str> {
     let letter_count = word.chars().count();
     let lens = PREFIX_LENS.into_iter().filter(move |len| *len == PREFIX_LENS[0] || *len <= letter_count);
-    lens.map(|len| &word[..word.char_indices().nth(len).map_or(word.len(), |(at, _)| at)])
+    let whole = codes.keeps_whole(word);
+    lens.map(move |len| if whole { letter_count } else { len })
+        .map(|len| &word[..word.char_indices().nth(len).map_or(word.len(), |(at, _)| at)])
 }
 
 fn pair(key: u64, words: &[String]) -> (u64, u64) {
-    let short = |index: usize| prefixes(&words[index]).next().unwrap_or_default();
+    let short = |index: usize| prefixes(&words[index], Codes::ByPrefix).next().unwrap_or_default();
     (hash(key, &[short(0), " ", short(1)]), PAIR_BIT_COUNT)
 }
 
