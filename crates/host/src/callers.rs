@@ -83,6 +83,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.NoticeService", &[
         (&[Dialler], &["SendNotice", "ReleaseNotices"]),
     ]),
+    ("trunkline.channels.v1.SearchService", &[(&[Gateway], &["SearchThreads"])]),
     ("trunkline.channels.v1.ThreadService", &[
         (&[Gateway], &[
             "PostMessage", "ReportMessageStatus", "SendBotReply", "HandOverThread", "ResolveThread", "GetThread", "GetThreadFile",

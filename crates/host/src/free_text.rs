@@ -142,7 +142,7 @@ mod tests {
         ),
         (
             "a filter or a question",
-            "LeadCondition LeadSelection ListContactsRequest Recycling SearchTranscriptsRequest TryFlowRequest",
+            "LeadCondition LeadSelection ListContactsRequest Recycling SearchThreadsRequest SearchTranscriptsRequest TryFlowRequest",
         ),
         ("signalling", "ConnectPhoneRequest.offer SendDtmfRequest.digits"),
     ];

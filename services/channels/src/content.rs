@@ -246,13 +246,18 @@ impl ContentStore {
         thread_id: &ThreadId,
         message_id: &MessageId,
     ) -> Result<Option<MessageContent>, ContentError> {
-        if let Some(content) = self.messages.get(&message_id.to_string()) {
+        if let Some(content) = self.message_in_memory(message_id) {
             return Ok(Some(content));
         }
         Ok(self
             .message(company_id, thread_id, message_id)
             .await?
             .inspect(|content| self.cache(message_id, content)))
+    }
+
+    /// A message that was used lately.
+    pub fn message_in_memory(&self, message_id: &MessageId) -> Option<MessageContent> {
+        self.messages.get(&message_id.to_string())
     }
 
     fn cache(&self, message_id: &MessageId, content: &MessageContent) {

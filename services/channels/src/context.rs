@@ -18,6 +18,7 @@ use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::cell_host::ServiceContext;
 use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::search_index::SearchIndex;
 use trunkline_runtime_places::Place;
 use trunkline_webhooks::{PersonalData, SecretSource, Sender, Webhooks};
 
@@ -36,6 +37,7 @@ pub(crate) struct Context {
     pub secrets: Arc<dyn SecretSource>,
     /// `None` without a place.
     pub webhooks: Option<Webhooks>,
+    pub search_index: SearchIndex,
     pub dialler: OwnerClient,
     reporting: OwnerClient,
 }
@@ -78,7 +80,8 @@ impl Context {
         });
         let inboxes = Inboxes::new(&config, &host.platform)?;
         let dialler = host.owners(Identity::Dialler, "dialler", Vec::new(), DEADLINE_DEFAULT);
-        Ok(Self { host, place, inboxes, secrets, webhooks, dialler, reporting })
+        let search_index = SearchIndex::new(platform.data_dir.join("channels").join("search"));
+        Ok(Self { host, place, inboxes, secrets, webhooks, search_index, dialler, reporting })
     }
 
     /// A contact that the agent is offered, serves or wraps up. Any other is refused as not found.

@@ -10,6 +10,7 @@
 //! | reservations at agent-state; wake-ups of streams; erasure and retention | `reservations.rs`; `watchers.rs`; `erasure.rs` |
 //! | opt-outs by address; in the journal, and notices after a recovery | `opt_outs.rs`; `recovery.rs` |
 //! | the recipients of e-mails, for erasure; the threads that a recovery lost | `recipients.rs`; `lost_threads.rs` |
+//! | fill and prune the search index | `search/` |
 //! | gRPC; the tasks of mailboxes and messengers | `api/`; `inboxes/` |
 
 mod api;
@@ -26,6 +27,7 @@ mod port;
 mod recipients;
 mod recovery;
 mod reservations;
+mod search;
 mod secrets;
 mod service;
 mod watchers;
@@ -63,6 +65,13 @@ pub fn run(
         let settings = config.host();
         let context = Context::new(config, place, &platform).map_err(ChannelsError::Webhooks)?;
         let cells = Cells::new(context, settings, &shutdown);
+        let (pruned, ended) = (search::prune(cells.clone()), shutdown.clone());
+        shutdown.spawn("channels/search", async move {
+            tokio::select! {
+                () = ended.begun() => {}
+                () = pruned => {}
+            }
+        });
         Ok(cells.serve(listener, api::routes(&cells), &shutdown).await?)
     })
 }

@@ -15,6 +15,7 @@ use trunkline_runtime_host::platform::Platform;
 
 use crate::content::{ContentError, ContentStore};
 use crate::context::Context;
+use crate::search::IndexQueue;
 use crate::watchers::Watchers;
 
 #[derive(Debug, thiserror::Error)]
@@ -111,6 +112,7 @@ struct TenureResources {
     watchers: Watchers,
     outgoing: watch::Sender<u64>,
     customers: RwLock<()>,
+    index_queue: IndexQueue,
 }
 
 impl Deref for Port {
@@ -125,7 +127,11 @@ impl Port {
     pub fn new(host: CellPort<Context>) -> Self {
         let content = ContentStore::new(host.context().place.clone(), &host.context().platform);
         let (watchers, outgoing, customers) = (Watchers::default(), watch::Sender::new(0), RwLock::new(()));
-        Self { host, shared: Arc::new(TenureResources { content, watchers, outgoing, customers }) }
+        let index_queue = IndexQueue::default();
+        Self {
+            host,
+            shared: Arc::new(TenureResources { content, watchers, outgoing, customers, index_queue }),
+        }
     }
 
     /// The same port, whose facts belong to a request's trace.
@@ -143,6 +149,10 @@ impl Port {
 
     pub fn content(&self) -> &ContentStore {
         &self.shared.content
+    }
+
+    pub fn index_queue(&self) -> &IndexQueue {
+        &self.shared.index_queue
     }
 
     pub fn watchers(&self) -> &Watchers {

@@ -19,7 +19,7 @@ use trunkline_runtime_log::Pace;
 use crate::context::Context;
 use crate::port::Port;
 use crate::watchers::Topic;
-use crate::{erasure, opt_outs, recovery, reservations};
+use crate::{erasure, opt_outs, recovery, reservations, search};
 
 /// How long a takeover waits for the key store to open the references of live contacts.
 const REFERENCES_TIME_MAX: Duration = Duration::from_secs(3);
@@ -100,7 +100,12 @@ impl CellService for Context {
     fn perform(port: &Port, effect: Effect) {
         match effect {
             Effect::Reservation(effect) => reservations::carry_out(port, effect),
-            Effect::Notify(topic) => port.watchers().notify(&topic),
+            Effect::Notify(topic) => {
+                port.watchers().notify(&topic);
+                if let Topic::Thread(thread_id) = topic {
+                    port.index_queue().push(thread_id);
+                }
+            }
             Effect::WakeOutbox => port.announce_outgoing(),
         }
     }
@@ -215,6 +220,7 @@ impl CellService for Context {
         workers.spawn(Box::pin(recovery::keep_journal(port.clone())));
         workers.spawn(Box::pin(recovery::apply_journal(port.clone())));
         workers.spawn(Box::pin(opt_outs::migrate(port.clone())));
+        workers.spawn(Box::pin(search::fill(port.clone())));
         workers.spawn(sweep(port.clone()));
         if let Some(webhooks) = port.context().webhooks.clone() {
             let (cell, tenure) = (port.cell(), port.grant().tenure.clone());

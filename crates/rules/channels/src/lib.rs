@@ -15,6 +15,7 @@
 //! | STOP and START | `decision/opt_outs.rs` |
 //! | opt-outs for the journal, and notices after a recovery | `fold/recovery.rs`, `decision/recovery.rs` |
 //! | what a reply may contain; customers' addresses; a person's role in a message | `reply.rs`; `address.rs`; `parties.rs` |
+//! | what the search indexes, and what matches | `search.rs` |
 //! | the names that customers see | `names.rs` |
 //! | supervisors' messages to agents | `agent_messages.rs`, `decision/agent_messages.rs` |
 
@@ -32,6 +33,7 @@ mod recovery;
 mod rejection;
 pub mod reply;
 mod rows;
+pub mod search;
 mod sending;
 #[cfg(test)]
 mod tests;

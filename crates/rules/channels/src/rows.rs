@@ -21,6 +21,8 @@ pub(crate) mod key {
     keys! {
         /// The number of a stream's last fact.
         sequence(stream: &str) "sequence/{}";
+        /// The threads whose ids begin like this.
+        threads(name_prefix: &str) "thread/thr_{}";
         thread(thread_id: &ThreadId) "thread/{}";
         work(thread_id: &ThreadId) "work/{}";
         /// A thread with messages or statuses that the contacts log does not have yet.

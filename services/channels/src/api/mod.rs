@@ -9,11 +9,14 @@ mod inboxes;
 mod notices;
 mod person;
 mod privacy;
+mod search;
 mod streams;
+#[cfg(test)]
+mod testing;
 #[cfg(test)]
 mod tests;
 mod threads;
-mod views;
+pub(crate) mod views;
 mod visitor;
 
 use std::ops::RangeInclusive;
@@ -26,6 +29,7 @@ use trunkline_channels_api::v1::customer_data_service_server::CustomerDataServic
 use trunkline_channels_api::v1::desk_service_server::DeskServiceServer;
 use trunkline_channels_api::v1::inbox_service_server::InboxServiceServer;
 use trunkline_channels_api::v1::notice_service_server::NoticeServiceServer;
+use trunkline_channels_api::v1::search_service_server::SearchServiceServer;
 use trunkline_channels_api::v1::thread_service_server::ThreadServiceServer;
 use trunkline_channels_api::v1::visitor_service_server::VisitorServiceServer;
 use trunkline_channels_api::v1::webhook_service_server::WebhookServiceServer;
@@ -76,6 +80,7 @@ pub(crate) fn routes(cells: &Cells<Context>) -> Routes {
         .add_service(VisitorServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(AgentMessageServiceServer::new(api.clone()))
         .add_service(InboxServiceServer::new(api.clone()))
+        .add_service(SearchServiceServer::new(api.clone()))
         .add_service(NoticeServiceServer::new(api.clone()))
         .add_service(CustomerDataServiceServer::new(api));
     match cells.context().webhooks.clone() {

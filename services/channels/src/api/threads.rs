@@ -23,7 +23,11 @@ const CASE_PAGE_SIZES: PageSizes = PageSizes::new(100, 100);
 const CASE_SCAN_MAX: usize = 100_000;
 
 impl ChannelsApi {
-    fn company<T>(&self, request: &Request<T>, company_id: &str) -> Result<(Port, CompanyId), Status> {
+    pub(super) fn company<T>(
+        &self,
+        request: &Request<T>,
+        company_id: &str,
+    ) -> Result<(Port, CompanyId), Status> {
         may_ask_about(request, company_id)?;
         let company_id: CompanyId = id(company_id)?;
         Ok((self.of_company(&company_id, Rejection::UnknownThread)?.traced(request), company_id))

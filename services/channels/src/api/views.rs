@@ -57,18 +57,23 @@ pub(super) async fn customer(
 ) -> Result<(api::Customer, String), PortError> {
     let first = port.content_of(thread, 1).await?.unwrap_or_default();
     let last = port.content_of(thread, thread.last_incoming_number).await?;
+    let opted_out = port.read(|index| index.opted_out(&thread.inbox_id, &thread.customer_id))?;
+    let (customer_id, subject) = (thread.customer_id.to_string(), first.subject.clone());
+    Ok((api::Customer { customer_id, opted_out, ..sender(first, last) }, subject))
+}
+
+/// What a thread's first message and its last incoming one say about the customer.
+pub(crate) fn sender(first: api::MessageContent, last: Option<api::MessageContent>) -> api::Customer {
     let last = last.filter(|it| it.sender_address == first.sender_address).unwrap_or_default();
     let either = |first: String, last: String| if last.is_empty() { first } else { last };
-    let customer = api::Customer {
-        customer_id: thread.customer_id.to_string(),
+    api::Customer {
         name: either(first.sender_name, last.sender_name),
         address: first.sender_address,
         aliases: if last.aliases.is_empty() { first.aliases } else { last.aliases },
         verified: first.verified,
         claimed_email: either(first.claimed_email, last.claimed_email),
-        opted_out: port.read(|index| index.opted_out(&thread.inbox_id, &thread.customer_id))?,
-    };
-    Ok((customer, first.subject))
+        ..api::Customer::default()
+    }
 }
 
 pub(super) async fn thread(port: &Port, thread: &ThreadRecord) -> Result<api::Thread, PortError> {

@@ -12,6 +12,10 @@ const PREFIX: &str = "sealed-";
 const PURPOSE: &str = "page tokens";
 
 pub(crate) fn seal(keys: &Credentials, route: &Route, answer: &mut DynamicMessage) -> Result<(), Status> {
+    // A search has a page for each kind of hit.
+    for page in answer.fields_mut().filter_map(|(_, value)| value.as_message_mut()) {
+        seal(keys, route, page)?;
+    }
     let Some(token) = token(answer, "next_page_token") else { return Ok(()) };
     let key =
         keys.derived_keys(PURPOSE).next().ok_or_else(|| Status::unavailable("no session key is known"))?;

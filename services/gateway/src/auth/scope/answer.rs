@@ -25,7 +25,7 @@ const NEED_FIELDS: [&str; 4] = ["needed_count", "need_problem", "shortfalls", "s
 /// What a principal gets of the answers to an admitted request.
 #[derive(Debug, Clone)]
 pub(crate) enum AnswerFilter {
-    /// The principal has no limit.
+    /// The principal has no limit, or the service has selected the answer for this person.
     Whole,
     /// The principal asks about its own work as an agent.
     OwnWork,
@@ -189,11 +189,14 @@ impl AnswerFilter {
                 judge("agent_id", IdKind::Agent) == Some(true)
                     && judge("worst_company_id", IdKind::Company) != Some(false)
             }
-            "ContactRecord" => {
-                let segments = row.get_field_by_name("agent_segments");
-                let segments = segments.as_ref().and_then(|it| it.as_list()).unwrap_or_default();
-                let agent_ids: Vec<String> =
-                    segments.iter().filter_map(Value::as_message).map(|it| text(it, "agent_id")).collect();
+            "ContactRecord" | "ThreadHit" => {
+                let agents = row.get_field_by_name("agent_segments").or(row.get_field_by_name("agent_ids"));
+                let agents = agents.as_ref().and_then(|it| it.as_list()).unwrap_or_default();
+                let agent_id = |it: &Value| match it {
+                    Value::Message(segment) => text(segment, "agent_id"),
+                    id => id.as_str().unwrap_or_default().to_owned(),
+                };
+                let agent_ids: Vec<String> = agents.iter().map(agent_id).collect();
                 let contact = ContactParties {
                     company_id: &text(row, "company_id"),
                     agent_ids: &agent_ids,

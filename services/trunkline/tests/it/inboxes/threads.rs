@@ -37,6 +37,16 @@ fn texts(thread: &Value) -> Vec<&str> {
     list(thread, "messages").iter().map(|it| text(&it["content"], "text")).collect()
 }
 
+/// How many customers, cases and messages a search finds.
+fn found(centre: &Centre, query: &str) -> [usize; 3] {
+    let answer = until("a complete index", || {
+        let answer =
+            centre.cluster.post("/v1/companies/cmp_alpha/threads:search", &json!({ "query": query }))?;
+        hold(answer["incomplete"] == false, &answer).map(|()| answer)
+    });
+    ["customers", "cases", "messages"].map(|kind| list(&answer[kind], "hits").len())
+}
+
 /// The first event of the visitor's stream.
 fn visitor_sees(gateway: SocketAddr, query: &str) -> Value {
     let mut stream = TcpStream::connect(gateway).unwrap();
@@ -79,6 +89,10 @@ fn a_chat_is_answered_noted_transferred_followed_as_a_case_and_erased() {
     let (status, page) = ask(gateway, "GET", &status_page, "", None).unwrap();
     assert_eq!((status, text(&page, "text")), (200, "On its way"));
     assert!(!page.to_string().contains("Lamp"), "{page}");
+    let searches = || [ANN, "lamp", "lantern", "#1", "third time"].map(|query| found(&centre, query));
+    assert_eq!(searches(), [[1, 1, 0], [0, 1, 1], [0, 0, 0], [0, 1, 0], [0, 0, 0]]);
+    cluster.post(&format!("{desk}/case"), &json!({ "title": "Lantern" })).unwrap();
+    assert_eq!(searches(), [[1, 1, 0], [0, 0, 1], [0, 1, 0], [0, 1, 0], [0, 0, 0]]);
 
     let transfer =
         json!({ "agentId": "agt_1", "toQueueId": "que_experts", "note": "needs an expert, CVV 737" });
@@ -102,6 +116,7 @@ fn a_chat_is_answered_noted_transferred_followed_as_a_case_and_erased() {
     });
     let left = format!("{:?}", centre.thread(thread_id));
     assert!(!left.contains("lamp") && !left.contains(ANN), "{left}");
+    assert_eq!(searches(), [[0; 3]; 5]);
     assert_eq!(ask(gateway, "GET", &status_page, "", None).unwrap().0, 404);
     verify(&cluster.data);
 }

@@ -17,7 +17,7 @@ fn ask(client: &Client, method: &str, target: &str, body: &str) -> (u16, Value) 
     (answer.status, serde_json::from_str(&answer.body).unwrap_or_default())
 }
 
-/// A team's supervisor reads a thread exactly when it may read the thread's contact.
+/// A team's supervisor reads and finds a thread exactly when it may read the thread's contact.
 pub fn other_teams_thread(cluster: &Cluster, alpha: &Objects) -> Vec<String> {
     let mut findings = Vec::new();
     for (login, of_first_team) in [("team-lead", 200), ("other-lead", 404)] {
@@ -33,6 +33,18 @@ pub fn other_teams_thread(cluster: &Cluster, alpha: &Objects) -> Vec<String> {
             let (status, _) = ask(&client, "GET", &format!("/v1/companies/cmp_alpha/{path}"), "");
             findings.extend((status != expected).then(|| format!("{login} gets {status} for {path}")));
         }
+        let search = |page_size: u32| {
+            until("a complete index", || {
+                let query = json!({"query": "alpha", "pageSize": page_size}).to_string();
+                let (_, found) = ask(&client, "POST", "/v1/companies/cmp_alpha/threads:search", &query);
+                hold(found["incomplete"] == false, &found).map(|()| found)
+            })
+        };
+        let (all, first) = (search(50).to_string(), search(1));
+        let shown = [0, 1].map(|it| all.contains(&alpha["thread"][it]));
+        findings.extend((shown != [true, of_first_team == 200]).then(|| format!("{login} finds {all}")));
+        let sealed = first["messages"]["nextPageToken"].as_str().is_some_and(|it| it.starts_with("sealed-"));
+        findings.extend((!sealed).then(|| format!("{login} can read the page token of {first}")));
     }
     findings
 }
