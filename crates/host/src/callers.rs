@@ -68,6 +68,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.AgentMessageService", &[
         (&[Gateway], &["SendAgentMessage", "ListAgentMessages", "ConfirmAgentMessage"]),
     ]),
+    ("trunkline.channels.v1.ContactSubjectService", &[(&[Gateway], &["GetContactSubjects"])]),
     ("trunkline.channels.v1.CustomerDataService", &[
         (&[Reporting], &["ExportCustomer", "EraseCustomer"]),
     ]),
@@ -172,6 +173,7 @@ const TABLE: &[(&str, &[Row])] = &[
     // Likewise.
     ("trunkline.directory.v1.SetupService", &[(&[], &["GetSetupStatus", "SendInvitation", "StoreSecret"])]),
     ("trunkline.directory.v1.SecretService", &[(&[Gateway], &["ListSecrets", "RemoveSecret", "RecordSecret"])]),
+    ("trunkline.directory.v1.ViewService", &[(&[Gateway], &["ListViews", "SaveView", "DeleteView"])]),
     ("trunkline.directory.v1.BackupStatusService", &[(&[Gateway], &["GetBackupStatus"])]),
     ("trunkline.directory.v1.StoreIdentityService", &[
         (&[AgentState, Channels, Dialler, Media, Quality, Reporting], &["RecordStore"]),
@@ -270,6 +272,7 @@ const TABLE: &[(&str, &[Row])] = &[
             "GetCalendarFeed", "ListShiftRequests", "DecideShiftRequest", "RecordAbsence",
         ]),
     ]),
+    ("trunkline.reporting.v1.ContactCostService", &[(&[Gateway], &["GetContactCosts"])]),
     ("trunkline.reporting.v1.ExportService", &[
         (&[Gateway], &[
             "CreateExport", "ListExports", "GetExportFile", "DeleteExport", "CreateSchedule", "ListSchedules", "DeleteSchedule",

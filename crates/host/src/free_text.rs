@@ -142,7 +142,8 @@ mod tests {
         ),
         (
             "a filter or a question",
-            "LeadCondition LeadSelection ListContactsRequest Recycling SearchThreadsRequest SearchTranscriptsRequest TryFlowRequest",
+            "LeadCondition LeadSelection ListContactsRequest Recycling SearchThreadsRequest SearchTranscriptsRequest TryFlowRequest \
+             SaveViewRequest.query",
         ),
         ("signalling", "ConnectPhoneRequest.offer SendDtmfRequest.digits"),
     ];

@@ -14,7 +14,7 @@ use trunkline_model::facts::{
     OpeningSpan, Operator, Person, PricedPer, Prompt, Queue, Rewrite, Role, Script, Site, SiteShare, Skill,
     Tariff, Team, Trunk, WrapUpCode, WrapUpMode,
 };
-use trunkline_model::facts::{Bitrix24, Bitrix24User, CallButton, Webhook};
+use trunkline_model::facts::{Bitrix24, Bitrix24User, CallButton, SavedView, Webhook};
 use trunkline_model::vocabulary::{
     AlertKind, Announcement, Channel, ChannelRule, CountedWhen, LEVEL_MAX, Millis, QueuePlan, RecordingRule,
     ServiceLevel, Share, SkillLevel, Term, TermMetric, TermPeriod, Timestamp, Treatment,
@@ -27,7 +27,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 25 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 26 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -36,6 +36,8 @@ facts! {
     AudioStored { sha256, samples }
     SecretStored { name, sealed, author | stored_at as stored_at_ms }
     SecretRemoved { name, author }
+    ViewSaved { view_id, view, author | saved_at as saved_at_ms }
+    ViewDeleted { view_id, author }
     PassKeyMinted { secret | minted_at as minted_at_ms }
     PassEnded { pass_id | expires_at as expires_at_ms }
     AlertsAcknowledged { kind, queue_ids, agent_ids, author | expires_at as expires_at_ms }
@@ -95,6 +97,7 @@ facts! {
 /// Version 23: secrets are typed in, and agents may lack a SIP account; an older directory would refuse every further change.
 /// Version 24: sites and prompts have names, and questions of forms have choices and guidance; an older directory would drop them.
 /// Version 25: agents have public names, and the parties of invoices have Russian details; an older directory would drop them.
+/// Version 26: people save views of the portal; an older reader does not know these facts.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -104,6 +107,7 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::ViewSaved { .. } | DirectoryFact::ViewDeleted { .. } => 26,
         DirectoryFact::AgentDefined(it) if !it.public_name.is_empty() => 25,
         DirectoryFact::OperatorDefined(it) if it.sellers.iter().any(|it| it.extended()) => 25,
         DirectoryFact::CompanyDefined(it) if it.invoicing.as_ref().is_some_and(|it| it.extended()) => 25,
@@ -246,6 +250,7 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     }
 }
 
+message!(SavedView { title, page, company_id, query, shared });
 message!(SiteShare { site, percent });
 repeated!(SiteShare);
 message!(Operator {

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::{
     DefectId, DeviceId, DisputeId, Epoch, EvaluationId, EventId, ExamId, FlowId, FormId, InboxId, InvoiceId,
     ItemId, LeadId, LegId, ListId, MessageId, Millis, Money, NodeId, OfferId, OperatorId, PhoneNumber,
     Position, ProposalId, QueueId, RuleSetId, ScorecardId, ScriptId, SellerId, SessionId, SiteId, SkillId,
-    StaffGroupId, SwapId, TeamId, ThreadId, Timestamp, TrialId, TrunkId, WebhookId, WorkRuleId,
+    StaffGroupId, SwapId, TeamId, ThreadId, Timestamp, TrialId, TrunkId, ViewId, WebhookId, WorkRuleId,
 };
 
 use super::DecodeError;
@@ -113,6 +113,7 @@ ids!(
     StaffGroupId,
     SwapId,
     TrialId,
+    ViewId,
     WorkRuleId
 );
 

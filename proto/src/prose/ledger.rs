@@ -107,6 +107,8 @@ pub(super) fn directory(fact: &Fact) -> String {
         }
         Fact::SecretStored { name, .. } => format!("secret {name} stored"),
         Fact::SecretRemoved { name, .. } => format!("secret {name} removed"),
+        Fact::ViewSaved { view_id, .. } => format!("view {} saved", short(view_id)),
+        Fact::ViewDeleted { view_id, .. } => format!("view {} deleted", short(view_id)),
         Fact::PassKeyMinted { .. } => "passes are signed with a new key".to_owned(),
         Fact::PassEnded { .. } => "a person signed out".to_owned(),
         Fact::AlertsAcknowledged { kind, queue_ids, agent_ids, .. } => {

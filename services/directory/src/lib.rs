@@ -17,6 +17,7 @@ mod setup;
 mod stores;
 mod traffic;
 pub mod trial;
+mod views;
 
 pub use backup_status::BackupStatus;
 pub use service::{DirectoryConfig, DirectoryError, run};

@@ -19,6 +19,7 @@ use trunkline_directory_api::v1::secret_service_server::SecretServiceServer;
 use trunkline_directory_api::v1::settings_service_server::SettingsServiceServer;
 use trunkline_directory_api::v1::store_identity_service_server::StoreIdentityServiceServer;
 use trunkline_directory_api::v1::traffic_service_server::TrafficServiceServer;
+use trunkline_directory_api::v1::view_service_server::ViewServiceServer;
 use trunkline_directory_rules::{self as core, ApplyRevision};
 use trunkline_model::facts::{AudioSamples, AuditEntry, DirectoryFact};
 use trunkline_model::vocabulary::{Millis, Timestamp};
@@ -41,6 +42,7 @@ use crate::secrets::SecretApi;
 use crate::setup::SetupLink;
 use crate::stores::StoreIdentityApi;
 use crate::traffic::Sites;
+use crate::views::ViewApi;
 use trunkline_directory_document::{Document, PlacedProblem};
 
 /// Requests that may wait for the owner; the next is refused as overloaded.
@@ -56,11 +58,13 @@ const COMMENT_LEN_MAX: usize = 500;
 pub struct DirectoryConfig {
     /// How long the lease `directory/0` lasts without renewal, in ms, 300 to 60,000.
     pub lease_ttl_ms: i64,
+    /// Whether people may save views of the portal. The first one ends the rollback to a release without them.
+    pub save_views: bool,
 }
 
 impl Default for DirectoryConfig {
     fn default() -> Self {
-        Self { lease_ttl_ms: lease::TTL_DEFAULT.0 }
+        Self { lease_ttl_ms: lease::TTL_DEFAULT.0, save_views: true }
     }
 }
 
@@ -112,6 +116,7 @@ pub fn run(
         let alerts = AlertApi { gate: gate.clone(), clock: platform.clock.clone() };
         let auditor = Auditor { log: platform.log.clone(), door: door.clone() };
         let stores = StoreIdentityApi { gate: gate.clone(), log: platform.log.clone() };
+        let views = ViewApi { gate: gate.clone(), platform: platform.clone(), saving: config.save_views };
         let mut routes = Routes::builder();
         routes
             .add_service(CampaignSettingsServiceServer::new(api.clone()))
@@ -127,6 +132,7 @@ pub fn run(
             .add_service(SecretServiceServer::new(SecretApi { gate: gate.clone() }))
             .add_service(BackupStatusServiceServer::new(backup_status))
             .add_service(AlertServiceServer::new(alerts))
+            .add_service(ViewServiceServer::new(views))
             .add_service(StoreIdentityServiceServer::new(stores))
             .add_service(TrafficServiceServer::new(sites))
             .add_service(AuditServiceServer::new(auditor));

@@ -287,6 +287,11 @@ impl Route {
         self.template.starts_with(COMPANY_SCOPE)
     }
 
+    /// Whether it is about the signed-in person, for whom the service selects the answer.
+    pub(crate) fn person_scoped(&self) -> bool {
+        self.permission == Permission::ViewsUse
+    }
+
     /// The largest request that it takes, in bytes.
     pub(crate) fn body_bytes_max(&self) -> usize {
         // A change of settings has their old and their new values.

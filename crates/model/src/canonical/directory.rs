@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 645497
+    checksum 642116
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -145,6 +145,7 @@ crate::canonical! {
             holiday_from_minute, holiday_to_minute, limits, modes, consent_modes, ring_ms_min, abandon_limit_basis_points,
             agent_after_abandoned_ms, agent_after_machine_ms, registry, registry_age_ms_max, prefixes, opt_out_key_required
         }
+        SavedView { title, page, company_id, query, shared }
         Scorecard { scorecard_id, title, teams, parts, evaluation_count_min, bonus }
         ScorecardPart { metric, weight, floor_hundredths, target_hundredths, wrap_up_codes }
         Script { script_id, company_id, queues, title, text, pages }
@@ -232,6 +233,7 @@ crate::canonical! {
             CertificationRevoked { company_id, agent_id, author, revoked_at },
             AlertsAcknowledged { kind, queue_ids, agent_ids, author, expires_at },
             SecretStored { name, sealed, author, stored_at }, SecretRemoved { name, author },
+            ViewSaved { view_id, view, author, saved_at }, ViewDeleted { view_id, author },
             TrafficMoved { shares, percent_per_minute, at_once, author, moved_at }
         }
         Due { Monthly, Once }

@@ -14,6 +14,7 @@ mod screen_pop;
 mod speech;
 mod staffing;
 mod team;
+mod view;
 mod webhook;
 
 pub use agent::Agent;
@@ -27,6 +28,7 @@ pub use screen_pop::{ScreenPop, ScreenPopError, ScreenPopVariable};
 pub use speech::{PhraseRule, SpeechSettings};
 pub use staffing::{ClientCentre, Lending, OverflowDirection, ServiceGoal, StaffGroup};
 pub use team::{AlertThresholds, Site, Team};
+pub use view::SavedView;
 pub use webhook::{Bitrix24, Bitrix24User, EventType, Webhook};
 
 use super::{
@@ -36,7 +38,7 @@ use super::{
 use crate::vocabulary::{
     AgentId, AlertKind, Announcement, CalendarId, Cell, Clause, CompanyId, ContractId, Destination, FlowId,
     FlowStep, LogName, Millis, OperatorId, PhoneNumber, ProposalId, QueueId, QueuePlan, RecordingRule, Share,
-    SkillId, Term, Timestamp,
+    SkillId, Term, Timestamp, ViewId,
 };
 
 facts! {
@@ -123,6 +125,9 @@ facts! {
         /// A secret of an inbox, a trunk or a webhook was typed in. It belongs to no revision.
         SecretStored { name: String, sealed: String, author: String, stored_at: Timestamp },
         SecretRemoved { name: String, author: String },
+        /// A view of the portal was added or replaced. Its first author owns it. It belongs to no revision.
+        ViewSaved { view_id: ViewId, view: SavedView, author: String, saved_at: Timestamp },
+        ViewDeleted { view_id: ViewId, author: String },
         /// The sites' shares of new calls and of agents' phones changed.
         TrafficMoved {
             shares: Vec<SiteShare>,
@@ -525,6 +530,8 @@ impl DirectoryFact {
             | Self::PassKeyMinted { .. }
             | Self::SecretStored { .. }
             | Self::SecretRemoved { .. }
+            | Self::ViewSaved { .. }
+            | Self::ViewDeleted { .. }
             | Self::AlertsAcknowledged { .. }
             | Self::PassEnded { .. }
             | Self::ChangeProposed(_)

@@ -190,6 +190,8 @@ ids! {
     OperatorId "opr";
     /// Changes that wait for a client's approval.
     ProposalId "prp";
+    /// A saved view of the portal.
+    ViewId "viw";
     QueueId "que";
     /// Dated rules for outbound calls.
     RuleSetId "rul";

@@ -280,6 +280,8 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
         DirectoryFact::PassKeyMinted { .. }
         | DirectoryFact::SecretStored { .. }
         | DirectoryFact::SecretRemoved { .. }
+        | DirectoryFact::ViewSaved { .. }
+        | DirectoryFact::ViewDeleted { .. }
         | DirectoryFact::PassEnded { .. }
         | DirectoryFact::ChangeProposed(_)
         | DirectoryFact::ProposalDecided { .. }

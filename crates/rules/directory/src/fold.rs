@@ -13,6 +13,7 @@ mod retired;
 pub(super) mod secrets;
 mod staff_groups;
 pub(super) mod supervision;
+pub(super) mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -68,6 +69,7 @@ pub struct Directory {
     proposals: proposals::Proposals,
     certifications: certifications::Certifications,
     secrets: BTreeMap<String, secrets::StoredSecret>,
+    views: views::SavedViews,
     pub(super) revocations: Revocations,
     /// Every agent that ever had this SIP user.
     by_sip_user: BTreeMap<String, BTreeSet<AgentId>>,
@@ -484,6 +486,10 @@ impl Directory {
                 self.store_secret(name, sealed, author, *stored_at)
             }
             DirectoryFact::SecretRemoved { name, .. } => drop(self.secrets.remove(name)),
+            DirectoryFact::ViewSaved { view_id, view, author, saved_at } => {
+                self.store_view(view_id, view, author, *saved_at)
+            }
+            DirectoryFact::ViewDeleted { view_id, .. } => self.views.remove(view_id),
             // Session tokens concern only the gateways. These facts change no definition.
             DirectoryFact::PassKeyMinted { .. }
             | DirectoryFact::RevisionCommented { .. }

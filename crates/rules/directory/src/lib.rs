@@ -48,6 +48,7 @@ pub use fold::names::{DisplayName, Names, WrapUpCodeName};
 pub use fold::proposals::{ProposalDecision, ProposalRecord};
 pub use fold::secrets::{IDENTITY_SECRET_BYTES_MIN, SecretRejection, StoredSecret, check_secret};
 pub use fold::supervision::Supervision;
+pub use fold::views::{ViewRejection, VisibleView};
 pub use invoice_fonts::BUILT_IN_CHARACTERS;
 pub use notices::{notices, past_holidays};
 pub use permission::{Grant, GrantScope, Permission};

@@ -38,6 +38,8 @@ permissions! {
     NamesRead = "names.read",
     /// Read a company's reports, terms and live figures.
     ReportsRead = "reports.read",
+    /// Read and change the saved views of the signed-in person.
+    ViewsUse = "views.use",
     /// Read a company's proposals.
     ApprovalsRead = "approvals.read",
     /// Read which agents are certified for a company.
@@ -232,6 +234,7 @@ impl Grant {
                     DefectsRaise,
                     DefectsFix,
                     ReportsRead,
+                    ViewsUse,
                     ContactsRead,
                     ThreadsRead,
                     RecordingsListen,
@@ -275,6 +278,7 @@ impl Grant {
                 permissions: &[
                     NamesRead,
                     ReportsRead,
+                    ViewsUse,
                     ContactsRead,
                     ThreadsRead,
                     RecordingsListen,
@@ -301,6 +305,7 @@ impl Grant {
                     EvaluationsAppeal,
                     DefectsRaise,
                     ReportsRead,
+                    ViewsUse,
                     QualityRead,
                     CalibrationsScore,
                     ContactsRead,
@@ -327,6 +332,7 @@ impl Grant {
                     ApprovalsRead,
                     TrialsRead,
                     ReportsRead,
+                    ViewsUse,
                     QualityRead,
                     CampaignsRead,
                     ContactsRead,

@@ -161,6 +161,12 @@ impl<T: Rebase> Table<T> {
         versions.rev().find_map(|(_, definition)| definition.as_deref())
     }
 
+    /// The revision since which a key has been defined without a removal.
+    pub(super) fn added_by(&self, key: &str, at: Timestamp) -> Option<u64> {
+        let past = self.by_key.get(key)?.counts.range(..=(at, u64::MAX));
+        past.rev().take_while(|(_, it)| it.is_some()).last().map(|((_, revision), _)| *revision)
+    }
+
     /// The version in force just before another one.
     pub(super) fn before(&self, key: &str, since: VersionKey) -> Option<&T> {
         self.by_key.get(key)?.counts.range(..since).next_back()?.1.as_deref()

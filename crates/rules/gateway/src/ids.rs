@@ -17,7 +17,7 @@ pub enum IdKind {
     CompanyRecord,
     /// An object of one agent, and of no company.
     AgentRecord,
-    /// An object of the operator, or a name that the client chooses.
+    /// An object of the operator or of a person, or a name that the client chooses.
     Unowned,
 }
 
@@ -42,9 +42,10 @@ const COMPANY_RECORDS: &[&str] = &[
     "dispute", "evaluation", "event", "exam", "export", "file", "flow", "form", "inbox", "invoice", "item", "lead", "leg", "line", "list",
     "message", "proposal", "schedule", "script", "sip_call", "trial", "upload",
 ];
-/// These count only without a role: nothing checks them.
-const UNOWNED: [&str; 10] =
-    ["caller", "command", "external", "instance", "node", "rule_set", "scorecard", "seller", "site", "trunk"];
+/// These count only without a role: the gateway does not check them.
+#[rustfmt::skip]
+const UNOWNED: [&str; 11] =
+    ["caller", "command", "external", "instance", "node", "rule_set", "scorecard", "seller", "site", "trunk", "view"];
 
 impl IdKind {
     /// Whether a field has ids, by its name.

@@ -1,8 +1,8 @@
-//! Teams, limited supervisors, alert thresholds, uploads and secrets.
+//! Teams, limited supervisors, alert thresholds, uploads, secrets and saved views.
 
 use trunkline_model::facts::{
     Agent, AlertThresholds, AudioSamples, Company, DirectoryFact, Lending, Operator, Person, Prompt, Role,
-    Rostering, Site, StaffGroup, Team, WorkRules,
+    Rostering, SavedView, Site, StaffGroup, Team, WorkRules,
 };
 use trunkline_model::samples;
 
@@ -143,6 +143,27 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
             "",
             DirectoryFact::SecretRemoved { name: "inb_help.password".to_owned(), author: "ada".to_owned() },
             "secret inb_help.password removed",
+        ),
+        (
+            "",
+            DirectoryFact::ViewSaved {
+                view_id: id("viw_long"),
+                view: SavedView {
+                    title: "Long waits".to_owned(),
+                    page: "contacts".to_owned(),
+                    company_id: Some(id("cmp_aurora")),
+                    query: "longer=60".to_owned(),
+                    shared: true,
+                },
+                author: "ada".to_owned(),
+                saved_at: super::NOON,
+            },
+            "view viw_long saved",
+        ),
+        (
+            "",
+            DirectoryFact::ViewDeleted { view_id: id("viw_long"), author: "ada".to_owned() },
+            "view viw_long deleted",
         ),
     ]
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use http::header::{AUTHORIZATION, COOKIE};
 use http::{Extensions, HeaderMap, HeaderValue, Method, StatusCode};
-use prost_reflect::DynamicMessage;
+use prost_reflect::{DynamicMessage, ReflectMessage};
 use trunkline_gateway_rules::SupervisorScope;
 use trunkline_model::facts::Role;
 use trunkline_model::vocabulary::Timestamp;
@@ -114,6 +114,10 @@ impl Gateway {
             agent_masking::uncover(message, &keys);
         }
         let Caller::Person(person) = &visitor.caller else {
+            // A key cannot act as a person.
+            if route.person_scoped() {
+                number_masking::sign(message, "");
+            }
             if [ACCESS, CONFIGURATION, CAMPAIGN_SETTINGS, SETTINGS, SECRETS]
                 .contains(&route.rpc.parent_service().name())
             {
@@ -138,7 +142,8 @@ impl Gateway {
     /// Masks other companies' agents for a client, and telephone numbers for a reader.
     pub(crate) fn cover(&self, caller: &Caller, answer: &mut DynamicMessage) {
         let (keys, now) = (self.keys.read(), self.platform.clock.now());
-        if caller.of_client() {
+        // A client's views have only what its own people wrote. Masking an agent's number again would break their filters.
+        if caller.of_client() && answer.descriptor().name() != "ListViewsResponse" {
             agent_masking::cover(answer, &keys, now);
         }
         if masked(caller, &keys, now) {

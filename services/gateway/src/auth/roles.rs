@@ -12,7 +12,7 @@ pub(crate) enum Reach {
     All,
     /// Its own companies.
     Companies,
-    /// Its own agent.
+    /// Its own agent, or its saved views.
     Itself,
     Nothing,
 }
@@ -26,6 +26,7 @@ pub(crate) fn reach(caller: &Caller, route: &Route) -> Reach {
         _ if !grant.allows(route.permission) => No,
         GrantScope::Everything => All,
         GrantScope::OwnCompanies if route.company_scoped() => Own,
+        GrantScope::OwnCompanies if route.person_scoped() => Itself,
         GrantScope::OwnAgent if route.agent_scoped() => Itself,
         GrantScope::OwnCompanies | GrantScope::OwnAgent => No,
     }
@@ -69,7 +70,7 @@ mod tests {
 
     /// Checks every route, including future ones.
     #[test]
-    fn no_route_shows_a_client_another_company_or_lets_a_reader_change_anything() {
+    fn no_route_shows_a_client_another_company_or_lets_a_reader_change_more_than_views() {
         let surface = Surface::of_schemas().unwrap();
         for route in &surface.routes {
             let name = format!("{} {}", route.method, route.template);
@@ -83,7 +84,7 @@ mod tests {
                     .contains(&route.permission.as_str());
                 let expected = if clients { Access::Forbidden } else { Access::Granted };
                 assert_eq!(of(Role::Administrator, company_id), expected, "{name}");
-                if route.method != Method::GET {
+                if route.method != Method::GET && !["SaveView", "DeleteView"].contains(&route.rpc.name()) {
                     assert_ne!(of(Role::Reader, company_id), Access::Granted, "{name}");
                 }
                 if ["/v1/directory", "/v1/billing", "/v1/raft", "/v1/people", "/v1/keys"]
@@ -128,6 +129,7 @@ mod tests {
                 "ChangeQualitySettings PreviewForm ChangeScorecardSettings ChangePlanningSettings",
                 [All, No, No, No, No],
             ),
+            ("ListViews SaveView DeleteView", [All, No, Itself, Itself, No]),
             ("GetExamSettings ChangeExamSettings", [No; 5]),
             ("StoreSecret ListSecrets RemoveSecret SendInvitation GetSetupStatus", [No; 5]),
         ] {

@@ -24,6 +24,7 @@ async fn a_reader_gets_no_voicemail_audio_over_rest_grpc_or_grpc_web() {
         "approvals.read",
         "trials.read",
         "reports.read",
+        "views.use",
         "quality.read",
         "campaigns.read",
         "contacts.read",

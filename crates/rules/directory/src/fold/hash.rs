@@ -41,6 +41,7 @@ impl Directory {
             hasher.canonical_v1(name);
             hasher.canonical_v1(&secret.sealed);
         }
+        self.views.hash_into(&mut hasher);
         hasher.finish()
     }
 }

@@ -6,3 +6,4 @@ mod ivr_steps;
 mod plan;
 mod queue_plan;
 mod scheduled;
+mod views;

@@ -99,6 +99,7 @@ pub(crate) async fn admit(
     let scope = match (limit, scope) {
         (Limit::Companies | Limit::Teams, Some(scope)) => scope,
         (Limit::OwnAgent, _) => return Ok(AnswerFilter::OwnWork),
+        (Limit::Client, _) if route.person_scoped() => return Ok(AnswerFilter::Whole),
         _ => return Ok(of_company),
     };
 
@@ -168,7 +169,9 @@ fn limit(
                 Err(outside())
             }
         }
-        (GrantScope::OwnCompanies, ..) if route.company_scoped() => Ok(Some(Limit::Client)),
+        (GrantScope::OwnCompanies, ..) if route.company_scoped() || route.person_scoped() => {
+            Ok(Some(Limit::Client))
+        }
         (GrantScope::OwnAgent, Caller::Person(person), _) => {
             keep_to_itself(person, request).then_some(Some(Limit::OwnAgent)).ok_or_else(outside)
         }
@@ -177,7 +180,9 @@ fn limit(
 }
 
 pub(super) fn open_to_supervisors(route: &Route) -> bool {
-    route.path_fields().any(|it| ANCHORS.contains(&it)) || UNANCHORED_RPCS.contains(&route.rpc.name())
+    route.path_fields().any(|it| ANCHORS.contains(&it))
+        || route.person_scoped()
+        || UNANCHORED_RPCS.contains(&route.rpc.name())
 }
 
 /// Whether the supervisor asks, as its own agent, what any agent may ask.

@@ -62,7 +62,7 @@ fn limits(route: &Route) -> Vec<Limit> {
     let client = allowed(&[Role::Manager, Role::Reader]) || Grant::COMPANY_KEY.allows(route.permission);
     let supervisor = allowed(&[Role::Supervisor, Role::Evaluator]) && open_to_supervisors(route);
     let limits = [
-        (Limit::Client, client && route.company_scoped()),
+        (Limit::Client, client && (route.company_scoped() || route.person_scoped())),
         (Limit::OwnAgent, allowed(&[Role::Agent]) && route.agent_scoped()),
         (Limit::Companies, supervisor),
         (Limit::Teams, supervisor),

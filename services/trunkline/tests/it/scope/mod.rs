@@ -22,7 +22,8 @@ use crate::support::until;
 use crate::ua::Ua;
 
 /// The id fields for which Beta has no object, and why.
-const WITHOUT_OBJECT: [(&str, &str); 9] = [
+const WITHOUT_OBJECT: [(&str, &str); 10] = [
+    ("view_id", "a view is a person's, and the directory's rules test which people reach it"),
     ("command_id", "the client chooses it"),
     ("external_id", "the client chooses it"),
     ("instance_id", "the client chooses it"),
