@@ -29,6 +29,7 @@ mod recovery;
 mod reservations;
 mod search;
 mod secrets;
+mod sender;
 mod service;
 mod watchers;
 

@@ -12,6 +12,7 @@ use trunkline_proto::convert::{case_status_number, delivery_status_number, messa
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
 use crate::port::{Port, PortError, refused};
+use crate::sender::sender;
 
 const PAGE_LEN: usize = 200;
 /// How many messages are read from the store at once.
@@ -60,20 +61,6 @@ pub(super) async fn customer(
     let opted_out = port.read(|index| index.opted_out(&thread.inbox_id, &thread.customer_id))?;
     let (customer_id, subject) = (thread.customer_id.to_string(), first.subject.clone());
     Ok((api::Customer { customer_id, opted_out, ..sender(first, last) }, subject))
-}
-
-/// What a thread's first message and its last incoming one say about the customer.
-pub(crate) fn sender(first: api::MessageContent, last: Option<api::MessageContent>) -> api::Customer {
-    let last = last.filter(|it| it.sender_address == first.sender_address).unwrap_or_default();
-    let either = |first: String, last: String| if last.is_empty() { first } else { last };
-    api::Customer {
-        name: either(first.sender_name, last.sender_name),
-        address: first.sender_address,
-        aliases: if last.aliases.is_empty() { first.aliases } else { last.aliases },
-        verified: first.verified,
-        claimed_email: either(first.claimed_email, last.claimed_email),
-        ..api::Customer::default()
-    }
 }
 
 pub(super) async fn thread(port: &Port, thread: &ThreadRecord) -> Result<api::Thread, PortError> {

@@ -10,9 +10,9 @@ use trunkline_model::vocabulary::MessageId;
 use trunkline_runtime_keys::Erasure;
 
 use super::index_key;
-use crate::api::views;
 use crate::content::ContentError;
 use crate::port::{Port, PortError};
+use crate::sender::sender;
 
 /// How many messages of a thread are in memory at once.
 const PAGE_LEN: usize = 16;
@@ -47,7 +47,7 @@ impl ThreadReader<'_> {
         }
         let key = index_key(port, &thread.company_id).await?;
         let (first, last) = (self.numbered(1).await?, self.numbered(thread.last_incoming_number).await?);
-        let customer = customer_document(&views::sender(first, Some(last)));
+        let customer = customer_document(&sender(first, Some(last)));
         let mut entries = vec![customer.customer_entry(key, thread)];
         for case in port.read(|index| index.thread_cases(thread))? {
             let title = self.content(&case.content_id).await?.subject;
