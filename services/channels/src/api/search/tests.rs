@@ -1,13 +1,17 @@
 use std::fs;
 use std::path::PathBuf;
 
+use trunkline_channels_rules::ThreadSigns;
 use trunkline_model::kernel::Rng;
+use trunkline_model::vocabulary::{ThreadId, Timestamp};
+use trunkline_runtime::id_generator::time_prefix;
 use trunkline_runtime_host::cell_host::testing::{NOW, until};
 use trunkline_runtime_host::search_index::DAY_MS;
 
 use super::*;
-use crate::api::testing::{ANN, BOB, Centre, aurora};
+use crate::api::testing::{ANN, BOB, Centre, aurora, chat};
 use crate::erasure;
+use crate::intake::IncomingMessage;
 
 impl Centre {
     async fn search(&self, request: api::SearchThreadsRequest) -> api::SearchThreadsResponse {
@@ -122,4 +126,25 @@ async fn after_a_recovery_an_old_file_loses_what_the_log_lost_and_gets_what_took
     fs::write(centre.index_file(), old_file).unwrap();
     assert_eq!(centre.excerpts("successor").await, ["successor"]);
     assert!(!centre.is_indexed("this was lost").await);
+}
+
+#[tokio::test]
+async fn a_new_owner_indexes_every_day_and_hits_sort_by_message_not_by_thread() {
+    let centre = Box::pin(Centre::new()).await;
+    let midnight_ms = NOW.0 / DAY_MS * DAY_MS;
+    for (name, age_ms) in [("today", 0), ("yesterday", 1), ("old", 400 * DAY_MS)] {
+        let customer_id = centre.port.content().customer(&aurora(), name).await.unwrap();
+        let signs =
+            ThreadSigns { customer_id, reference_digests: Vec::new(), case_number: None, automatic: false };
+        let id =
+            ThreadId::from_name(&format!("{:0<26}", time_prefix(Timestamp(midnight_ms - age_ms)))).unwrap();
+        let thread_id = centre.port.act(move |it| it.open_thread(&chat(), &signs, id)).await.unwrap();
+        let content = api::MessageContent { text: format!("parcel {name}"), ..Default::default() };
+        let message = IncomingMessage { dedup_id: name.to_owned(), content, ..Default::default() };
+        let added = Box::pin(centre.port.receive_from(&chat(), name, message)).await.unwrap();
+        assert_eq!(added.thread_id, thread_id);
+        centre.cluster.step();
+    }
+    let centre = Box::pin(Centre::start(centre.cluster, centre.place)).await;
+    assert_eq!(centre.excerpts("parcel").await, ["parcel old", "parcel yesterday", "parcel today"]);
 }
