@@ -52,7 +52,7 @@ impl Document {
         Self { fields, numbers: Vec::new() }
     }
 
-    /// From the name and the addresses.
+    /// From the stored name and addresses. A number is whatever the gateway would mask.
     pub fn of_customer<'a>(texts: impl IntoIterator<Item = &'a String>) -> Self {
         let mut document = Self::default();
         for text in texts {

@@ -7,6 +7,7 @@ const PARSER: &str = "crates/model/src/vocabulary/phone/";
 /// The files that decode a number which the parser has read before, from a log, a store or another service.
 const DECODERS: &[&str] = &[
     "crates/model/src/contact/personal.rs",
+    "crates/rules/channels/src/search.rs",
     "crates/rules/media/src/destinations.rs",
     "proto/src/convert/field.rs",
     "services/gateway/src/auth/number_masking.rs",
