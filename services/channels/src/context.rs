@@ -99,6 +99,15 @@ impl Context {
         Ok(Box::pin(self.reporting.ask(Some(cell), DEADLINE_DEFAULT, ask)).await?.contact)
     }
 
+    pub async fn contact(
+        &self,
+        cell: Cell,
+        company_id: &CompanyId,
+        contact_id: &ContactId,
+    ) -> Result<Option<ContactRecord>, Status> {
+        look_up_contact(&self.reporting, Some(cell), company_id, contact_id).await
+    }
+
     /// The latest calls from and to a number, newest first.
     pub async fn calls(
         &self,
@@ -122,6 +131,23 @@ impl Context {
     }
 }
 
+async fn look_up_contact(
+    reporting: &OwnerClient,
+    cell: Option<Cell>,
+    company_id: &CompanyId,
+    contact_id: &ContactId,
+) -> Result<Option<ContactRecord>, Status> {
+    let ask = |channel: Channel, _: Duration| {
+        let request =
+            LookUpContactRequest { company_id: company_id.to_string(), contact_id: contact_id.to_string() };
+        async move { ReportingServiceClient::new(channel).look_up_contact(request).await }
+    };
+    match Box::pin(reporting.ask(cell, DEADLINE_DEFAULT, ask)).await {
+        Err(status) if status.code() == Code::NotFound => Ok(None),
+        answer => Ok(answer?.contact),
+    }
+}
+
 /// The personal values that webhooks add at delivery.
 struct WebhookValues {
     content: ContentStore,
@@ -137,18 +163,8 @@ impl PersonalData for WebhookValues {
         contact_id: &ContactId,
     ) -> Result<Option<ContactRecord>, String> {
         let cell = self.host.with_directory(|it, now| Some(it.last_company(company_id, now)?.cell));
-        let ask = |channel: Channel, _: Duration| {
-            let request = LookUpContactRequest {
-                company_id: company_id.to_string(),
-                contact_id: contact_id.to_string(),
-            };
-            async move { ReportingServiceClient::new(channel).look_up_contact(request).await }
-        };
-        match Box::pin(self.reporting.ask(cell, DEADLINE_DEFAULT, ask)).await {
-            Ok(answer) => Ok(answer.contact),
-            Err(status) if status.code() == Code::NotFound => Ok(None),
-            Err(status) => Err(format!("reporting does not answer: {}", status.message())),
-        }
+        let contact = look_up_contact(&self.reporting, cell, company_id, contact_id).await;
+        contact.map_err(|status| format!("reporting does not answer: {}", status.message()))
     }
 
     async fn message(

@@ -122,12 +122,7 @@ impl DeskCustomer {
     /// The latest threads of these customers, newest first.
     async fn threads(&self, person: &[CustomerId]) -> Result<Vec<api::TimelineItem>, PortError> {
         let port = &self.port;
-        let mut threads: Vec<ThreadRecord> = port.read(|index| {
-            let thread_ids = person.iter().flat_map(|it| index.customer_threads(it, TIMELINE_LEN));
-            thread_ids.filter_map(|it| index.thread(&it)).filter(|it| it.last_number > 0).collect()
-        })?;
-        threads.sort_by_key(|thread| Reverse(thread.opened_at));
-        threads.truncate(TIMELINE_LEN);
+        let threads = latest_threads(port, person)?;
         let mut items = Vec::new();
         for thread in &threads {
             let view = Box::pin(views::thread(port, thread)).await?;
@@ -220,6 +215,34 @@ impl DeskCustomer {
             self.port.decide(move |it| it.link(&agent_id, &contact_id, &other, linked)).await
         }
     }
+}
+
+fn latest_threads(port: &Port, person: &[CustomerId]) -> Result<Vec<ThreadRecord>, PortError> {
+    let mut threads: Vec<ThreadRecord> = port.read(|index| {
+        let thread_ids = person.iter().flat_map(|it| index.customer_threads(it, TIMELINE_LEN));
+        thread_ids.filter_map(|it| index.thread(&it)).filter(|it| it.last_number > 0).collect()
+    })?;
+    threads.sort_by_key(|thread| Reverse(thread.opened_at));
+    threads.truncate(TIMELINE_LEN);
+    Ok(threads)
+}
+
+/// The name that the timeline of a call from this number has.
+pub(super) async fn caller_name(
+    port: &Port,
+    company_id: &CompanyId,
+    number: &str,
+) -> Result<Option<String>, PortError> {
+    let own_ids = Box::pin(of_number(port, company_id, number)).await?;
+    let mut threads = latest_threads(port, &port.read(|index| index.people(&own_ids))?)?;
+    threads.sort_by_key(|thread| !own_ids.contains(&thread.customer_id));
+    for thread in &threads {
+        let (customer, _) = Box::pin(views::customer(port, thread)).await?;
+        if !customer.name.is_empty() {
+            return Ok(Some(customer.name));
+        }
+    }
+    Ok(None)
 }
 
 /// The customer with this number, and those for which a messenger supplied it as an alias.

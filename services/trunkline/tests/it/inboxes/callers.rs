@@ -94,6 +94,17 @@ fn card(cluster: &Cluster, desk: &str) -> Value {
     })
 }
 
+/// The name, address and subject of each entry that a company's list has for these contacts.
+fn subjects(cluster: &Cluster, company_id: &str, contact_ids: [&str; 2]) -> Value {
+    let query = contact_ids.join("&contactIds=");
+    until("the subjects", || {
+        let read = cluster.get(&format!("/v1/companies/{company_id}/contact-subjects?contactIds={query}"))?;
+        hold(read["incomplete"] != true, &read)?;
+        let row = |it: &Value| json!([it["customerName"], it["customerAddress"], it["subject"]]);
+        Ok(list(&read, "subjects").iter().map(row).collect())
+    })
+}
+
 fn link(cluster: &Cluster, desk: &str) -> Result<Value, String> {
     cluster.post(&format!("{desk}:link"), &json!({"address": EMAIL}))
 }
@@ -133,12 +144,19 @@ fn a_call_shows_the_threads_of_its_number_and_links_only_to_its_agent_and_only_a
         assert_eq!(card(cluster, desk), json!(["Ute", [EMAIL], ["", "by-app", "by-whatsapp"]]));
         refused(link(cluster, desk), "NOT_THEIRS");
         let mail = thread(cluster, desk).unwrap();
+        let listed = [desk.rsplit('/').next().unwrap(), text(&mail["thread"], "contact_id")];
+        assert_eq!(
+            subjects(cluster, "cmp_alpha", listed),
+            json!([["Ute", "", ""], ["Ute", EMAIL, "by-app"]])
+        );
+        assert_eq!(subjects(cluster, "cmp_beta", listed), json!([]));
         let close = format!("/v1/companies/cmp_alpha/contacts/{}:close", text(&mail["thread"], "contact_id"));
         cluster.post(&close, &json!({})).unwrap();
         until("the erasure", || {
             cluster.post("/v1/companies/cmp_alpha/personal-data:erase", &json!({"address": EMAIL}))
         });
         assert_eq!(card(cluster, desk), json!(["", [], ["", "by-whatsapp"]]));
+        assert_eq!(subjects(cluster, "cmp_alpha", listed), json!([]));
     });
 }
 
@@ -156,4 +174,19 @@ fn an_unlinked_number_without_a_thread_is_forgotten() {
         });
         assert_ne!(customer_ids[0], customer_ids[1]);
     });
+}
+
+#[test]
+fn each_contact_of_a_thread_has_the_words_that_opened_it() {
+    let (centre, thread_id) = centre();
+    let (cluster, thread) = (&centre.cluster, centre.thread(&thread_id).unwrap());
+    let first = text(&thread["thread"], "contact_id");
+    cluster.post(&format!("/v1/companies/cmp_alpha/contacts/{first}:close"), &json!({})).unwrap();
+    let message = json!({"externalId": "2", "address": EMAIL, "text": "again"});
+    let added = cluster.post("/v1/companies/cmp_alpha/inboxes/inb_app/messages", &message).unwrap();
+    assert_eq!(text(&added, "thread_id"), thread_id);
+    assert_eq!(
+        subjects(cluster, "cmp_alpha", [first, text(&added, "contact_id")]),
+        json!([["Ute", EMAIL, "by-app"], ["Ute", EMAIL, "again"]])
+    );
 }

@@ -25,6 +25,7 @@ pub fn other_teams_thread(cluster: &Cluster, alpha: &Objects) -> Vec<String> {
         for (path, expected) in [
             (format!("contacts/{}", alpha["contact"][0]), of_first_team),
             (format!("threads/{}", alpha["thread"][1]), of_first_team),
+            (format!("contact-subjects?contactIds={}", alpha["contact"][0]), of_first_team),
             // The bot has this one, and no team.
             (format!("threads/{}", alpha["thread"][0]), 200),
             ("cases".to_owned(), 404),
