@@ -33,6 +33,7 @@ use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
 use trunkline_reporting_api::v1::activity_span_service_server::ActivitySpanServiceServer;
+use trunkline_reporting_api::v1::contact_cost_service_server::ContactCostServiceServer;
 use trunkline_reporting_api::v1::demand_service_server::DemandServiceServer;
 use trunkline_reporting_api::v1::intraday_service_server::IntradayServiceServer;
 use trunkline_reporting_api::v1::privacy_service_server::PrivacyServiceServer;
@@ -153,10 +154,12 @@ pub fn run(
         }
         let admin =
             DatabaseAdmin::new::<ReportSchema>(&platform, &path, &hosting::copy_name(&config), served);
+        let costs = exports::ContactCostApi::new(reports.clone(), &platform, &shutdown);
         let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
             .add_service(ScriptServiceServer::new(ScriptApi::new(reports.clone(), &platform)))
             .add_service(ActivitySpanServiceServer::new(reports.clone()))
             .add_service(ReportedWorkServiceServer::new(reports.clone()))
+            .add_service(ContactCostServiceServer::new(costs))
             .add_service(DemandServiceServer::new(reports.clone()))
             .add_service(IntradayServiceServer::new(reports.with_workforce(&platform)))
             .add_service(PrivacyServiceServer::new(privacy))

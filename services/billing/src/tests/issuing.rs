@@ -483,7 +483,11 @@ async fn late_work_is_among_the_items_of_the_invoice_that_corrects_its_month() {
             issuing.owned.view.clone(),
             world.platform.clock.clone(),
         )));
-        let request = ListContactAmountsRequest { company_id: company_id.clone(), month: JANUARY.into() };
+        let request = ListContactAmountsRequest {
+            company_id: company_id.clone(),
+            month: JANUARY.into(),
+            contact_ids: Vec::new(),
+        };
         let parts = api.list_contact_amounts(Request::new(request)).await.unwrap().into_inner();
         let parts: Vec<_> = parts.try_collect().await.unwrap();
         parts.into_iter().flat_map(|it| it.amounts).map(|it| it.contact_id).collect::<Vec<_>>()

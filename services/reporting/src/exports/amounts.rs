@@ -34,6 +34,8 @@ pub(super) struct BillingClient {
 pub(super) struct ContactAmounts<'a> {
     billing: &'a BillingClient,
     company_id: &'a CompanyId,
+    /// The contacts that billing is asked for; empty for all.
+    contact_ids: &'a [String],
     /// The months that the present contact and later ones may be charged in; `None` where billing did not answer.
     months: BTreeMap<Month, Option<MonthAmounts>>,
 }
@@ -41,6 +43,8 @@ pub(super) struct ContactAmounts<'a> {
 #[derive(Default)]
 struct MonthAmounts {
     currency: String,
+    /// When billing added the month up, by this process's clock.
+    computed_at_ms: i64,
     /// In micro-units, by contact.
     amounts: BTreeMap<String, i64>,
 }
@@ -57,15 +61,19 @@ impl BillingClient {
     }
 
     /// Blocks. An export does not fail with billing: its other columns are what recipients wait for.
-    fn month(&self, company_id: &CompanyId, month: Month) -> Option<MonthAmounts> {
+    fn month(&self, company_id: &CompanyId, month: Month, contact_ids: &[String]) -> Option<MonthAmounts> {
         let mut client = ReconciliationServiceClient::new(self.owners.as_ref()?.channel(REQUEST_TIME_MAX));
-        let request =
-            ListContactAmountsRequest { company_id: company_id.to_string(), month: month.to_string() };
+        let request = ListContactAmountsRequest {
+            company_id: company_id.to_string(),
+            month: month.to_string(),
+            contact_ids: contact_ids.to_vec(),
+        };
         let read = async {
             let (mut parts, mut all) =
                 (client.list_contact_amounts(request).await?.into_inner(), MonthAmounts::default());
             while let Some(part) = parts.message().await? {
                 all.currency = part.currency;
+                all.computed_at_ms = self.clock.now().0 - part.age_ms;
                 all.amounts.extend(part.amounts.into_iter().map(|it| (it.contact_id, it.amount_micros)));
             }
             Ok::<_, Status>(all)
@@ -79,13 +87,22 @@ impl BillingClient {
             }
         });
         let read = read?.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")));
-        read.inspect_err(|status| tracing::warn!(%company_id, %month, reason = status.message(), "an export has no amounts")).ok()
+        read.inspect_err(|status| tracing::warn!(%company_id, %month, reason = status.message(), "contacts have no amounts")).ok()
     }
 }
 
 impl<'a> ContactAmounts<'a> {
     pub(super) fn new(billing: &'a BillingClient, company_id: &'a CompanyId) -> Self {
-        Self { billing, company_id, months: BTreeMap::new() }
+        Self { billing, company_id, contact_ids: &[], months: BTreeMap::new() }
+    }
+
+    pub(super) fn only(self, contact_ids: &'a [String]) -> Self {
+        Self { contact_ids, ..self }
+    }
+
+    /// The earliest time at which billing added up one of the present months; `None` if it did not answer for one.
+    pub(super) fn computed_at(&self) -> Option<Timestamp> {
+        self.months.values().map(|it| Some(Timestamp(it.as_ref()?.computed_at_ms))).min()?
     }
 
     /// What all invoices charge for a contact, in micro-units, and the currency. `None` when that is not known. Blocks.
@@ -101,7 +118,7 @@ impl<'a> ContactAmounts<'a> {
         self.months.retain(|month, _| first <= *month);
         for month in std::iter::successors(Some(first), |it| it.next()).take_while(|it| *it <= last) {
             if let Entry::Vacant(entry) = self.months.entry(month) {
-                entry.insert(self.billing.month(self.company_id, month));
+                entry.insert(self.billing.month(self.company_id, month, self.contact_ids));
             }
         }
         let months: Option<Vec<&MonthAmounts>> =
@@ -128,6 +145,7 @@ mod tests {
     fn a_contact_costs_what_all_months_charge_for_it_in_one_currency() {
         let month = |currency: &str, amounts: &[(&str, i64)]| MonthAmounts {
             currency: currency.to_owned(),
+            computed_at_ms: 0,
             amounts: amounts.iter().map(|(id, micros)| ((*id).to_owned(), *micros)).collect(),
         };
         let (none, may) = (month("", &[]), month("EUR", &[("ctc_a", 5), ("ctc_b", 1)]));

@@ -8,13 +8,14 @@
 //! | `record.rs`, `store.rs` | exports and schedules as they are kept on disk |
 //! | `source.rs`, `tables.rs` | where rows come from, and the columns of each table |
 //! | `layout.rs`, `names.rs`, `translations.tsv` | names for ids, and headings in the reader's language |
-//! | `amounts.rs` | asks billing what each contact costs |
+//! | `amounts.rs`, `costs.rs` | ask billing what each contact costs, for an export and for the list of contacts |
 //! | `targets.rs` | folders, buckets and mail server of the settings |
 //!
 //! Unlike the report store, schedules cannot be rebuilt from the logs, so the directory `reporting/exports` must be backed up.
 
 mod amounts;
 mod config;
+mod costs;
 mod layout;
 mod names;
 mod queue;
@@ -37,6 +38,7 @@ use trunkline_runtime_keys::Erasure;
 
 use amounts::BillingClient;
 pub use config::ExportsConfig;
+pub(crate) use costs::ContactCostApi;
 use queue::ExportQueue;
 use service::ExportApi;
 pub(crate) use source::{ReportSource, Source};

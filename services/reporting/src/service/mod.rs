@@ -400,7 +400,7 @@ impl ReportingApi {
     }
 
     /// A contact's stored data, and the requested company. A company that was never defined may have contacts.
-    fn folder_of(
+    pub(crate) fn folder_of(
         &self,
         company_id: &str,
         contact_id: &ContactId,

@@ -1,4 +1,4 @@
-//! The columns `amount` and `currency` of the contacts export, with a mock of billing.
+//! The columns `amount` and `currency` of the contacts export and the costs of the list of contacts, with a mock of billing.
 
 use std::net::TcpListener;
 use std::path::Path;
@@ -19,7 +19,8 @@ use trunkline_billing_api::v1::{
     ListContactAmountsResponse, ListReconciliationContactsRequest, ListReconciliationContactsResponse,
 };
 use trunkline_reporting::ReportingConfig;
-use trunkline_reporting_api::v1::CreateExportRequest;
+use trunkline_reporting_api::v1::contact_cost_service_client::ContactCostServiceClient;
+use trunkline_reporting_api::v1::{CreateExportRequest, GetContactCostsRequest};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
@@ -47,6 +48,7 @@ enum Behaviour {
 struct MockBilling {
     behaviour: Mutex<Behaviour>,
     months: Mutex<Vec<String>>,
+    age_ms: Mutex<i64>,
     stalled: Notify,
 }
 
@@ -58,12 +60,13 @@ impl ReconciliationService for MockBilling {
         &self,
         request: Request<ListContactAmountsRequest>,
     ) -> Result<Response<Self::ListContactAmountsStream>, Status> {
-        let ListContactAmountsRequest { company_id, month } = request.into_inner();
+        let ListContactAmountsRequest { company_id, month, .. } = request.into_inner();
         assert_eq!(company_id, company().as_str());
         self.months.lock().push(month.clone());
+        let age_ms = *self.age_ms.lock();
         let part = |n, amount_micros| {
             let amounts = vec![ContactAmount { contact_id: call(n).contact_id.to_string(), amount_micros }];
-            stream::iter([Ok(ListContactAmountsResponse { currency: "EUR".to_owned(), amounts })])
+            stream::iter([Ok(ListContactAmountsResponse { currency: "EUR".to_owned(), amounts, age_ms })])
         };
         let behaviour = *self.behaviour.lock();
         Ok(Response::new(match behaviour {
@@ -177,5 +180,33 @@ async fn an_export_that_waits_for_billing_holds_up_no_shutdown_and_is_written_ag
     *billing.behaviour.lock() = Behaviour::Answers;
     let running = start(&log, dir.path(), &address).await;
     assert_eq!(amounts(&running).await, ALL);
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_list_has_the_amounts_of_the_export_and_none_that_billing_does_not_know() {
+    let (dir, billing) = (tempfile::tempdir().unwrap(), Arc::new(MockBilling::default()));
+    let running = start(&write_calls(dir.path()).await, dir.path(), &serve(&billing)).await;
+    let client =
+        ContactCostServiceClient::new(grpc::channel_with_deadline(&running.address, grpc::REQUEST_TIME_MAX));
+    let costs = async |company_id: &str, calls: &[u32]| {
+        let contact_ids = calls.iter().map(|n| call(*n).contact_id.to_string()).collect();
+        let request = GetContactCostsRequest { company_id: company_id.to_owned(), contact_ids };
+        let answer = client.clone().get_contact_costs(request).await.map_err(|it| it.code())?.into_inner();
+        let micros: Vec<i64> = answer.costs.iter().map(|it| it.amount_micros).collect();
+        Ok::<_, tonic::Code>((micros, answer.pending, answer.incomplete))
+    };
+    let (own, all) = (company().to_string(), [4, 3, 9, 2, 1]);
+    assert_eq!(costs(&own, &all).await, Ok((vec![240_000, 0, 1, 1_500_000], false, false)));
+    assert_eq!(*billing.months.lock(), ["2026-01", "2026-02"]);
+    assert_eq!(costs("cmp_other", &all).await, Ok((vec![], false, false)));
+    assert_eq!(costs(&own, &[1; 101]).await, Err(tonic::Code::InvalidArgument));
+
+    // Billing added the months up before the last call.
+    *billing.age_ms.lock() = Clock::system().now().0 - (START + 20 * DAY);
+    assert_eq!(costs(&own, &all).await, Ok((vec![240_000, 0, 1], true, false)));
+    *billing.age_ms.lock() = 0;
+    *billing.behaviour.lock() = Behaviour::Refuses;
+    assert_eq!(costs(&own, &all).await, Ok((vec![1_500_000], false, true)));
     running.stop().await;
 }

@@ -1,5 +1,6 @@
 //! Answers requests for a month's reconciliation. What the report has counted comes from reporting.
 
+mod amounts;
 mod answers;
 mod reported;
 
@@ -18,14 +19,14 @@ use trunkline_billing_api::v1::{
     ListContactAmountsResponse, ListReconciliationContactsRequest, ListReconciliationContactsResponse,
 };
 use trunkline_billing_rules::{
-    InvoiceError, Month, Statement, StatementEntry, StatementInputs, contact_amounts, issued_ledger,
-    issued_terms, pinned_terms, statement, team_agents,
+    InvoiceError, Month, Statement, StatementEntry, StatementInputs, pinned_terms, statement, team_agents,
 };
-use trunkline_model::vocabulary::{CompanyId, Exact, InvoiceId, Millis};
+use trunkline_model::vocabulary::{CompanyId, InvoiceId, Millis};
 use trunkline_reporting_api::v1::ListReportedWorkRequest;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
+use self::amounts::{AmountCache, MonthAmounts};
 use super::lines::requested_language;
 use super::{BillingApi, bad_id, caught_up, refused};
 
@@ -46,6 +47,7 @@ pub(crate) struct ReconciliationApi {
     permits: Arc<Semaphore>,
     /// The row that was last asked for, while it has further pages.
     opened: Mutex<Option<OpenedRow>>,
+    amounts: AmountCache,
 }
 
 struct OpenedRow {
@@ -57,7 +59,12 @@ struct OpenedRow {
 
 impl ReconciliationApi {
     pub fn new(bills: Arc<BillingApi>) -> Self {
-        Self { bills, permits: Arc::new(Semaphore::new(STATEMENT_COUNT_MAX)), opened: Mutex::default() }
+        Self {
+            bills,
+            permits: Arc::new(Semaphore::new(STATEMENT_COUNT_MAX)),
+            opened: Mutex::default(),
+            amounts: AmountCache::default(),
+        }
     }
 
     /// The statement with the entries of the row `opened`, its month, and the invoice that it leads to.
@@ -178,31 +185,16 @@ impl ReconciliationService for ReconciliationApi {
         let request = request.into_inner();
         let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
         let present = self.bills.present(&company_id, &request.month)?;
-        let amounts = self.bills.ask(move |store, terms| {
-            let docs = store.company_documents(&company_id)?;
-            let invoice = docs.documents.invoice_of(&company_id, &present.month.to_string());
-            // Each later invoice corrects the month, under the present rules, for the work that was recorded by then.
-            let last = invoice.and(docs.documents.standing(&company_id).next_back());
-            let terms = match invoice.zip(last) {
-                None => Cow::Borrowed(terms),
-                Some((own, last)) if own.invoice_id == last.invoice_id => issued_terms(terms, own),
-                Some((own, _)) => pinned_terms(terms, own),
-            };
-            let past = present.past(store, &terms)?;
-            let ledger = last.map_or(Cow::Borrowed(&past), |it| issued_ledger(&past, it));
-            Ok(contact_amounts(&terms, &[&ledger], &company_id, present.month)
-                .map_err(|error| refused(&error)))
-        });
-        let (currency, amounts) = amounts.await?;
-        let amount = |(contact_id, sum): (_, &Exact)| {
-            let amount_micros = sum.round_half_up(1).ok_or_else(|| refused(&InvoiceError::OutOfRange))?;
-            Ok(ContactAmount { contact_id: ToString::to_string(contact_id), amount_micros })
+        let month = if request.contact_ids.is_empty() {
+            Arc::new(self.bills.ask(move |store, terms| MonthAmounts::compute(store, terms, &present)).await?)
+        } else {
+            self.amounts.month(&self.bills, present).await?
         };
-        let amounts = amounts.iter().map(amount).collect::<Result<Vec<_>, Status>>()?;
-        let currency = currency.map(|it| it.to_string()).unwrap_or_default();
+        let amounts = month.of(&request.contact_ids);
+        let age_ms = i64::try_from(month.computed_at.elapsed().as_millis()).unwrap_or_default();
         let parts = amounts.chunks(PART_AMOUNT_COUNT).chain([&[][..]]);
         let part = |it: &[ContactAmount]| {
-            Ok(ListContactAmountsResponse { currency: currency.clone(), amounts: it.to_vec() })
+            Ok(ListContactAmountsResponse { currency: month.currency.clone(), amounts: it.to_vec(), age_ms })
         };
         Ok(Response::new(futures::stream::iter(parts.map(part).collect::<Vec<_>>()).boxed()))
     }
