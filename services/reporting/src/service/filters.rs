@@ -19,8 +19,7 @@ impl ReportingApi {
         let mut wanted = plain_filters(request)?;
         let book = self.book.lock();
         let company_id = self.known_company(&book, &request.company_id)?;
-        if book.outdated()
-            && (wanted.channel.is_some() || wanted.origin.is_some() || !wanted.result.is_empty())
+        if book.outdated() && (wanted.channel.is_some() || wanted.origin.is_some() || wanted.result.is_some())
         {
             let message = "channels, origins and results are being read from the logs after an upgrade";
             return Err(status_of(RejectionKind::Unavailable, "REPORTS_INCOMPLETE", message));
@@ -51,7 +50,7 @@ fn refuse(message: &str) -> Status {
 }
 
 /// The choice that a field names; `None` when the field is empty.
-fn choice<T: Copy>(field: &str, text: &str, choices: &[(&str, T)]) -> Result<Option<T>, Status> {
+pub(super) fn choice<T: Copy>(field: &str, text: &str, choices: &[(&str, T)]) -> Result<Option<T>, Status> {
     match choices.iter().find(|(name, _)| *name == text) {
         None if !text.is_empty() => {
             let names: Vec<&str> = choices.iter().map(|(name, _)| *name).collect();
@@ -117,7 +116,11 @@ fn plain_filters(request: &ListContactsRequest) -> Result<ContactFilter, Status>
         waited_max: (waited_ms_max != 0).then_some(Millis(waited_ms_max)),
         channel: choice("channel", &request.channel, &Channel::ALL.map(|it| (it.as_str(), it)))?,
         origin: choice("origin", &request.origin, &Origin::ALL.map(|it| (it.as_str(), it)))?,
-        result: request.wrap_up_code.clone(),
+        result: match request.wrap_up_code.as_str() {
+            _ if request.without_result => Some(String::new()),
+            "" => None,
+            code => Some(code.to_owned()),
+        },
         drill_down: None,
     })
 }

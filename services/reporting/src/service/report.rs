@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use tonic::Status;
-use trunkline_model::vocabulary::{AgentId, CompanyId, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, QueueId, Timestamp};
 use trunkline_reporting_api::v1::{
     self as api, GetReportRequest, GetReportResponse, ListIntervalsRequest, ListIntervalsResponse, ReportRow,
 };
@@ -13,6 +13,7 @@ use trunkline_reporting_rules::{
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::answers::{cell_answer, figures_answer};
+use super::filters::choice;
 use super::{ReportingApi, bad_id, unreadable};
 
 /// Interval cells in one answer, at most: a queue's for 100 days. A client that asks for more is told to narrow the range.
@@ -89,6 +90,7 @@ impl ReportingApi {
     pub(super) fn report(&self, request: &GetReportRequest) -> Result<GetReportResponse, Status> {
         let queue_id = optional::<QueueId>(&request.queue_id)?;
         let agent_id = optional::<AgentId>(&request.agent_id)?;
+        let channel = choice("channel", &request.channel, &Channel::ALL.map(|it| (it.as_str(), it)))?;
         let by = match request.by.as_str() {
             "" => By::Nothing,
             "queue" => By::Queue,
@@ -128,6 +130,9 @@ impl ReportingApi {
         let mut total = Figures::default();
         let scope = Scope { queues: queue_id.as_slice(), agent_id: agent_id.as_ref() };
         snapshot.each(|stays| {
+            if channel.is_some_and(|wanted| stays.iter().any(|it| it.measured.channel != wanted)) {
+                return;
+            }
             for counted in scope.count(stays).filter(|it| snapshot.covers(it)) {
                 total.add_under(&snapshot.terms, &counted);
                 if matches!(by, By::Nothing) {

@@ -43,8 +43,8 @@ pub struct ContactFilter {
     pub waited_max: Option<Millis>,
     pub channel: Option<Channel>,
     pub origin: Option<Origin>,
-    /// With this final result; empty for any.
-    pub result: String,
+    /// With this final result, which is empty for a contact without one.
+    pub result: Option<String>,
     /// Counted by this figure. Mutable because it caches opening hours.
     pub drill_down: Option<RefCell<DrillDown>>,
 }
@@ -90,7 +90,7 @@ impl ContactFilter {
             && self.agent_id.as_ref().is_none_or(took_part)
             && self.channel.is_none_or(|it| it == record.channel)
             && self.origin.is_none_or(|it| it == record.history.origin)
-            && (self.result.is_empty() || self.result == record.result(work))
+            && self.result.as_deref().is_none_or(|it| it == record.result(work))
             && outcome()
             && (self.caller.is_empty() || self.has_number(record))
             && waited >= self.waited_min
@@ -149,7 +149,7 @@ impl IndexFilter {
             cause: number(cause)?,
             channel: wanted.channel.map(|it| it as u8),
             origin: wanted.origin.map(|it| it as u8),
-            result: (!wanted.result.is_empty()).then(|| result_key(&wanted.result)),
+            result: wanted.result.as_deref().map(result_key),
             needs_visits: wanted.queue_id.is_some()
                 || wanted.agent_id.is_some()
                 || wanted.drill_down.is_some(),

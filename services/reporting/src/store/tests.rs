@@ -178,7 +178,8 @@ impl StoreAndModel {
                 ..ContactFilter::default()
             },
             ContactFilter { origin: Some(Origin::ManualOutbound), ..ContactFilter::default() },
-            ContactFilter { result: "sale".into(), ..ContactFilter::default() },
+            ContactFilter { result: Some("sale".into()), ..ContactFilter::default() },
+            ContactFilter { result: Some(String::new()), ..ContactFilter::default() },
         ];
         for (nth, (_, count)) in FIGURE_COUNTS.into_iter().enumerate() {
             let drill_down = DrillDown {

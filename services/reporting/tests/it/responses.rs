@@ -56,7 +56,7 @@ async fn check_figures(running: &mut Running) {
         by: "agent".to_owned(),
         ..Default::default()
     };
-    let report = running.client.get_report(request).await.unwrap().into_inner();
+    let report = running.client.get_report(request.clone()).await.unwrap().into_inner();
     let rows = report.rows.iter().flat_map(|row| {
         let responses = row.figures.iter().flat_map(|it| &it.responses);
         responses.map(|it| (row.agent_id.as_str(), it.kind.as_str(), it.total_ms))
@@ -70,6 +70,11 @@ async fn check_figures(running: &mut Running) {
     let total = report.total.unwrap();
     let mix: Vec<_> = total.channels.iter().map(|it| (it.channel.as_str(), it.entered_count)).collect();
     assert_eq!(mix, [("voice", 1), ("chat", 1)]);
+    for (channel, expected) in [("voice", (1, 0)), ("chat", (1, 3)), ("email", (0, 0))] {
+        let request = GetReportRequest { channel: channel.to_owned(), ..request.clone() };
+        let total = running.client.get_report(request).await.unwrap().into_inner().total.unwrap();
+        assert_eq!((total.entered_count, total.responses.len()), expected, "{channel}");
+    }
     let request = ListTermsRequest { company_id, at_ms: 0, period: "2026-01".to_owned() };
     let term = running.client.list_terms(request).await.unwrap().into_inner().terms.remove(0);
     assert_eq!(

@@ -162,6 +162,7 @@ async fn check_lists(running: &mut Running) {
             "1",
         ),
         (ListContactsRequest { wrap_up_code: "passed_on".to_owned(), ..first_day() }, ""),
+        (ListContactsRequest { without_result: true, ..first_day() }, "4 3 2"),
         (figure("entered"), "3 2 1"),
         (figure("answered_late"), "1"),
         (figure("flowed_out"), ""),

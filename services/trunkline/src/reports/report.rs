@@ -92,6 +92,7 @@ pub(crate) async fn run(args: ReportArgs) -> Result<(), Failure> {
         agent_id: args.agent,
         by: by.to_owned(),
         as_of_ms: 0,
+        channel: String::new(),
     };
     let refused = |status: tonic::Status| match status.code() {
         tonic::Code::InvalidArgument | tonic::Code::NotFound => Failure::usage(status.message().to_owned()),
