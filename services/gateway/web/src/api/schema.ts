@@ -2369,6 +2369,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/contact-costs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns what the company is charged for each of some contacts: the `amount` of the contacts export.
+         * @description Returns what the company is charged for each of some contacts: the `amount` of the contacts export.
+         */
+        get: operations["GetContactCosts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contact-subjects": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the customer and the subject of each of some contacts.
+         * @description Returns the customer and the subject of each of some contacts.
+         */
+        get: operations["GetContactSubjects"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/contacts": {
         parameters: {
             query?: never;
@@ -4006,6 +4046,27 @@ export interface paths {
         get: operations["ListTerms"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/threads:search": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Finds a company's customers, cases and messages. Internal notes are not searched. The words travel in the body, so that no
+         * @description Finds a company's customers, cases and messages. Internal notes are not searched. The words travel in the body, so that no
+         *     proxy logs them.
+         */
+        post: operations["SearchThreads"];
         delete?: never;
         options?: never;
         head?: never;
@@ -6525,6 +6586,50 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/views": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the person's views, and those that are shared with the person.
+         * @description Lists the person's views, and those that are shared with the person.
+         */
+        get: operations["ListViews"];
+        put?: never;
+        /**
+         * Adds or replaces a view.
+         * @description Adds or replaces a view.
+         */
+        post: operations["SaveView"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/views/{view_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Deletes a view.
+         * @description Deletes a view.
+         */
+        delete: operations["DeleteView"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
 }
 export type webhooks = Record<string, never>;
 export interface components {
@@ -7953,6 +8058,22 @@ export interface components {
         };
         /** @description The message counts as read. */
         "trunkline.channels.v1.ConfirmAgentMessageResponse": Record<string, never>;
+        /** @description The customer and the subject of one contact. */
+        "trunkline.channels.v1.ContactSubject": {
+            /**
+             * Format: uint64
+             * @description The number of the thread's latest case; zero if it has none.
+             */
+            caseNumber: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description The customer's address, or the e-mail address that a visitor typed; empty for a call. */
+            customerAddress: string;
+            /** @description The customer's name; may be empty. A caller has the name under which the number, or a linked address, last wrote. */
+            customerName: string;
+            /** @description The subject of the message that opened the contact, or else its first words; empty for a call. */
+            subject: string;
+        };
         "trunkline.channels.v1.Customer": {
             address: string;
             aliases: string[];
@@ -7993,6 +8114,13 @@ export interface components {
         "trunkline.channels.v1.FileUpload": {
             content?: string;
             fileName?: string;
+        };
+        /** @description Customers and subjects. */
+        "trunkline.channels.v1.GetContactSubjectsResponse": {
+            /** @description Whether entries are missing because they could not be read. */
+            incomplete: boolean;
+            /** @description In the order of the request. An unknown or erased contact has no entry, nor has a call without a known name. */
+            subjects: components["schemas"]["trunkline.channels.v1.ContactSubject"][];
         };
         /** @description The HTML of an e-mail. */
         "trunkline.channels.v1.GetDeskHtmlResponse": {
@@ -8323,6 +8451,41 @@ export interface components {
             /** @description The case. */
             case?: components["schemas"]["trunkline.channels.v1.Case"];
         };
+        /** @description A search in threads. */
+        "trunkline.channels.v1.SearchThreadsRequest": {
+            /**
+             * @description A telephone number, or at least its last seven digits, whose customers and cases are found too. `query` does not look at customers'
+             *     numbers, and may be empty then. Refused for a person who sees numbers masked.
+             */
+            caller?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /**
+             * @description What to look for. Required with a page token.
+             * @enum {string}
+             */
+            kind?: "SEARCH_KIND_UNSPECIFIED" | "SEARCH_KIND_CUSTOMERS" | "SEARCH_KIND_CASES" | "SEARCH_KIND_MESSAGES";
+            /** @description The most hits of each kind; zero for 20, at most 50. */
+            pageSize?: number;
+            /** @description `next_page_token` of that kind's previous page; empty for the first page. */
+            pageToken?: string;
+            /**
+             * @description Words that must all occur, and phrases in quotes; at most 200 bytes. A word of five letters or more also finds longer words
+             *     that begin with it, unless it has a digit.
+             */
+            query?: string;
+        };
+        /** @description What a search has found. */
+        "trunkline.channels.v1.SearchThreadsResponse": {
+            /** @description Cases. */
+            cases?: components["schemas"]["trunkline.channels.v1.ThreadHits"];
+            /** @description Each customer once on a page, with the newest thread that matches. */
+            customers?: components["schemas"]["trunkline.channels.v1.ThreadHits"];
+            /** @description Whether the index is still being built, or lacks what could not be read, so that hits may be missing. */
+            incomplete: boolean;
+            /** @description Each thread once on a page, with its newest message that matches. */
+            messages?: components["schemas"]["trunkline.channels.v1.ThreadHits"];
+        };
         /** @description A message to send. */
         "trunkline.channels.v1.SendAgentMessageRequest": {
             /** @description The recipient, `agt_…`. */
@@ -8440,6 +8603,61 @@ export interface components {
             state: "THREAD_STATE_UNSPECIFIED" | "THREAD_STATE_BOT" | "THREAD_STATE_WAITING" | "THREAD_STATE_ACTIVE" | "THREAD_STATE_FINISHED" | "THREAD_STATE_ERASED";
             subject: string;
             threadId: string;
+        };
+        /** @description A customer, case or message that matches, with its thread. */
+        "trunkline.channels.v1.ThreadHit": {
+            /** @description The agents who served that contact, `agt_…`. */
+            agentIds: string[];
+            /**
+             * Format: int64
+             * @description Unix time by which hits are sorted: that of the message, or else of the thread's start.
+             */
+            atMs: string;
+            /**
+             * Format: uint64
+             * @description The number of the case that matches; zero for other kinds.
+             */
+            caseNumber: string;
+            /**
+             * @description That case's status.
+             * @enum {string}
+             */
+            caseStatus: "CASE_STATUS_UNSPECIFIED" | "CASE_STATUS_OPEN" | "CASE_STATUS_WAITING" | "CASE_STATUS_SOLVED" | "CASE_STATUS_CLOSED";
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact of the message, or else the thread's latest, `ctc_…`. Empty if the thread has had none, like an unanswered notice. */
+            contactId: string;
+            /** @description The customer's address, or the e-mail address that a visitor typed; may be empty. */
+            customerAddress: string;
+            /** @description The customer, `cus_…`. */
+            customerId: string;
+            /** @description The customer's name; may be empty. */
+            customerName: string;
+            /**
+             * Format: int64
+             * @description Unix time at which that case is due; zero if it has no due time.
+             */
+            dueAtMs: string;
+            /** @description About 160 characters of that message, around the first match. */
+            excerpt: string;
+            /** @description The kind of inbox: `web_chat`, `email`, `telegram`, `whatsapp`, `sms` or `api`. */
+            inboxKind: string;
+            /**
+             * Format: uint64
+             * @description The number of the message that matches; zero for other kinds.
+             */
+            messageNumber: string;
+            /** @description The title of the case that matches, or else the subject of the thread; may be empty. */
+            subject: string;
+            /** @description The thread, `thr_…`. */
+            threadId: string;
+        };
+        /** @description One page of hits. */
+        "trunkline.channels.v1.ThreadHits": {
+            /** @description Newest first. */
+            hits: components["schemas"]["trunkline.channels.v1.ThreadHit"][];
+            /** @description The token for the next page; empty at the end. A page may be empty and still have one. */
+            nextPageToken: string;
         };
         /** @description A thread or a call. */
         "trunkline.channels.v1.TimelineItem": {
@@ -10563,6 +10781,8 @@ export interface components {
             /** @description The kind of the definition, as `queue`. */
             kind: string;
         };
+        /** @description The deletion is in the log. */
+        "trunkline.directory.v1.DeleteViewResponse": Record<string, never>;
         /** @description A definition before and after a change. */
         "trunkline.directory.v1.Difference": {
             /** @description The definition after; empty when it is retired. */
@@ -10832,6 +11052,23 @@ export interface components {
              */
             revision: string;
         };
+        /** @description A view, with the fields of SaveViewRequest. */
+        "trunkline.directory.v1.ListedView": {
+            /** @description Its client; may be empty. */
+            companyId: string;
+            /** @description Whether the person may replace or delete it. */
+            editable: boolean;
+            /** @description Its page. */
+            page: string;
+            /** @description Its query. */
+            query: string;
+            /** @description Whether colleagues see it. */
+            shared: boolean;
+            /** @description Its name. */
+            title: string;
+            /** @description Its id, `viw_…`. */
+            viewId: string;
+        };
         /** @description The operator's names. */
         "trunkline.directory.v1.ListNamesResponse": {
             /** @description The names, by id. */
@@ -10884,6 +11121,13 @@ export interface components {
             nextPageToken: string;
             /** @description By name. */
             secrets: components["schemas"]["trunkline.directory.v1.SecretView"][];
+        };
+        /** @description A page of views. */
+        "trunkline.directory.v1.ListViewsResponse": {
+            /** @description Empty on the last page. */
+            nextPageToken: string;
+            /** @description By id. */
+            views: components["schemas"]["trunkline.directory.v1.ListedView"][];
         };
         "trunkline.directory.v1.Minimum": {
             afterCredits: boolean;
@@ -11330,6 +11574,28 @@ export interface components {
             source: string;
             timeZones: string[];
             title: string;
+        };
+        /** @description Saves a view. */
+        "trunkline.directory.v1.SaveViewRequest": {
+            /** @description As in ListViewsRequest. */
+            author?: string;
+            /** @description Its client, `cmp_…`; empty for all clients of the person who opens it. */
+            companyId?: string;
+            /** @description `contacts` or `reports`. */
+            page?: string;
+            /** @description The URL-encoded query of the page's address, without `?`, `caller` and `client`; at most 1,000 bytes. */
+            query?: string;
+            /** @description Whether colleagues see it. */
+            shared?: boolean;
+            /** @description Its name: 1 to 60 characters. */
+            title?: string;
+            /** @description The view to replace; empty for a new one. */
+            viewId?: string;
+        };
+        /** @description The view is in the log. */
+        "trunkline.directory.v1.SaveViewResponse": {
+            /** @description Its id. */
+            viewId: string;
         };
         "trunkline.directory.v1.Scorecard": {
             bonus?: components["schemas"]["trunkline.common.v1.Money"];
@@ -13741,6 +14007,18 @@ export interface components {
             /** @description Its total. A contact that passes through two queues counts once here, and in each of the queues. */
             total?: components["schemas"]["trunkline.reporting.v1.ServiceCounts"];
         };
+        /** @description The cost of one contact. */
+        "trunkline.reporting.v1.ContactCost": {
+            /**
+             * Format: int64
+             * @description The sum of its items on all invoices, before VAT, in micro-units.
+             */
+            amountMicros: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description ISO 4217. */
+            currency: string;
+        };
         /** @description The record of one contact. */
         "trunkline.reporting.v1.ContactRecord": {
             /** @description The description of a contact without an incoming call; absent for others. */
@@ -14367,6 +14645,15 @@ export interface components {
             partial: boolean;
             trunks: components["schemas"]["trunkline.reporting.v1.AudioQualityRow"][];
         };
+        /** @description Costs. */
+        "trunkline.reporting.v1.GetContactCostsResponse": {
+            /** @description In the order of arrival. A contact that is unknown, pending, without a contract or charged in two currencies has no entry. */
+            costs: components["schemas"]["trunkline.reporting.v1.ContactCost"][];
+            /** @description Whether entries are missing because billing did not answer. */
+            incomplete: boolean;
+            /** @description Whether a contact or its wrap-up had not ended when billing last added up its month. */
+            pending: boolean;
+        };
         /** @description One contact with its facts. */
         "trunkline.reporting.v1.GetContactResponse": {
             /** @description The record. */
@@ -14830,6 +15117,8 @@ export interface components {
              * @description Only contacts that waited at least so long.
              */
             waitedMsMin?: string;
+            /** @description Only contacts without a final result. It takes the place of `wrap_up_code`. */
+            withoutResult?: boolean;
             /** @description Only contacts with this final result. */
             wrapUpCode?: string;
         };
@@ -21407,6 +21696,76 @@ export interface operations {
             };
         };
     };
+    GetContactCosts: {
+        parameters: {
+            query?: {
+                /** @description At most 100 contacts, `ctc_…`. */
+                contactIds?: string[];
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Costs. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetContactCostsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetContactSubjects: {
+        parameters: {
+            query?: {
+                /** @description At most 100 contacts, `ctc_…`. */
+                contactIds?: string[];
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Customers and subjects. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetContactSubjectsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListContacts: {
         parameters: {
             query?: {
@@ -21451,6 +21810,8 @@ export interface operations {
                 waitedMsMax?: string;
                 /** @description Only contacts that waited at least so long. */
                 waitedMsMin?: string;
+                /** @description Only contacts without a final result. It takes the place of `wrap_up_code`. */
+                withoutResult?: boolean;
                 /** @description Only contacts with this final result. */
                 wrapUpCode?: string;
             };
@@ -24472,6 +24833,8 @@ export interface operations {
                 asOfMs?: string;
                 /** @description `queue` or `agent` for a row for each of them; empty for one row a step. */
                 by?: string;
+                /** @description Only the contacts of this channel: `voice`, `chat`, `email` or `task`. Published figures are those of all channels. */
+                channel?: string;
                 /** @description `2026`, `2026-12`, `2026-W51`, `2026-12-24`, or two of these with `..` between; the current month when empty. */
                 period?: string;
                 /** @description Only this queue, `que_…`. */
@@ -24710,6 +25073,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.ListTermsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SearchThreads: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SearchThreadsRequest"];
+            };
+        };
+        responses: {
+            /** @description What a search has found. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SearchThreadsResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -29289,6 +29688,110 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.directory.v1.MoveTrafficResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListViews: {
+        parameters: {
+            query?: {
+                /** @description The gateway sets it to the person's login. */
+                author?: string;
+                /** @description The most views in a page. */
+                pageSize?: number;
+                /** @description From the previous page. */
+                pageToken?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of views. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListViewsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SaveView: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.SaveViewRequest"];
+            };
+        };
+        responses: {
+            /** @description The view is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.SaveViewResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeleteView: {
+        parameters: {
+            query?: {
+                /** @description As in ListViewsRequest. */
+                author?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Its id. */
+                view_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The deletion is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.DeleteViewResponse"];
                 };
             };
             /** @description What went wrong. */
