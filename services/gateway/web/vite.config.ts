@@ -15,7 +15,7 @@ const SHARED =
   /\/src\/(parts\/(?!Action|Amount|DateRange|DateField|LazyDateField)|charts|report\/(?!changes|scriptText|weeklyHours|contacts\/script|threads|speech|recordings|audio|exportText|holiday|figures\/(intervals|tallyColumns)|billing\/(bill|useDocumentText)|contacts\/(caller|contactColumns|outcome))|format\/(?!holiday))|node_modules\/(@tanstack|@internationalized\/date)/;
 /** What the frame and the sign-in have in common. */
 const FRAME =
-  /\/src\/(app\/(?!signIn|agent\/(AgentSession|noticeTags|notify|shift)|navigation|shell\/(Preferences|SignOut))|session|i18n\/\w+\.tsx?|api\/(client|session)\.)/;
+  /\/src\/(app\/(?!signIn|agent\/(AgentSession|noticeTags|notify|shift)|navigation|useEachClient|shell\/(Preferences|SignOut))|session|i18n\/\w+\.tsx?|api\/(client|session)\.)/;
 
 /** What the visitors' pages share with the portal. It stays apart, so that they load nothing else of it. */
 const WITH_VISITORS = /\/src\/api\/(attachments|eventText|problem)\./;

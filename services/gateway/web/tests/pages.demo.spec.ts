@@ -70,6 +70,8 @@ const STAFF_PAGES: View[] = [
   '/cmp_aurora/phrases',
   '/cmp_aurora/exam',
   '/all/calls',
+  '/all',
+  '/all/reports',
   '/desk?agent=agt_anna',
   '/my-day?agent=agt_hugo',
   '/setup/start',

@@ -111,7 +111,9 @@ test('a report follows its address, and nonsense in it means the default', async
   await page.getByRole('combobox', { name: /^By/ }).selectOption('Hour');
   await page.waitForURL(/step=hour/);
   await page.getByRole('button', { name: 'Last month' }).click();
-  await page.waitForURL(new RegExp(`from=${monthFrom(today('Europe/Berlin').toString(), -1)}-01`));
+  await page.waitForURL(/period=lastMonth/);
+  const first = new RegExp(`from=${monthFrom(today('Europe/Berlin').toString(), -1)}-01`);
+  await expect(page.getByRole('main').getByRole('link', { name: 'Exports and' })).toHaveAttribute('href', first);
   await page.goto(`/cmp_aurora/reports?from=${from}&to=${to}&step=eon&zone=Mars%2FBase`);
   await page.getByRole('columnheader', { name: 'Day', exact: true }).waitFor();
   await expect(page.getByLabel('Time zone')).toHaveValue('Europe/Berlin');
@@ -222,4 +224,14 @@ test('a filtered list is exported with just its contacts', async ({ cluster, sig
     .click();
   const csv = Buffer.concat(await (await (await download).createReadStream()).toArray()).toString();
   expect(csv.trim().split('\n').length - 1).toBe(Number(heading.replace(/\D/g, '')));
+});
+
+test('a row of the report across clients has the totals of the report that it opens', async ({ cluster, signIn }) => {
+  const { from, to } = await lastInvoice(cluster);
+  const page = await signIn('administrator', `/all/reports?from=${from}&to=${to}&zone=Asia%2FKolkata&channel=voice`);
+  const row = page.getByRole('row', { name: /^Aurora/ });
+  await expect(row).toContainText('%');
+  const [, ...figures] = await row.getByRole('cell').allTextContents();
+  await row.getByRole('link').click();
+  await expect(page.getByRole('table', { name: 'Reports' }).locator('tfoot td')).toContainText(figures);
 });

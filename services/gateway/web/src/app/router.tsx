@@ -315,7 +315,7 @@ const live = createRoute({
 const reports = createRoute({
   getParentRoute: () => company,
   path: '/reports',
-  validateSearch: values('from', 'to', 'step', 'queue', 'agent', 'asof'),
+  validateSearch: values('from', 'to', 'step', 'queue', 'agent', 'asof', 'period', 'channel'),
   component: lazyRouteComponent(() => import('../pages/client/reports/Reports'), 'Reports'),
 });
 const forecast = createRoute({
@@ -347,13 +347,23 @@ const calls = createRoute({
     'caller',
     'longer',
     'within',
+    'period',
+    'without',
   ),
   component: lazyRouteComponent(() => import('../pages/client/calls/Calls'), 'Calls'),
 });
+const contactPages = () => import('../pages/client/calls/Call');
 const call = createRoute({
   getParentRoute: () => company,
   path: '/calls/$contact',
-  component: lazyRouteComponent(() => import('../pages/client/calls/Call'), 'Call'),
+  validateSearch: values('message', 'recording', 'at'),
+  component: lazyRouteComponent(contactPages, 'Call'),
+});
+const thread = createRoute({
+  getParentRoute: () => company,
+  path: '/threads/$thread',
+  validateSearch: values('message'),
+  component: lazyRouteComponent(contactPages, 'ThreadPage'),
 });
 const callbacks = createRoute({
   getParentRoute: () => company,
@@ -530,6 +540,7 @@ const ofClient = [
   certifications,
   calls,
   call,
+  thread,
   callbacks,
   speech,
   invoices,

@@ -3,6 +3,7 @@
 import type { MessageFormatElement } from 'react-intl';
 
 import type changes from './changes/en.json';
+import type contacts from './contacts/en.json';
 import type credentials from './credentials/en.json';
 import type dialler from './dialler/en.json';
 import type en from './en.json';
@@ -15,11 +16,13 @@ import type oversight from './oversight/en.json';
 import type reconciliation from './reconciliation/en.json';
 import type roster from './roster/en.json';
 import type quality from './quality/en.json';
+import type search from './search/en.json';
 import type settings from './settings/en.json';
 import type setup from './setup/en.json';
 import type speech from './speech/en.json';
 import type staff from './staff/en.json';
 import type start from './start/en.json';
+import type views from './views/en.json';
 
 export type MessageId =
   | keyof typeof en
@@ -32,12 +35,15 @@ export type MessageId =
   | keyof typeof quality
   | keyof typeof staff
   | keyof typeof start
+  | keyof typeof views
   | keyof typeof setup
   | keyof typeof reconciliation
   | keyof typeof roster
+  | keyof typeof contacts
   | keyof typeof credentials
   | keyof typeof forms
   | keyof typeof changes
+  | keyof typeof search
   | keyof typeof settings
   | keyof typeof dialler;
 /** Parsed when the portal is built (tools/messages.js), so that no browser has to. */

@@ -39,6 +39,8 @@ interface Props<T> {
   total?: Record<string, ReactNode>;
   /** Called when the last rows come into view. */
   onEnd?: () => void;
+  /** The height of rows that a page makes taller. */
+  rowPx?: number;
 }
 
 const compare = (one: number | string = 0, other: number | string = 0) =>
@@ -73,7 +75,7 @@ export function DataTable<T extends object>(props: Props<T>): ReactNode {
   const rows = table.getRowModel().rows;
   const element = useRef<HTMLTableElement>(null);
   useRowKeys(element);
-  const drawn = useDrawn(element, rows.length, props.onEnd);
+  const drawn = useDrawn(element, rows.length, props.onEnd, props.rowPx);
   const kind = (column: Column<T>) =>
     [column.figure && 'r', column.wide && 'wide', column.minor && 'minor'].filter(Boolean).join(' ');
   return (
@@ -141,10 +143,10 @@ function Gap({ px, columns }: { px: number; columns: number }): ReactNode {
 }
 
 /** Which rows are drawn, and how much room the others take. */
-function useDrawn(table: React.RefObject<HTMLTableElement | null>, count: number, onEnd?: () => void) {
+function useDrawn(table: React.RefObject<HTMLTableElement | null>, count: number, onEnd?: () => void, rowPx = ROW_PX) {
   const [top, setTop] = useState(0);
   useLayoutEffect(() => setTop(table.current?.offsetTop ?? 0), [table]);
-  const virtual = useWindowVirtualizer({ count, estimateSize: () => ROW_PX, overscan: 20, scrollMargin: top });
+  const virtual = useWindowVirtualizer({ count, estimateSize: () => rowPx, overscan: 20, scrollMargin: top });
   const items = virtual.getVirtualItems();
   const [first, last] = [items.at(0), items.at(-1)];
   const atEnd = count > 0 && (last?.index ?? 0) >= count - 1;

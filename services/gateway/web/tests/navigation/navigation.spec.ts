@@ -15,10 +15,10 @@ const searchOf = (page: Page) => page.getByRole('banner').getByRole('search').ge
 readOnlyTest('the client stays from page to page, and changes neither page nor groups @short', async ({ signIn }) => {
   const page = await signIn('administrator');
   await expect(railOf(page).getByRole('link')).toHaveText(GROUPS);
-  await openPage(page, 'Contacts', 'All contacts');
+  await openPage(page, 'Contacts', 'Callbacks');
   await expect(page.getByText('For which client?')).toBeVisible();
   await page.getByRole('link', { name: 'Helio Mobile' }).click();
-  await expect(page).toHaveURL(`/${HELIO}/calls`);
+  await expect(page).toHaveURL(`/${HELIO}/callbacks`);
   await expect(railOf(page).getByRole('link')).toHaveText(GROUPS);
   await openPage(page, 'Floor', 'Intraday');
   await expect(page).toHaveURL(`/intraday?client=${HELIO}`);
@@ -69,10 +69,10 @@ readOnlyTest('the keys work in a Russian layout, and not while typing', async ({
   for (const key of ['ArrowUp', 'Enter']) await page.keyboard.press(key);
   await expect(page).toHaveURL(`/${HELIO}/exports`);
   await searchOf(page).fill('маржа');
-  await expect(page.getByText('Такой страницы нет')).toBeVisible();
+  await expect(page.getByText('Ничего не найдено')).toBeVisible();
 });
 
-readOnlyTest('the search finds set-up items, and keeps a number while it asks for the client', async ({ signIn }) => {
+readOnlyTest('the search finds set-up items, and keeps an id while it asks for the client', async ({ signIn }) => {
   const page = await signIn('administrator', '/setup');
   await expect(currentOf(page)).toHaveText('Start');
   await expect(columnOf(page).getByRole('link', { name: 'Agents' })).toHaveText('Agents4');
@@ -84,10 +84,10 @@ readOnlyTest('the search finds set-up items, and keeps a number while it asks fo
   await expect(page).toHaveURL(`/setup/queues?id=${SUPPORT.id}`);
   await searchOf(page).fill('0171');
   await searchOf(page).press('Enter');
-  await page.getByRole('link', { name: 'Helio Mobile' }).click();
-  await expect(page).toHaveURL(`/${HELIO}/calls?caller=0171`);
+  await expect(page).toHaveURL('/all/calls?caller=0171');
   await searchOf(page).fill('ctc_import-a2e5-0001');
   await searchOf(page).press('Enter');
+  await page.getByRole('link', { name: 'Helio Mobile' }).click();
   await expect(page).toHaveURL(`/${HELIO}/calls/ctc_import-a2e5-0001`);
 });
 

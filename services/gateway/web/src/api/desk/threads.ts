@@ -124,6 +124,18 @@ export const transcriptQuery = (company_id: string, contact_id: string, withNote
     refetchOnWindowFocus: false,
   });
 
+export const threadQuery = (company_id: string, thread_id: string) =>
+  queryOptions({
+    queryKey: ['thread', company_id, thread_id],
+    queryFn: ({ signal }) =>
+      allPages([], (afterNumber) => {
+        const params = { path: { company_id, thread_id }, query: { afterNumber } };
+        return body(api.GET('/v1/companies/{company_id}/threads/{thread_id}', { params, signal }));
+      }),
+    refetchOnWindowFocus: false,
+    gcTime: 0,
+  });
+
 export const transcriptSource = ({ companyId, threadId }: Thread): MessageSource => ({
   key: threadId,
   originals: false,

@@ -1,6 +1,6 @@
 /** Reports of any period, agreed terms, and the calls behind a figure. */
 
-import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
+import { queryOptions } from '@tanstack/react-query';
 
 import { api, body } from '../client';
 import { absent, unlessAbsent } from '../problem';
@@ -21,7 +21,6 @@ type ReportQuery = NonNullable<paths['/v1/companies/{company_id}/report']['get']
 export type ContactFilter = Omit<Asked, 'pageSize' | 'pageToken'>;
 
 const RUNNING_MS = 5000;
-const PAGE_SIZE = 200;
 
 const of = (company: string) => ({ company_id: company });
 
@@ -53,17 +52,6 @@ export const reportQuery = (company: string, query: ReportQuery) =>
       body(api.GET('/v1/companies/{company_id}/report', { params: { path: of(company), query }, signal })),
     refetchInterval: ({ state: { data, error } }) =>
       absent(error) || (data && !error && Number(data.toMs) < Date.now()) ? false : RUNNING_MS,
-  });
-
-export const contactsQuery = (company: string, filter: ContactFilter = {}) =>
-  infiniteQueryOptions({
-    queryKey: ['contacts', company, filter],
-    queryFn: ({ signal, pageParam }) => {
-      const query = { ...filter, pageSize: PAGE_SIZE, pageToken: pageParam };
-      return body(api.GET('/v1/companies/{company_id}/contacts', { params: { path: of(company), query }, signal }));
-    },
-    initialPageParam: '',
-    getNextPageParam: (page) => page.nextPageToken || undefined,
   });
 
 /** The newest of the contacts that match, asked for again each `everyMs`; zero for once. */

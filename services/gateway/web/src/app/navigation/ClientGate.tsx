@@ -1,27 +1,34 @@
 import { Link, Navigate, Outlet, useMatches, useParams } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { lazy, type ReactNode } from 'react';
 
 import type { MessageId } from '../../i18n/languages';
 import { useText } from '../../i18n/text';
 import { ALL_CLIENTS, useClient } from '../client';
+import { Missing } from '../routes/Missing';
 import { useMay, useSession } from '../session';
 import { useTitle } from '../title';
 import { addressOf, type Address } from './places';
 import { usePlace } from './usePlace';
 
+const ClientReports = lazy(() => import('../../pages/client/reports/ClientReports'));
+
 /** The open page. If it shows one client and none is chosen, the question which one takes its place. */
 export function ClientGate(): ReactNode {
-  const { page, query } = usePlace();
+  const { group, page, query, route } = usePlace();
   const { company } = useParams({ strict: false });
   const path = useMatches({ select: (matches) => matches.at(-1)?.pathname ?? '' });
   const client = useClient();
-  const known = useSession().companies.some((it) => it.companyId === query.client);
+  const { companies } = useSession();
+  const known = companies.some((it) => it.companyId === query.client);
   // The page would be empty under "All clients". The audit log outlives a client.
   if (page?.client && !company && query.client && !known && page.to !== '/setup/audit') {
     return <UnknownClient title={page.name} unfiltered={addressOf(path, undefined, query)} />;
   }
   const missing = company ? company === ALL_CLIENTS : page?.client === 'required' && !client;
-  if (!page || !missing) return <Outlet />;
+  if (!page && missing) return <Missing />;
+  const ofAll = page?.client === 'optional' && !client && companies.length > 1 && missing && route === page.to;
+  if (ofAll && group?.name === 'nav.reports') return <ClientReports overview={page.to === '/$company'} />;
+  if (!page || !missing || ofAll) return <Outlet />;
   const address = (id: string) => addressOf(company ? path.replace(ALL_CLIENTS, '$company') : path, id, query);
   return client ? <Navigate {...address(client)} replace /> : <Question title={page.name} address={address} />;
 }

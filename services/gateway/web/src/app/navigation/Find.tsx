@@ -1,39 +1,55 @@
-import { Link, useNavigate } from '@tanstack/react-router';
-import { useRef, useState, type KeyboardEvent, type ReactNode } from 'react';
+import { useNavigate } from '@tanstack/react-router';
+import { lazy, Suspense, useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from 'react';
 
 import { useText } from '../../i18n/text';
+import { useMay } from '../session';
 import { NavigationIcon } from './NavigationIcon';
-import { useResults } from './useResults';
+import { usePageResults } from './useResults';
 
 export const FIND_ID = 'find';
 
-/** The header's search field with its results. */
+const SearchPane = lazy(() => import('./search/SearchPane').then((it) => ({ default: it.SearchPane })));
+
+/** The header's search field. It keeps the focus, and selects among the pane's options by their ids. */
 export function Find(): ReactNode {
   const t = useText();
   const navigate = useNavigate();
   const field = useRef<HTMLInputElement>(null);
-  const [{ text, active }, setState] = useState({ text: '', active: 0 });
-  const [focused, setFocused] = useState(false);
-  const query = focused ? text.trim() : '';
-  const { scope, results } = useResults(query);
-  const chosen = results[active];
+  const [text, setText] = useState('');
+  const [open, setOpen] = useOpenInHeader();
+  const [selected, select] = useState<string>();
+  const query = open ? text.trim() : '';
+  const pages = usePageResults(query);
+  const active = query && (selected ?? pages[0]?.id);
+  const search = (next: string) => {
+    setText(next);
+    setOpen(true);
+    if (next.trim() !== query) select(undefined);
+  };
   const close = () => {
-    setState({ text: '', active: 0 });
+    setOpen(false);
     field.current?.blur();
   };
   const onKeyDown = (event: KeyboardEvent) => {
     const step = Number(event.key === 'ArrowDown') - Number(event.key === 'ArrowUp');
-    if (event.nativeEvent.isComposing) return;
-    if (step && results.length > 0) {
-      const next = (active + step + results.length) % results.length;
-      setState({ text, active: next });
-      document.getElementById(`found-${next}`)?.scrollIntoView({ block: 'nearest' });
-    } else if (event.key === 'Enter' && chosen) {
-      void navigate(chosen.address);
-      close();
-    } else if (event.key === 'Escape') close();
-    else return;
+    if (event.nativeEvent.isComposing || !(step || event.key === 'Enter' || event.key === 'Escape')) return;
     event.preventDefault();
+    const options = [...document.querySelectorAll<HTMLElement>('#found [role=option]')];
+    const index = options.findIndex((it) => it.id === active);
+    const page = pages.find((it) => it.id === active);
+    if (event.key === 'Escape') {
+      setText('');
+      close();
+    } else if (!open) search(text);
+    else if (step) {
+      const next = options.at(Math.max(index + step, -1) % options.length);
+      select(next?.id);
+      next?.scrollIntoView({ block: 'nearest' });
+    } else if (page) {
+      // A fast typist does not wait for the pane's script.
+      void navigate(page.address);
+      close();
+    } else options[index]?.click();
   };
   return (
     <div className="find" role="search" aria-label={t('find.label')}>
@@ -43,48 +59,32 @@ export function Find(): ReactNode {
         id={FIND_ID}
         role="combobox"
         autoComplete="off"
+        aria-autocomplete="list"
         aria-label={t('find.label')}
-        aria-expanded={results.length > 0}
+        aria-expanded={query !== ''}
         aria-controls="found"
-        aria-activedescendant={chosen && `found-${active}`}
-        placeholder={t('find.hint', { scope })}
+        aria-activedescendant={active || undefined}
+        placeholder={t(useMay('threads') ? 'find.hint' : 'find.label')}
         value={text}
-        onChange={({ target }) => setState({ text: target.value, active: 0 })}
+        onChange={({ target }) => search(target.value)}
+        onClick={() => search(text)}
         onKeyDown={onKeyDown}
-        onFocus={() => setFocused(true)}
-        onBlur={() => setFocused(false)}
       />
       <kbd aria-hidden="true">/</kbd>
-      {results.length > 0 && (
-        // The field keeps the focus, or the list would close before the click.
-        <div
-          id="found"
-          className="find-results"
-          role="listbox"
-          tabIndex={-1}
-          aria-label={t('find.results')}
-          onMouseDown={(event) => event.preventDefault()}
-        >
-          {results.map(({ title, detail, address }, index) => (
-            <Link
-              key={JSON.stringify(address)}
-              {...address}
-              id={`found-${index}`}
-              role="option"
-              tabIndex={-1}
-              aria-selected={index === active}
-              onClick={close}
-            >
-              {title} <span className="small quiet">{detail}</span>
-            </Link>
-          ))}
-        </div>
-      )}
-      {query && results.length === 0 && (
-        <p className="find-results quiet" role="status">
-          {t('find.none', { scope })}
-        </p>
-      )}
+      <Suspense>{query && <SearchPane {...{ query, pages, active, select, close }} />}</Suspense>
     </div>
   );
+}
+
+/** A click or a key outside the header closes the pane. Closing on blur would move a button between press and release. */
+function useOpenInHeader(): [boolean, (open: boolean) => void] {
+  const [open, setOpen] = useState(false);
+  useEffect(() => {
+    const listening = new AbortController();
+    const leave = ({ target }: Event) => target instanceof Element && !target.closest('header.top') && setOpen(false);
+    for (const type of ['click', 'keyup'])
+      window.addEventListener(type, leave, { capture: true, signal: listening.signal });
+    return () => listening.abort();
+  }, []);
+  return [open, setOpen];
 }

@@ -1,16 +1,19 @@
 import { useLinkProps, useNavigate } from '@tanstack/react-router';
-import { Fragment, useEffect, useState, type MouseEvent, type ReactNode } from 'react';
+import { Fragment, lazy, Suspense, useEffect, useState, type MouseEvent, type ReactNode } from 'react';
 
 import { useFormats, useText } from '../../i18n/text';
+import { useSession } from '../session';
 import { Account } from './Account';
 import { FIND_ID } from './Find';
 import type { Group } from './groups';
 import { useNavigationKeys } from './keys';
 import { NavigationIcon } from './NavigationIcon';
 import { PageShortcuts } from './PageShortcuts';
-import type { Address } from './places';
+import { VIEW_PAGES, type Address } from './places';
 import { useSetupIndex } from './setupIndex';
 import { usePlace } from './usePlace';
+
+const SavedViews = lazy(() => import('./views/SavedViews'));
 
 /** The rail of groups, and the column of the open group's pages. On a narrow screen both are one menu. */
 export function Navigation(): ReactNode {
@@ -71,6 +74,9 @@ function Column({ of, fold, chosen }: { of: Group; fold: () => void; chosen: () 
   const { number } = useFormats();
   const { page, linkTo } = usePlace();
   const counts = useSetupIndex()?.counts;
+  // An API key has no views.
+  const person = Boolean(useSession().expiresAtMs);
+  const saved = VIEW_PAGES.find(({ to }) => of.pages.some((it) => it.to === to));
   const foldAndFocus = () => {
     document.querySelector<HTMLElement>('.groups [aria-current]')?.focus();
     fold();
@@ -95,6 +101,7 @@ function Column({ of, fold, chosen }: { of: Group; fold: () => void; chosen: () 
           </Fragment>
         );
       })}
+      <Suspense>{person && saved && <SavedViews {...saved} chosen={chosen} />}</Suspense>
     </nav>
   );
 }

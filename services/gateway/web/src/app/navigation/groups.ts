@@ -113,7 +113,10 @@ export function groupsOf(who: Session): Group[] {
       watches && ofClient(staff ? 'nav.clientWallboard' : 'board.title', '/wall'),
     ]),
     group('nav.contacts', 'bubble', [
-      can('contacts') && ofClient('nav.allContacts', '/calls', '/calls/$contact'),
+      can('contacts') && {
+        ...ofClient('nav.allContacts', '/calls', '/calls/$contact', '/threads/$thread'),
+        ...OPTIONAL,
+      },
       can('contacts') && ofClient('nav.callbacks', '/callbacks'),
     ]),
     group('nav.outbound', 'outbound', [
@@ -152,8 +155,8 @@ export function groupsOf(who: Session): Group[] {
       can('configureScorecards') && page('nav.scorecards', '/quality/scorecards'),
     ]),
     group('nav.reports', 'bars', [
-      can('reports') && ofClient('nav.overview', '', '/days/$day'),
-      can('reports') && ofClient('nav.reports', '/reports'),
+      can('reports') && { ...ofClient('nav.overview', '', '/days/$day'), ...OPTIONAL },
+      can('reports') && { ...ofClient('nav.reports', '/reports'), ...OPTIONAL },
       can('exports') && ofClient('nav.exports', '/exports'),
     ]),
     group(staff ? 'setup.nav.clients' : 'nav.agreement', 'building', [

@@ -18,6 +18,12 @@ export interface Place {
 /** Values of a query that name something of one client. */
 const OF_ONE_CLIENT = new Set(['queue', 'agent', 'term', 'result', 'reason', 'list', 'id', 'asof']);
 
+/** The pages that have saved views: the server's name of each, and its route. */
+export const VIEW_PAGES = [
+  { page: 'contacts', to: '/$company/calls' },
+  { page: 'reports', to: '/$company/reports' },
+];
+
 export const placesOf = (groups: Group[]): Place[] =>
   groups.flatMap((group) => group.pages.map((page) => ({ group, page })));
 

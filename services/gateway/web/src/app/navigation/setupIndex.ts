@@ -1,10 +1,12 @@
-/** What the open set-up tells the navigation. Only the set-up has the configuration with its pending changes. */
+/** What the set-up tells the navigation. Only the set-up has the configuration with its pending changes. */
 
 import { useSyncExternalStore } from 'react';
 
 import type { Address } from './places';
 
 export interface SearchResult {
+  /** The id of its element, which stays the same while other results arrive. */
+  id: string;
   title: string;
   detail: string;
   address: Address;

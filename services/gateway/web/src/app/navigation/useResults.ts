@@ -3,33 +3,43 @@ import { useText } from '../../i18n/text';
 import { useClient } from '../client';
 import { may, useSession } from '../session';
 import { addressOf, placesOf } from './places';
-import { useSetupIndex, type SearchResult } from './setupIndex';
+import type { SearchResult } from './setupIndex';
 import { usePlace } from './usePlace';
 
-const RESULT_COUNT_MAX = 20;
-const CONTACT_ID = /^ctc_[\w-]+$/;
-const PHONE_NUMBER = /^[+(]*\d[\d\s()-]*$/;
+export const CONTACT_ID = /^ctc_[\w-]+$/;
 
-/** Finds contacts by number or id, pages by name, and in the set-up its items. `scope` says which of these apply. */
-export function useResults(text: string): { scope: string; results: SearchResult[] } {
+/** Whether a text is a number or a part of one. E.164 allows 15 digits. */
+export const isPhoneNumber = (text: string): boolean => /^[+(]*(\d[\s()-]*){1,15}$/.test(text);
+
+/** The results that need no request: pages by name, and the page of a contact id or a number. */
+export function usePageResults(text: string): SearchResult[] {
   const t = useText();
-  const [who, client, setup] = [useSession(), useClient(), useSetupIndex()];
+  const [who, client] = [useSession(), useClient()];
   const { groups, linkTo } = usePlace();
   const contacts = may(who, 'contacts');
   const numbers = contacts && !who.callersMasked;
-  const scope = setup ? 'setup' : numbers ? 'numbers' : contacts ? 'ids' : 'pages';
   const results: SearchResult[] = [];
-  if (!searchKey(text).trim()) return { scope, results };
+  if (!searchKey(text).trim()) return results;
   if (contacts && CONTACT_ID.test(text)) {
-    results.push({ title: text, detail: t('find.contact'), address: addressOf(`/$company/calls/${text}`, client) });
-  } else if (numbers && PHONE_NUMBER.test(text)) {
+    results.push({
+      id: 'pages-contact',
+      title: text,
+      detail: t('find.contact'),
+      address: addressOf(`/$company/calls/${text}`, client),
+    });
+  } else if (numbers && isPhoneNumber(text)) {
     const address = addressOf('/$company/calls', client, { caller: text });
-    results.push({ title: text, detail: t('find.number'), address });
+    results.push({ id: 'pages-number', title: text, detail: t('find.number'), address });
   }
   const matches = matcher(text);
   const pages = placesOf(groups)
-    .map(({ group, page }) => ({ title: t(page.name), detail: group.flat ? '' : t(group.name), address: linkTo(page) }))
+    .map(({ group, page }) => ({
+      id: `pages-${page.to}`,
+      title: t(page.name),
+      detail: group.flat ? '' : t(group.name),
+      address: linkTo(page),
+    }))
     .filter((it) => matches(`${it.title} ${it.detail}`))
     .toSorted((one, other) => Number(matches(other.title)) - Number(matches(one.title)));
-  return { scope, results: results.concat(pages, setup?.find(matches) ?? []).slice(0, RESULT_COUNT_MAX) };
+  return results.concat(pages);
 }

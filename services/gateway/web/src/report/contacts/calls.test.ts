@@ -51,3 +51,12 @@ test('two revisions differ in the figures that were corrected, and in those that
   ]);
   expect(compared(later, later).filter(differs)).toEqual([]);
 });
+
+test.each([
+  ['today', '2026-03-30', '2026-03-30'],
+  ['yesterday', '2026-03-29', '2026-03-29'],
+  ['week', '2026-03-24', '2026-03-30'],
+  ['month', '2026-03-01', '2026-03-30'],
+])('the period %s follows the date of the zone', (period, from, to) => {
+  expect(filterOf({ period }, ZONE, Date.parse('2026-03-29T22:30Z'))).toEqual(filterOf({ from, to }, ZONE));
+});

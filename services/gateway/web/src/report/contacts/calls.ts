@@ -7,6 +7,8 @@ import { dateOf, dayOf, startOfDay } from '../../format/time';
 export interface CallSearch {
   from?: string | undefined;
   to?: string | undefined;
+  /** One of `PERIODS`, which moves with the date. `from` and `to` take precedence. */
+  period?: string | undefined;
   queue?: string | undefined;
   agent?: string | undefined;
   outcome?: string | undefined;
@@ -14,6 +16,8 @@ export interface CallSearch {
   origin?: string | undefined;
   /** A wrap-up code. */
   result?: string | undefined;
+  /** `result` for the contacts that have none. */
+  without?: string | undefined;
   /** Only the contacts that this figure of a report, or of `term`, counts. */
   figure?: string | undefined;
   term?: string | undefined;
@@ -21,6 +25,8 @@ export interface CallSearch {
   longer?: string | undefined;
   within?: string | undefined;
 }
+
+export const PERIODS = ['today', 'yesterday', 'week', 'month'] as const;
 
 export const OUTCOMES = ['answered', 'abandoned', 'left', 'live'] as const;
 
@@ -59,6 +65,16 @@ function instantOf(text: string | undefined, zone: string, days: number): number
   return date && startOfDay(date.add({ days }), zone);
 }
 
+/** The first and the last day of a relative period. */
+export function daysOf(search: CallSearch, zone: string, now: number): Pick<CallSearch, 'from' | 'to'> {
+  const period = PERIODS.find((it) => it === search.period);
+  if (!period || search.from || search.to) return search;
+  const today = dayOf(now, zone);
+  const ago = (days: number) => today.subtract({ days }).toString();
+  const back = { today: 0, yesterday: 1, week: 6, month: today.day - 1 }[period];
+  return { from: ago(back), to: ago(period === 'yesterday' ? 1 : 0) };
+}
+
 /** From when to when; `null` where it is open. `to` is the last day of it, or an instant that is no part of it. */
 export function boundsOf({ from, to }: CallSearch, zone: string): { fromMs: number | null; toMs: number | null } {
   return { fromMs: instantOf(from, zone, 0), toMs: instantOf(to, zone, 1) };
@@ -79,8 +95,8 @@ const SECONDS = /^\d{1,6}([.,]\d{1,3})?$/;
 const millis = (text: string | undefined) =>
   text && SECONDS.test(text) ? String(Math.round(Number(text.replace(',', '.')) * 1000)) : undefined;
 
-export function filterOf(search: CallSearch, zone: string): ContactFilter {
-  const { fromMs, toMs } = boundsOf(search, zone);
+export function filterOf(search: CallSearch, zone: string, now = Date.now()): ContactFilter {
+  const { fromMs, toMs } = boundsOf(daysOf(search, zone, now), zone);
   const digits = search.caller?.replace(/\D/g, '');
   const all: ContactFilter = {
     fromMs: fromMs === null ? undefined : String(fromMs),
@@ -91,6 +107,7 @@ export function filterOf(search: CallSearch, zone: string): ContactFilter {
     channel: search.channel,
     origin: search.origin,
     wrapUpCode: search.result,
+    withoutResult: search.without === 'result',
     figure: search.figure,
     term: search.term,
     caller: digits,

@@ -20,6 +20,8 @@ interface Props {
   company: string;
   contact: string;
   facts: Fact[];
+  /** The line that a search has found. Its transcript is open from the start. */
+  found?: { recording: number; atMs: number };
 }
 
 /** The recordings of a call. Audio and transcript are fetched only on request, because the audit log notes that. */
@@ -30,7 +32,9 @@ export function Recordings(props: Props): ReactNode {
     .map((start, index) => <Recording key={start.eventId} {...props} start={start} number={index + 1} />);
 }
 
-function Recording({ company, contact, facts, start, number }: Props & { start: Fact; number: number }): ReactNode {
+function Recording(props: Props & { start: Fact; number: number }): ReactNode {
+  const { company, contact, facts, found, start, number } = props;
+  const foundMs = found?.recording === number ? found.atMs : undefined;
   const t = useText();
   const read = useMutation({
     mutationFn: async () => {
@@ -49,7 +53,8 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
   }, [address]);
   const audio = useRef<HTMLAudioElement>(null);
   const [playedMs, setPlayedMs] = useState(0);
-  const [reading, setReading] = useState(false);
+  const [requested, setRequested] = useState(false);
+  const reading = requested || foundMs !== undefined;
   const startMs = useRef(0);
   const seek = (ms: number) => {
     startMs.current = ms;
@@ -75,12 +80,12 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
           onTimeUpdate={(event) => setPlayedMs(event.currentTarget.currentTime * 1000)}
         />
       ) : (
-        <button type="button" disabled={read.isPending} onClick={() => read.mutate()}>
+        <button type="button" disabled={read.isPending} onClick={() => seek(foundMs ?? startMs.current)}>
           {t('call.listen')}
         </button>
       )}
       {!reading && (
-        <button type="button" onClick={() => setReading(true)}>
+        <button type="button" onClick={() => setRequested(true)}>
           {t('speech.show')}
         </button>
       )}
@@ -103,7 +108,8 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
             companyId={company}
             contactId={contact}
             recording={number}
-            positionMs={address ? playedMs : -1}
+            positionMs={address ? playedMs : foundMs}
+            foundMs={foundMs}
             onSeek={seek}
           />
         )}

@@ -8,7 +8,9 @@ import { duration } from '../../format/duration';
 import { matcher, searchKey } from '../../format/text';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
+import { reveal } from '../threads/reveal';
 import { useSpeech, type Line, type Speech } from './api';
+import { Highlighted } from './Highlighted';
 
 /** Shorter over-talk is a listener's “mhm”. */
 const OVERTALK_MS_MIN = 1000;
@@ -19,11 +21,14 @@ interface Props {
   recording?: number;
   /** Where the player stands. */
   positionMs?: number;
+  /** The start of the line to scroll to. */
+  foundMs?: number;
   onSeek?: (ms: number) => void;
 }
 
 /** A recording's speech figures and transcript, with its holds, pauses and phrases. */
-export function Transcript({ companyId, contactId, recording = 1, positionMs = -1, onSeek }: Props): ReactNode {
+export function Transcript(props: Props): ReactNode {
+  const { companyId, contactId, recording = 1, positionMs = -1, foundMs, onSeek } = props;
   const t = useText();
   const name = useNames(companyId);
   const read = useSpeech(companyId, contactId, recording);
@@ -84,7 +89,14 @@ export function Transcript({ companyId, contactId, recording = 1, positionMs = -
                 </li>
               ) : (
                 // oxlint-disable-next-line react/jsx-key -- as above
-                <Said companyId={companyId} of={it} words={words.split(' ')} current={it === current} onSeek={onSeek}>
+                <Said
+                  companyId={companyId}
+                  of={it}
+                  words={words.split(' ')}
+                  current={it === current}
+                  found={!words && Number(it.fromMs) === foundMs}
+                  onSeek={onSeek}
+                >
                   {read.data && <Remarks of={it} speech={read.data} />}
                 </Said>
               ),
@@ -102,23 +114,18 @@ interface SaidProps {
   /** What to highlight. */
   words: string[];
   current?: boolean;
+  found?: boolean;
   onSeek?: Props['onSeek'];
   children?: ReactNode;
 }
 
 /** One line of a transcript. */
-export function Said({ companyId, of, words, current, onSeek, children }: SaidProps): ReactNode {
+export function Said({ companyId, of, words, current, found, onSeek, children }: SaidProps): ReactNode {
   const t = useText();
   const name = useNames(companyId);
   const at = duration(Number(of.fromMs));
-  const pattern = words
-    .filter(Boolean)
-    .map((it) => it.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'))
-    .join('|')
-    .replaceAll(/[её]/gi, '[её]');
-  const parts = pattern ? of.text.split(new RegExp(`(${pattern})`, 'i')) : [of.text];
   return (
-    <li aria-current={current || undefined}>
+    <li ref={found ? reveal : undefined} aria-current={current || undefined}>
       {onSeek ? (
         <button type="button" className="link" onClick={() => onSeek(Number(of.fromMs))}>
           {at}
@@ -131,8 +138,9 @@ export function Said({ companyId, of, words, current, onSeek, children }: SaidPr
       ) : (
         <b>{name(of.agentId) || t('speech.other')}</b>
       )}
-      {/* oxlint-disable-next-line react/jsx-key -- `toArray` gives each part its place as a key */}
-      <p>{Children.toArray(parts.map((it, index) => (index % 2 === 1 ? <mark>{it}</mark> : it)))}</p>
+      <p>
+        <Highlighted text={of.text} words={words} />
+      </p>
       <div className="small quiet">{children}</div>
     </li>
   );

@@ -6,6 +6,7 @@ import type { MessageSource, Thread, ThreadMessage } from '../../api/desk/thread
 import { useFormats, useText } from '../../i18n/text';
 import { Attachment } from './Attachment';
 import { MailBody } from './MailBody';
+import { reveal } from './reveal';
 
 interface Props {
   thread: Thread;
@@ -13,6 +14,8 @@ interface Props {
   /** Without it, mails are text and files are only named. */
   source?: MessageSource;
   agentName: (agentId: string) => string;
+  /** The number of the message to mark and scroll to. */
+  found?: string;
   /** What the reader can do about a reply that failed or is unconfirmed. */
   remedy?: (of: ThreadMessage) => ReactNode;
 }
@@ -64,7 +67,10 @@ function Message(props: Omit<Props, 'messages'> & { of: ThreadMessage; latest: b
   const notice = attributeOf(content, 'notice') || (attributeOf(content, 'unreadable') && 'unreadable');
   const undelivered = status === 'failed' || status === 'unconfirmed';
   return (
-    <article className={`message ${kind === 'note' ? 'internal' : incoming ? '' : 'outgoing'} ${mail ? 'mail' : ''}`}>
+    <article
+      {...(number === props.found && { ref: reveal, 'aria-current': true })}
+      className={`message ${kind === 'note' ? 'internal' : incoming ? '' : 'outgoing'} ${mail ? 'mail' : ''}`}
+    >
       <p className="small quiet">
         {t('thread.author', { kind, name: `\u2068${name}\u2069`, time: time(of.addedAtMs) })}
         {attributeOf(content, 'edited') && ` · ${t('thread.edited')}`}

@@ -24,6 +24,7 @@ export const ACTIONS: Record<string, MessageId> = {
   call_taken_over: 'audit.callTakenOver',
   recording_heard: 'audit.recordingHeard',
   transcript_read: 'speech.audit.read',
+  threads_searched: 'search.audit',
   transcripts_searched: 'speech.audit.searched',
   voicemail_heard: 'audit.voicemailHeard',
   export_downloaded: 'audit.exportDownloaded',

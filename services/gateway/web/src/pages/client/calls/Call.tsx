@@ -1,9 +1,10 @@
 import './call.css';
 
 import { useQuery } from '@tanstack/react-query';
-import { useParams } from '@tanstack/react-router';
+import { useParams, useSearch } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
+import { threadQuery } from '../../../api/desk/threads';
 import { useNames, useResultNames } from '../../../api/names';
 import { Problem } from '../../../api/problem';
 import { contactQuery, type Contact } from '../../../api/queries';
@@ -22,7 +23,7 @@ import { outcomeId } from '../../../report/contacts/outcome';
 import { Recordings } from '../../../report/recordings/Recordings';
 import { counted, merged, phases } from '../../../report/contacts/seconds';
 import { Story } from '../../../report/contacts/Story';
-import { Transcript } from '../../../report/threads/Transcript';
+import { ThreadMessages, Transcript } from '../../../report/threads/Transcript';
 import { ScoreContact } from '../../quality/ScoreContact';
 import { CallCost, useCharges } from './CallCost';
 import { Segments } from './Segments';
@@ -31,6 +32,8 @@ import { Segments } from './Segments';
 export function Call(): ReactNode {
   const t = useText();
   const { company, contact: id } = useParams({ from: '/$company/calls/$contact' });
+  const { message, recording = 1, at } = useSearch({ from: '/$company/calls/$contact' });
+  const line = Number(at) >= 0 ? { recording: Number(recording), atMs: Number(at) } : undefined;
   const read = useQuery(contactQuery(company, id));
   const { contact, facts = [], legs = [] } = read.data ?? {};
   const billed = useMay('invoices');
@@ -49,10 +52,10 @@ export function Call(): ReactNode {
       {evaluates && contact && contact.endedAtMs !== '0' && contact.agentSegments.length > 0 && (
         <ScoreContact company={company} contact={id} />
       )}
-      <Recordings company={company} contact={id} facts={facts} />
+      <Recordings company={company} contact={id} facts={facts} found={line} />
       {contact && (
         <>
-          {contact.channel !== 'voice' && <Transcript company={company} contact={id} />}
+          {contact.channel !== 'voice' && <Transcript company={company} contact={id} found={message} />}
           <Notes company={company} of={contact} />
           <Answers of={contact} />
           <Segments company={company} of={contact} />
@@ -66,6 +69,24 @@ export function Call(): ReactNode {
           </div>
         </>
       )}
+    </main>
+  );
+}
+
+/** A thread by itself, for one that has had no contact, such as an unanswered notice. */
+export function ThreadPage(): ReactNode {
+  const t = useText();
+  const { company, thread: id } = useParams({ from: '/$company/threads/$thread' });
+  const { message } = useSearch({ from: '/$company/threads/$thread' });
+  const read = useQuery(threadQuery(company, id));
+  const { thread, messages = [] } = read.data ?? {};
+  useTitle(t('thread.messages'));
+  if (read.error instanceof Problem && read.error.status === 404) return <Missing />;
+  return (
+    <main id="main" className="page call">
+      <h1 className="token">{thread?.subject || t('thread.messages')}</h1>
+      <Late of={read} />
+      {thread && <ThreadMessages thread={thread} messages={messages} found={message} />}
     </main>
   );
 }

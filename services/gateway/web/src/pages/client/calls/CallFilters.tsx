@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
-import type { FocusEvent, FormEvent, ReactNode } from 'react';
+import { useNavigate } from '@tanstack/react-router';
+import { useState, type ComponentProps, type FocusEvent, type FormEvent, type ReactNode } from 'react';
 
 import { namesQuery, useNamed, useNames } from '../../../api/names';
 import { useNow } from '../../../app/now';
@@ -9,10 +10,11 @@ import type { MessageId } from '../../../i18n/languages';
 import { useFormats, useText } from '../../../i18n/text';
 import { Choice, type Named } from '../../../parts/Choice';
 import { DateRange } from '../../../parts/DateRange';
-import { boundsOf, FIGURES, OUTCOMES, type CallSearch } from '../../../report/contacts/calls';
+import { boundsOf, daysOf, FIGURES, OUTCOMES, PERIODS, type CallSearch } from '../../../report/contacts/calls';
 import { CHANNELS, ORIGINS } from '../../../report/contacts/contactWords';
 
 interface Props {
+  /** Empty for all clients. */
   company: string;
   search: CallSearch;
   change: (next: CallSearch) => void;
@@ -21,6 +23,8 @@ interface Props {
 const NOTHING: Record<keyof CallSearch, undefined> = {
   from: undefined,
   to: undefined,
+  period: undefined,
+  without: undefined,
   queue: undefined,
   agent: undefined,
   outcome: undefined,
@@ -34,18 +38,21 @@ const NOTHING: Record<keyof CallSearch, undefined> = {
   within: undefined,
 };
 
+/** No wrap-up code is blank. */
+const NO_RESULT = ' ';
+
 /** What the list is narrowed to. A typed value counts when its field is left, or on Enter. */
 export function CallFilters({ company, search, change }: Props): ReactNode {
   const t = useText();
-  const { callersMasked } = useSession();
-  const name = useNames(company);
-  // An address may name a queue or an agent that the server no longer lists.
-  const including = (all: Named[], id = '') =>
-    !id || all.some((it) => it.id === id) ? all : [{ id, name: name(id) }, ...all];
-  const queues = including(useNamed(company, 'que'), search.queue);
-  const agents = including(useNamed(company, 'agt'), search.agent);
-  const codes = useQuery(namesQuery(company)).data?.wrapUpCodes ?? [];
-  const results = codes.map((it) => ({ id: it.code, name: it.meaning || it.code }));
+  const { callersMasked, scope } = useSession();
+  const codes = useQuery({ ...namesQuery(company), enabled: company !== '' }).data?.wrapUpCodes ?? [];
+  const results = company ? codes.map((it) => ({ id: it.code, name: it.meaning || it.code })) : [];
+  const periods: Named[] = PERIODS.map((id) => ({ id, name: t(`reports.${id}`) }));
+  const dated = Boolean(search.from || search.to);
+  // No filter that applies is out of sight, and no field goes away under the user's hand.
+  const [unfolded, setUnfolded] = useState(false);
+  if (!unfolded && (dated || search.outcome || search.origin || search.caller || search.longer || search.within))
+    setUnfolded(true);
   const choices = (words: Record<string, MessageId>) =>
     Object.entries(words).map(([id, word]) => ({ id, name: t(word) }));
   const figure = FIGURES.find((it) => it === search.figure);
@@ -62,22 +69,20 @@ export function CallFilters({ company, search, change }: Props): ReactNode {
     apply(event.currentTarget);
   };
   const leave = ({ currentTarget: { form } }: FocusEvent<HTMLInputElement>) => form && apply(form);
+  const input = (name: 'caller' | 'longer' | 'within', kind: ComponentProps<'input'>) => (
+    <label>
+      {t(`calls.${name}`)}
+      <input key={search[name]} name={name} onBlur={leave} defaultValue={search[name]} {...kind} />
+    </label>
+  );
   const filtered = Object.keys(NOTHING).some((field) => search[field as keyof CallSearch]);
   return (
     <form className="controls" role="search" onSubmit={submit}>
-      <Period search={search} change={change} />
-      {counted && (
-        <button type="button" onClick={() => change({ figure: undefined, term: undefined })}>
-          {counted} ×
-        </button>
-      )}
-      <Choice title={t('column.queue')} of={queues} value={search.queue} pick={(queue) => change({ queue })} />
-      <Choice title={t('column.agent')} of={agents} value={search.agent} pick={(agent) => change({ agent })} />
       <Choice
-        title={t('column.outcome')}
-        of={outcomes}
-        value={search.outcome}
-        pick={(outcome) => change({ outcome })}
+        title={t('column.arrived')}
+        of={dated ? [...periods, { id: 'days', name: t('contacts.chosenDays') }] : periods}
+        value={dated ? 'days' : search.period}
+        pick={(period) => change({ period, from: undefined, to: undefined })}
       />
       <Choice
         title={t('column.channel')}
@@ -85,49 +90,44 @@ export function CallFilters({ company, search, change }: Props): ReactNode {
         value={search.channel}
         pick={(channel) => change({ channel })}
       />
+      {(company || scope === 'operator') && <QueueAndAgent company={company} search={search} change={change} />}
       <Choice
-        title={t('column.origin')}
-        of={choices(ORIGINS)}
-        value={search.origin}
-        pick={(origin) => change({ origin })}
+        title={t('column.result')}
+        of={[...results, { id: NO_RESULT, name: t('contacts.noResult') }]}
+        value={search.without ? NO_RESULT : search.result}
+        pick={(id) =>
+          change(id === NO_RESULT ? { result: undefined, without: 'result' } : { result: id, without: undefined })
+        }
       />
-      <Choice title={t('column.result')} of={results} value={search.result} pick={(result) => change({ result })} />
-      {!callersMasked && (
-        <label>
-          {t('calls.caller')}
-          <input
-            onBlur={leave}
-            key={search.caller}
-            name="caller"
-            type="search"
-            inputMode="tel"
-            size={12}
-            defaultValue={search.caller}
-          />
-        </label>
+      {counted && (
+        <button type="button" onClick={() => change({ figure: undefined, term: undefined })}>
+          {counted} ×
+        </button>
       )}
-      <label>
-        {t('calls.longer')}
-        <input
-          key={search.longer}
-          name="longer"
-          onBlur={leave}
-          inputMode="decimal"
-          size={5}
-          defaultValue={search.longer}
-        />
-      </label>
-      <label>
-        {t('calls.within')}
-        <input
-          key={search.within}
-          name="within"
-          onBlur={leave}
-          inputMode="decimal"
-          size={5}
-          defaultValue={search.within}
-        />
-      </label>
+      {unfolded ? (
+        <>
+          <Period search={search} change={change} />
+          <Choice
+            title={t('column.outcome')}
+            of={outcomes}
+            value={search.outcome}
+            pick={(outcome) => change({ outcome })}
+          />
+          <Choice
+            title={t('column.origin')}
+            of={choices(ORIGINS)}
+            value={search.origin}
+            pick={(origin) => change({ origin })}
+          />
+          {!callersMasked && input('caller', { type: 'search', inputMode: 'tel', size: 12 })}
+          {input('longer', { inputMode: 'decimal', size: 5 })}
+          {input('within', { inputMode: 'decimal', size: 5 })}
+        </>
+      ) : (
+        <button type="button" onClick={() => setUnfolded(true)}>
+          {t('contacts.moreFilters')}
+        </button>
+      )}
       {/* Enter sends a form of several fields only when it has a button for it. */}
       <button type="submit" className="unseen" tabIndex={-1}>
         {t('calls.apply')}
@@ -141,11 +141,36 @@ export function CallFilters({ company, search, change }: Props): ReactNode {
   );
 }
 
+/** Among all clients, a queue also chooses its client. */
+function QueueAndAgent({ company, search, change }: Props): ReactNode {
+  const t = useText();
+  const navigate = useNavigate({ from: '/$company/calls' });
+  const name = useNames(company);
+  // An address may name a queue or an agent that the server no longer lists.
+  const including = (all: Named[], id = '') =>
+    !id || all.some((it) => it.id === id) ? all : [{ id, name: name(id) }, ...all];
+  const queues = useNamed(company, 'que');
+  const labelled = company ? queues : queues.map((it) => ({ id: it.id, name: `${it.name} · ${name(it.companyId)}` }));
+  const agents = including(useNamed(company, 'agt'), search.agent);
+  const pickQueue = (queue: string | undefined) => {
+    const owner = !company && queues.find((it) => it.id === queue)?.companyId;
+    if (owner) void navigate({ params: { company: owner }, search: (old) => ({ ...old, queue }) });
+    else change({ queue });
+  };
+  return (
+    <>
+      <Choice title={t('column.queue')} of={including(labelled, search.queue)} value={search.queue} pick={pickQueue} />
+      <Choice title={t('column.agent')} of={agents} value={search.agent} pick={(agent) => change({ agent })} />
+    </>
+  );
+}
+
 /** Days are picked; the stretch of a figure, as 10:15 to 10:30, is named. */
 export function Period({ search, change }: Omit<Props, 'company'>): ReactNode {
   const { zone, dayTime } = useFormats();
   const now = useNow(60_000);
-  const [from, to] = [dateOf(search.from), dateOf(search.to)];
+  const days = daysOf(search, zone, now);
+  const [from, to] = [dateOf(days.from), dateOf(days.to)];
   const { fromMs, toMs } = boundsOf(search, zone);
   if ((fromMs !== null && !from) || (toMs !== null && !to)) {
     return (
@@ -160,7 +185,7 @@ export function Period({ search, change }: Omit<Props, 'company'>): ReactNode {
       from={from ?? to}
       to={to ?? (from && today)}
       max={today}
-      onChange={(first, last) => change({ from: first.toString(), to: last.toString() })}
+      onChange={(first, last) => change({ from: first.toString(), to: last.toString(), period: undefined })}
     />
   );
 }

@@ -22,9 +22,7 @@ export function Gone({ company }: { company: string }): ReactNode {
   const columns = useContactColumns(company);
   const goneColumns = useMemo(() => {
     const since = (it: Row) => (it.identified ? t(it.servedContactId ? 'since.served' : 'since.not') : '–');
-    // Each of them gave up: the outcome says nothing new.
-    const left = columns.filter(({ id }) => !['origin', 'agent', 'talked', 'outcome', 'result', 'notes'].includes(id));
-    return [...left, { id: 'since', title: t('column.since'), cell: since }];
+    return [...columns, { id: 'since', title: t('column.since'), cell: since }];
   }, [columns, t]);
   return (
     <>

@@ -8,8 +8,7 @@ import { useFormats, useText } from '../../../i18n/text';
 import { Figures as FigureList } from '../../../parts/Figures';
 import type { CallSearch } from '../../../report/contacts/calls';
 import { CallsLink } from '../../../report/contacts/CallsLink';
-
-const CHANNELS = ['voice', 'chat', 'email', 'task'] as const;
+import { CHANNELS } from './reported';
 
 const KINDS = [
   ['first_response', 'def.firstResponse'],

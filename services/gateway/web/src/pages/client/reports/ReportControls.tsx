@@ -5,9 +5,11 @@ import { useNamed, useNames } from '../../../api/names';
 import { useMay } from '../../../app/session';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
+import { Choice } from '../../../parts/Choice';
 import { DayField } from '../../../parts/DateField';
 import { DateRange } from '../../../parts/DateRange';
 import { presets, type Period, type ReportSearch } from './period';
+import { CHANNELS } from './reported';
 
 interface Props {
   company: string;
@@ -33,23 +35,11 @@ export function ReportControls(props: Props): ReactNode {
   const known = queues.some((it) => it.id === search.queue);
   return (
     <div className="controls">
-      <div role="group" aria-label={t('reports.presets')} className="presets">
-        {presets(zone, now).map((it) => (
-          <button
-            key={it.id}
-            type="button"
-            aria-pressed={it.from === from.toString() && it.to === to.toString()}
-            onClick={() => change({ from: it.from, to: it.to, step: by })}
-          >
-            {t(`reports.${it.id}`)}
-          </button>
-        ))}
-      </div>
-      <DateRange
-        from={from}
-        to={to}
-        max={dayOf(now, zone)}
-        onChange={(first, last) => change({ from: first.toString(), to: last.toString(), step: by })}
+      <PeriodControls
+        period={period}
+        preset={search.period}
+        now={now}
+        change={(next) => change({ ...next, step: by })}
       />
       <label>
         {t('reports.step')}
@@ -75,6 +65,7 @@ export function ReportControls(props: Props): ReactNode {
           ))}
         </select>
       </label>
+      <ChannelChoice channel={search.channel} change={change} />
       {search.agent && (
         <button type="button" onClick={() => change({ agent: undefined })}>
           {name(search.agent)} ×
@@ -95,4 +86,42 @@ export function ReportControls(props: Props): ReactNode {
       )}
     </div>
   );
+}
+
+/** The presets and the two days. A preset goes into the address by its name, so that a saved view moves with the date. */
+export function PeriodControls(
+  props: Pick<Props, 'period' | 'now' | 'change'> & { preset: string | undefined },
+): ReactNode {
+  const { period, preset, now, change } = props;
+  const t = useText();
+  const { zone } = useFormats();
+  const { from, to } = period;
+  return (
+    <>
+      <div role="group" aria-label={t('reports.presets')} className="presets">
+        {presets(zone, now).map((it) => (
+          <button
+            key={it.id}
+            type="button"
+            aria-pressed={(preset ?? it.id) === it.id && it.from === from.toString() && it.to === to.toString()}
+            onClick={() => change({ period: it.id, from: undefined, to: undefined })}
+          >
+            {t(`reports.${it.id}`)}
+          </button>
+        ))}
+      </div>
+      <DateRange
+        from={from}
+        to={to}
+        max={dayOf(now, zone)}
+        onChange={(first, last) => change({ from: first.toString(), to: last.toString(), period: undefined })}
+      />
+    </>
+  );
+}
+
+export function ChannelChoice({ channel, change }: Pick<ReportSearch, 'channel'> & Pick<Props, 'change'>): ReactNode {
+  const t = useText();
+  const channels = CHANNELS.map((id) => ({ id, name: t(`mix.${id}`) }));
+  return <Choice title={t('column.channel')} of={channels} value={channel} pick={(id) => change({ channel: id })} />;
 }

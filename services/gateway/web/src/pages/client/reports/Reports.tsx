@@ -32,15 +32,18 @@ export function Reports(): ReactNode {
   const asked: Asked = {
     queue: search.queue,
     agent: search.agent,
+    channel: search.channel,
     by: search.step === 'queue' || search.step === 'agent' ? search.step : undefined,
-    asOfMs: asOfMs(search.asof, zone),
+    // Published figures are those of all channels.
+    asOfMs: search.channel ? undefined : asOfMs(search.asof, zone),
   };
   const read = useReport(company, period, asked);
   const report = read.data;
   // The exported quarter-hours are those of a queue or of the company, as they are known now.
-  const exportable = useMay('export') && !asked.agent && !asked.asOfMs && Boolean(report?.rows.length);
+  const exportable =
+    useMay('export') && !asked.agent && !asked.channel && !asked.asOfMs && Boolean(report?.rows.length);
   // Terms are about the whole company, as it is known now.
-  const judged = !asked.queue && !asked.agent && !asked.asOfMs;
+  const judged = !asked.queue && !asked.agent && !asked.channel && !asked.asOfMs;
   const terms = useQuery({ ...judgedQuery(company, periodText(period), period.toMs < now), enabled: judged });
   const reconcilable = useMay('invoices') && judged && isMonth(period);
   return (
@@ -69,7 +72,7 @@ export function Reports(): ReactNode {
         search={search}
         period={period}
         by={asked.by}
-        states={Boolean(asked.asOfMs || report?.published)}
+        states={!asked.channel && Boolean(asked.asOfMs || report?.published)}
         now={now}
         change={(next) => void navigate({ search: (old) => ({ ...old, ...next }), replace: true })}
       />

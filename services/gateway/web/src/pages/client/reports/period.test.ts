@@ -26,3 +26,11 @@ test.each([
   const found = judgedMonth(asked, ZONE, NOW);
   expect([monthText(found.first), found.past]).toEqual([month, past]);
 });
+
+const first = (now: string, from?: string) =>
+  String(periodOf({ period: 'lastMonth', from }, 'UTC', Date.parse(now)).from);
+
+test('a named period moves with the date, and dates take precedence', () => {
+  expect([first('2026-12-31'), first('2027-01-01')]).toEqual(['2026-11-01', '2026-12-01']);
+  expect(first('2027-01-01', '2026-12-24')).toBe('2026-12-24');
+});

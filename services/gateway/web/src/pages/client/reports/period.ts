@@ -25,6 +25,9 @@ export interface Period {
 export interface ReportSearch {
   from?: string | undefined;
   to?: string | undefined;
+  /** One of `presets`, which moves with the date. `from` and `to` take precedence. */
+  period?: string | undefined;
+  channel?: string | undefined;
   /** A step of the calendar, or `queue` or `agent`. */
   step?: string | undefined;
   queue?: string | undefined;
@@ -41,8 +44,9 @@ export function asOfMs(text: string | undefined, zone: string): number | undefin
 
 export function periodOf(search: ReportSearch, zone: string, now: number): Period {
   const today = dayOf(now, zone);
-  const to = dateOf(search.to) ?? today;
-  const wanted = dateOf(search.from) ?? to.subtract({ days: DEFAULT_DAYS - 1 });
+  const named = (!search.from && !search.to && presets(zone, now).find((it) => it.id === search.period)) || search;
+  const to = dateOf(named.to) ?? today;
+  const wanted = dateOf(named.from) ?? to.subtract({ days: DEFAULT_DAYS - 1 });
   const earliest = to.subtract({ days: DAYS_MAX - 1 });
   const from = wanted.compare(to) > 0 ? to : wanted.compare(earliest) < 0 ? earliest : wanted;
   const days = to.compare(from) + 1;

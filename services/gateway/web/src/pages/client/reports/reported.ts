@@ -17,6 +17,8 @@ export interface Stretch {
   tally: Tally;
 }
 
+export const CHANNELS = ['voice', 'chat', 'email', 'task'] as const;
+
 const STEPS: Record<Step, string> = {
   quarter: 'quarter_hour',
   hour: 'hour',
@@ -28,6 +30,7 @@ const STEPS: Record<Step, string> = {
 export interface Asked {
   queue?: string | undefined;
   agent?: string | undefined;
+  channel?: string | undefined;
   /** `queue` or `agent` instead of steps. */
   by?: 'queue' | 'agent' | undefined;
   /** Unix time whose state of knowledge is wanted; absent for now. */
@@ -43,13 +46,14 @@ export function periodText(period: Period): string {
 
 export function useReport(company: string, period: Period, asked: Asked): UseQueryResult<Report> {
   const { zone } = useFormats();
-  const { queue, agent, by, asOfMs } = asked;
+  const { queue, agent, channel, by, asOfMs } = asked;
   const query = {
     period: periodText(period),
     timeZone: zone,
     ...(!by && { step: STEPS[period.step] }),
     ...(queue && { queueId: queue }),
     ...(agent && { agentId: agent }),
+    ...(channel && { channel }),
     ...(by && { by }),
     ...(asOfMs && { asOfMs: String(asOfMs) }),
   };
@@ -66,6 +70,6 @@ export const stretchesOf = (report: Report): Stretch[] =>
   }));
 
 /** The filter for the contacts of a whole report. */
-export function callsOfReport(report: Report, { queue, agent }: Asked): CallSearch {
-  return { ...stretch(Number(report.fromMs), Number(report.toMs), report.timeZone), queue, agent };
+export function callsOfReport(report: Report, { queue, agent, channel }: Asked): CallSearch {
+  return { ...stretch(Number(report.fromMs), Number(report.toMs), report.timeZone), queue, agent, channel };
 }

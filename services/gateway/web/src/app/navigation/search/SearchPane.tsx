@@ -1,0 +1,187 @@
+import './search.css';
+
+import { Link } from '@tanstack/react-router';
+import { lazy, Suspense, useLayoutEffect, useState, type ReactNode } from 'react';
+
+import { useFormats, useText } from '../../../i18n/text';
+import { Why } from '../../../parts/Why';
+import { Highlighted, splitAtMatches, wordsOfQuery } from '../../../report/speech/Highlighted';
+import { useClientFilter } from '../../client';
+import { useMay, useSession } from '../../session';
+import { usePlace } from '../usePlace';
+import { PREVIEW_COUNT, shownHits, type Hit, type Kind, type Section } from './hits';
+import { useNameSections } from './useNameSections';
+import { useServerSections } from './useServerSections';
+
+const SetupIndex = lazy(() =>
+  import('../../../pages/admin/NavigationIndex').then((it) => ({ default: it.StandaloneIndex })),
+);
+
+/** The server's limit, in bytes. */
+const QUERY_LEN_MAX = 200;
+const MORE_COUNT = 20;
+
+interface Props {
+  query: string;
+  pages: Hit[];
+  /** The id of the selected option: undefined before the first selection, and empty after that option has gone. */
+  active: string | undefined;
+  select: (id: string | undefined) => void;
+  close: () => void;
+}
+
+/** The results of the header's search, by kind. */
+export function SearchPane(props: Props): ReactNode {
+  const t = useText();
+  const [client, configures, { route }] = [useClientFilter(), useMay('configure'), usePlace()];
+  const { companies } = useSession();
+  const tooLong = new TextEncoder().encode(props.query).length > QUERY_LEN_MAX;
+  const refusal = tooLong ? 'search.tooLong' : wordsOfQuery(props.query).length === 0 && 'search.noWords';
+  const query = refusal ? '' : props.query;
+  const named = useNameSections(query);
+  return (
+    // The field keeps the focus, so that the keys still work after a click.
+    <div className="search-pane" role="presentation" onMouseDown={(event) => event.preventDefault()}>
+      <div className="search-head">
+        <h2>{t('find.results')}</h2>
+        <span className="small quiet brief">
+          {companies.length > 1 && (companies.find((it) => it.companyId === client)?.companyName ?? t('search.all'))}
+        </span>
+        <button type="button" className="link small" onClick={props.close}>
+          {t('panel.close')}
+        </button>
+      </div>
+      {refusal && <p role="alert">{t(refusal)}</p>}
+      <Results key={`${client} ${query}`} {...props} query={query} named={named} />
+      <p className="search-keys small quiet">{t('search.keys')}</p>
+      <Suspense>{configures && !route.startsWith('/setup') && <SetupIndex />}</Suspense>
+    </div>
+  );
+}
+
+function Results({ query, pages, named, active, select, close }: Props & { named: Section[] }): ReactNode {
+  const t = useText();
+  const { list } = useFormats();
+  const [expanded, setExpanded] = useState<{ kind: Kind; count: number }>();
+  const all: Section[] = [{ kind: 'pages', hits: pages }, ...useServerSections(query), ...named];
+  const sections = all.filter((it) => !expanded || it.kind === expanded.kind);
+  const listed = sections.filter((it) => it.hits.length > 0 || it.failure || it.loadMore);
+  const first = sections.find((it) => it.pending || it.hits.length > 0);
+  useLayoutEffect(() => {
+    // The top hit is selected only once no answer can come before it.
+    if (active === undefined && !first?.pending) select(first?.hits[0]?.id);
+    else if (active && !document.getElementById(active)) select('');
+  });
+  const option = (id: string) => ({ id, role: 'option', tabIndex: -1, 'aria-selected': id === active });
+  const group = (section: Section) => {
+    const { kind, hits, failure, loadMore } = section;
+    const shown = shownHits(section, expanded?.count ?? PREVIEW_COUNT, active);
+    const more = () => {
+      const count = shown.length + MORE_COUNT;
+      setExpanded({ kind, count });
+      select(shown.at(-1)?.id);
+      if (count > (section.orderedCount ?? 0)) loadMore?.();
+    };
+    return (
+      <div key={kind} role="group" aria-labelledby={`found-${kind}`}>
+        <p id={`found-${kind}`} role="presentation" className="small quiet">
+          {t('search.kind', { kind })}
+        </p>
+        {shown.map((it) => (
+          <Link
+            key={it.id}
+            {...it.address}
+            {...option(it.id)}
+            preload={false}
+            onClick={(event) => event.ctrlKey || event.metaKey || close()}
+          >
+            <HitText of={it} words={wordsOfQuery(query)} />
+          </Link>
+        ))}
+        {failure && (
+          <button type="button" {...option(`retry-${kind}`)} onClick={failure.retry}>
+            <span className="missed">
+              {t('search.failed', { kind })}
+              {failure.clients.length > 0 && `: ${list(failure.clients)}`}.
+            </span>{' '}
+            {t('search.retry')}{' '}
+            <span className="quiet two-lines">
+              <Why of={failure.error} />
+            </span>
+          </button>
+        )}
+        {(loadMore || shown.length < hits.length) && (
+          <button type="button" {...option(`more-${kind}`)} onClick={more}>
+            {t(hits.length > 0 ? 'search.more' : 'search.older')}
+          </button>
+        )}
+      </div>
+    );
+  };
+  return (
+    <>
+      <div id="found" role="listbox" tabIndex={-1} aria-label={t('find.results')}>
+        {expanded && (
+          <button type="button" {...option('all-kinds')} onClick={() => setExpanded(undefined)}>
+            {t('search.back')}
+          </button>
+        )}
+        {listed.map(group)}
+      </div>
+      {query && <Status sections={sections} empty={listed.length === 0} />}
+    </>
+  );
+}
+
+function Status({ sections, empty }: { sections: Section[]; empty: boolean }): ReactNode {
+  const t = useText();
+  const searchesText = useMay('threads');
+  const [pending, incomplete] = [sections.some((it) => it.pending), sections.some((it) => it.incomplete)];
+  const none = empty && !pending && !incomplete;
+  return (
+    <div role="status" className="quiet">
+      {pending && <p>{t('search.pending')}</p>}
+      {incomplete && <p>{t('search.incomplete')}</p>}
+      {none && (
+        <p>
+          {t('search.none')} {searchesText && t('search.wholeWords')}
+        </p>
+      )}
+      <span className="unseen">
+        {sections.flatMap(({ kind, failure }) => (failure ? t('search.failed', { kind }) : [])).join('. ')}
+      </span>
+    </div>
+  );
+}
+
+function HitText({ of: { title, detail, client, atMs }, words }: { of: Hit; words: string[] }): ReactNode {
+  const { locale, zone } = useFormats();
+  const severalClients = useSession().companies.length > 1;
+  // Only two lines are shown, so a long text begins shortly before its first match.
+  const [lead = '', ...rest] = splitAtMatches(title, words);
+  const text = rest.length > 0 ? lead.replace(/^.{20,}\s(.{20,})$/su, '…$1') + rest.join('') : title;
+  return (
+    <>
+      <span>
+        <span className="two-lines" dir="auto">
+          <Highlighted text={text} words={words} />
+        </span>{' '}
+        {atMs !== undefined && (
+          <time className="small quiet">
+            {new Date(atMs).toLocaleDateString(locale, { timeZone: zone, dateStyle: 'medium' })}
+          </time>
+        )}
+      </span>{' '}
+      <span className="small quiet">
+        <span className="brief">
+          <Highlighted text={detail} words={words} />
+        </span>{' '}
+        {severalClients && client && (
+          <span className="brief" title={client}>
+            {client}
+          </span>
+        )}
+      </span>
+    </>
+  );
+}
