@@ -13,7 +13,7 @@ mod privacy;
 mod search;
 mod streams;
 #[cfg(test)]
-mod testing;
+mod test_support;
 #[cfg(test)]
 mod tests;
 mod threads;

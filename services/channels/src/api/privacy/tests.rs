@@ -2,7 +2,7 @@ use trunkline_model::samples;
 use trunkline_runtime_host::cell_host::testing::until;
 
 use super::*;
-use crate::api::testing::{ANN, BOB, Centre, aurora, chat};
+use crate::api::test_support::{ANN, BOB, Centre, aurora, chat};
 use crate::intake::IncomingMessage;
 use crate::lost_threads;
 

@@ -9,7 +9,7 @@ use trunkline_runtime_host::cell_host::testing::{NOW, until};
 use trunkline_runtime_host::search_index::DAY_MS;
 
 use super::*;
-use crate::api::testing::{ANN, BOB, Centre, aurora, chat};
+use crate::api::test_support::{ANN, BOB, Centre, aurora, chat};
 use crate::erasure;
 use crate::intake::IncomingMessage;
 
