@@ -1,4 +1,6 @@
 // All contacts: every channel and client in one list, with customer, subject and cost.
+import { setTimeout } from 'node:timers/promises';
+
 import type { Page } from '@playwright/test';
 
 import { expectAccessible } from '../support/axe';
@@ -32,13 +34,15 @@ test('calls and chats of two clients have their customers, subjects and costs @s
   ] as const) {
     const caller = await phones.dial(number);
     const { contactId } = await cluster.slot(VERA.id, 'TALKING');
-    await until('they have talked', async () => {
+    await until('they are connected', async () => {
       const { contact } = await cluster.get('/v1/companies/{company_id}/contacts/{contact_id}', {
         company_id,
         contact_id: contactId,
       });
-      return contact!.connectedAtMs !== '0' && Date.now() > Number(contact!.connectedAtMs) + 1000;
+      return contact!.connectedAtMs !== '0';
     });
+    // Any talk time is charged as the first increment.
+    await setTimeout(1000);
     await caller.hangUp();
     const { offerId } = await cluster.slot(VERA.id, 'WRAP_UP');
     await cluster.post('/v1/agents/{agent_id}:finishWrapUp', { agent_id: VERA.id, offerId, wrapUpCode });
