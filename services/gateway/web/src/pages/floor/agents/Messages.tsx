@@ -6,7 +6,7 @@ import {
   messagesInstalledQuery,
   sendAgentMessage,
   type AgentMessage,
-} from '../../../api/agentMessages';
+} from '../../../api/desk/agentMessages';
 import { useMay } from '../../../app/session';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';

@@ -4,7 +4,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState, type ReactNode } from 'react';
 import { createPortal } from 'react-dom';
 
-import { agentMessagesQuery, confirmAgentMessage, type AgentMessage } from '../../../api/agentMessages';
+import { agentMessagesQuery, confirmAgentMessage, type AgentMessage } from '../../../api/desk/agentMessages';
 import { notify } from '../../../app/agent/notify';
 import { may, useSession } from '../../../app/session';
 import { useFormats, useText } from '../../../i18n/text';

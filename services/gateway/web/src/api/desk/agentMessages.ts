@@ -2,10 +2,10 @@
 
 import { queryOptions } from '@tanstack/react-query';
 
-import { randomId } from './attachments';
-import { api, body } from './client';
-import { absent, notInstalled } from './problem';
-import type { components } from './schema';
+import { randomId } from '../attachments';
+import { api, body } from '../client';
+import { absent, notInstalled } from '../problem';
+import type { components } from '../schema';
 
 export type AgentMessage = components['schemas']['trunkline.channels.v1.AgentMessage'];
 
