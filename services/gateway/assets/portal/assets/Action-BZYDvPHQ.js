@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-BX5ALky3.js";

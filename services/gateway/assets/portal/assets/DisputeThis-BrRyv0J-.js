@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-s7X6z9aB.js";

@@ -1,1 +1,0 @@
-import"./context-D3QOp4vy.js";import{o as e}from"./json-DXGeVNp_.js";import{$ as t,A as n,Q as r,w as i}from"./fields-NYI2Kqi6.js";import{B as a}from"./packages-D9srQnvs.js";var o=a();function s(){return o.jsx(i,{k:`origins`,wide:!0,placeholder:`https://shop.example`,show:n=>e(n).map(t).join(`, `),read:e=>n(e).map(r)})}export{s as t};

@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-Bm_IopB5.js";

@@ -1,0 +1,1 @@
+export{t as Timeline}from"./Timeline-C41Lce0g.js";

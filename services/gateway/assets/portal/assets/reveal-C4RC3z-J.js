@@ -1,0 +1,1 @@
+function e(e){requestAnimationFrame(()=>e?.scrollIntoView({block:e.offsetHeight>innerHeight/2?`start`:`center`}))}export{e as t};

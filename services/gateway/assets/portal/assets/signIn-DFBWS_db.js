@@ -1,1 +1,0 @@
-export{r as signIn}from"./signIn-d4By9TNj.js";

@@ -1,0 +1,1 @@
+export{r as signIn}from"./signIn-JuECk6ei.js";
