@@ -67,6 +67,9 @@ fn rpcs_for(client: &str) -> Vec<MethodDescriptor> {
         pool.get_service_by_name(service).unwrap().methods().find(|it| it.name() == rpc).unwrap()
     });
     let staff = ["supervisor", "evaluator"].contains(&client);
+    // These name no company, and are about the person's own views. The scope test of the whole program tries another person's.
+    let has_views = ["manager", "reader"].contains(&client);
+    let rpcs = rpcs.filter(|rpc| !has_views || !["ListViews", "DeleteView"].contains(&rpc.name()));
     let rpcs: Vec<_> = rpcs.filter(|rpc| !staff || of_others(rpc).fields().next().is_some()).collect();
     for package in ["billing", "dialler", "quality", "reporting", "workforce"] {
         assert!(

@@ -23,7 +23,7 @@ use crate::ua::Ua;
 
 /// The id fields for which Beta has no object, and why.
 const WITHOUT_OBJECT: [(&str, &str); 10] = [
-    ("view_id", "a view is a person's, and the directory's rules test which people reach it"),
+    ("view_id", "a view is a person's, and `other_persons_view` tries it"),
     ("command_id", "the client chooses it"),
     ("external_id", "the client chooses it"),
     ("instance_id", "the client chooses it"),
@@ -400,6 +400,7 @@ fn no_limited_principal_reads_or_changes_an_object_of_another_company() {
     audit.foreign_pages(&principals[0], &Client::with_key(cluster.http(), OPERATOR_KEY), &routes);
     findings.extend(changes(&cluster, &routes, &audit.beta));
     findings.extend(scenarios::other_teams_thread(&cluster, &audit.alpha));
+    findings.extend(scenarios::other_persons_view(&cluster));
     findings.extend(scenarios::shared_agent(&cluster, &principals[0].client, text(&call, "contact_id")));
     findings.extend(scenarios::web_chat(&cluster));
 

@@ -50,6 +50,30 @@ pub fn other_teams_thread(cluster: &Cluster, alpha: &Objects) -> Vec<String> {
     findings
 }
 
+/// No other person or key lists, replaces or deletes a view, also not in its owner's name.
+pub fn other_persons_view(cluster: &Cluster) -> Vec<String> {
+    let (owner, mut findings) = (Client::signed_in(cluster.http(), "supervisor"), Vec::new());
+    let mut view =
+        json!({"title": "Private", "page": "contacts", "companyId": "cmp_alpha", "author": "supervisor"});
+    let view_id =
+        ask(&owner, "POST", "/v1/views", &view.to_string()).1["viewId"].as_str().unwrap().to_owned();
+    view["viewId"] = json!(view_id);
+    let lists =
+        |it: &Client| ask(it, "GET", "/v1/views?author=supervisor", "").1.to_string().contains(&view_id);
+    let delete =
+        |it: &Client| ask(it, "DELETE", &format!("/v1/views/{view_id}?author=supervisor"), "").0 == 200;
+    let people =
+        ["manager", "reader", "team-lead", "agent"].map(|it| (it, Client::signed_in(cluster.http(), it)));
+    let keys = [OPERATOR_KEY, "test-alpha-key"].map(|it| (it, Client::with_key(cluster.http(), it)));
+    for (name, other) in people.iter().chain(&keys) {
+        let reached =
+            [lists(other), ask(other, "POST", "/v1/views", &view.to_string()).0 == 200, delete(other)];
+        findings.extend(reached.contains(&true).then(|| format!("{name} reaches the view: {reached:?}")));
+    }
+    findings.extend((!lists(&owner) || !delete(&owner)).then(|| "the owner has lost the view".to_owned()));
+    findings
+}
+
 /// Alpha's supervisor can neither end the shared agent's call of Beta or its wrap-up, nor count it or play it afterwards.
 pub fn shared_agent(cluster: &Cluster, supervisor: &Client, contact_id: &str) -> Vec<String> {
     let (agent, mut findings) = (format!("/v1/agents/{SHARED_AGENT}"), Vec::new());
