@@ -62,6 +62,7 @@ test('shared views stay on their side and within the scope', async ({ cluster, s
   await save(limited, 'Daily', true);
   await expect(viewsOf(limited, 'Shared views')).toHaveAttribute('href', '/all/reports?period=yesterday');
   await expect(clientsOf(limited)).toHaveText([MARKUP, 'Quiet']);
+  await expect(clientsOf(limited).last()).toHaveAttribute('href', `/${QUIET}/reports?period=yesterday`);
 
   const reader = await signIn('reader', `/${HELIO}/reports`);
   await save(reader, 'Mine');

@@ -93,9 +93,11 @@ function ClientTable(props: { period: Period; channel: string | undefined; overv
     const parts = counts.filter((it) => it.count > 0).map((it) => t('across.verdict', it));
     return row.terms ? parts.join(', ') || t('across.noTerms') : '–';
   };
+  // A preset stays one, so that a view of the client's report moves with the date too.
+  const { period: preset, from, to } = useSearch({ strict: false });
   const target = overview
     ? ({ to: '/$company', search: { month: days } } as const)
-    : ({ to: '/$company/reports', search: { from: String(period.from), to: String(period.to), channel } } as const);
+    : ({ to: '/$company/reports', search: { period: preset, from, to, channel } } as const);
   const shown = { count: number, share: percent, ms: duration };
   const columns: Column<ClientRow>[] = [
     {
