@@ -72,8 +72,8 @@ test('calls and chats of two clients have their customers, subjects and costs @s
   const page = await signIn('administrator', '/all/calls?period=week', { viewport: LAPTOP });
   await expect(rowsOf(page)).toHaveText([
     /Tomasz Nowak Why is my bill so high\?Helio Mobile Web chat.*–$/,
-    /Quiet OrdersVera Schneider.*€2\.500$/,
-    /Helio Mobile Technical supportVera Schneider Plan sold.*€0\.600$/,
+    /Quiet OrdersVera Schneider.*€2\.50$/,
+    /Helio Mobile Technical supportVera Schneider Plan sold.*€0\.60$/,
   ]);
   expect(await layoutFaults(page)).toEqual([]);
   await expectAccessible(page);
@@ -84,7 +84,7 @@ test('calls and chats of two clients have their customers, subjects and costs @s
   await expect(page).toHaveURL(`/${QUIET}/calls?period=week&without=result&queue=que_quiet`);
 
   const reader = await signIn('reader', `/${HELIO}/calls`);
-  await expect(rowsOf(reader)).toHaveText([/Web chat/, /€0\.600$/]);
+  await expect(rowsOf(reader)).toHaveText([/Web chat/, /€0\.60$/]);
   await expect(reader.getByRole('main')).not.toContainText(/Tomasz|missing/);
 
   const failing = new RegExp(`contact-subjects|contact-costs|${QUIET}/contacts`);
@@ -94,7 +94,7 @@ test('calls and chats of two clients have their customers, subjects and costs @s
   await expect(rowsOf(page)).toHaveText([/Web chat/, /Plan sold.*–$/]);
   await page.unroute(failing);
   await page.getByRole('button', { name: 'Try again' }).click();
-  await expect(rowsOf(page)).toHaveText([/Tomasz Nowak/, /€2\.500$/, /€0\.600$/]);
+  await expect(rowsOf(page)).toHaveText([/Tomasz Nowak/, /€2\.50$/, /€0\.60$/]);
 });
 
 test('scrolling through all clients shows each contact once', async ({ cluster, signIn }) => {

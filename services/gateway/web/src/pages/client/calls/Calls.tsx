@@ -38,7 +38,9 @@ export function Calls(): ReactNode {
   const [companies, filter] = [clients.map((it) => it.companyId), filterOf(search, zone, now)];
   const read = useInfiniteQuery(contactsQuery(companies, filter));
   const { cursors = [], failed = [] } = read.data?.pages[0] ?? {};
-  const total = cursors.reduce((sum, it) => sum + it.total, 0);
+  // The server's count includes the contacts that a team's supervisor does not get.
+  const counts = read.hasNextPage ? cursors.map((it) => it.total) : read.data?.pages.map((it) => it.contacts.length);
+  const total = counts?.reduce((sum, it) => sum + it, 0) ?? 0;
   const mayExport = useMay('export');
   const { fromMs, toMs } = boundsOf(daysOf(search, zone, now), zone);
   const over = toMs !== null && toMs < read.dataUpdatedAt;

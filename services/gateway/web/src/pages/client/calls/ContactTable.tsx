@@ -10,7 +10,6 @@ import { NavigationIcon, type IconName } from '../../../app/navigation/Navigatio
 import { useMay } from '../../../app/session';
 import { useClients } from '../../../app/useEachClient';
 import { duration } from '../../../format/duration';
-import { exact } from '../../../format/money';
 import { maskedPhone } from '../../../format/names';
 import type { MessageId } from '../../../i18n/languages';
 import { Text, useFormats, useText } from '../../../i18n/text';
@@ -39,7 +38,7 @@ const byContact = <T extends { contactId: string }>(all: T[]) => new Map(all.map
 /** The rows show at once. Customers and costs follow, for a user who may read them. */
 export function ContactTable({ pages, onEnd }: { pages: { contacts: Contact[] }[]; onEnd: () => void }): ReactNode {
   const t = useText();
-  const { clock, weekday, price, exactMoney } = useFormats();
+  const { clock, weekday, price, money } = useFormats();
   const [clients, mayThreads, mayInvoices] = [useClients(), useMay('threads'), useMay('invoices')];
   const rows = useMemo(() => pages.flatMap((it) => it.contacts), [pages]);
   const subjectReads = useQueries({ queries: batches(pages, () => mayThreads).map((it) => subjectsQuery(...it)) });
@@ -82,9 +81,7 @@ export function ContactTable({ pages, onEnd }: { pages: { contacts: Contact[] }[
   const costOf = ({ contactId }: Contact) => {
     const cost = costs.get(contactId);
     if (!cost) return '–';
-    return (
-      <span title={price(cost.amountMicros, cost.currency)}>{exactMoney(exact(cost.amountMicros), cost.currency)}</span>
-    );
+    return <span title={price(cost.amountMicros, cost.currency)}>{money(cost.amountMicros, cost.currency)}</span>;
   };
   if (mayInvoices) columns.push({ id: 'cost', title: t('column.cost'), cell: costOf, figure: true });
   return (

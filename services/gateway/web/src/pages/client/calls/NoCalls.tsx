@@ -16,7 +16,7 @@ const GROUPS: { title: MessageId; names: (keyof CallSearch)[] }[] = [
   { title: 'column.origin', names: ['origin'] },
   { title: 'column.result', names: ['result', 'without'] },
   { title: 'metrics.metric', names: ['figure', 'term'] },
-  { title: 'column.caller', names: ['caller'] },
+  { title: 'calls.caller', names: ['caller'] },
   { title: 'column.waited', names: ['longer', 'within'] },
 ];
 
