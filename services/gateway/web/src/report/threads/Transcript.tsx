@@ -36,6 +36,7 @@ export function ThreadMessages(props: { thread: Thread; messages: ThreadMessage[
     customer?.name,
     ownCase &&
       `${t('case.number', { number: ownCase.caseNumber })}: ${t('case.status', { status: wordOf(ownCase.status) })}`,
+    ...new Set([ownCase?.title, thread.inboxKind !== 'email' && thread.subject]),
   ];
   return (
     <section className="transcript" aria-label={t('thread.transcript')}>
