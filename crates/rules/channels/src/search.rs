@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use trunkline_model::text::search_key;
 use trunkline_model::vocabulary::{ContactId, PhoneNumber, ThreadId};
-use trunkline_search::{Codes, Entry, Probe, QUERY_LEN_MAX, Query, QueryError, entry};
+use trunkline_search::{Codes, Entry, Probe, QUERY_LEN_MAX, Query, QueryError, entry, words};
 
 use crate::index::Index;
-use crate::records::{CaseRecord, MessageRecord, ThreadRecord};
+use crate::records::{CaseRecord, ContactRecord, MessageRecord, ThreadRecord};
 use crate::rows::Order::{Ascending, Descending};
 use crate::rows::{between, key};
 
@@ -17,6 +17,28 @@ const NUMBER_END_LEN: usize = 7;
 const EXCERPT_LEN: usize = 160;
 /// The most characters of an excerpt before the match.
 const EXCERPT_LEAD_LEN: usize = 30;
+/// A longer beginning finds any word.
+const BEGINNING_LEN_MAX: usize = 4;
+/// The letters of European Latin alphabets, and what is typed for them on another keyboard.
+#[rustfmt::skip]
+const PLAIN_LETTERS: [(&str, &str); 19] = [
+    ("àáâãäåāăą", "a"), ("çćč", "c"), ("ďđ", "d"), ("èéêëēėęě", "e"), ("ğģ", "g"), ("ìíîïīįı", "i"), ("ķ", "k"), ("ĺļľł", "l"),
+    ("ñńņň", "n"), ("òóôõöøő", "o"), ("ŕř", "r"), ("śşšș", "s"), ("ţťț", "t"), ("ùúûüūůűų", "u"), ("ýÿ", "y"), ("źżž", "z"),
+    ("ß", "ss"), ("æ", "ae"), ("œ", "oe"),
+];
+
+/// A text without case and accents. A change to this needs a new folder for the index.
+fn folded(text: &str) -> String {
+    let mut plain = String::with_capacity(text.len());
+    for letter in search_key(text).chars().filter(|it| !('\u{300}'..='\u{36f}').contains(it)) {
+        let accented = ('ß'..='ț').contains(&letter);
+        match accented.then(|| PLAIN_LETTERS.iter().find(|it| it.0.contains(letter))).flatten() {
+            Some((_, letters)) => plain.push_str(letters),
+            None => plain.push(letter),
+        }
+    }
+    plain
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DocumentKind {
@@ -61,6 +83,14 @@ impl Document {
                 Err(_) => document.fields.push(text.clone()),
             }
         }
+        // A name is found while it is still being typed. The beginnings of numbers would hide the case that has that number.
+        for word in
+            words(&folded(&document.fields.join(" "))).iter().filter(|it| !it.starts_with(char::is_numeric))
+        {
+            let ends = word.char_indices().skip(1).take(BEGINNING_LEN_MAX);
+            document.fields.extend(ends.map(|(at, _)| word[..at].to_owned()));
+            document.fields.extend(word.find(char::is_numeric).map(|at| word[..at].to_owned()));
+        }
         document
     }
 
@@ -85,7 +115,7 @@ impl Document {
 
     fn entry(&self, key: u64, at_ms: i64, id: &str, number: u64) -> Vec<u8> {
         let numbers = self.numbers.iter().map(|it| number_end(&digits(it.reveal())).to_owned());
-        let texts: Vec<String> = self.fields.iter().map(|it| search_key(it)).chain(numbers).collect();
+        let texts: Vec<String> = self.fields.iter().map(|it| folded(it)).chain(numbers).collect();
         let fields: Vec<Vec<&str>> = texts.iter().map(|it| vec![it.as_str()]).collect();
         entry(at_ms, id, u32::try_from(number).unwrap_or(u32::MAX), Some(key), Codes::Whole, &fields)
     }
@@ -114,7 +144,7 @@ impl ThreadQuery {
             return Err(QueryError::TooLong);
         }
         let digits = digits(&number.replace("(0)", ""));
-        match Query::parse(&search_key(words), Codes::Whole) {
+        match Query::parse(&folded(words), Codes::Whole) {
             Err(QueryError::Empty) if !digits.is_empty() => Ok(Self { words: None, digits }),
             words => Ok(Self { words: Some(words?), digits }),
         }
@@ -130,8 +160,9 @@ impl ThreadQuery {
         if document.numbers.iter().any(|it| self.is_number(it)) {
             return Some(String::new());
         }
-        let keys: Vec<String> = document.fields.iter().map(|it| search_key(it)).collect();
-        let fields: Vec<Vec<&str>> = keys.iter().map(|it| it.split_whitespace().collect()).collect();
+        let keys: Vec<Vec<String>> =
+            document.fields.iter().map(|it| it.split_whitespace().map(folded).collect()).collect();
+        let fields: Vec<Vec<&str>> = keys.iter().map(|it| it.iter().map(String::as_str).collect()).collect();
         let (field, place) = self.words.as_ref()?.find(&fields)?.pop_first()?;
         Some(excerpt(&document.fields[field], place))
     }
@@ -219,6 +250,23 @@ impl Index<'_> {
         std::iter::successors(self.case_of(thread), previous).collect()
     }
 
+    /// `first`, and then the thread's newest contact of each agent who did not serve that one.
+    pub fn contacts_by_agent(
+        self,
+        thread_id: &ThreadId,
+        first: Option<ContactId>,
+    ) -> Vec<(ContactId, ContactRecord)> {
+        let (mut contacts, mut agent_ids) = (Vec::new(), BTreeSet::new());
+        for contact_id in first.into_iter().chain(self.thread_contacts(thread_id).into_iter().rev()) {
+            let Some(contact) = self.contact(&contact_id) else { continue };
+            if contacts.is_empty() || contact.agent_ids.iter().any(|it| !agent_ids.contains(it)) {
+                agent_ids.extend(contact.agent_ids.clone());
+                contacts.push((contact_id, contact));
+            }
+        }
+        contacts
+    }
+
     /// The contact in which a message was written. A contact is named after the message that opened it, and names sort by time.
     pub fn contact_of_message(self, thread_id: &ThreadId, message: &MessageRecord) -> Option<ContactId> {
         let (contacts, own) = (self.thread_contacts(thread_id), message.message_id.as_str());
@@ -256,6 +304,19 @@ mod tests {
         }
         for (words, number) in [("0123456", ""), ("+79160123456", ""), ("", "+79170123456"), ("", "3456")] {
             assert_eq!(found(&customer, words, number), None, "{words}{number}");
+        }
+    }
+
+    #[test]
+    fn a_customer_is_found_without_accents_and_by_the_beginnings_of_words() {
+        let customer = Document::of_customer(
+            &["Łukasz Mu\u{308}ller-Weiß", "pianist1985@163.example"].map(String::from),
+        );
+        for words in ["Müller", "muller-weiss", "lukasz m", "Mül", "piani", "pianist1985"] {
+            assert!(found(&customer, words, "").is_some(), "{words}");
+        }
+        for words in ["lukasz x", "uller", "16"] {
+            assert_eq!(found(&customer, words, ""), None, "{words}");
         }
     }
 

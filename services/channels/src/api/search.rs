@@ -60,7 +60,7 @@ impl SearchService for ChannelsApi {
             Ok(pages.map(CandidatePage::newest_first))
         })
         .await?;
-        let search = Search { port, company_id, query, page_len };
+        let search = Search { port, company_id, query, page_len, each_thread: it.each_thread };
         let (customers, cases, messages) = tokio::try_join!(
             Box::pin(search.page(DocumentKind::Customer, &customers)),
             Box::pin(search.page(DocumentKind::Case, &cases)),
@@ -76,6 +76,7 @@ struct Search {
     company_id: CompanyId,
     query: ThreadQuery,
     page_len: usize,
+    each_thread: bool,
 }
 
 impl Search {
@@ -89,9 +90,9 @@ impl Search {
                     self.port.read(|it| it.thread_of(&self.company_id, &candidate.id.parse().ok()?).ok())?;
                 let Some(thread) = thread.filter(|it| !it.erased) else { continue };
                 let subject = match kind {
-                    DocumentKind::Customer => thread.customer_id.to_string(),
+                    DocumentKind::Customer if !self.each_thread => thread.customer_id.to_string(),
                     DocumentKind::Case => candidate.number.to_string(),
-                    DocumentKind::Message => thread.thread_id.to_string(),
+                    DocumentKind::Customer | DocumentKind::Message => thread.thread_id.to_string(),
                 };
                 if !shown.contains(&subject) {
                     subjects.push(subject);
@@ -144,12 +145,16 @@ impl Search {
         if kind != DocumentKind::Message && self.query.find(&document).is_none() {
             return Ok(None);
         }
-        let contact = port.read(|index| index.contact(contact_id.as_ref()?))?;
+        for (contact_id, contact) in port.read(|index| index.contacts_by_agent(thread_id, contact_id))? {
+            hit.contacts.push(api::HitContact {
+                company_id: self.company_id.to_string(),
+                contact_id: contact_id.to_string(),
+                agent_ids: contact.agent_ids.iter().map(ToString::to_string).collect(),
+            });
+        }
         Ok(Some(api::ThreadHit {
             company_id: self.company_id.to_string(),
             thread_id: thread_id.to_string(),
-            contact_id: contact_id.map(|it| it.to_string()).unwrap_or_default(),
-            agent_ids: contact.iter().flat_map(|it| &it.agent_ids).map(ToString::to_string).collect(),
             inbox_kind: port.inbox(&thread.inbox_id)?.kind().as_str().to_owned(),
             customer_id: customer.customer_id,
             customer_name: customer.name,

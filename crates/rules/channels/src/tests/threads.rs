@@ -259,3 +259,22 @@ fn retention_erases_idle_threads_and_leaves_those_with_a_live_contact() {
         [true, false]
     );
 }
+
+#[test]
+fn a_hit_names_the_contact_of_its_message_and_the_newest_of_each_agent() {
+    let (mut world, mut contact_ids) = (World::new(), Vec::new());
+    let thread_id = world.write("inb_api", "ann").thread_id;
+    for _ in 0..2 {
+        let contact_id = world.serve(&thread_id).contact_id;
+        world.decide(|it| it.complete(&anna(), &contact_id, 0, None)).unwrap();
+        world.write("inb_api", "ann");
+        contact_ids.push(contact_id);
+    }
+    let (index, waiting) = (world.index(), world.contact_of(&thread_id));
+    let named = |number| {
+        let own = index.contact_of_message(&thread_id, &index.message(&thread_id, number).unwrap());
+        Vec::from_iter(index.contacts_by_agent(&thread_id, own).into_iter().map(|it| it.0))
+    };
+    assert_eq!(named(1), contact_ids[..1]);
+    assert_eq!(named(index.thread(&thread_id).unwrap().last_number), [waiting, contact_ids[1].clone()]);
+}

@@ -189,7 +189,12 @@ impl AnswerFilter {
                 judge("agent_id", IdKind::Agent) == Some(true)
                     && judge("worst_company_id", IdKind::Company) != Some(false)
             }
-            "ContactRecord" | "ThreadHit" => {
+            "ThreadHit" if row.has_field_by_name("contacts") => {
+                let contacts = row.get_field_by_name("contacts");
+                let contacts = contacts.as_ref().and_then(|it| it.as_list()).unwrap_or_default();
+                contacts.iter().filter_map(Value::as_message).any(|it| self.shows_row(it))
+            }
+            "ContactRecord" | "HitContact" => {
                 let agents = row.get_field_by_name("agent_segments").or(row.get_field_by_name("agent_ids"));
                 let agents = agents.as_ref().and_then(|it| it.as_list()).unwrap_or_default();
                 let agent_id = |it: &Value| match it {

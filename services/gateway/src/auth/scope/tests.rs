@@ -218,6 +218,15 @@ fn answers_lose_the_agents_queues_and_contacts_of_others() {
             json!({"callbacks": [{"contact": of_others}, {"contact": aurora}]}),
             json!({"callbacks": [{"contact": aurora}]}),
         ),
+        {
+            let [own, other] =
+                ["agt_anna", "agt_bert"].map(|it| json!({"companyId": "cmp_aurora", "agentIds": [it]}));
+            (
+                "channels.v1.ThreadHits",
+                json!({"hits": [{"contacts": [other, own]}, {"contacts": [other]}, {"threadId": "thr_notice"}]}),
+                json!({"hits": [{"contacts": [own]}, {"threadId": "thr_notice"}]}),
+            )
+        },
         ("reporting.v1.ListTimesheetsResponse", json!({"lines": [anna, bert]}), json!({"lines": [anna]})),
         (
             "reporting.v1.GetAudioQualityResponse",

@@ -8187,6 +8187,15 @@ export interface components {
         };
         /** @description The contact waits in the queue. */
         "trunkline.channels.v1.HandOverThreadResponse": Record<string, never>;
+        /** @description A contact of a hit's thread. */
+        "trunkline.channels.v1.HitContact": {
+            /** @description The agents who served it, `agt_…`. */
+            agentIds: string[];
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+        };
         /** @description Links two customers. */
         "trunkline.channels.v1.LinkCustomerRequest": {
             /** @description A phone number (E.164) or an e-mail address to link with. */
@@ -8460,6 +8469,8 @@ export interface components {
             caller?: string;
             /** @description The company, `cmp_…`. */
             companyId?: string;
+            /** @description Whether a customer comes once for each thread. A team's supervisor needs it, because the newest may be another team's. */
+            eachThread?: boolean;
             /**
              * @description What to look for. Required with a page token.
              * @enum {string}
@@ -8471,7 +8482,7 @@ export interface components {
             pageToken?: string;
             /**
              * @description Words that must all occur, and phrases in quotes; at most 200 bytes. A word of five letters or more also finds longer words
-             *     that begin with it, unless it has a digit.
+             *     that begin with it, unless it has a digit. Any beginning of a word finds a customer.
              */
             query?: string;
         };
@@ -8606,8 +8617,6 @@ export interface components {
         };
         /** @description A customer, case or message that matches, with its thread. */
         "trunkline.channels.v1.ThreadHit": {
-            /** @description The agents who served that contact, `agt_…`. */
-            agentIds: string[];
             /**
              * Format: int64
              * @description Unix time by which hits are sorted: that of the message, or else of the thread's start.
@@ -8625,8 +8634,11 @@ export interface components {
             caseStatus: "CASE_STATUS_UNSPECIFIED" | "CASE_STATUS_OPEN" | "CASE_STATUS_WAITING" | "CASE_STATUS_SOLVED" | "CASE_STATUS_CLOSED";
             /** @description The company, `cmp_…`. */
             companyId: string;
-            /** @description The contact of the message, or else the thread's latest, `ctc_…`. Empty if the thread has had none, like an unanswered notice. */
-            contactId: string;
+            /**
+             * @description Contacts that show the thread: that of the message or else the latest, and then one for each other agent who served it. A team's
+             *     supervisor gets those that it may open. Empty if the thread has had none, like an unanswered notice.
+             */
+            contacts: components["schemas"]["trunkline.channels.v1.HitContact"][];
             /** @description The customer's address, or the e-mail address that a visitor typed; may be empty. */
             customerAddress: string;
             /** @description The customer, `cus_…`. */

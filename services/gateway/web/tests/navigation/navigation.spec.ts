@@ -83,6 +83,7 @@ readOnlyTest('the search finds set-up items, and keeps an id while it asks for t
     .click();
   await expect(page).toHaveURL(`/setup/queues?id=${SUPPORT.id}`);
   await searchOf(page).fill('0171');
+  await page.getByRole('option', { name: 'Calls with this number', selected: true }).waitFor();
   await searchOf(page).press('Enter');
   await expect(page).toHaveURL('/all/calls?caller=0171');
   await searchOf(page).fill('ctc_import-a2e5-0001');

@@ -51,9 +51,9 @@ const indexed = (cluster: Cluster, company_id: string, query: string, kind: 'mes
       .hits[0]!;
     const { contact } = await cluster.get('/v1/companies/{company_id}/contacts/{contact_id}', {
       company_id,
-      contact_id: hit.contactId,
+      contact_id: hit.contacts[0]!.contactId,
     });
-    return contact && hit;
+    return contact && { ...hit, contactId: contact.contactId };
   });
 
 test('a search covers the user’s clients, opens a message, and forgets an erased person @short', async ({
@@ -76,6 +76,13 @@ test('a search covers the user’s clients, opens a message, and forgets an eras
   await expectAccessible(page);
   await page.locator('.client-filter select').selectOption(HOSTILE);
   await expect(found(page, 'Customers')).toHaveText([/^Пётр/]);
+  await page.locator('.client-filter select').selectOption({ index: 0 });
+  await found(page, 'Messages').click();
+  await expect(page).toHaveURL(new RegExp(`/${HELIO}/calls/`));
+  await fieldOf(page).click();
+  await expect(found(page, 'Customers')).toHaveText([/^Пётр/, /^Алёна/]);
+  await page.getByRole('checkbox', { name: 'All clients' }).uncheck();
+  await expect(found(page, 'Customers')).toHaveText([/^Алёна/]);
 
   const manager = await signIn('manager', `/${HELIO}/threads/${threadId}?message=2`);
   const marked = manager.locator('.message[aria-current]');
@@ -92,7 +99,7 @@ test('a search covers the user’s clients, opens a message, and forgets an eras
     cluster.post('/v1/companies/{company_id}/personal-data:erase', { company_id: HELIO, address }),
   );
   await fieldOf(manager).press('Enter');
-  await expect(statusOf(manager)).toContainText('Nothing was found. A word of fewer than five letters');
+  await expect(statusOf(manager)).toContainText('Nothing was found. Try fewer words');
 });
 
 test('late hits leave the selection alone, More pages through them, and a case is found', async ({
@@ -101,6 +108,7 @@ test('late hits leave the selection alone, More pages through them, and a case i
   signIn,
 }) => {
   await addInboxes(cluster);
+  await write(cluster, HOSTILE, '+491713920008', 'Texter', 'Hi');
   await write(cluster, HOSTILE, 'old', 'Vogel', 'Oldest');
   for (let count = 0; count < 7; count++) await write(cluster, HELIO, `c${count}`, `Vogel ${count}`, `Text${count}`);
   await Promise.all([indexed(cluster, HOSTILE, 'oldest'), indexed(cluster, HELIO, 'text6')]);
@@ -133,6 +141,14 @@ test('late hits leave the selection alone, More pages through them, and a case i
   await indexed(cluster, HELIO, 'twice', 'cases');
   await fieldOf(page).fill('twice');
   await expect(found(page, 'Cases')).toHaveText(/^\d+ Charged twice.*Open/);
+  for (const [text, hit] of [
+    ['case 1', /^1 Charged twice/],
+    ['\u202A0171/392\u20110008', /^Texter/],
+  ] as const) {
+    await fieldOf(page).fill(text);
+    await expect(page.getByRole('listbox').getByRole('option').filter({ hasText: hit })).toBeVisible();
+  }
+  await expect(selected).toContainText('Texter');
 });
 
 const transcribed = test.extend({
@@ -172,7 +188,7 @@ transcribed(
     );
 
     const page = await signIn('supervisor');
-    for (const text of ['171 392', contactId]) {
+    for (const text of ['171 392', '0171 39200', contactId]) {
       await fieldOf(page).fill(text);
       await expect(found(page, 'Contacts')).toHaveAttribute('href', `/${HELIO}/calls/${contactId}`);
     }

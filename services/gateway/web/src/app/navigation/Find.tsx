@@ -2,9 +2,10 @@ import { useNavigate } from '@tanstack/react-router';
 import { lazy, Suspense, useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from 'react';
 
 import { useText } from '../../i18n/text';
+import { useClientFilter } from '../client';
 import { useMay } from '../session';
 import { NavigationIcon } from './NavigationIcon';
-import { usePageResults } from './useResults';
+import { NUMBER_PAGE, usePageResults } from './useResults';
 
 export const FIND_ID = 'find';
 
@@ -20,7 +21,13 @@ export function Find(): ReactNode {
   const [selected, select] = useState<string>();
   const query = open ? text.trim() : '';
   const pages = usePageResults(query);
-  const active = query && (selected ?? pages[0]?.id);
+  const active = query && (selected ?? pages.find((it) => it.id !== NUMBER_PAGE)?.id);
+  // A hit opens under its own client, which must not narrow the next search.
+  const [client, [widened, widen]] = [useClientFilter(), useState(false)];
+  const opened = () => {
+    widen(widened || !client);
+    close();
+  };
   const search = (next: string) => {
     setText(next);
     setOpen(true);
@@ -39,6 +46,7 @@ export function Find(): ReactNode {
     const page = pages.find((it) => it.id === active);
     if (event.key === 'Escape') {
       setText('');
+      widen(false);
       close();
     } else if (!open) search(text);
     else if (step) {
@@ -71,7 +79,9 @@ export function Find(): ReactNode {
         onKeyDown={onKeyDown}
       />
       <kbd aria-hidden="true">/</kbd>
-      <Suspense>{query && <SearchPane {...{ query, pages, active, select, close }} />}</Suspense>
+      <Suspense>
+        {query && <SearchPane {...{ query, pages, active, select, close, opened, widened, widen }} />}
+      </Suspense>
     </div>
   );
 }

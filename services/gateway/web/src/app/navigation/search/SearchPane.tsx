@@ -8,7 +8,9 @@ import { Why } from '../../../parts/Why';
 import { Highlighted, splitAtMatches, wordsOfQuery } from '../../../report/speech/Highlighted';
 import { useClientFilter } from '../../client';
 import { useMay, useSession } from '../../session';
+import type { Client } from '../../useEachClient';
 import { usePlace } from '../usePlace';
+import { NUMBER_PAGE } from '../useResults';
 import { PREVIEW_COUNT, shownHits, type Hit, type Kind, type Section } from './hits';
 import { useNameSections } from './useNameSections';
 import { useServerSections } from './useServerSections';
@@ -28,6 +30,11 @@ interface Props {
   active: string | undefined;
   select: (id: string | undefined) => void;
   close: () => void;
+  /** A hit was opened. */
+  opened: () => void;
+  /** Whether all clients are searched although one is chosen. */
+  widened: boolean;
+  widen: (widened: boolean) => void;
 }
 
 /** The results of the header's search, by kind. */
@@ -38,32 +45,43 @@ export function SearchPane(props: Props): ReactNode {
   const tooLong = new TextEncoder().encode(props.query).length > QUERY_LEN_MAX;
   const refusal = tooLong ? 'search.tooLong' : wordsOfQuery(props.query).length === 0 && 'search.noWords';
   const query = refusal ? '' : props.query;
-  const named = useNameSections(query);
+  const chosen = companies.find((it) => it.companyId === client);
+  const clients = chosen && !props.widened ? [chosen] : companies;
+  const named = useNameSections(query, clients);
   return (
     // The field keeps the focus, so that the keys still work after a click.
     <div className="search-pane" role="presentation" onMouseDown={(event) => event.preventDefault()}>
       <div className="search-head">
         <h2>{t('find.results')}</h2>
         <span className="small quiet brief">
-          {companies.length > 1 && (companies.find((it) => it.companyId === client)?.companyName ?? t('search.all'))}
+          {companies.length > 1 && (
+            <label className="choice">
+              {chosen && (
+                <input type="checkbox" checked={props.widened} onChange={({ target }) => props.widen(target.checked)} />
+              )}
+              {t('search.all')}
+            </label>
+          )}
         </span>
         <button type="button" className="link small" onClick={props.close}>
           {t('panel.close')}
         </button>
       </div>
       {refusal && <p role="alert">{t(refusal)}</p>}
-      <Results key={`${client} ${query}`} {...props} query={query} named={named} />
+      <Results key={`${props.widened || client} ${query}`} clients={clients} {...props} query={query} named={named} />
       <p className="search-keys small quiet">{t('search.keys')}</p>
       <Suspense>{configures && !route.startsWith('/setup') && <SetupIndex />}</Suspense>
     </div>
   );
 }
 
-function Results({ query, pages, named, active, select, close }: Props & { named: Section[] }): ReactNode {
+function Results(props: Props & { named: Section[]; clients: Client[] }): ReactNode {
+  const { query, pages, named, clients, active, select, opened } = props;
   const t = useText();
   const { list } = useFormats();
   const [expanded, setExpanded] = useState<{ kind: Kind; count: number }>();
-  const all: Section[] = [{ kind: 'pages', hits: pages }, ...useServerSections(query), ...named];
+  const all = [...useServerSections(query, clients), ...named];
+  all.splice(pages[0]?.id === NUMBER_PAGE ? all.length : 0, 0, { kind: 'pages', hits: pages });
   const sections = all.filter((it) => !expanded || it.kind === expanded.kind);
   const listed = sections.filter((it) => it.hits.length > 0 || it.failure || it.loadMore);
   const first = sections.find((it) => it.pending || it.hits.length > 0);
@@ -93,7 +111,7 @@ function Results({ query, pages, named, active, select, close }: Props & { named
             {...it.address}
             {...option(it.id)}
             preload={false}
-            onClick={(event) => event.ctrlKey || event.metaKey || close()}
+            onClick={(event) => event.ctrlKey || event.metaKey || opened()}
           >
             <HitText of={it} words={wordsOfQuery(query)} />
           </Link>

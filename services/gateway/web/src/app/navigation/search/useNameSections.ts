@@ -6,7 +6,7 @@ import { matcher, sortedByName } from '../../../format/text';
 import { useText } from '../../../i18n/text';
 import { useClient } from '../../client';
 import { may, useSession } from '../../session';
-import { useClients, useEachClient, type Client } from '../../useEachClient';
+import { useEachClient, type Client } from '../../useEachClient';
 import { addressOf } from '../places';
 import { useSetupIndex } from '../setupIndex';
 import type { Section } from './hits';
@@ -16,9 +16,9 @@ import { failureOf } from './useServerSections';
 const OPERATOR = [{ companyId: '', companyName: '' }] as Client[];
 
 /** Agents and set-up items, whose names the browser has. */
-export function useNameSections(query: string): Section[] {
+export function useNameSections(query: string, clients: Client[]): Section[] {
   const t = useText();
-  const [who, client, clients, setup] = [useSession(), useClient(), useClients(), useSetupIndex()];
+  const [who, client, setup] = [useSession(), useClient(), useSetupIndex()];
   const owners = !query || !may(who, 'contacts') ? [] : who.scope === 'operator' ? OPERATOR : clients;
   const names = useEachClient(namesQuery, owners);
   const configures = query !== '' && may(who, 'configure');

@@ -7,11 +7,12 @@ import { absent, notInstalled } from '../../../api/problem';
 import type { components } from '../../../api/schema';
 import { duration } from '../../../format/duration';
 import { phone } from '../../../format/names';
+import { searchKey } from '../../../format/text';
 import { useText } from '../../../i18n/text';
 import { may, useSession } from '../../session';
-import { useClients, useEachClient, type EachClient } from '../../useEachClient';
+import { useEachClient, type Client, type EachClient } from '../../useEachClient';
 import { addressOf } from '../places';
-import { CONTACT_ID, isPhoneNumber } from '../useResults';
+import { callerDigits, CONTACT_ID, isPhoneNumber } from '../useResults';
 import { merged, type Hit, type HitPage, type Kind, type Section } from './hits';
 
 type ThreadHit = components['schemas']['trunkline.channels.v1.ThreadHit'];
@@ -31,21 +32,26 @@ const THREAD_KINDS = {
 const sizeOf = (pageToken: string) => (pageToken ? 20 : 5);
 const joined = (...parts: string[]) => parts.filter(Boolean).join(' · ');
 
-export function useServerSections(query: string): Section[] {
+export function useServerSections(query: string, clients: Client[]): Section[] {
   const t = useText();
   const who = useSession();
-  const severalClients = useClients().length > 1;
+  const severalClients = clients.length > 1;
   // Keys that no later search has, so that the cache cannot show a person who has been erased since.
   const [threadsKey, callsKey, transcriptsKey] = [useId(), useId(), useId()];
   const byId = CONTACT_ID.test(query);
   const byWords = query !== '' && !byId;
   const caller = isPhoneNumber(query) && !who.callersMasked ? query : '';
+  // As the portal prints it: “Case 2”.
+  const [, label = '', digits] = /^(\p{L}*)[\s#№]*(\d+)$/u.exec(query) ?? [];
+  const caseNumber = ['', searchKey(t('case.number', { number: '' })).trim()].includes(searchKey(label))
+    ? digits
+    : undefined;
 
   const threadHit = (kind: ThreadKind, it: ThreadHit): Hit => {
     const [channel, from] = [t('thread.channel', { kind: it.inboxKind }), phone(it.customerAddress)];
     const customer = it.customerName || from || t('desk.customer');
     const status = t('case.status', { status: it.caseStatus.replace('CASE_STATUS_', '').toLowerCase() });
-    const path = it.contactId ? `calls/${it.contactId}` : `threads/${it.threadId}`;
+    const path = it.contacts[0] ? `calls/${it.contacts[0].contactId}` : `threads/${it.threadId}`;
     const { key, ...texts } = {
       customers: { key: it.customerId || it.threadId, title: customer, detail: (it.customerName && from) || channel },
       cases: { key: it.caseNumber, title: `${it.caseNumber} ${it.subject}`, detail: joined(customer, status) },
@@ -55,7 +61,7 @@ export function useServerSections(query: string): Section[] {
       ...texts,
       id: `${kind}-${it.companyId}-${key}`,
       atMs: Number(it.atMs),
-      exact: kind === 'cases' && it.caseNumber === query.replace(/^[#№]\s*/, ''),
+      exact: kind === 'cases' && it.caseNumber === caseNumber,
       address: addressOf(`/$company/${path}`, it.companyId, kind === 'messages' ? { message: it.messageNumber } : {}),
     };
   };
@@ -66,7 +72,7 @@ export function useServerSections(query: string): Section[] {
       const next = pageToken ? { pageToken, kind: THREAD_KINDS[paged] } : {};
       const request = {
         params: { path: { company_id } },
-        body: { query, caller, pageSize: sizeOf(pageToken), ...next },
+        body: { query: caseNumber ?? query, caller, eachThread: who.limited, pageSize: sizeOf(pageToken), ...next },
       };
       const found = await body(api.POST('/v1/companies/{company_id}/threads:search', { ...request, signal }));
       const page = (kind: ThreadKind) => ({
@@ -78,7 +84,10 @@ export function useServerSections(query: string): Section[] {
     });
 
   const calls: Search = async (company_id, pageToken, signal) => {
-    const params = { path: { company_id }, query: { caller, pageToken, pageSize: sizeOf(pageToken) } };
+    const params = {
+      path: { company_id },
+      query: { caller: callerDigits(caller), pageToken, pageSize: sizeOf(pageToken) },
+    };
     const { contacts, nextPageToken } = byId
       ? { contacts: await contactsWithId(company_id, query, signal), nextPageToken: '' }
       : await body(api.GET('/v1/companies/{company_id}/contacts', { params, signal }));
@@ -109,11 +118,16 @@ export function useServerSections(query: string): Section[] {
   };
 
   return [
-    usePagedSection('customers', threadsKey, threads('customers')),
-    usePagedSection('cases', threadsKey, threads('cases')),
-    usePagedSection('calls', callsKey, may(who, 'contacts') && (byId ? severalClients : caller !== '') && calls),
-    usePagedSection('messages', threadsKey, threads('messages')),
-    usePagedSection('transcripts', transcriptsKey, byWords && may(who, 'listen') && transcripts),
+    usePagedSection(clients, 'customers', threadsKey, threads('customers')),
+    usePagedSection(clients, 'cases', threadsKey, threads('cases')),
+    usePagedSection(
+      clients,
+      'calls',
+      callsKey,
+      may(who, 'contacts') && (byId ? severalClients : caller !== '') && calls,
+    ),
+    usePagedSection(clients, 'messages', threadsKey, threads('messages')),
+    usePagedSection(clients, 'transcripts', transcriptsKey, byWords && may(who, 'listen') && transcripts),
   ];
 }
 
@@ -126,8 +140,7 @@ async function contactsWithId(company_id: string, contact_id: string, signal: Ab
 }
 
 /** Kinds with the same `key` share the request for their first pages. */
-function usePagedSection(kind: Kind, key: string, search: Search | false): Section {
-  const clients = useClients();
+function usePagedSection(clients: Client[], kind: Kind, key: string, search: Search | false): Section {
   const [earlier, setEarlier] = useState<Record<string, HitPage | undefined>>({});
   const [typing, setTyping] = useState(true);
   useEffect(() => {

@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-BX5ALky3.js";

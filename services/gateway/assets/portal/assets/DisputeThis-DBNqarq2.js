@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-xe8E1xAc.js";

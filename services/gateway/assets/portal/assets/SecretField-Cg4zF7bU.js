@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-BJ3JcKr0.js";
