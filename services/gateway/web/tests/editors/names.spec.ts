@@ -101,7 +101,7 @@ test('a contract is shown by its client, and by what it prices when there are se
   await page.getByLabel('Price', { exact: true }).first().fill('0.70');
   await expect(review(page).locator('li b')).toHaveText('Quiet (Talk time)');
   await expect(page.locator('body')).not.toContainText(/tikhiy/i);
-  await page.getByPlaceholder('Find a page or a set-up item').fill('and wrap');
+  await page.getByRole('banner').getByRole('search').getByRole('combobox').fill('and wrap');
   await expect(page.getByRole('option', { name: /Quiet \(Talk and wrap-up\)/ })).toBeVisible();
 
   await page.goto('/setup/revisions?id=2');
