@@ -90,11 +90,13 @@ export function Find(): ReactNode {
 function useOpenInHeader(): [boolean, (open: boolean) => void] {
   const [open, setOpen] = useState(false);
   useEffect(() => {
+    if (!open) return undefined;
     const listening = new AbortController();
-    const leave = ({ target }: Event) => target instanceof Element && !target.closest('header.top') && setOpen(false);
-    for (const type of ['click', 'keyup'])
-      window.addEventListener(type, leave, { capture: true, signal: listening.signal });
+    const leave = (event: Event) =>
+      event.composedPath().some((it) => it instanceof Element && it.matches('header.top')) || setOpen(false);
+    // Not while capturing: a render before a checkbox's own handler undoes its click.
+    for (const type of ['click', 'keyup']) window.addEventListener(type, leave, { signal: listening.signal });
     return () => listening.abort();
-  }, []);
+  }, [open]);
   return [open, setOpen];
 }
