@@ -15,11 +15,12 @@ function nameIn(response: Response, otherwise: string): string {
 /** The language of a table's file: the portal's, but none for plain CSV, which programs read. */
 export const fileLanguage = (format?: string): string => (format === 'csv' ? '' : document.documentElement.lang);
 
-/** Has the browser save what stands at a path. */
-export async function save(path: string, name: string): Promise<void> {
+/** Has the browser save what stands at a path. `title` replaces the gateway's name, which may have an id, up to its extension. */
+export async function save(path: string, name: string, title?: string): Promise<void> {
   const response = await fetchSigned(new Request(path, { cache: 'no-store' }));
   if (!response.ok) throw await Problem.of(response);
-  saveBlob(await response.blob(), nameIn(response, name));
+  const given = nameIn(response, name);
+  saveBlob(await response.blob(), title ? `${title}.${given.split('.').at(-1)}` : given);
 }
 
 export interface Recording {

@@ -97,7 +97,11 @@ export function saveDocument(company: string, of: Issued, form: Form, language: 
 }
 
 /** The items of a month that has no invoice yet. */
-export function saveRunningItems(company: string, month: string): Promise<void> {
+export function saveRunningItems(company: string, month: string, title: string): Promise<void> {
   const query = new URLSearchParams({ ...itemsWorkbook(), month });
-  return save(`/v1/companies/${encodeURIComponent(company)}/invoices/preview/file?${query}`, `${month}-items.xlsx`);
+  return save(
+    `/v1/companies/${encodeURIComponent(company)}/invoices/preview/file?${query}`,
+    `${month}-items.xlsx`,
+    title,
+  );
 }

@@ -1,4 +1,4 @@
-import { useMutation } from '@tanstack/react-query';
+import { useMutation, useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
 import { base64 } from '../../api/admin/configuration';
@@ -15,6 +15,7 @@ import {
   type Roster,
   type Week,
 } from '../../api/rosters';
+import { staffGroupsQuery } from '../../api/reports/forecast';
 import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Failed } from '../../parts/Why';
@@ -33,6 +34,8 @@ export function DraftActions({ week, roster }: { week: Week; roster: Roster }): 
   const { solver, violations } = roster;
   const upload = async (fields: FormData) =>
     importRoster(week, base64(new Uint8Array(await (fields.get('file') as File).arrayBuffer())));
+  const group = useQuery(staffGroupsQuery).data?.staffGroups.find((it) => it.staffGroupId === week.staff_group_id);
+  const fileTitle = [t('nav.schedule'), group?.name, week.week].filter(Boolean).join('-');
   const file = `/v1/staff-groups/${encodeURIComponent(week.staff_group_id)}/rosters/${week.week}/file`;
   return (
     <section aria-label={t('roster.draft')}>
@@ -78,7 +81,7 @@ export function DraftActions({ week, roster }: { week: Week; roster: Roster }): 
           </Action>
           <button
             type="button"
-            onClick={() => run.mutate(() => save(`${file}?language=${fileLanguage()}`, 'roster.csv'))}
+            onClick={() => run.mutate(() => save(`${file}?language=${fileLanguage()}`, 'roster.csv', fileTitle))}
           >
             {t('roster.download')}
           </button>

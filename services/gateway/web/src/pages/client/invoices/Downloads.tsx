@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 
 import { FORMS, saveDocument, saveRunningItems, type Form, type Issued } from '../../../api/billing/invoices';
 import { useLanguage } from '../../../app/shell/Language';
+import { useNames } from '../../../api/names';
 import { useText } from '../../../i18n/text';
 import { Why } from '../../../parts/Why';
 
@@ -47,7 +48,8 @@ export function Downloads(props: { company: string; of: Issued; translation?: bo
 /** A month without an invoice has only its items as a file. */
 export function RunningDownload({ company, month }: { company: string; month: string }): ReactNode {
   const t = useText();
-  const saving = useMutation({ mutationFn: () => saveRunningItems(company, month) });
+  const title = t('document.runningFile', { client: useNames(company)(company), month });
+  const saving = useMutation({ mutationFn: () => saveRunningItems(company, month, title) });
   return (
     <div className="acts downloads">
       <button type="button" disabled={saving.isPending} onClick={() => saving.mutate()}>
