@@ -2,7 +2,7 @@ import { Fragment, type ReactNode } from 'react';
 
 import { phone } from '../../../format/names';
 import { useText } from '../../../i18n/text';
-import { partOf } from '../changes/edits';
+import { partOf, textOf } from '../changes/edits';
 import {
   CountField,
   LongText,
@@ -17,6 +17,7 @@ import {
 import { ChipsField, OwnProblems, Rows } from '../fields/Groups';
 import { WeekField } from '../fields/Hours';
 import { Part, useBound } from '../fields/scope';
+import { readWait, showWait } from '../fields/spans';
 
 /** Each outcome with its usual wait. */
 const RETRIES = {
@@ -104,7 +105,7 @@ export function CampaignFields({ keys, numbers, codes, children }: Props): React
       retry: (
         <Part at="retry">
           {Object.entries(kind === 'message' ? { failed: RETRIES.failed } : RETRIES).map(([outcome, usual]) => (
-            <TextField key={outcome} k={outcome} label={t('campaign.setup.retry', { outcome })} placeholder={usual} />
+            <RetryField key={outcome} outcome={outcome} usual={usual} />
           ))}
           <p className="whole small quiet">{t('campaign.setup.retryNote')}</p>
           <OwnProblems />
@@ -131,4 +132,18 @@ export function CampaignFields({ keys, numbers, codes, children }: Props): React
       </section>
     );
   });
+}
+
+function RetryField({ outcome, usual }: { outcome: string; usual: string }): ReactNode {
+  const t = useText();
+  const words = t('campaign.setup.waitWords').split(' ');
+  return (
+    <TextField
+      k={outcome}
+      label={t('campaign.setup.retry', { outcome })}
+      placeholder={showWait(usual, words)}
+      show={(it) => showWait(textOf(it), words)}
+      read={(it) => readWait(it, words)}
+    />
+  );
 }

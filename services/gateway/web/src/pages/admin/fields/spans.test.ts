@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 
-import { clauseTest, daysOf, daysText, levelsOf, msOfSpan, spanOf } from './spans';
+import { clauseTest, daysOf, daysText, levelsOf, msOfSpan, readWait, showWait, spanOf } from './spans';
 
 test.each([
   ['0s', 0],
@@ -25,3 +25,14 @@ test.each([
 ])('an agent with skl_a 5 and skl_b meets %s: %s', (clause, met) =>
   expect(clauseTest(clause)(levelsOf(['skl_a 5', 'skl_b']))).toBe(met),
 );
+
+test.each([
+  ['1 Ч 30 мин.', '1h30m', '1ч30мин'],
+  ['никогда', 'never', 'никогда'],
+  ['15m', '15m', '15мин'],
+  ['1 5 мин', '1 5m', '1 5мин'],
+  ['2 недели', '2 недели', '2 недели'],
+])('the wait %s is saved as %s and shown as %s', (typed, saved, shown) => {
+  const words = ['д', 'ч', 'мин', 'с', 'мс', 'никогда'];
+  expect([readWait(typed, words), showWait(saved, words)]).toEqual([saved, shown]);
+});

@@ -21,6 +21,17 @@ export function spanOf(ms: number): string {
   return text || '0s';
 }
 
+/** The words of a wait in the document. A message has a language's own, in the same order. */
+const WAIT_WORDS = ['d', 'h', 'm', 's', 'ms', 'never'];
+
+/** `1h30m` as `1ч30мин`. */
+export const showWait = (text: string, words: string[]): string =>
+  text.replaceAll(/[a-z]+/g, (it) => words[WAIT_WORDS.indexOf(it)] ?? it);
+
+/** `1 ч 30 мин.` as `1h30m`. An unknown word stays, for the server to refuse. */
+export const readWait = (text: string, words: string[]): string =>
+  text.replaceAll(/\s*(\p{L}+)\.?\s*/gu, (all, it: string) => WAIT_WORDS[words.indexOf(it.toLowerCase())] ?? all);
+
 /** The days of `mon-wed,fri` or `daily`, 0 for Monday. */
 export function daysOf(text: string): number[] {
   if (text === 'daily') return [...WEEKDAYS.keys()];
