@@ -6,6 +6,7 @@ import { campaignsQuery } from '../../api/campaigns/campaigns';
 import type { CampaignPath } from '../../api/campaigns/lists';
 import { may, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
+import { wordsOf } from '../../format/ids';
 import { useText } from '../../i18n/text';
 
 const TABS = [
@@ -49,7 +50,7 @@ export function CampaignFrame({ title, headline, acts, children }: Props): React
   const t = useText();
   const { company_id: company, campaign_id: campaign } = useCampaignPath();
   const all = useQuery({ ...campaignsQuery(company), refetchInterval: false }).data?.campaigns;
-  const name = all?.find((it) => it.campaign?.campaignId === campaign)?.campaign?.title || campaign;
+  const name = all?.find((it) => it.campaign?.campaignId === campaign)?.campaign?.title || wordsOf(campaign);
   useTitle(`${title} · ${name}`);
   return (
     <main id="main" className="page campaign">

@@ -10,6 +10,7 @@ import { absent } from '../../api/problem';
 import { Missing } from '../../app/routes/Missing';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
+import { wordsOf } from '../../format/ids';
 import { Text, useFormats, useServerText, useText } from '../../i18n/text';
 import { Figures } from '../../parts/Figures';
 import { Late } from '../../parts/Late';
@@ -37,7 +38,7 @@ export function CampaignPage(): ReactNode {
   const day = useQuery(dayQuery(path));
   const { campaign, status } = read.data?.campaign ?? {};
   const loss = useRecoveryLoss(status);
-  const title = campaign?.title || path.campaign_id;
+  const title = campaign?.title || wordsOf(path.campaign_id);
   useTitle(title);
   if (absent(read.error)) return <Missing />;
   const mode = wordOf(campaign?.mode ?? '');

@@ -10,6 +10,7 @@ import { useClient } from '../../app/client';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { sortedByName } from '../../format/text';
+import { wordsOf } from '../../format/ids';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
@@ -40,7 +41,7 @@ export function Campaigns(): ReactNode {
       title: t('campaign.column', { column: 'campaign' }),
       cell: ({ companyId, campaign }) => (
         <Link to="/$company/campaigns/$campaign" params={{ company: companyId, campaign: campaign?.campaignId ?? '' }}>
-          {campaign?.title || campaign?.campaignId}
+          {campaign?.title || wordsOf(campaign?.campaignId ?? '')}
         </Link>
       ),
     },

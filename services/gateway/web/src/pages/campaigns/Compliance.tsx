@@ -11,6 +11,7 @@ import { useNow } from '../../app/now';
 import { useMay } from '../../app/session';
 import { duration } from '../../format/duration';
 import { dayOf } from '../../format/time';
+import { wordsOf } from '../../format/ids';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { DateRange } from '../../parts/DateRange';
@@ -133,7 +134,7 @@ export function Compliance(): ReactNode {
                 return (
                   <li key={name}>
                     <span>
-                      <b>{set?.title || name}</b> {set?.source}{' '}
+                      <b>{set?.title || wordsOf(name)}</b> {set?.source}{' '}
                       {set && (
                         <span className={set.review ? 'quiet' : 'missed'}>
                           {set.review || t('campaign.rules.unchecked')}

@@ -6,6 +6,7 @@ import { campaignsQuery, explainQuery, withdrawLead, type LeadExplanation } from
 import { suppress, type Suppressed } from '../../api/campaigns/doNotCall';
 import { useMay } from '../../app/session';
 import { phone } from '../../format/names';
+import { wordsOf } from '../../format/ids';
 import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Failed } from '../../parts/Why';
@@ -72,7 +73,7 @@ function OtherSuppression({ company, of }: { company: string; of: Suppressed }):
   const t = useText();
   const { date } = useFormats();
   const all = useQuery({ ...campaignsQuery(company), refetchInterval: false }).data?.campaigns;
-  const name = all?.find((it) => it.campaign?.campaignId === of.campaignId)?.campaign?.title || of.campaignId;
+  const name = all?.find((it) => it.campaign?.campaignId === of.campaignId)?.campaign?.title || wordsOf(of.campaignId);
   const values = { scope: of.campaignId || 'operator', name, date: date(of.suppressedAtMs) };
   return <p className="said outcome lost">{t('campaign.find.suppressedIn', values)}</p>;
 }

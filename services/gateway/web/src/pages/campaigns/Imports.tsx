@@ -41,7 +41,7 @@ export function Imports({ lists }: { lists: LeadList[] }): ReactNode {
     {
       id: 'title',
       title: t('campaign.lists.list'),
-      cell: (it) => <span className="token">{it.title || it.listId}</span>,
+      cell: (it) => <span className="token">{it.title || t('campaign.lists.untitled')}</span>,
     },
     { id: 'state', title: t('campaign.lists.imported'), cell: state },
     { id: 'rows', title: t('campaign.lists.rows'), figure: true, wide: true, cell: (it) => number(it.rowCount) },

@@ -9,6 +9,7 @@ import { statusQuery } from '../../api/campaigns/campaigns';
 import { listsQuery } from '../../api/campaigns/lists';
 import { supplyQuery, type Supply } from '../../api/campaigns/steering';
 import { useMay } from '../../app/session';
+import { wordsOf } from '../../format/ids';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { CampaignFrame, useCampaignPath } from './CampaignFrame';
@@ -48,7 +49,7 @@ export function Lists(): ReactNode {
   const acts = (
     <>
       {writes && <UploadButton of={upload} />}
-      <CampaignSwitch title={campaign?.title || path.campaign_id} />
+      <CampaignSwitch title={campaign?.title || wordsOf(path.campaign_id)} />
     </>
   );
   return (

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 
 import { namesQuery, useNamed, useNames } from '../../api/names';
-import { wordsOf } from '../admin/changes/edits';
+import { wordsOf } from '../../format/ids';
 import type { Option } from '../admin/fields/Fields';
 
 /** The queues, teams or calendars that settings can name: those of one company, or else all. */

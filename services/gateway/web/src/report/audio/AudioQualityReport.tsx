@@ -10,12 +10,13 @@ import { useNow } from '../../app/now';
 import { useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dateOf, dayOf, startOfDay } from '../../format/time';
+import { wordsOf } from '../../format/ids';
 import { useFormats, useText } from '../../i18n/text';
 import type { Column } from '../../parts/DataTable';
 import { DateRange } from '../../parts/DateRange';
 import { Late } from '../../parts/Late';
 import { Rows } from '../../parts/Rows';
-import { trunkName, useMos, useQualityColumns } from './figures';
+import { useMos, useQualityColumns } from './figures';
 
 /** The audio quality of a period's calls, by trunk and by agent, the worst first. */
 export function AudioQualityReport(): ReactNode {
@@ -61,7 +62,7 @@ function Peers({ kind, rows }: { kind: 'trunk' | 'agent'; rows: AudioQualityRow[
   const name = useNames();
   const figures = useQualityColumns<AudioQualityRow>();
   const columns = useMemo((): Column<AudioQualityRow>[] => {
-    const peer = (row: AudioQualityRow) => name(row.agentId) || trunkName(row.trunkId) || t('audio.noTrunk');
+    const peer = (row: AudioQualityRow) => name(row.agentId) || wordsOf(row.trunkId) || t('audio.noTrunk');
     return [
       { id: 'peer', title: t(kind === 'agent' ? 'column.agent' : 'audio.trunk'), cell: peer, by: peer },
       {

@@ -2,8 +2,9 @@ import type { ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
 import type { MeasuredLeg } from '../../api/reports/audioQuality';
+import { wordsOf } from '../../format/ids';
 import { useText } from '../../i18n/text';
-import { trunkName, useQualityColumns } from './figures';
+import { useQualityColumns } from './figures';
 
 /** The audio quality of each leg of one contact. */
 export function LegQuality({ company, legs }: { company: string; legs: MeasuredLeg[] }): ReactNode {
@@ -35,7 +36,7 @@ export function LegQuality({ company, legs }: { company: string; legs: MeasuredL
               <th scope="row">
                 <b>{party(leg)}</b>
                 <span className="small quiet">
-                  {[trunkName(leg.trunkId), leg.codec, leg.encrypted && 'SRTP'].filter(Boolean).join(' · ')}
+                  {[wordsOf(leg.trunkId), leg.codec, leg.encrypted && 'SRTP'].filter(Boolean).join(' · ')}
                 </span>
               </th>
               {columns.map((it) => (

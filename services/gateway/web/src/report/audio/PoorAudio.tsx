@@ -6,8 +6,9 @@ import { useNames } from '../../api/names';
 import { audioQualityQuery, type AudioQualityRow } from '../../api/reports/audioQuality';
 import { useNow } from '../../app/now';
 import { QUARTER_MS } from '../../format/time';
+import { wordsOf } from '../../format/ids';
 import { useFormats, useText } from '../../i18n/text';
-import { isPoor, trunkName, useMos } from './figures';
+import { isPoor, useMos } from './figures';
 
 const NAMED_MAX = 3;
 
@@ -20,7 +21,7 @@ export function PoorAudio(): ReactNode {
   const { data } = useQuery(audioQualityQuery(now - (now % QUARTER_MS) - 4 * QUARTER_MS));
   const poor = [...(data?.trunks ?? []), ...(data?.agents ?? [])].filter((it) => isPoor(it.quality));
   const peer = (row: AudioQualityRow) =>
-    name(row.agentId) || (row.trunkId ? t('audio.namedTrunk', { name: trunkName(row.trunkId) }) : t('audio.noTrunk'));
+    name(row.agentId) || (row.trunkId ? t('audio.namedTrunk', { name: wordsOf(row.trunkId) }) : t('audio.noTrunk'));
   const named = poor.slice(0, NAMED_MAX).map((it) => `${peer(it)} (MOS ${mos(it.quality?.mosHundredths ?? 0)})`);
   if (poor.length > NAMED_MAX) named.push(t('audio.more', { count: poor.length - NAMED_MAX }));
   if (poor.length === 0) return null;

@@ -8,9 +8,6 @@ const RATINGS = { AUDIO_RATING_FAIR: 'audio.fair', AUDIO_RATING_POOR: 'audio.poo
 
 export const isPoor = (quality: AudioQuality | undefined): boolean => quality?.rating === 'AUDIO_RATING_POOR';
 
-/** A trunk has no name but its id. */
-export const trunkName = (trunkId: string): string => trunkId.replace(/^trk_/, '');
-
 /** Formats a MOS that comes in hundredths. */
 export function useMos(): (hundredths: number) => string {
   const { locale } = useFormats();

@@ -23,7 +23,7 @@ export function ChosenPerson({ of, show }: { of: Person; show: (secret: Secret) 
     <section className="chosen" aria-label={of.name}>
       <h2>{of.name}</h2>
       <p className="quiet">
-        {t(ROLES[of.role])}, {of.login}
+        {t(ROLES[of.role])}, <code>{of.login}</code>
       </p>
       {of.kept && <p className="small quiet">{t('people.kept')}</p>}
       <div className="acts">

@@ -61,7 +61,7 @@ export default function Invitations({ logins, onClose, newOnly = !logins, childr
                 .filter((it) => failures.has(it.login))
                 .map(({ login, name }) => (
                   <li key={login}>
-                    <b>{name}</b> {login}
+                    <b>{name}</b> <code>{login}</code>
                     <Failure of={failures.get(login)} />
                   </li>
                 ))}

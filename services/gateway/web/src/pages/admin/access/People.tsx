@@ -36,7 +36,13 @@ export function People({ of, chosen }: { of: Person[]; chosen: string | undefine
         ),
         by: (it) => it.name,
       },
-      { id: 'login', title: t('signin.login'), cell: (it) => it.login, by: (it) => it.login, wide: true },
+      {
+        id: 'login',
+        title: t('signin.login'),
+        cell: (it) => <code>{it.login}</code>,
+        by: (it) => it.login,
+        wide: true,
+      },
       { id: 'role', title: t('people.role'), cell: (it) => t(ROLES[it.role]), by: (it) => it.role },
       { id: 'sees', title: t('people.sees'), cell: sees, by: sees, wide: true },
       {

@@ -98,7 +98,7 @@ export function PersonFields({ of }: { of?: Person }): ReactNode {
           name="subject"
           maxLength={300}
           defaultValue={of?.subject}
-          placeholder="corp:00u1a2b3"
+          placeholder={t('people.subjectFormat')}
           autoComplete="off"
         />
       </label>

@@ -3,9 +3,10 @@
 import { useRef, type ReactNode } from 'react';
 
 import { compareNames } from '../../../format/text';
+import { wordsOf } from '../../../format/ids';
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { partsOf, textOf, wordsOf } from '../changes/edits';
+import { partsOf, textOf } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { DraftInput, Labelled, Problems } from '../fields/Fields';
 import { Section } from '../fields/Groups';

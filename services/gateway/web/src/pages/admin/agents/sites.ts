@@ -1,7 +1,8 @@
 /** Sites: the operator lists their names, and an agent may have one that the list lacks. */
 
+import { wordsOf } from '../../../format/ids';
 import { searchKey } from '../../../format/text';
-import { slug, textOf, unused, wordsOf, type Fields, type Item } from '../changes/edits';
+import { slug, textOf, unused, type Fields, type Item } from '../changes/edits';
 
 /** The ids of the listed sites and of those that agents have, each once. */
 export const siteIds = (listed: Fields[], agents: Item[]): string[] =>

@@ -8,10 +8,11 @@ import type { ChangeSetPlan, FieldProblem } from '../../../api/admin/configurati
 import { namesQuery } from '../../../api/names';
 import { useSession } from '../../../app/session';
 import { compareNames } from '../../../format/text';
+import { wordsOf } from '../../../format/ids';
 import type { MessageId } from '../../../i18n/languages';
 import { useText } from '../../../i18n/text';
 import type { Read } from '../../../parts/Late';
-import { add, edited, idOf, savedItems, set, slug, titleOf, unused, wire, wordsOf } from './edits';
+import { add, edited, idOf, savedItems, set, slug, titleOf, unused, wire } from './edits';
 import type { Edit, Edits, Fields, Item, Kind, Subject } from './edits';
 import { useStoredEdits } from './storedEdits';
 import { contractTitle, partNames } from './titles';

@@ -1,5 +1,6 @@
 /** The change set: edits of single definitions, and the definitions as they would be after them. */
 
+import { wordsOf } from '../../../format/ids';
 import type { Definition, WireEdit } from '../../../api/admin/configuration';
 import { same, textOf, type Fields } from '../../../report/changes/json';
 
@@ -135,12 +136,6 @@ export function merge(edits: Map<string, Edit>, saved: ReadonlyMap<string, Item>
 /** What a definition is called on screen. A prompt has both a title and a name, its key. A contract needs `Setup.title`. */
 export function titleOf({ key, value }: Pick<Item, 'key' | 'value'>): string {
   return textOf(value.title) || textOf(value.name) || textOf(value.number) || wordsOf(key);
-}
-
-/** The readable part of an id that has no name: `sit_new-york` is “New york”. */
-export function wordsOf(id: string): string {
-  const words = id.replace(/^[a-z]{3}_|\/\d+$/g, '').replaceAll('-', ' ');
-  return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
 const RUSSIAN = 'a b v g d e zh z i y k l m n o p r s t u f kh ts ch sh shch  y  e yu ya'.split(' ');

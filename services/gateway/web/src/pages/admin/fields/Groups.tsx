@@ -59,7 +59,7 @@ export function More({ title, keys, children }: { title?: string; keys: string; 
 interface RowsProps {
   k: string;
   title?: string;
-  note?: string;
+  note?: ReactNode;
   /** Stands in the place of the rows while there are none. */
   empty?: string;
   /** The text of the button that adds a row, and the row's first values. */

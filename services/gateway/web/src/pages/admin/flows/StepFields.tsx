@@ -49,7 +49,11 @@ export function FlowFields(): ReactNode {
           <Part at="call_button">
             {saved?.call_button && (
               <p className="whole small">
-                <a href={`/call/${key}`} target="_blank" rel="noreferrer">{`${location.origin}/call/${key}`}</a>
+                <a href={`/call/${key}`} target="_blank" rel="noreferrer">
+                  {t('setup.flow.buttonPage')}
+                </a>
+                {': '}
+                <code className="token">{`${location.origin}/call/${key}`}</code>
               </p>
             )}
             <OriginsField />

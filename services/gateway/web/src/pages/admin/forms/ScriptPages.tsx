@@ -2,7 +2,7 @@
 
 import type { ReactNode } from 'react';
 
-import { useText } from '../../../i18n/text';
+import { Text, useText } from '../../../i18n/text';
 import { partsOf, textOf, textsOf, unused, type Fields } from '../changes/edits';
 import { LongText, SelectField, TextField, TickField, type FieldProps, type Option } from '../fields/Fields';
 import { Rows } from '../fields/Groups';
@@ -40,7 +40,7 @@ export function ScriptPages(): ReactNode {
   return (
     <Rows
       k="pages"
-      note={t('script.edit.placeholders', { examples: PLACEHOLDERS })}
+      note={<Text id="script.edit.placeholders" values={{ examples: <code>{PLACEHOLDERS}</code> }} />}
       add={t('script.edit.addPage')}
       blank={{ name: newName('page', pages) }}
     >

@@ -11,6 +11,7 @@ import {
   type WebhookPath,
   type WebhookStatus,
 } from '../../../api/admin/webhooks';
+import { wordsOf } from '../../../format/ids';
 import { ServerText, useFormats, useText } from '../../../i18n/text';
 import { Choice } from '../../../parts/Choice';
 import { DataTable, type Column } from '../../../parts/DataTable';
@@ -18,12 +19,13 @@ import { Late } from '../../../parts/Late';
 import { Failed } from '../../../parts/Why';
 import { Options } from '../fields/Fields';
 import { useAddress } from '../lists/address';
+import { eventName } from './WebhookFields';
 
 const TONES: Record<string, string> = { active: 'kept', delivered: 'kept', pending: 'live' };
 const DELIVERY_STATES = ['pending', 'delivered', 'failed'];
 
 const idOf = (it: WebhookStatus) => it.webhook?.webhookId ?? '';
-const nameOf = (it: WebhookStatus) => it.webhook?.name || idOf(it);
+const nameOf = (it: WebhookStatus) => it.webhook?.name || wordsOf(idOf(it));
 
 export function WebhookStates({ company }: { company: string }): ReactNode {
   const t = useText();
@@ -118,7 +120,18 @@ function useLogColumns(path: WebhookPath): Column<Delivery>[] {
   return useMemo(
     () => [
       { id: 'time', title: t('setup.webhook.time'), cell: (it) => moment(Date.parse(it.event?.timestamp ?? '')) },
-      { id: 'type', title: t('setup.webhook.event'), cell: (it) => <span title={it.event?.id}>{it.event?.type}</span> },
+      { id: 'type', title: t('setup.webhook.event'), cell: (it) => eventName(t, it.event?.type) },
+      // The receiver's log has these two.
+      {
+        id: 'id',
+        title: t('setup.webhook.typeAndId'),
+        cell: ({ event }) => (
+          <code className="small quiet token">
+            {event?.type} {event?.id}
+          </code>
+        ),
+        wide: true,
+      },
       {
         id: 'state',
         title: t('term.state'),
@@ -142,7 +155,11 @@ function useLogColumns(path: WebhookPath): Column<Delivery>[] {
         title: '',
         cell: ({ event }) =>
           event && (
-            <Command title={t('setup.webhook.retry')} about={event.id} run={() => retryDelivery(path, event.id)} />
+            <Command
+              title={t('setup.webhook.retry')}
+              about={`${eventName(t, event.type)}, ${moment(Date.parse(event.timestamp))}`}
+              run={() => retryDelivery(path, event.id)}
+            />
           ),
         figure: true,
       },

@@ -25,7 +25,10 @@ const EVENTS = [
   'message.failed',
   'case.changed',
   'script.completed',
-].map((it): Option => [it, it]);
+];
+
+export const eventName = (t: ReturnType<typeof useText>, type = ''): string =>
+  t('setup.webhook.eventType', { type: type.replace('.', '_') });
 
 /** The webhooks of the present company. */
 export function WebhookFields(): ReactNode {
@@ -42,6 +45,7 @@ export function WebhookFields(): ReactNode {
 function Webhook({ of }: { of: Fields }): ReactNode {
   const t = useText();
   const unsaved = useDraft(secretName(textOf(of.id), 'secret')) !== '';
+  const events = EVENTS.map((it): Option => [it, eventName(t, it)]);
   const example = of.bitrix24 ? 'https://example.bitrix24.ru/rest/1/' : 'https://crm.example.net/events';
   return (
     <>
@@ -52,7 +56,7 @@ function Webhook({ of }: { of: Fields }): ReactNode {
       </fieldset>
       <TextField k="url" type="url" placeholder={example} required wide />
       {of.id && <SecretField ownerId={textOf(of.id)} kind={of.bitrix24 ? 'bitrix24_code' : 'secret'} />}
-      {(!of.bitrix24 || of.events) && <ChipsField k="events" options={EVENTS} empty={t('setup.webhook.allEvents')} />}
+      {(!of.bitrix24 || of.events) && <ChipsField k="events" options={events} empty={t('setup.webhook.allEvents')} />}
       {(!of.bitrix24 || of.personal_data) && <TickField k="personal_data" />}
       <TickField k="bitrix24" on={{ default_user: 1 }} />
       {of.bitrix24 && (

@@ -5,6 +5,7 @@ import { campaignsQuery } from '../../../api/campaigns/campaigns';
 import type { DoNotCallList } from '../../../api/campaigns/doNotCall';
 import { useNames } from '../../../api/names';
 import { useSession } from '../../../app/session';
+import { wordsOf } from '../../../format/ids';
 import { useText } from '../../../i18n/text';
 
 /** A do-not-call list with its name. `id` is `client`, `operator` or a campaign's. */
@@ -25,7 +26,9 @@ export function useScopes(company: string, campaign?: string): Scope[] {
   const campaigns = views
     .flatMap((it) => it.campaign ?? [])
     .filter((it) => !campaign || it.campaignId === campaign)
-    .map(({ campaignId, title }) => Object.assign(named(campaignId, title || campaignId), { company, campaignId }));
+    .map(({ campaignId, title }) =>
+      Object.assign(named(campaignId, title || wordsOf(campaignId)), { company, campaignId }),
+    );
   return [{ ...named('client', client), company }, ...campaigns, ...operator];
 }
 

@@ -29,7 +29,7 @@ export function ListPanel({
       if (opener instanceof HTMLElement && document.activeElement === document.body) opener.focus();
     };
   }, []);
-  const title = `${action}: ${list.title || list.listId}`;
+  const title = `${action}: ${list.title || t('campaign.lists.untitled')}`;
   return (
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- Escape bubbles up from the panel's controls
     <aside

@@ -13,7 +13,9 @@ import { useListSettings } from './useListSettings';
 
 const PRIORITIES = [1, 2, 3, 4, 5, 6, 7, 8, 9];
 
-const about = (action: string, list: ListSupply) => ({ 'aria-label': `${action}: ${list.title || list.listId}` });
+const about = (t: ReturnType<typeof useText>, action: string, list: ListSupply) => ({
+  'aria-label': `${action}: ${list.title || t('campaign.lists.untitled')}`,
+});
 
 /** The lists in the order in which they are dialled, with their controls. */
 export function SupplyTable({ of, running, selected }: { of: Supply; running: boolean; selected?: string }): ReactNode {
@@ -24,7 +26,7 @@ export function SupplyTable({ of, running, selected }: { of: Supply; running: bo
   const heading = (id: string) => ({ id, title: t('campaign.supply.column', { id }) });
   const priority = (it: ListSupply) => (
     <select
-      {...about(heading('priority').title, it)}
+      {...about(t, heading('priority').title, it)}
       value={(setting.isPending && setting.variables.listId === it.listId && setting.variables.priority) || it.priority}
       onChange={({ target }) => setting.mutate({ listId: it.listId, priority: Number(target.value) })}
     >
@@ -40,7 +42,7 @@ export function SupplyTable({ of, running, selected }: { of: Supply; running: bo
       <div className="acts">
         <button
           type="button"
-          {...about(toggle, it)}
+          {...about(t, toggle, it)}
           onClick={() => setting.mutate({ listId: it.listId, paused: !paused })}
         >
           {toggle}
@@ -51,7 +53,7 @@ export function SupplyTable({ of, running, selected }: { of: Supply; running: bo
             to="."
             search={{ [panel]: it.listId }}
             resetScroll={false}
-            {...about(t(`campaign.${panel}.title`), it)}
+            {...about(t, t(`campaign.${panel}.title`), it)}
           >
             {t(`campaign.${panel}.title`)}
           </Link>
@@ -92,7 +94,7 @@ function ListTitle({ of }: { of: ListSupply }): ReactNode {
   const { locale } = useFormats();
   return (
     <div className="token">
-      <b>{of.title || of.listId}</b>
+      <b>{of.title || t('campaign.lists.untitled')}</b>
       <p className="small quiet">
         {selectionText(of.selection, t, locale)}
         {of.heldCount !== '0' && ` · ${t('campaign.supply.held', { count: Number(of.heldCount) })}`}

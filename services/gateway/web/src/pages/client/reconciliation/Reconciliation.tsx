@@ -49,7 +49,7 @@ export function Reconciliation(): ReactNode {
           <OtherLines statement={statement} />
         </div>
       )}
-      {opened && <RowEntries key={opened.row.row} company={company} month={month} {...opened} />}
+      {statement && opened && <RowEntries key={opened.row.row} {...{ company, statement, month }} {...opened} />}
     </main>
   );
 }

@@ -2,7 +2,7 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { useEffect, useMemo, useRef, type ReactNode } from 'react';
 
-import { entriesQuery, type Entry, type Row, type Section } from '../../../api/billing/reconciliation';
+import { entriesQuery, type Entry, type Row, type Section, type Statement } from '../../../api/billing/reconciliation';
 import { useNames } from '../../../api/names';
 import { useFormats, useText } from '../../../i18n/text';
 import { DataTable, type Column } from '../../../parts/DataTable';
@@ -13,6 +13,7 @@ import { useRowText } from './useRowText';
 
 interface Props {
   company: string;
+  statement: Statement;
   month: string;
   row: Row;
   section?: Section;
@@ -22,7 +23,7 @@ interface Props {
 type Numbered = Entry & { place: number };
 
 /** The contacts of one row, which add up to it. */
-export function RowEntries({ company, month, row, section }: Props): ReactNode {
+export function RowEntries({ company, statement, month, row, section }: Props): ReactNode {
   const t = useText();
   const { moment, number } = useFormats();
   const text = useRowText();
@@ -35,6 +36,7 @@ export function RowEntries({ company, month, row, section }: Props): ReactNode {
   );
   const timed = isTimed(row, section);
   const columns = useMemo((): Column<Numbered>[] => {
+    const lines = [...statement.sections.flatMap((it) => it.lines), ...statement.otherLines];
     const began = (it: Entry) => (it.beganAtMs === '0' ? t('reconciliation.wholeMonth') : moment(it.beganAtMs));
     return [
       {
@@ -52,7 +54,7 @@ export function RowEntries({ company, month, row, section }: Props): ReactNode {
       {
         id: 'where',
         title: t(section?.source === 'timesheets' ? 'column.agent' : 'column.queue'),
-        cell: (it) => (it.agentId || it.queueId ? name(it.agentId || it.queueId) : it.lineId || '–'),
+        cell: (it) => name(it.agentId || it.queueId) || lines.find((line) => line.lineId === it.lineId)?.name || '–',
       },
       {
         id: 'quantity',
@@ -61,7 +63,7 @@ export function RowEntries({ company, month, row, section }: Props): ReactNode {
         figure: true,
       },
     ];
-  }, [t, moment, name, text, company, timed, section]);
+  }, [t, moment, name, text, company, statement, timed, section]);
   const label = text.label(row, section);
   const count = Number(row.entryCount);
   // On a narrow screen the contacts are below the whole statement.

@@ -64,10 +64,10 @@ export function LeadOfCall({ of: { read, attempt }, agentId, contactId, line }: 
       {otherLeads.length > 0 && (
         <fieldset className="lead-links">
           <legend className="small quiet">{t('campaign.desk.otherLeads')}</legend>
-          {otherLeads.map(({ leadId, ...it }) => (
+          {otherLeads.map(({ leadId, ...it }, index) => (
             <Command
               key={leadId}
-              title={heading(it.title, it.name || leadId)}
+              title={heading(it.title, it.name || t('campaign.desk.unnamedLead', { number: index + 1 }))}
               act={() => send({ mark: 'ATTEMPT_MARK_OTHER_LEAD', leadId })}
             />
           ))}

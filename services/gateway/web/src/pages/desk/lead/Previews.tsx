@@ -6,6 +6,7 @@ import type { LeadCallback } from '../../../api/campaigns/steering';
 import { useNames } from '../../../api/names';
 import { useNow } from '../../../app/now';
 import { phone } from '../../../format/names';
+import { wordsOf } from '../../../format/ids';
 import { useFormats, useText } from '../../../i18n/text';
 import { Failed } from '../../../parts/Why';
 import { usePhone } from '../../../phone';
@@ -40,10 +41,10 @@ export function Previews({ agentId, campaigns, callbacks }: Props): ReactNode {
       <ul className="checks">
         {campaigns.map(({ campaignId, title }) => (
           <li key={campaignId}>
-            <span>{title || campaignId}</span>
+            <span>{title || wordsOf(campaignId)}</span>
             <button
               type="button"
-              aria-label={`${t('campaign.desk.next')}: ${title || campaignId}`}
+              aria-label={`${t('campaign.desk.next')}: ${title || wordsOf(campaignId)}`}
               onClick={() => take({ campaignId })}
             >
               {t('campaign.desk.next')}
