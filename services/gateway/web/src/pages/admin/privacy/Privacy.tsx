@@ -167,8 +167,8 @@ function Erasures({ of }: { of: Erasure[] }): ReactNode {
         id: 'audit',
         title: t('privacy.auditEntry'),
         cell: (it) => (
-          <Link to="/setup/audit" search={{ subject: it.erasureId }} className="token">
-            {it.erasureId}
+          <Link to="/setup/audit" search={{ subject: it.erasureId }}>
+            {t('audit.record', { kind: 'erasure' })}
           </Link>
         ),
         wide: true,
