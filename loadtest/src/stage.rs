@@ -82,11 +82,23 @@ impl Shift {
 
 /// Starts an empty cluster in the options' directory and applies the document.
 pub async fn start(options: &Options) -> Result<ClusterGuard, Failure> {
+    start_with(options, |_| Ok(())).await
+}
+
+/// As [`start`]; `configure` changes the cluster's settings before its processes start.
+pub async fn start_with(
+    options: &Options,
+    configure: impl FnOnce(&mut Cluster) -> Result<(), Failure>,
+) -> Result<ClusterGuard, Failure> {
     match options.shape.brokers {
         0 => say("starting all services in one process"),
         count => say(&format!("starting {count} of Apache Kafka's brokers, then a process a service")),
     }
-    let cluster = Cluster::make(&options.dir.join("data"), &options.program, options.shape).await?.hold();
+    let mut cluster = Cluster::make(&options.dir.join("data"), &options.program, options.shape).await?;
+    let configured = configure(&mut cluster);
+    // The brokers run already, and the guard ends them after a failure.
+    let cluster = cluster.hold();
+    configured?;
     cluster.up().await?;
     let document = options.document.display().to_string();
     cluster.trunkline().demand(&["apply", "-f", &document, "--author", "demo"]).await?;

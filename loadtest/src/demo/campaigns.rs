@@ -34,8 +34,8 @@ fn edits() -> [(&'static str, String); 5] {
       ring_min: 15s
       abandoned_max: 3 %
       limits: [{ count: attempts, most: 3, within: 24h }]
-    - { id: rul_uk, preset: uk }
-    - { id: rul_us-sales, preset: us-sales }
+    - { id: rul_uk, name: United Kingdom, preset: uk }
+    - { id: rul_us-sales, name: Sales in the United States, preset: us-sales }
 ";
     let survey = "    campaigns:
       - { id: cpg_aurora-survey, name: After the trip, queue: que_aurora-premium, purpose: survey, mode: preview, caller_id: \"+493023125100\" }

@@ -1,16 +1,18 @@
 //! The demo's chats: Aurora's sample web page, customers that write through the channel API, and two agents that answer.
 
 use std::net::SocketAddr;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use futures::stream::{FuturesUnordered, StreamExt as _};
+use axum::Router;
+use axum::response::Html;
 use serde_json::{Value, json};
-use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpListener;
 use tokio::time::MissedTickBehavior;
 use trunkline_rig::http::{Rest, RestError, field, int, list, text};
-use trunkline_rig::{Cluster, Failure, unix_ms};
+use trunkline_rig::{Cluster, Failure, unix_ms, until};
 
+use super::stand_ins::TelegramChat;
 use crate::plan::{OPERATOR_KEY, Rng};
 use crate::stage::{agent_does, say};
 
@@ -26,8 +28,6 @@ const CUSTOMER_EVERY_SECS: u64 = 60;
 /// How long the two sides take to answer.
 const AGENT_PAUSE_MS: i64 = 3_000;
 const CUSTOMER_PAUSE_MS: i64 = 12_000;
-const REQUEST_BYTES_MAX: u64 = 16 * 1024;
-const REQUEST_TIME_MAX: Duration = Duration::from_secs(10);
 
 const NAMES: [&str; 6] =
     ["Tomasz Nowak", "Inês Duarte", "Helen Marsh", "Jens Albers", "Aylin Kaya", "Marco Rossi"];
@@ -47,6 +47,10 @@ const DIALOGUES: [&[(&str, &str)]; 3] = [
         ("And a car seat?", "That too. Have a good trip!"),
     ],
 ];
+/// The reason for contact of each dialogue.
+const REASONS: [&str; 3] = ["Booking/Change", "Travel/Documents", "Travel/Luggage"];
+const TELEGRAM_DIALOGUE: &[(&str, &str)] =
+    &[("When does check-in open? (A sample message of the demo.)", "Online, 24 hours before the flight.")];
 /// What a simulated agent answers to a person, in turn.
 const ANSWERS: [&str; 3] = [
     "Hello, and thank you for writing. What is your booking number?",
@@ -112,65 +116,47 @@ fn edits(site: SocketAddr) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// The sample page, and the simulated sides of the chats.
+/// The simulated sides of the chats.
 #[derive(Debug)]
 pub struct Chats {
-    site: TcpListener,
-    page: String,
     api: Rest,
     rng: Rng,
 }
 
 impl Chats {
-    /// Makes the simulated agents available.
-    pub async fn start(site: TcpListener, cluster: &Cluster, seed: u64) -> Result<Self, Failure> {
+    /// Serves the sample page, makes the simulated agents available, and returns when they have answered on Telegram.
+    pub async fn start(
+        site: TcpListener,
+        telegram: &TelegramChat,
+        cluster: &Cluster,
+        seed: u64,
+    ) -> Result<Self, Failure> {
         let api = cluster.rest(OPERATOR_KEY);
         for agent_id in SIMULATED {
             agent_does(&api, agent_id, "signIn", json!({})).await?;
             agent_does(&api, agent_id, "goReady", json!({})).await?;
         }
         let page = include_str!("site.html").replace("{gateway}", &format!("http://{}", cluster.http()));
-        Ok(Self { site, page, api, rng: Rng(seed) })
+        tokio::spawn(axum::serve(site, Router::new().fallback(Html(page))).into_future());
+        telegram.question.get_or_init(|| TELEGRAM_DIALOGUE[0].0);
+        until("the answer on Telegram", async || {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            step_all(&api).await;
+            telegram.answered.load(Ordering::Relaxed).then_some(()).ok_or("none was sent")
+        })
+        .await?;
+        Ok(Self { api, rng: Rng(seed) })
     }
 
     pub async fn run(self) {
-        let Self { site, page, api, rng } = self;
-        futures::future::join(Box::pin(serve(&site, &page)), Box::pin(converse(&api, rng))).await;
+        Box::pin(converse(&self.api, self.rng)).await;
     }
-}
-
-/// Answers every request with the page.
-async fn serve(site: &TcpListener, page: &str) {
-    let mut requests = FuturesUnordered::new();
-    loop {
-        tokio::select! {
-            biased;
-            // A browser that disconnects is no failure of the demo.
-            Some(_) = requests.next() => {}
-            accepted = site.accept() => match accepted {
-                Ok((socket, _)) => requests.push(tokio::time::timeout(REQUEST_TIME_MAX, respond(socket, page))),
-                Err(error) => return say(&format!("the sample page is no longer served: {error}")),
-            },
-        }
-    }
-}
-
-async fn respond(mut socket: TcpStream, page: &str) -> std::io::Result<()> {
-    let mut head = BufReader::new((&mut socket).take(REQUEST_BYTES_MAX)).lines();
-    while head.next_line().await?.is_some_and(|line| !line.is_empty()) {}
-    drop(head);
-    let length = page.len();
-    let response = format!(
-        "HTTP/1.1 200 OK\r\nContent-Type: text/html; charset=utf-8\r\nContent-Length: {length}\r\nConnection: close\r\n\r\n{page}"
-    );
-    socket.write_all(response.as_bytes()).await
 }
 
 /// Takes one step of every chat each second. The threads themselves say what comes next.
 async fn converse(api: &Rest, mut rng: Rng) {
     let mut seconds = tokio::time::interval(Duration::from_secs(1));
     seconds.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let chat_agents = format!("/v1/agents?agentIds={VISITOR}&agentIds={}", SIMULATED.join("&agentIds="));
     for second in 0_u64.. {
         seconds.tick().await;
         if second < 3 || second.is_multiple_of(CUSTOMER_EVERY_SECS) {
@@ -181,12 +167,17 @@ async fn converse(api: &Rest, mut rng: Rng) {
                 say(&error.to_string());
             }
         }
-        let agents = api.get(&chat_agents).await.unwrap_or_default();
-        for agent in list(&agents, "agents") {
-            for slot in list(agent, "slots") {
-                // A refusal is ordinary: the other side may have acted first. The next second starts from what is true then.
-                let _ = Box::pin(step(api, text(agent, "agent_id"), slot)).await;
-            }
+        step_all(api).await;
+    }
+}
+
+async fn step_all(api: &Rest) {
+    let chat_agents = format!("/v1/agents?agentIds={VISITOR}&agentIds={}", SIMULATED.join("&agentIds="));
+    let agents = api.get(&chat_agents).await.unwrap_or_default();
+    for agent in list(&agents, "agents") {
+        for slot in list(agent, "slots") {
+            // A refusal is ordinary: the other side may have acted first. The next second starts from what is true then.
+            let _ = Box::pin(step(api, text(agent, "agent_id"), slot)).await;
         }
     }
 }
@@ -221,9 +212,16 @@ async fn step(api: &Rest, agent_id: &str, slot: &Value) -> Result<Value, RestErr
             let reply_count = messages.iter().filter(|it| text(it, "kind") == "MESSAGE_KIND_AGENT").count();
             let line = rest.first().map_or(ANSWERS[reply_count.min(ANSWERS.len() - 1)], |it| it.1);
             let body = json!({"text": line, "lastSeenNumber": int(thread, "last_number").to_string()});
+            if let Some(nth) = DIALOGUES.iter().position(|it| *it == rest) {
+                // The reply does not depend on it: the visitor may have edited the reasons.
+                let _ = api.post(&format!("{at_desk}/reasons"), &json!({"reason": REASONS[nth]})).await;
+            }
             api.post(&format!("{at_desk}:reply"), &body).await
         }
         None if simulated => api.post(&format!("{at_desk}:typing"), &json!({})).await,
+        Some(_) if simulated && text(thread, "inbox_kind") == "telegram" => {
+            api.post(&format!("/v1/contacts/{contact_id}:complete"), &own).await
+        }
         Some(reply) if text(thread, "inbox_kind") == "api" && idle_ms >= CUSTOMER_PAUSE_MS => {
             if text(reply, "status") != "DELIVERY_STATUS_READ" {
                 let (thread_id, number) = (text(thread, "thread_id"), int(reply, "number"));
@@ -248,7 +246,7 @@ fn rest_of_dialogue(line: &str) -> &'static [(&'static str, &'static str)] {
     let from_line = |dialogue: &'static [(&'static str, &'static str)]| {
         dialogue.iter().position(|it| it.0 == line).map(|at| &dialogue[at..])
     };
-    DIALOGUES.into_iter().find_map(from_line).unwrap_or_default()
+    DIALOGUES.into_iter().chain([TELEGRAM_DIALOGUE]).find_map(from_line).unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -16,10 +16,10 @@ const PEOPLE: [(&str, &str); 6] = [
     ("administrator", "ada"),
 ];
 
-/// Prints them, and one for the `extra` role and login. They work in a browser on this machine.
-pub async fn print(cluster: &Cluster, extra: Option<(&'static str, &'static str)>) {
+/// Prints them, and one for each `extra` role and login. They work in a browser on this machine.
+pub async fn print(cluster: &Cluster, extra: &[(&'static str, &'static str)]) {
     let rest = cluster.rest(OPERATOR_KEY);
-    for (role, login) in PEOPLE.into_iter().chain(extra) {
+    for (role, login) in PEOPLE.iter().chain(extra) {
         match rest.post("/session/links", &json!({ "login": login })).await {
             Ok(made) => {
                 println!("{role:<14} http://{}/#link={}  ({login})", cluster.http(), text(&made, "link"))

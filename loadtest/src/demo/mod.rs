@@ -4,12 +4,15 @@ mod campaigns;
 mod chats;
 mod history;
 mod links;
+mod mail;
+mod names;
 mod oversight;
 mod quality;
 mod roster;
 mod schedule;
 mod simulation;
 mod speech;
+mod stand_ins;
 mod user_agent;
 
 use std::time::Duration;
@@ -21,11 +24,13 @@ use trunkline_rig::{Cluster, ClusterGuard, Failure, clear, interrupted, unix_ms,
 
 use self::chats::Chats;
 use self::history::{CLIENTS, Weeks};
+use self::mail::MailDesk;
 use self::simulation::{Endpoints, Simulation};
+use self::stand_ins::StandIns;
 use crate::past;
 use crate::plan::OPERATOR_KEY;
 use crate::print::money;
-use crate::stage::{Options, Stage, say, start};
+use crate::stage::{Options, Stage, say, start_with};
 
 /// The company that the first link shows.
 const AURORA: &str = CLIENTS[0].company;
@@ -43,9 +48,15 @@ pub async fn run(options: Options, keep_calling: bool) -> Result<(), Failure> {
     say(if keep_calling { "calls keep coming; Ctrl-C ends it" } else { "still up; Ctrl-C ends it" });
     let calls = async {
         match simulation {
-            Some((calls, chats)) => {
+            Some((calls, chats, mail)) => {
                 let scoring = Box::pin(quality::keep_scoring(&cluster));
-                futures::future::join3(Box::pin(calls.run()), Box::pin(chats.run()), scoring).await;
+                futures::future::join4(
+                    Box::pin(calls.run()),
+                    Box::pin(chats.run()),
+                    Box::pin(mail.run()),
+                    scoring,
+                )
+                .await;
             }
             None => std::future::pending().await,
         }
@@ -63,8 +74,8 @@ pub async fn run(options: Options, keep_calling: bool) -> Result<(), Failure> {
 async fn prepare(
     mut options: Options,
     keep_calling: bool,
-) -> Result<(ClusterGuard, Option<(Simulation, Chats)>), Failure> {
-    let endpoints = Endpoints::open().await?;
+) -> Result<(ClusterGuard, Option<(Simulation, Chats, MailDesk)>), Failure> {
+    let (endpoints, stand_ins) = (Endpoints::open().await?, StandIns::start().await?);
     let site = TcpListener::bind("127.0.0.1:0").await?;
     let site_address = site.local_addr()?;
     let mut document = roster::with_teams(&std::fs::read_to_string(&options.document)?);
@@ -72,14 +83,19 @@ async fn prepare(
         document = roster::with_live_calls(&document, endpoints.carrier());
         document = chats::with_chats(&document, site_address);
         document = campaigns::with_campaigns(&document);
+        document = stand_ins.add_to(&mail::with_mail(&document));
     }
+    document = names::with_names(&document);
     document = oversight::with_oversight(&document);
     document = schedule::with_work_rules(&document);
     clear(&options.dir)?;
     std::fs::create_dir_all(&options.dir)?;
     options.document = options.dir.join("operator.yaml");
     std::fs::write(&options.document, document)?;
-    let cluster = start(&options).await?;
+    let cluster = Box::pin(start_with(&options, |it| {
+        if keep_calling { stand_ins.configure(it, &options.dir.join("secrets")) } else { Ok(()) }
+    }))
+    .await?;
     let mut summary = match options.shape.brokers {
         0 => add_history(&cluster, &options).await?,
         _ => vec![("history", "none: calls are imported into an embedded log only".to_owned())],
@@ -88,10 +104,22 @@ async fn prepare(
     summary.push(("approvals", "Aurora has a script to approve, and a trial with two defects".to_owned()));
     let document = options.document.display().to_string();
     let (cluster, simulation) = if keep_calling {
-        let simulation = Simulation::start(endpoints, &cluster, &options.prompt_dir, options.seed).await?;
-        let chats = Chats::start(site, &cluster, options.seed).await?;
+        say("making the first calls, e-mails and messages");
+        let mut simulation =
+            Simulation::start(endpoints, &cluster, &options.prompt_dir, options.seed).await?;
+        let (recorded, chats, mail, ()) = futures::future::try_join4(
+            Box::pin(simulation.first_calls()),
+            Box::pin(Chats::start(site, &stand_ins.telegram, &cluster, options.seed)),
+            Box::pin(MailDesk::start(stand_ins.mail.clone(), &cluster)),
+            Box::pin(schedule::publish(&cluster, true)),
+        )
+        .await?;
+        let evaluations = Box::pin(quality::add_evaluations(&cluster, &recorded, options.seed)).await?;
+        stand_ins::await_deliveries(&cluster).await?;
         campaigns::start(&cluster, &options.dir).await?;
         summary.extend([
+            ("evaluations", evaluations),
+            ("stand-ins", "mail, Telegram, a CRM, and a speech server that writes sample text".to_owned()),
             ("now", format!("{} of 60 agents take calls, in three teams", simulation.agent_count())),
             (
                 "take a call",
@@ -101,14 +129,20 @@ async fn prepare(
             ("chat with us", format!("http://{site_address}/")),
             ("campaign", format!("http://{}/cmp_cygnus/campaigns/cpg_cygnus-renewals", cluster.http())),
         ]);
-        (cluster, Some((simulation, chats)))
+        (cluster, Some((simulation, chats, mail)))
     } else {
+        if options.shape.brokers == 0 {
+            summary.push((
+                "evaluations",
+                Box::pin(quality::add_evaluations(&cluster, &[], options.seed)).await?,
+            ));
+        }
         let mut stage = Stage::open(options, cluster).await?;
         stage.place_calls().await?;
         stage.close_up().await?;
+        Box::pin(schedule::publish(&stage.cluster, false)).await?;
         (stage.cluster, None)
     };
-    Box::pin(schedule::publish(&cluster, keep_calling)).await?;
     summary.extend([
         ("roster", format!("http://{}/schedule, as supervisor", cluster.http())),
         ("passwords", "demo-password, for each of the people above".to_owned()),
@@ -118,7 +152,8 @@ async fn prepare(
         ("data", format!("{}, for the commands' --data", cluster.dir.display())),
     ]);
     println!();
-    links::print(&cluster, keep_calling.then_some(("chat agent", chats::VISITOR_LOGIN))).await;
+    let agents = [("chat agent", chats::VISITOR_LOGIN), ("e-mail agent", mail::VISITOR_LOGIN)];
+    links::print(&cluster, if keep_calling { &agents } else { &[] }).await;
     println!();
     for (what, line) in summary {
         println!("{what:<14} {line}");
@@ -160,13 +195,14 @@ async fn add_history(cluster: &Cluster, options: &Options) -> Result<Vec<(&'stat
     };
     let issued: Vec<String> = invoices.iter().map(named).collect();
     dispute(cluster, &invoices[0]).await?;
-    let evaluations = Box::pin(quality::add_evaluations(cluster, options.seed)).await?;
+    // A draw of its own, or the history would crowd the first recorded calls out of the sample.
+    quality::draw(&operator).await?;
+    Box::pin(quality::add_reasons(cluster, options.seed)).await?;
     Ok(vec![
         ("history", format!("{call_count} sample calls since {}", weeks.first)),
         ("bad day", format!("{}: Aurora's agents started late", weeks.bad_day)),
         ("invoices", format!("{month}: {}", issued.join(", "))),
         ("disputes", "Aurora has two: one was credited, one waits for an answer".to_owned()),
-        ("evaluations", evaluations),
     ])
 }
 

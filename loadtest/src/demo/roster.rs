@@ -8,10 +8,11 @@ use std::net::SocketAddr;
 use super::history::CLIENTS;
 use crate::plan::AGENTS;
 
-/// The agent that the visitor plays. The demo has no phone for it.
+/// The agent that the visitor plays. The demo has a phone for it only during the first calls.
 pub const VISITOR: &str = "agt_anna";
 /// The number of the queue that only the visitor's agent serves.
 pub const VISITOR_NUMBER: &str = "+493023125103";
+pub const BOOKINGS_NUMBER: &str = "+493023125100";
 pub const MENU_NUMBER: &str = "+493023125102";
 pub const CALL_BUTTON_FLOW: &str = "flw_aurora-menu";
 
@@ -117,7 +118,7 @@ pub fn with_teams(document: &str) -> String {
     document.replacen("\nagents:\n", &added, 1)
 }
 
-/// Gives the queues the timers of a real centre, and adds the IVR, callbacks, the visitor's queue and a trunk to `carrier`.
+/// Gives the queues the timers of a real centre, and adds the IVR, a survey, callbacks, the visitor's queue and a trunk to `carrier`.
 pub fn with_live_calls(document: &str, carrier: SocketAddr) -> String {
     live_edits(carrier).iter().fold(document.to_owned(), |text, (from, to)| text.replace(from, to))
 }
@@ -137,6 +138,7 @@ fn live_edits(carrier: SocketAddr) -> Vec<(&'static str, String)> {
 "
             ),
         ),
+        before("      - id: flw_aurora-changes\n", "        survey: flw_aurora-survey\n"),
         before("  - { id: skl_claims,", "  - { id: skl_premium, name: Premium customers }\n"),
         (
             "skills: [skl_german, skl_travel], sip_user: \"1001\"",
@@ -161,12 +163,19 @@ fn live_edits(carrier: SocketAddr) -> Vec<(&'static str, String)> {
         before(
             "      - id: flw_aurora-office\n",
             &format!(
-                "      - {{ id: flw_aurora-premium, music: macroform-cold_day, queue: que_aurora-premium }}
+                "      - {{ id: flw_aurora-premium, name: Aurora premium line, music: macroform-cold_day, queue: que_aurora-premium }}
+      - id: flw_aurora-survey
+        name: Aurora survey
+        queue: que_aurora-bookings
+        steps:
+          - {{ name: satisfied, rating: {{ scale: csat, prompt: beep, tries: 2 }} }}
+          - {{ name: recommend, rating: {{ scale: nps, prompt: beep, tries: 2 }}, to: {{ end: auth-thankyou }} }}
       - id: {CALL_BUTTON_FLOW}
         name: Aurora main menu
         music: macroform-cold_day
         queue: que_aurora-bookings
         call_button: {{}}
+        survey: flw_aurora-survey
         steps:
           - name: choose
             menu: {{ prompt: basic-pbx-ivr-main }}

@@ -10,6 +10,8 @@ use crate::plan::OPERATOR_KEY;
 use crate::tariffs::ZONE;
 
 const ROSTERS: &str = "/v1/staff-groups/stg_service/rosters";
+/// Has a shift now and never signs in, so that the supervisor always has an exception to excuse.
+const ABSENT: &str = "agt_aurora-elif";
 const HOUR_MS: i64 = 3_600_000;
 
 pub fn with_work_rules(document: &str) -> String {
@@ -44,7 +46,7 @@ pub async fn publish(cluster: &Cluster, simulated: bool) -> Result<(), Failure> 
         let mut shifts: Vec<Value> = Vec::new();
         for (nth, agent) in (0_i64..).zip(&agents) {
             for day in monday..monday + 7 {
-                let from = if agent.simulated {
+                let from = if agent.simulated || agent.id == ABSENT {
                     let began = (now - (1 + nth % 9) * HOUR_MS / 3) / (HOUR_MS / 2) * (HOUR_MS / 2);
                     (simulated && day == weekday).then_some(began.max(at(day, 0, 0)?))
                 } else {

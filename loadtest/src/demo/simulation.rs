@@ -1,22 +1,24 @@
 //! The demo's working day: callers that arrive at random, agents that serve them, and calls for the visitor's agent.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::{FutureExt as _, LocalBoxFuture};
+use futures::future::{FutureExt as _, LocalBoxFuture, try_join, try_join_all};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
-use tokio::time::MissedTickBehavior;
+use tokio::time::{Instant, MissedTickBehavior};
 use trunkline_rig::http::{Rest, field, int, list, text};
-use trunkline_rig::{Cluster, Failure, unix_ms, until};
+use trunkline_rig::{Cluster, Failure, PATIENCE, unix_ms, until};
 
 use super::campaigns;
 use super::history::CLIENTS;
-use super::roster::{self, MENU_NUMBER, RosterAgent, VISITOR, VISITOR_NUMBER};
+use super::mail::CUSTOMERS;
+use super::roster::{self, BOOKINGS_NUMBER, MENU_NUMBER, RosterAgent, VISITOR, VISITOR_NUMBER};
 use super::speech::{Side, Voices};
 use super::user_agent::{Dialog, UserAgent};
 use crate::plan::{OPERATOR_KEY, Rng};
@@ -41,13 +43,21 @@ const LINES: [Line; 3] = [
 /// The first two minutes of every ten are a rush, in which Borealis' queue backs up.
 const RUSH_EVERY_SECS: u64 = 600;
 const RUSH_SECS: u64 = 120;
-/// A registration lasts for an hour.
+const REGISTRATION_SECS: u64 = 3_600;
 const REGISTER_EVERY_SECS: u64 = 1_800;
 /// The mean time between two breaks of one agent.
 const BREAK_EVERY_SECS: u64 = 3_000;
 /// The visitor's agent is called after being available for this long, and at most this often.
 const VISITOR_IDLE_MS: i64 = 5_000;
 const VISITOR_EVERY_SECS: u64 = 10;
+/// CSAT and NPS, as callers answer the survey. Each pair has one of the first calls.
+const RATINGS: [[u8; 2]; 10] =
+    [[5, 10], [5, 9], [4, 9], [5, 10], [4, 8], [2, 4], [5, 9], [4, 7], [3, 7], [5, 10]];
+const DIGIT_PAUSE: Duration = Duration::from_millis(500);
+/// The talk time of the first calls: two sentences of each party.
+const FIRST_TALK: Duration = Duration::from_secs(22);
+/// The visitor's agent takes this many calls in that time, which is the scorecard's `evaluations_min`.
+const VISITOR_FIRST_COUNT: u32 = 2;
 
 const NOTES: [&[&str]; 3] = [
     &[
@@ -98,6 +108,8 @@ struct SimulatedFloor {
     voices: Voices,
     agents: Vec<RosterAgent>,
     rng: RefCell<Rng>,
+    /// The numbers of the callers whose agent has just hung up. Simulated callers cannot hear that the survey begins.
+    in_survey: RefCell<BTreeSet<String>>,
 }
 
 impl Simulation {
@@ -120,17 +132,47 @@ impl Simulation {
             voices: Voices::start(prompt_dir)?,
             agents: roster::agents().into_iter().filter(|it| it.simulated).collect(),
             rng: RefCell::new(Rng(seed)),
+            in_survey: RefCell::default(),
         };
         for agent in &floor.agents {
-            until("the registration of a phone", async || floor.register(agent).await).await?;
-            agent_does(&floor.api, &agent.id, "signIn", json!({})).await?;
-            agent_does(&floor.api, &agent.id, "goReady", json!({})).await?;
+            floor.start_shift(agent).await?;
         }
         Ok(Self { floor, incoming })
     }
 
     pub fn agent_count(&self) -> usize {
         self.floor.agents.len()
+    }
+
+    /// Places short recorded calls side by side, also to the visitor's agent, who is signed out afterwards. Returns their contacts.
+    pub async fn first_calls(&mut self) -> Result<Vec<String>, Failure> {
+        let Self { floor, incoming: [to_phones, _] } = self;
+        let (floor, agents) = (&*floor, roster::agents());
+        let visitor =
+            agents.iter().find(|it| it.id == VISITOR).ok_or_else(|| Failure::new("no visitor's agent"))?;
+        floor.start_shift(visitor).await?;
+        let rated = (200..).zip(RATINGS).map(|(nth, ratings)| {
+            floor.first_call(format!("+496990009{nth}"), BOOKINGS_NUMBER, Some(ratings)).boxed_local()
+        });
+        let to_visitor = async {
+            for customer in &CUSTOMERS[..VISITOR_FIRST_COUNT as usize] {
+                floor.first_call(customer.number.to_owned(), VISITOR_NUMBER, None).await?;
+            }
+            Ok(())
+        };
+        let mut callers = try_join(try_join_all(rated), to_visitor).boxed_local();
+        let (mut answers, mut contacts, mut calling) = (FuturesUnordered::new(), Vec::new(), true);
+        while calling || !answers.is_empty() {
+            tokio::select! {
+                biased;
+                Some(call) = to_phones.recv() => answers.push(floor.first_answer(call, &agents).boxed_local()),
+                Some(contact) = answers.next() => contacts.extend(contact?),
+                ended = &mut callers, if calling => calling = ended.map(|_| false)?,
+            }
+        }
+        agent_does(&floor.api, VISITOR, "signOut", json!({})).await?;
+        floor.register(visitor, 0).await?;
+        Ok(contacts)
     }
 
     /// Runs until the future is dropped. A failure ends one call, and is printed.
@@ -155,6 +197,13 @@ impl Simulation {
     }
 }
 
+/// The agent whose phone a call rings, and the call's contact.
+fn offer_of<'a>(call: &Dialog, agents: &'a [RosterAgent]) -> Option<(&'a RosterAgent, String)> {
+    let invite = call.invite()?;
+    let agent = agents.iter().find(|it| invite.called_user() == Some(it.sip_user.as_str()))?;
+    Some((agent, invite.header("x-trunkline-contact").unwrap_or_default().to_owned()))
+}
+
 impl SimulatedFloor {
     /// The activities that begin in this second of the demo.
     fn due(&self, second: u64) -> Vec<LocalBoxFuture<'_, Result<(), Failure>>> {
@@ -167,7 +216,7 @@ impl SimulatedFloor {
         }
         for (nth, agent) in (1..).zip(&self.agents) {
             if second > nth && second % REGISTER_EVERY_SECS == nth {
-                due.push(self.register(agent).boxed_local());
+                due.push(self.register(agent, REGISTRATION_SECS).boxed_local());
             }
             if self.one_in(if second == 0 { 8 } else { BREAK_EVERY_SECS }) {
                 due.push(self.take_break(agent).boxed_local());
@@ -201,8 +250,94 @@ impl SimulatedFloor {
         self.api.post(path, &body).await.is_ok()
     }
 
-    async fn register(&self, agent: &RosterAgent) -> Result<(), Failure> {
-        self.phones.register(self.server, &agent.sip_user, &format!("demo-{}", agent.sip_user)).await
+    async fn register(&self, agent: &RosterAgent, secs: u64) -> Result<(), Failure> {
+        self.phones.register(self.server, &agent.sip_user, &format!("demo-{}", agent.sip_user), secs).await
+    }
+
+    async fn start_shift(&self, agent: &RosterAgent) -> Result<(), Failure> {
+        until("the registration of a phone", async || self.register(agent, REGISTRATION_SECS).await).await?;
+        agent_does(&self.api, &agent.id, "signIn", json!({})).await?;
+        agent_does(&self.api, &agent.id, "goReady", json!({})).await.map(drop)
+    }
+
+    async fn first_call(
+        &self,
+        caller: String,
+        number: &str,
+        ratings: Option<[u8; 2]>,
+    ) -> Result<(), Failure> {
+        let dial =
+            async || self.carrier.call(self.server, &caller, number, self.voices.add(Side::Customer)?).await;
+        let mut call = until("the answer to a first call", dial).await?;
+        if self.stay_and_rate(&mut call, &caller, ratings, PATIENCE).await {
+            call.hang_up().await;
+        }
+        Ok(())
+    }
+
+    /// Serves one of the first calls. Returns its contact, unless the call was cut short.
+    async fn first_answer(
+        &self,
+        mut call: Dialog,
+        agents: &[RosterAgent],
+    ) -> Result<Option<String>, Failure> {
+        let Some((agent, contact)) = offer_of(&call, agents) else { return Ok(None) };
+        let talk = if agent.id == VISITOR { FIRST_TALK / VISITOR_FIRST_COUNT } else { FIRST_TALK };
+        if !call.answer_after(Duration::ZERO, self.voices.add(Side::Agent)?).await || !call.stay(talk).await {
+            return Ok(None);
+        }
+        self.note_result(agent, 0, &contact).await;
+        self.agent_hangs_up(call).await;
+        until("the end of a wrap-up", async || {
+            let over = text(&self.slot(agent).await, "contact_id") != contact
+                || self.command(&format!("/v1/agents/{}:finishWrapUp", agent.id), json!({})).await;
+            over.then_some(()).ok_or("it has not begun")
+        })
+        .await?;
+        Ok(Some(contact))
+    }
+
+    /// As [`Dialog::stay`], for a caller who gives `ratings` once the agent has hung up.
+    async fn stay_and_rate(
+        &self,
+        call: &mut Dialog,
+        caller: &str,
+        ratings: Option<[u8; 2]>,
+        length: Duration,
+    ) -> bool {
+        let Some([csat, nps]) = ratings else { return call.stay(length).await };
+        // An earlier call from this number may have had no survey.
+        self.in_survey.borrow_mut().remove(caller);
+        let (until, mut digits) = (Instant::now() + length, Vec::new());
+        while Instant::now() < until || !digits.is_empty() {
+            if !call.stay(DIGIT_PAUSE).await {
+                return false;
+            }
+            if let Some(digit) = digits.pop() {
+                call.press(digit);
+            } else if self.in_survey.borrow_mut().remove(caller) {
+                digits = format!("{csat}{nps}").bytes().rev().map(|it| it - b'0').collect();
+            }
+        }
+        true
+    }
+
+    async fn agent_hangs_up(&self, call: Dialog) {
+        let user = |from: &str| Some(from.split_once("sip:")?.1.split_once('@')?.0.to_owned());
+        let caller = call.invite().and_then(|it| user(it.header("from")?));
+        call.hang_up().await;
+        self.in_survey.borrow_mut().extend(caller);
+    }
+
+    /// Chooses a wrap-up code, a note and a reason of the client with this index.
+    async fn note_result(&self, agent: &RosterAgent, client: usize, contact: &str) {
+        let (result, note) = (self.one_of(CLIENTS[client].results), self.one_of(NOTES[client]));
+        let draft = json!({"wrapUpCode": result, "note": note});
+        self.command(&format!("/v1/agents/{}:saveWrapUpDraft", agent.id), draft).await;
+        if CLIENTS[client].company == super::AURORA {
+            let reason = json!({"reason": self.one_of(super::quality::reasons_for(result))});
+            self.command(&format!("/v1/agents/{}/contacts/{contact}/reasons", agent.id), reason).await;
+        }
     }
 
     async fn take_break(&self, agent: &RosterAgent) -> Result<(), Failure> {
@@ -222,7 +357,8 @@ impl SimulatedFloor {
             }
             call.press(self.one_of(&[1, 1, 2]));
         }
-        if !call.stay(self.secs(30, 150)).await {
+        let ratings = (line.number == MENU_NUMBER).then(|| self.one_of(&RATINGS));
+        if !self.stay_and_rate(&mut call, &caller, ratings, self.secs(30, 150)).await {
             return Ok(());
         }
         // The caller's patience is over. Only the cluster knows whether an agent has answered.
@@ -239,7 +375,7 @@ impl SimulatedFloor {
             }
             more = self.secs(5, 8);
         }
-        if call.stay(more).await {
+        if self.stay_and_rate(&mut call, &caller, ratings, more).await {
             call.hang_up().await;
         }
         Ok(())
@@ -254,7 +390,8 @@ impl SimulatedFloor {
         };
         if list(&agents, "agents").iter().any(idle) {
             let voice = self.voices.add(Side::Customer)?;
-            let mut call = self.carrier.call(self.server, &self.customer(), VISITOR_NUMBER, voice).await?;
+            let caller = self.one_of(&CUSTOMERS.map(|it| it.number));
+            let mut call = self.carrier.call(self.server, caller, VISITOR_NUMBER, voice).await?;
             if call.stay(self.secs(300, 400)).await {
                 call.hang_up().await;
             }
@@ -320,12 +457,7 @@ impl SimulatedFloor {
     }
 
     async fn agent_answers(&self, mut call: Dialog) -> Result<(), Failure> {
-        let Some(invite) = call.invite() else { return Ok(()) };
-        let Some(agent) = self.agents.iter().find(|it| invite.called_user() == Some(it.sip_user.as_str()))
-        else {
-            return Ok(());
-        };
-        let contact = invite.header("x-trunkline-contact").unwrap_or_default().to_owned();
+        let Some((agent, contact)) = offer_of(&call, &self.agents) else { return Ok(()) };
         if !text(&self.slot(agent).await, "campaign_id").is_empty() {
             return self.stand_by(call, agent).await;
         }
@@ -333,15 +465,9 @@ impl SimulatedFloor {
         if !call.answer_after(self.secs(2, 5), voice).await || !call.stay(self.secs(40, 130)).await {
             return Ok(());
         }
-        let (result, note) = (self.one_of(CLIENTS[agent.team].results), self.one_of(NOTES[agent.team]));
-        let draft = json!({"wrapUpCode": result, "note": note});
-        self.command(&format!("/v1/agents/{}:saveWrapUpDraft", agent.id), draft).await;
-        if CLIENTS[agent.team].company == super::AURORA {
-            let reason = json!({"reason": self.one_of(super::quality::REASONS)});
-            self.command(&format!("/v1/agents/{}/contacts/{contact}/reasons", agent.id), reason).await;
-        }
+        self.note_result(agent, agent.team, &contact).await;
         if self.serve(&mut call, agent, &contact).await && call.stay(self.secs(30, 130)).await {
-            call.hang_up().await;
+            self.agent_hangs_up(call).await;
         }
         Ok(())
     }

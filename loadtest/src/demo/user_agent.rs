@@ -98,7 +98,7 @@ impl UserAgent {
         let _ = self.socket.try_send_to(text.as_bytes(), peer);
     }
 
-    /// Registers a phone for an hour.
+    /// Registers a phone for `expires_secs`; 0 removes its registration.
     ///
     /// # Errors
     /// When the registrar refuses it or does not answer.
@@ -107,10 +107,11 @@ impl UserAgent {
         server: SocketAddr,
         user: &str,
         password: &str,
+        expires_secs: u64,
     ) -> Result<(), Failure> {
         let (uri, to) = (format!("sip:{server}"), format!("<sip:{user}@{}>", server.ip()));
         let mut dialog = self.dialog(self.unique(), server, &uri, format!("{to};tag={TAG}"), to);
-        let headers = format!("Contact: <sip:{user}@{}>\r\nExpires: 3600\r\n", self.address);
+        let headers = format!("Contact: <sip:{user}@{}>\r\nExpires: {expires_secs}\r\n", self.address);
         let challenge = dialog.request("REGISTER", &headers, "").await?;
         let challenge = Message::parse(&challenge);
         let offer =
