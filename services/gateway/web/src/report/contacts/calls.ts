@@ -1,6 +1,7 @@
 /** The calls behind a figure: which filters the address of the list holds, and what they ask of the gateway. */
 
 import type { ContactFilter } from '../../api/reports/reporting';
+import { presets } from '../../format/presets';
 import { dateOf, dayOf, startOfDay } from '../../format/time';
 
 /** As the address has it. Days are of the view's zone; waits are seconds. */
@@ -26,7 +27,7 @@ export interface CallSearch {
   within?: string | undefined;
 }
 
-export const PERIODS = ['today', 'yesterday', 'week', 'month'] as const;
+export const PERIODS = ['today', 'yesterday', 'week', 'month', 'lastMonth'] as const;
 
 export const OUTCOMES = ['answered', 'abandoned', 'left', 'live'] as const;
 
@@ -67,12 +68,8 @@ function instantOf(text: string | undefined, zone: string, days: number): number
 
 /** The first and the last day of a relative period. */
 export function daysOf(search: CallSearch, zone: string, now: number): Pick<CallSearch, 'from' | 'to'> {
-  const period = PERIODS.find((it) => it === search.period);
-  if (!period || search.from || search.to) return search;
-  const today = dayOf(now, zone);
-  const ago = (days: number) => today.subtract({ days }).toString();
-  const back = { today: 0, yesterday: 1, week: 6, month: today.day - 1 }[period];
-  return { from: ago(back), to: ago(period === 'yesterday' ? 1 : 0) };
+  const preset = presets(zone, now).find((it) => it.id === search.period);
+  return !preset || search.from || search.to ? search : { from: preset.from, to: preset.to };
 }
 
 /** From when to when; `null` where it is open. `to` is the last day of it, or an instant that is no part of it. */

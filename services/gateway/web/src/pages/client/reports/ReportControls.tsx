@@ -3,12 +3,13 @@ import type { ReactNode } from 'react';
 
 import { useNamed, useNames } from '../../../api/names';
 import { useMay } from '../../../app/session';
+import { presets } from '../../../format/presets';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { Choice } from '../../../parts/Choice';
 import { DayField } from '../../../parts/DateField';
 import { DateRange } from '../../../parts/DateRange';
-import { presets, type Period, type ReportSearch } from './period';
+import type { Period, ReportSearch } from './period';
 import { CHANNELS } from './reported';
 
 interface Props {

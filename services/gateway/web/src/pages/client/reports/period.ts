@@ -2,6 +2,7 @@
 
 import type { CalendarDate } from '@internationalized/date';
 
+import { presets, span } from '../../../format/presets';
 import { dateOf, dayOf, startOfDay, STEPS, type Step } from '../../../format/time';
 
 const DAYS_MAX = 400;
@@ -70,23 +71,4 @@ export function periodBefore(period: Period, zone: string): Period {
   const { from, to } = period;
   const first = from.subtract(isMonth(period) ? { months: 1 } : { days: to.compare(from) + 1 });
   return periodOf(span(first, from.subtract({ days: 1 })), zone, period.fromMs);
-}
-
-const span = (from: CalendarDate, to: CalendarDate) => ({ from: from.toString(), to: to.toString() });
-
-/** Periods that are asked for most. */
-export function presets(
-  zone: string,
-  now: number,
-): { id: 'today' | 'yesterday' | 'week' | 'month' | 'lastMonth'; from: string; to: string }[] {
-  const today = dayOf(now, zone);
-  const first = today.set({ day: 1 });
-  const yesterday = today.subtract({ days: 1 });
-  return [
-    { id: 'today', ...span(today, today) },
-    { id: 'yesterday', ...span(yesterday, yesterday) },
-    { id: 'week', ...span(today.subtract({ days: DEFAULT_DAYS - 1 }), today) },
-    { id: 'month', ...span(first, today) },
-    { id: 'lastMonth', ...span(first.subtract({ months: 1 }), first.subtract({ days: 1 })) },
-  ];
 }
