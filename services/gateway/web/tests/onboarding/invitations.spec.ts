@@ -49,26 +49,32 @@ const mailTest = test.extend<{ mail: MailServer }>({
 });
 
 mailTest('e-mails pass a refused recipient, stop at an outage, and go out once', async ({ cluster, mail, signIn }) => {
-  const names = ['bea', 'cem', 'dan', 'eva'];
+  const inOutage = ['dan', 'dea', 'dov'];
+  const names = ['bea', 'cem', ...inOutage, 'eva'];
   await cluster.add({ people: names.map((it) => `{ login: ${it}@n.example, name: '=${it}', role: supervisor }`) });
-  mail.refusals.set('bea@n.example', '550 no such mailbox').set('dan@n.example', '421 shutting down');
+  mail.refusals.set('bea@n.example', '550 no such mailbox');
+  for (const it of inOutage) mail.refusals.set(`${it}@n.example`, '421 shutting down');
   const page = await signIn('administrator', '/setup/access');
   await button(page, 'Invite all without a password').click();
   await button(page, 'Send by e-mail').click();
-  await expect(page.getByText('Sent: 1 of 5. Stopped.')).toBeVisible();
+  await expect(page.getByText('Sent: 1 of 7. Stopped.')).toBeVisible();
   const failures = page.getByRole('list', { name: 'Not invited' }).getByRole('listitem');
-  await expect(failures).toHaveText([/ada.*not an e-mail address/, /bea.*no such mailbox/, /dan.*unavailable/]);
+  await expect(failures).toHaveText([
+    /ada.*not an e-mail address/,
+    /bea.*no such mailbox/,
+    ...inOutage.map((it) => new RegExp(`${it}.*unavailable`)),
+  ]);
   await expectAccessible(page);
 
-  mail.refusals.delete('dan@n.example');
-  await button(page, 'Send the 4 unsent').click();
+  for (const it of inOutage) mail.refusals.delete(`${it}@n.example`);
+  await button(page, 'Send the 6 unsent').click();
   await expect(button(page, 'Send the 2 unsent')).toBeVisible();
-  expect(mail.mails.map((it) => it.to)).toEqual(['cem@n.example', 'eva@n.example', 'dan@n.example']);
+  expect(mail.mails.map((it) => it.to)).toEqual(['cem', 'eva', ...inOutage].map((it) => `${it}@n.example`));
   const rows = (await downloaded(page, 'Download the unsent')).trim().split('\r\n');
   expect(rows.map((it) => it.split(',')[0])).toEqual(['"Name"', '"Ada"', `"'=bea"`]);
 
   const invited = await accept(signIn, mail.mails[0]?.text);
   expect(await (await invited.request.get('/session')).json()).toMatchObject({ name: '=cem' });
   await page.goto('/setup/audit');
-  await expect(page.getByRole('row', { name: 'sent an invitation by e-mail' })).toHaveCount(3);
+  await expect(page.getByRole('row', { name: 'sent an invitation by e-mail' })).toHaveCount(5);
 });

@@ -4,9 +4,11 @@ import { Problem } from '../../../api/problem';
 const RATE_LIMIT_WAIT_MS = 1000;
 /** Refusals that concern one person. Any other failure would repeat for the next. */
 const PERSONAL_REASONS = new Set(['NO_MAIL_ADDRESS', 'MAIL_REFUSED', 'PERSON_UNKNOWN']);
+/** A mail server defers one recipient with the same codes as all mail, so only failures in a row count as its outage. */
+const MAIL_FAILURE_COUNT_MAX = 3;
 
 /**
- * Invites one person after another, and reports each outcome. Rejects at the first failure that is not personal.
+ * Invites one person after another, and reports each outcome. Rejects at a failure that is not personal.
  * After `stop`, the request under way still finishes, so that its outcome is known.
  */
 export async function inviteEach(
@@ -15,10 +17,12 @@ export async function inviteEach(
   report: (login: string, error?: unknown) => void,
   stop: AbortSignal,
 ): Promise<void> {
+  let failureCount = 0;
   const attempt = async (login: string): Promise<void> => {
     if (stop.aborted) return;
     try {
       await invite(login);
+      failureCount = 0;
       report(login);
     } catch (error) {
       if (error instanceof Problem && error.status === 429) {
@@ -26,7 +30,9 @@ export async function inviteEach(
         return attempt(login);
       }
       report(login, error);
-      if (!(error instanceof Problem && PERSONAL_REASONS.has(error.reason))) throw error;
+      const reason = error instanceof Problem ? error.reason : '';
+      if (reason === 'MAIL_FAILED' && ++failureCount < MAIL_FAILURE_COUNT_MAX) return;
+      if (!PERSONAL_REASONS.has(reason)) throw error;
     }
   };
   // oxlint-disable-next-line no-await-in-loop -- mail servers limit parallel connections
