@@ -229,6 +229,9 @@ readOnlyTest(
     await fieldOf(page).fill('technical');
     await found(page, 'Set-up').click();
     await expect(page).toHaveURL(`/setup/queues?id=${SUPPORT.id}`);
+    await fieldOf(page).fill('rolf');
+    await found(page, 'Set-up').filter({ hasText: 'Rolf' }).click();
+    await expect(page).toHaveURL(/\/setup\/access/);
 
     const reader = await signIn('reader');
     await fieldOf(reader).fill('marzipan');
