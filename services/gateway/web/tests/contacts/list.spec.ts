@@ -25,7 +25,10 @@ test('calls and chats of two clients have their customers, subjects and costs @s
   signIn,
 }) => {
   await cluster.apply(
-    cluster.document.replace('    flows:\n', `${INBOX}$&`).replace(`{ id: ${QUIET}, name: Quiet,`, SECOND_CLIENT),
+    cluster.document
+      .replace(/0\.60( EUR per minute,\s+first_increment:) 60s/, '0.06$1 10m')
+      .replace('    flows:\n', `${INBOX}$&`)
+      .replace(`{ id: ${QUIET}, name: Quiet,`, SECOND_CLIENT),
   );
   await phones.seat(VERA);
   for (const [company_id, number, wrapUpCode, exactAmount] of [
