@@ -276,5 +276,10 @@ fn certification_view(
         revoked: last.is_some_and(|it| it.revoked_at.is_some()),
         exam_version: last.map_or(0, |it| it.certification.exam_version),
         author: last.map(|it| it.certification.author.clone()).unwrap_or_default(),
+        author_name: last
+            .map(|it| {
+                directory.person_name(&it.certification.author, company_id, it.certification.granted_at)
+            })
+            .unwrap_or_default(),
     }
 }

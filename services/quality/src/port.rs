@@ -46,6 +46,11 @@ impl Port {
         self.try_run(command).await?
     }
 
+    /// The name of an author, as the company may read it.
+    pub fn person_name(&self, login: &str, company_id: &CompanyId) -> String {
+        self.context().with_directory(|directory, now| directory.person_name(login, company_id, now))
+    }
+
     /// Masks card numbers in texts about a contact, and seals them with the contact's key, so that they are erased with it.
     pub async fn seal(
         &self,

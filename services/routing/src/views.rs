@@ -34,7 +34,7 @@ pub(crate) fn queue(router: &Router, queue_id: &QueueId) -> Option<pb::QueueView
         ready_agent_count: board.available_count,
         waiting: Vec::new(),
         expected_wait: board.expected.map(expected),
-        switched: board.switch.map(switch),
+        switched: board.switch.map(|it| switch(router, board.company_id, it)),
     })
 }
 
@@ -91,12 +91,12 @@ pub(crate) fn explained(router: &Router, contact_id: &ContactId) -> Option<pb::E
             until_ms: wanted.until.0,
             wait_if_busy: wanted.wait_if_busy,
         }),
-        switched: router.book().switch(&waiting.queue_id).map(switch),
+        switched: router.book().switch(&waiting.queue_id).map(|it| switch(router, &waiting.company_id, it)),
         share: share.decides().unwrap_or_default(),
     })
 }
 
-fn switch(switch: &Switch) -> pb::QueueSwitch {
+fn switch(router: &Router, company_id: &CompanyId, switch: &Switch) -> pb::QueueSwitch {
     let mode = match switch.mode {
         QueueMode::Open => pb::QueueMode::Open,
         QueueMode::Paused => pb::QueueMode::Paused,
@@ -105,6 +105,7 @@ fn switch(switch: &Switch) -> pb::QueueSwitch {
     pb::QueueSwitch {
         mode: mode.into(),
         author: switch.author.clone(),
+        author_name: router.directory().person_name(&switch.author, company_id, switch.since),
         reason: switch.reason.clone(),
         since_ms: switch.since.0,
     }

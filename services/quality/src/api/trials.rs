@@ -108,7 +108,7 @@ async fn reported_terms(
     Ok(Box::pin(port.context().reporting.ask(Some(port.cell()), TERMS_TIME_MAX, ask)).await?.terms)
 }
 
-async fn defect_view(port: &Port, defect: Defect) -> Result<api::DefectView, Status> {
+async fn defect_view(port: &Port, company_id: &CompanyId, defect: Defect) -> Result<api::DefectView, Status> {
     let (keys, today) = (&port.context().platform.keys, port.context().with_directory(trials::local_date));
     let (mut examples, mut entries) = (Vec::new(), Vec::new());
     for it in &defect.examples {
@@ -121,6 +121,7 @@ async fn defect_view(port: &Port, defect: Defect) -> Result<api::DefectView, Sta
         let (author, comment) = (it.author.clone(), keys.open(&it.comment).await?);
         entries.push(api::DefectEntry {
             status: convert::status(it.status),
+            author_name: port.person_name(&author, company_id),
             author,
             comment,
             changed_at_ms: it.changed_at.0,
@@ -139,12 +140,13 @@ async fn defect_view(port: &Port, defect: Defect) -> Result<api::DefectView, Sta
     })
 }
 
-fn decision_view(it: TrialDecision) -> api::TrialDecisionView {
+fn decision_view(port: &Port, company_id: &CompanyId, it: TrialDecision) -> api::TrialDecisionView {
     api::TrialDecisionView {
         verdict: convert::verdict(it.verdict),
         last_date: it.last_date,
         criteria: convert::criteria(&it.criteria),
         comment: it.comment,
+        author_name: port.person_name(&it.author, company_id),
         author: it.author,
         decided_at_ms: it.decided_at.0,
     }
@@ -180,10 +182,11 @@ impl QualityApi {
             }
             None => {}
         }
+        let company_key = company_id.clone();
         let changed = port.decide(move |it| {
-            trials::change_defect(it, (&company_id, &defect_id), change, comment, author).map_err(refused)
+            trials::change_defect(it, (&company_key, &defect_id), change, comment, author).map_err(refused)
         });
-        defect_view(&port, changed.await?).await.map(Some)
+        defect_view(&port, &company_id, changed.await?).await.map(Some)
     }
 }
 
@@ -209,7 +212,7 @@ impl TrialService for QualityApi {
         };
         let (criteria, mut defects) = (convert::criteria(&state.criteria(&figures)), Vec::new());
         for defect in state.defects {
-            defects.push(defect_view(&port, defect).await?);
+            defects.push(defect_view(&port, &company_id, defect).await?);
         }
         Ok(Response::new(api::GetTrialResponse {
             trial_id: state.trial_id.to_string(),
@@ -218,7 +221,7 @@ impl TrialService for QualityApi {
             ended: state.running.is_none(),
             criteria,
             defects,
-            decisions: state.decisions.into_iter().map(decision_view).collect(),
+            decisions: state.decisions.into_iter().map(|it| decision_view(&port, &company_id, it)).collect(),
         }))
     }
 
@@ -255,9 +258,12 @@ impl TrialService for QualityApi {
             port.seal(&company_id, &example.contact_id, vec![&mut example.comment]).await?;
             new.examples.push(example);
         }
+        let company_key = company_id.clone();
         let raised =
-            port.decide(move |it| trials::raise_defect(it, &company_id, new).map_err(refused)).await?;
-        Ok(Response::new(api::RaiseDefectResponse { defect: Some(defect_view(&port, raised).await?) }))
+            port.decide(move |it| trials::raise_defect(it, &company_key, new).map_err(refused)).await?;
+        Ok(Response::new(api::RaiseDefectResponse {
+            defect: Some(defect_view(&port, &company_id, raised).await?),
+        }))
     }
 
     async fn update_defect(
@@ -306,11 +312,13 @@ impl TrialService for QualityApi {
             comment: text("comment", &it.comment, 0..=COMMENT_LEN_MAX)?,
             author: text("author", &it.author, 1..=200)?,
         };
-        let port = self.0.of_company(&command.company_id)?;
+        let (port, company_id) = (self.0.of_company(&command.company_id)?, command.company_id.clone());
         let measured = measured(&port, &command.company_id, Some(command.trial_id.clone())).await?;
         let (_, figures) = measured.ok_or_else(|| refused(TrialRejection::NoTrial))?;
         let decided =
             port.decide(move |it| trials::decide_trial(it, command, &figures).map_err(refused)).await?;
-        Ok(Response::new(api::DecideTrialResponse { decision: Some(decision_view(decided)) }))
+        Ok(Response::new(api::DecideTrialResponse {
+            decision: Some(decision_view(&port, &company_id, decided)),
+        }))
     }
 }

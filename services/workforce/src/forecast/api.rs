@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use jiff::civil::Date;
 use tonic::{Request, Response, Status};
+use trunkline_directory_rules::Directory;
 use trunkline_model::facts::workforce::{AdjustmentKind, ForecastAdjustment};
 use trunkline_model::vocabulary::{AdjustmentId, CompanyId, Millis, QueueId, StaffGroupId, Timestamp};
 use trunkline_proto::convert::workforce::{adjustment_kind, adjustments};
@@ -51,7 +52,11 @@ impl ForecastService for ForecastApi {
                 ..answers::forecast(&company, &queue_ids, span, now)
             })
         });
-        answer.await.map(Response::new)
+        let mut answer = answer.await?;
+        let logins = answer.promotions.iter().map(|it| &it.author).collect();
+        answer.authors =
+            context.with_directory(|directory, now| authors(directory, &company_id, &logins, now));
+        Ok(Response::new(answer))
     }
 
     async fn get_forecast_accuracy(
@@ -104,10 +109,10 @@ impl ForecastService for ForecastApi {
             let rest = pager.resume(all.iter(), |it| it.adjustment.adjustment_id.to_string());
             let in_force = rest.filter(|it| it.withdrawn_at.is_none()).map(|it| &it.adjustment);
             let (page, next_page_token) = pager.cut(in_force, |it| it.adjustment_id.to_string());
-            Ok(Response::new(api::ListAdjustmentsResponse {
-                adjustments: adjustments(page),
-                next_page_token,
-            }))
+            let adjustments = adjustments(page);
+            let authors =
+                authors(directory, &company_id, &adjustments.iter().map(|it| &it.author).collect(), now);
+            Ok(Response::new(api::ListAdjustmentsResponse { adjustments, authors, next_page_token }))
         })
     }
 
@@ -279,4 +284,18 @@ fn refused(why: AdjustmentRejection) -> Status {
         AdjustmentRejection::Invalid(_) => (RejectionKind::InvalidArgument, "MALFORMED_ADJUSTMENT"),
     };
     status_of(kind, reason, why.to_string())
+}
+
+/// An adjustment is sent as it is stored, so the names of the authors are listed beside it.
+fn authors(
+    directory: &Directory,
+    company_id: &CompanyId,
+    logins: &BTreeSet<&String>,
+    now: Timestamp,
+) -> Vec<api::AdjustmentAuthor> {
+    let author = |login: &String| api::AdjustmentAuthor {
+        author: login.clone(),
+        author_name: directory.person_name(login, company_id, now),
+    };
+    logins.iter().copied().map(author).collect()
 }

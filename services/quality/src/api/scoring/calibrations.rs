@@ -51,7 +51,7 @@ impl CalibrationPath {
                 assessment: convert::assessment(&assessment),
                 score: Some(views::score(&Score::of(&form, &assessment.answers))),
                 agreement_basis_points: it.agreement(&form, &author),
-                author_name: views::person_name(port, &author, &it.company_id),
+                author_name: port.person_name(&author, &it.company_id),
                 author,
             });
         }
@@ -70,7 +70,7 @@ impl CalibrationPath {
             form,
             entries,
             questions,
-            author_name: views::person_name(port, &it.author, &it.company_id),
+            author_name: port.person_name(&it.author, &it.company_id),
             ..summary(&it)
         }))
     }

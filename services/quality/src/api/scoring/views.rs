@@ -3,7 +3,7 @@
 use tonic::Status;
 use trunkline_directory_api::v1 as definitions;
 use trunkline_model::facts::quality::{Assessment, ErrorClass, QuestionAnswer};
-use trunkline_model::vocabulary::{CompanyId, ContactId};
+use trunkline_model::vocabulary::ContactId;
 use trunkline_proto::convert::quality as convert;
 use trunkline_quality_api::v1 as api;
 use trunkline_quality_rules::contact;
@@ -79,7 +79,7 @@ pub(super) async fn whole(port: &Port, mut it: Evaluation) -> Result<api::Evalua
     if appeal.as_ref().is_none_or(|it| it.answers.is_empty()) {
         it.assessment.answers = it.answers().to_vec();
     }
-    let name = |login: &str| person_name(port, login, &it.company_id);
+    let name = |login: &str| port.person_name(login, &it.company_id);
     let notes = it.notes.into_iter().map(|(author, at, comment)| api::CoachingNote {
         author_name: name(&author),
         author,
@@ -111,10 +111,6 @@ pub(super) async fn for_client(port: &Port, it: Evaluation) -> Result<api::Evalu
         .context()
         .with_directory(|directory, now| directory.operator(now).is_some_and(|it| it.agents_unnamed));
     whole(port, it.for_client(unnamed)).await
-}
-
-pub(super) fn person_name(port: &Port, login: &str, company_id: &CompanyId) -> String {
-    port.context().with_directory(|directory, now| directory.person_name(login, company_id, now))
 }
 
 fn review_kind(kind: ReviewKind) -> i32 {
