@@ -550,6 +550,7 @@ pub(crate) fn change(it: core::Change) -> pb::Change {
         .into(),
         subject_kind: it.subject.as_str().to_owned(),
         subject_key: it.key,
+        subject_name: it.name,
         detail: it.detail,
         grave: it.grave,
         approver_company_id: it.approver.map(|it| it.to_string()).unwrap_or_default(),

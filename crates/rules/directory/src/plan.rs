@@ -22,6 +22,8 @@ pub struct Change {
     pub subject: DefinitionKind,
     /// Which: the key of [`DirectoryFact::subject`], and for a contract `/` and the version.
     pub key: String,
+    /// The name that an added or changed definition gets; may be empty.
+    pub name: String,
     pub detail: String,
     /// Whether it needs confirmation: it removes a company, a contract, or all existing API keys.
     pub grave: bool,
@@ -32,7 +34,8 @@ pub struct Change {
 impl Change {
     pub(crate) fn new(kind: ChangeKind, subject: DefinitionKind, key: String, detail: String) -> Self {
         let gone = matches!(subject, DefinitionKind::Company | DefinitionKind::Contract);
-        Self { kind, subject, key, detail, grave: kind == ChangeKind::Retired && gone, approver: None }
+        let grave = kind == ChangeKind::Retired && gone;
+        Self { kind, subject, key, name: String::new(), detail, grave, approver: None }
     }
 
     /// The change from one version of a definition to the next, where `None` is its absence. `None` when neither defines anything.
@@ -53,7 +56,22 @@ impl Change {
             DirectoryFact::ContractDefined(contract) => format!("{key}/{}", contract.version),
             _ => key,
         };
-        Some(Self::new(kind, subject, key, detail))
+        let name: &str = match fact {
+            DirectoryFact::OperatorDefined(it) => &it.name,
+            DirectoryFact::CompanyDefined(it) => &it.name,
+            DirectoryFact::SkillDefined(it) => &it.name,
+            DirectoryFact::CalendarDefined(it) => &it.name,
+            DirectoryFact::QueueDefined(it) => &it.name,
+            DirectoryFact::FlowDefined(it) => &it.name,
+            DirectoryFact::AgentDefined(it) => &it.name,
+            DirectoryFact::PersonDefined(it) => &it.name,
+            DirectoryFact::ScriptDefined(it) => &it.title,
+            DirectoryFact::InboxDefined(it) => &it.name,
+            DirectoryFact::CannedReplyDefined(it) => &it.title,
+            DirectoryFact::TeamDefined(it) => &it.name,
+            _ => "",
+        };
+        Some(Self { name: name.to_owned(), ..Self::new(kind, subject, key, detail) })
     }
 }
 

@@ -89,6 +89,8 @@ impl SupervisorScope {
         );
         let campaigns = directory.campaigns(at).filter(|(company, _)| own(&company.company_id));
         ids.extend(campaigns.map(|(_, it)| it.campaign_id.to_string()));
+        ids.extend(directory.flows(at).filter(|it| own(&it.company_id)).map(|it| it.flow_id.to_string()));
+        ids.extend(directory.inboxes(at).filter(|it| own(&it.company_id)).map(|it| it.inbox_id.to_string()));
         let mut shared_ids = BTreeSet::new();
         for group in directory.staff_groups(at) {
             let own_count = group.queues.iter().filter(|it| ids.contains(it.as_str())).count();

@@ -371,6 +371,7 @@ mod tests {
             kind: pb::ChangeKind::Retired.into(),
             subject_kind: kind.to_owned(),
             subject_key: key.to_owned(),
+            subject_name: String::new(),
             detail: String::new(),
             grave,
             approver_company_id: String::new(),

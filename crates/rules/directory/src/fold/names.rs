@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Directory;
 use crate::rebase::Rebase;
 use crate::versions::Table;
-use trunkline_model::facts::{Agent, Calendar, Queue, Role, Team};
+use trunkline_model::facts::{Agent, Calendar, Flow, Queue, Role, Team};
 use trunkline_model::vocabulary::{AgentId, Channel, Clause, CompanyId, SkillId, Timestamp, level_of};
 
 /// The name of a definition.
@@ -127,12 +127,26 @@ impl Directory {
         names.extend(last_names(&self.skills, at, |it| skill(&it.skill_id), |it| plain(&it.name)));
         names.extend(last_names(&self.agents, at, |it| agent(&it.agent_id), |it| plain(&it.name)));
         names.extend(last_names(&self.scripts, at, |it| company(&it.company_id), |it| plain(&it.title)));
-        let mut meanings = BTreeMap::new();
+        // A flow without a name goes by its queue's.
+        let flow = |it: &Flow| {
+            let queue = self.last_queue(&it.queue_id, at).filter(|_| it.name.is_empty());
+            plain(queue.map_or(&it.name, |queue| &queue.name))
+        };
+        names.extend(last_names(&self.flows, at, |it| company(&it.company_id), flow));
+        names.extend(last_names(&self.inboxes, at, |it| company(&it.company_id), |it| plain(&it.name)));
+        let (mut meanings, mut campaigns) = (BTreeMap::new(), BTreeMap::new());
         for (_, version) in self.companies.history(at).filter(|(_, it)| company(&it.company_id)) {
+            campaigns.extend(version.campaigns.iter().map(|it| (&it.campaign_id, &it.title)));
             meanings.extend(
                 version.wrap_up_codes.iter().map(|it| ((&version.company_id, &it.code), &it.meaning)),
             );
         }
+        let defined: BTreeSet<_> = self.campaigns(at).map(|(_, it)| &it.campaign_id).collect();
+        names.extend(campaigns.into_iter().map(|(id, title)| DisplayName {
+            id: id.to_string(),
+            removed: !defined.contains(id),
+            ..plain(title)
+        }));
         let wrap_up_codes = meanings.into_iter().map(|((company_id, code), meaning)| {
             let mut current = self.company(company_id, at).into_iter().flat_map(|it| &it.wrap_up_codes);
             let removed = !current.any(|it| it.code == *code);
@@ -237,6 +251,27 @@ mod tests {
             let directory: Directory = replay(&[revision(1, 0), DirectoryFact::PersonDefined(person)]);
             assert_eq!(directory.person_name("kim", &id("cmp_aurora"), NOW), name);
         }
+    }
+
+    #[test]
+    fn a_client_reads_the_names_of_its_own_flows_and_an_unnamed_one_has_its_queues() {
+        let flow = |key, company_id, name: &str| {
+            DirectoryFact::FlowDefined(Flow {
+                name: name.to_owned(),
+                company_id: id(company_id),
+                queue_id: id("que_orders"),
+                ..samples::flow(key)
+            })
+        };
+        let directory: Directory = replay(&[
+            revision(1, 0),
+            DirectoryFact::QueueDefined(queue("aurora", "orders")),
+            flow("a", "cmp_aurora", "Menu"),
+            flow("b", "cmp_aurora", ""),
+            flow("c", "cmp_borealis", "Loans"),
+        ]);
+        let names = directory.names_for_client(&id("cmp_aurora"), &BTreeSet::new(), NOW);
+        assert_eq!(listed(&names), "The orders queue, Menu, The orders queue");
     }
 
     /// Removed ones are in brackets.

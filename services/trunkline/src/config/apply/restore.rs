@@ -68,6 +68,7 @@ fn change(it: &pb::Difference) -> pb::Change {
         kind: it.change,
         subject_kind: it.kind.clone(),
         subject_key: it.key.clone(),
+        subject_name: String::new(),
         detail: String::new(),
         grave,
         approver_company_id: it.approver_company_id.clone(),
