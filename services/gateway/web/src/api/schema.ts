@@ -5505,6 +5505,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/floor/provider-faults": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the trunks and inboxes whose provider does not answer or refuses the account.
+         * @description Lists the trunks and inboxes whose provider does not answer or refuses the account.
+         */
+        get: operations["ListProviderFaults"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/floor/roster": {
         parameters: {
             query?: never;
@@ -5677,9 +5697,9 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the names of the operator's companies, queues, skills, agents, teams, sites, calendars and wrap-up codes, including
-         * @description Lists the names of the operator's companies, queues, skills, agents, teams, sites, calendars and wrap-up codes, including
-         *     removed ones.
+         * Lists the names of the operator's companies, queues, flows, inboxes, campaigns, skills, agents, teams, sites, calendars and
+         * @description Lists the names of the operator's companies, queues, flows, inboxes, campaigns, skills, agents, teams, sites, calendars and
+         *     wrap-up codes, including removed ones.
          */
         get: operations["ListNames"];
         put?: never;
@@ -10352,6 +10372,8 @@ export interface components {
             agentId: string;
             /** @description The trainer who granted it; empty after an exam. */
             author: string;
+            /** @description The name of the person whose login is `author`; may be empty. */
+            authorName: string;
             /**
              * Format: int64
              * @description Unix time of its end: the expiry, the revocation, or the end of the grace period of a newer exam.
@@ -10608,6 +10630,8 @@ export interface components {
             subjectKey: string;
             /** @description The kind of the definition, as `queue`. */
             subjectKind: string;
+            /** @description The name that an added or changed definition gets; may be empty. */
+            subjectName: string;
         };
         /** @description A change of the skills of some agents. Their other skills stay. */
         "trunkline.directory.v1.ChangeAgentSkillsRequest": {
@@ -11045,7 +11069,7 @@ export interface components {
         };
         /** @description One company's names. */
         "trunkline.directory.v1.ListCompanyNamesResponse": {
-            /** @description The company, its queues, the skills that they require, and agents, each kind by id. */
+            /** @description The company, its queues, flows, inboxes and campaigns, the skills that its queues require, and agents, each kind by id. */
             names: components["schemas"]["trunkline.directory.v1.DisplayName"][];
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
@@ -11940,6 +11964,8 @@ export interface components {
         "trunkline.floor.v1.Alert": {
             /** @description The supervisor who acknowledged it; empty while it is open. */
             acknowledgedBy: string;
+            /** @description The name of the person whose login is `acknowledged_by`; may be empty. */
+            acknowledgedByName: string;
             /**
              * Format: int64
              * @description Unix time at which the acknowledgement ends; zero while it is open.
@@ -12000,6 +12026,20 @@ export interface components {
             alerts: components["schemas"]["trunkline.floor.v1.Alert"][];
             /** @description The services that do not answer now, and whose alerts are missing: `agent-state`, `routing` or `reporting`. */
             unavailableServices: string[];
+        };
+        /** @description The faults that last now. */
+        "trunkline.floor.v1.ListProviderFaultsResponse": {
+            /** @description By id. */
+            faults: components["schemas"]["trunkline.floor.v1.ProviderFault"][];
+            /** @description The services that do not answer now, and whose faults are missing: `channels` or `media`. */
+            unavailableServices: string[];
+        };
+        /** @description A fault of a trunk or an inbox. */
+        "trunkline.floor.v1.ProviderFault": {
+            /** @description The trunk, `trk_…`, or the inbox, `inb_…`. */
+            ownerId: string;
+            /** @description The fault, in words for the operator. */
+            reason: string;
         };
         /** @description An agent's place on the floor. */
         "trunkline.floor.v1.RosterAgent": {
@@ -12887,6 +12927,8 @@ export interface components {
         "trunkline.quality.v1.DefectEntry": {
             /** @description The author. */
             author: string;
+            /** @description The name of the person whose login is `author`; may be empty. */
+            authorName: string;
             /**
              * Format: int64
              * @description Its Unix time.
@@ -13831,6 +13873,8 @@ export interface components {
         "trunkline.quality.v1.TrialDecisionView": {
             /** @description The author. */
             author: string;
+            /** @description The name of the person whose login is `author`; may be empty. */
+            authorName: string;
             /** @description The author's comment. */
             comment: string;
             /** @description The figures on which it rested. */
@@ -16089,6 +16133,8 @@ export interface components {
         "trunkline.routing.v1.QueueSwitch": {
             /** @description The author of the decision. */
             author: string;
+            /** @description The name of the person whose login is `author`; may be empty. */
+            authorName: string;
             /**
              * @description PAUSED or DRAINED.
              * @enum {string}
@@ -16279,6 +16325,13 @@ export interface components {
         "trunkline.workforce.v1.AdjustForecastResponse": {
             /** @description The adjustment, `adj_…`. */
             adjustmentId: string;
+        };
+        /** @description The author of one or more adjustments. */
+        "trunkline.workforce.v1.AdjustmentAuthor": {
+            /** @description As in the adjustment. */
+            author: string;
+            /** @description The name of the person whose login is `author`; may be empty. */
+            authorName: string;
         };
         /** @description What a person wants to change. */
         "trunkline.workforce.v1.AdjustmentInput": {
@@ -16632,6 +16685,8 @@ export interface components {
         };
         /** @description A forecast. */
         "trunkline.workforce.v1.GetForecastResponse": {
+            /** @description The authors of the promotions. */
+            authors: components["schemas"]["trunkline.workforce.v1.AdjustmentAuthor"][];
             /** @description The days, in order. */
             days: components["schemas"]["trunkline.workforce.v1.ForecastDay"][];
             /** @description The days of history that a forecast needs. */
@@ -16765,6 +16820,8 @@ export interface components {
         "trunkline.workforce.v1.ListAdjustmentsResponse": {
             /** @description Those that are not withdrawn, in the order in which they were made and apply. */
             adjustments: components["schemas"]["trunkline.workforce.v1.ForecastAdjustment"][];
+            /** @description The authors of these adjustments. */
+            authors: components["schemas"]["trunkline.workforce.v1.AdjustmentAuthor"][];
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
         };
@@ -27631,6 +27688,35 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.floor.v1.GetFloorFiguresResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListProviderFaults: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The faults that last now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.floor.v1.ListProviderFaultsResponse"];
                 };
             };
             /** @description What went wrong. */
