@@ -26,17 +26,34 @@ export const ServerTranslator = createContext<((message: string) => string) | un
 /** Translates a message of the server, which writes English. */
 export const useServerText = (): ((message: string) => string) => useContext(ServerTranslator) ?? String;
 
+export interface WordingProps {
+  text: string;
+  /** Looks up the name of an id; by default in the reader's list of names. */
+  name?: ((id: string) => string) | undefined;
+}
+
+/** `ClientGate` provides `wording`, which keeps it out of the first script. */
+export const ServerWording = createContext((props: WordingProps): ReactNode => props.text);
+
 /** A message of the server in the reader's language. One that has no translation is marked as English. */
-export function ServerText({ of, className }: { of: string; className?: string }): ReactNode {
+export function ServerText({
+  of,
+  className,
+  name,
+}: { of: string; className?: string } & Pick<WordingProps, 'name'>): ReactNode {
   const text = useServerText()(of);
+  const wording = useContext(ServerWording);
   return (
     <span lang={/[а-я]/.test(text) ? undefined : 'en'} className={className}>
-      {text}
+      {wording({ text, name })}
     </span>
   );
 }
 
-function formats(locale: string, zone: string) {
+/** A date without a year is read as the nearest one, so dates over half a year away have theirs. */
+const YEARLESS_MS_MAX = 180 * 86_400_000;
+
+export function formats(locale: string, zone: string) {
   const number = new Intl.NumberFormat(locale);
   const percent = new Intl.NumberFormat(locale, {
     style: 'percent',
@@ -46,8 +63,13 @@ function formats(locale: string, zone: string) {
   const shortPercent = new Intl.NumberFormat(locale, { style: 'percent', maximumFractionDigits: 3 });
   const minutes = new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 });
   const date = (options: Intl.DateTimeFormatOptions) => {
-    const format = new Intl.DateTimeFormat(locale, { timeZone: zone, ...options });
-    return (ms: number | string) => format.format(Number(ms));
+    const format = (more?: object) => new Intl.DateTimeFormat(locale, { timeZone: zone, ...options, ...more });
+    let near: Intl.DateTimeFormat, far: Intl.DateTimeFormat;
+    return (ms: number | string) =>
+      (options.month && Math.abs(Date.now() - Number(ms)) > YEARLESS_MS_MAX
+        ? (far ??= format({ year: 'numeric' }))
+        : (near ??= format())
+      ).format(Number(ms));
   };
   const month = new Intl.DateTimeFormat(locale, { timeZone: 'UTC', month: 'long', year: 'numeric' });
   const wholeDay = new Intl.DateTimeFormat(locale, {

@@ -2,7 +2,8 @@ import { Link, Navigate, Outlet, useMatches, useParams } from '@tanstack/react-r
 import { lazy, type ReactNode } from 'react';
 
 import type { MessageId } from '../../i18n/languages';
-import { useText } from '../../i18n/text';
+import { wording } from '../../i18n/server/wording';
+import { ServerWording, useText } from '../../i18n/text';
 import { ALL_CLIENTS, useClient } from '../client';
 import { Missing } from '../routes/Missing';
 import { useMay, useSession } from '../session';
@@ -28,7 +29,13 @@ export function ClientGate(): ReactNode {
   if (!page && missing) return <Missing />;
   const ofAll = page?.client === 'optional' && !client && companies.length > 1 && missing && route === page.to;
   if (ofAll && group?.name === 'nav.reports') return <ClientReports overview={page.to === '/$company'} />;
-  if (!page || !missing || ofAll) return <Outlet />;
+  if (!page || !missing || ofAll) {
+    return (
+      <ServerWording value={wording}>
+        <Outlet />
+      </ServerWording>
+    );
+  }
   const address = (id: string) => addressOf(company ? path.replace(ALL_CLIENTS, '$company') : path, id, query);
   return client ? <Navigate {...address(client)} replace /> : <Question title={page.name} address={address} />;
 }

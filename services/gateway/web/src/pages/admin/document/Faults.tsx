@@ -18,7 +18,8 @@ export function Faults({ title, of, go }: { title: string; of: Fault[]; go: (lin
                 {t('config.line', { line: fault.lineNumber })}
               </button>
             )}{' '}
-            <ServerText of={fault.reason} />
+            {/* The reader looks for the ids in the document. */}
+            <ServerText of={fault.reason} name={String} />
           </li>
         ))}
       </ul>

@@ -3,7 +3,7 @@ import { useMemo, type ReactNode } from 'react';
 
 import type { Export } from '../../../api/reports/exports';
 import { saveExport } from '../../../api/files';
-import { useFormats, useServerText, useText } from '../../../i18n/text';
+import { ServerText, Text, useFormats, useText } from '../../../i18n/text';
 import type { Column } from '../../../parts/DataTable';
 import { Late } from '../../../parts/Late';
 import { Rows } from '../../../parts/Rows';
@@ -46,9 +46,14 @@ export function ExportFiles(props: { company: string; read: UseQueryResult<{ exp
 
 function File({ company, of }: { company: string; of: Export }): ReactNode {
   const t = useText();
-  const why = useServerText()(of.error);
+  const why = <ServerText of={of.error} />;
   const saving = useMutation({ mutationFn: () => saveExport(company, of) });
-  if (of.state === 'failed') return <span className="missed">{t('exports.failed', { why })}</span>;
+  if (of.state === 'failed')
+    return (
+      <span className="missed">
+        <Text id="exports.failed" values={{ why }} />
+      </span>
+    );
   if (of.state !== 'ready')
     return <span className="quiet">{t('exports.making', { done: of.writtenDayCount, all: of.dayCount })}</span>;
   return (

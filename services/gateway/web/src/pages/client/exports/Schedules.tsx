@@ -3,7 +3,7 @@ import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
 
 import { addSchedule, removeSchedule, schedulesQuery, type Schedule } from '../../../api/reports/exports';
 import { useMay } from '../../../app/session';
-import { useFormats, useServerText, useText } from '../../../i18n/text';
+import { ServerText, Text, useFormats, useText } from '../../../i18n/text';
 import type { Column } from '../../../parts/DataTable';
 import { Late } from '../../../parts/Late';
 import { Rows } from '../../../parts/Rows';
@@ -63,9 +63,14 @@ const LAST: Record<string, 'exports.delivered' | 'exports.retrying' | 'exports.r
 
 function Last({ of }: { of: Schedule }): ReactNode {
   const t = useText();
-  const why = useServerText()(of.lastError);
+  const why = <ServerText of={of.lastError} />;
   const known = LAST[of.lastState];
-  if (of.lastState === 'failed') return <span className="missed">{t('exports.failed', { why })}</span>;
+  if (of.lastState === 'failed')
+    return (
+      <span className="missed">
+        <Text id="exports.failed" values={{ why }} />
+      </span>
+    );
   return known ? t(known) : '–';
 }
 
