@@ -7,7 +7,7 @@ import { euros, followCounts } from './support/figures';
 import { expect, test } from './support/fixtures';
 import { openPage, railOf } from './support/navigation';
 import type { Phones } from './support/phones';
-import { HELIO, HOSTILE, MARKUP, MIRA, REFUNDS, SUPPORT, TASKS, today, VERA } from './support/scene';
+import { HELIO, HOSTILE, MARKUP, MIRA, REFUNDS, SUPPORT, TASKS, today, VERA, ZONE } from './support/scene';
 import { until } from './support/until';
 import { workbook } from './russian/workbook';
 
@@ -50,6 +50,24 @@ async function pressUntil(page: Page, key: string, wanted: string) {
     await page.keyboard.press(key);
   }
 }
+
+test('a manager reads all facts of a call in Russian, with names and local times', async ({
+  cluster,
+  phones,
+  signIn,
+}) => {
+  const contact = await answeredCall(cluster, phones);
+  const page = await signIn('manager', `/${HELIO}/calls/${contact}`, { language: 'ru' });
+  await page.getByRole('button', { name: /^Показать.* событи/ }).click();
+  const facts = page.locator('.facts');
+  await facts.getByText('Соединено с оператором · Vera Schneider · Technical support').waitFor();
+  await expect(facts).not.toContainText(/_|[a-z][A-Z]|Другое событие/);
+  for (const kind of ['Обращение поступило', 'Направлено в очередь']) await facts.getByText(kind).click();
+  await expect(facts).toContainText('заказчик Helio Mobile, голосовое меню Technical support');
+  const queued = (await contactOf(cluster, contact)).facts.find((it) => it.name === 'ContactQueueRequested')!;
+  const since = `${new Date(Number(queued.occurredAtMs)).toISOString().slice(0, 11)}${/since ([\d:]+)/.exec(queued.text)![1]}Z`;
+  await expect(facts).toContainText(`ждёт с ${new Date(since).toLocaleTimeString('ru', { timeZone: ZONE })}`);
+});
 
 test('a manager gets from the overview to a recording by keyboard; a reader is not offered it @short', async ({
   cluster,

@@ -7,6 +7,7 @@ import type contacts from './contacts/en.json';
 import type credentials from './credentials/en.json';
 import type dialler from './dialler/en.json';
 import type en from './en.json';
+import type facts from './facts/en.json';
 import type floor from './floor/en.json';
 import type forecast from './forecast/en.json';
 import type forms from './forms/en.json';
@@ -28,6 +29,7 @@ export type MessageId =
   | keyof typeof en
   | keyof typeof more
   | keyof typeof navigation
+  | keyof typeof facts
   | keyof typeof floor
   | keyof typeof forecast
   | keyof typeof oversight

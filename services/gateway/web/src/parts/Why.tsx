@@ -3,7 +3,7 @@ import { useIntl } from 'react-intl';
 
 import { notInstalled, Problem } from '../api/problem';
 import type { MessageId } from '../i18n/languages';
-import { ServerText, useServerText, useText } from '../i18n/text';
+import { ServerText, useText } from '../i18n/text';
 
 /** The messages of reasons that have no `refusal.REASON`. With neither, the gateway's own sentence is translated. */
 const KNOWN: Record<string, MessageId> = {
@@ -41,13 +41,14 @@ const KNOWN: Record<string, MessageId> = {
 /** Why something failed, in words: never what a browser calls it. */
 export function Why({ of }: { of: unknown }): ReactNode {
   const t = useText();
-  const serverText = useServerText();
   const { messages } = useIntl();
   if (!of) return null;
-  if (!(of instanceof Problem)) return of instanceof Refusal ? serverText(of.message) : t('late.silent');
+  if (!(of instanceof Problem)) return of instanceof Refusal ? <ServerText of={of.message} /> : t('late.silent');
   const id = notInstalled(of) ? 'problem.absent' : KNOWN[of.reason];
   // `reporting does not answer now`: the service comes first.
-  if (id) return t(id, { service: of.message.split(' ')[0] ?? '' });
+  const [service = ''] = of.message.split(' ');
+  const title = `service.${service}`;
+  if (id) return t(id, { service: title in messages ? t(title as MessageId) : service });
   const own = `refusal.${of.reason}`;
   if (own in messages) return t(own as MessageId);
   return <ServerText of={of.message} />;

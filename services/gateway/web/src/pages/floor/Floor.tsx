@@ -11,6 +11,7 @@ import { allAgents } from '../../api/operator';
 import { useNow } from '../../app/now';
 import { useTitle } from '../../app/title';
 import { compareNames } from '../../format/text';
+import type { MessageId } from '../../i18n/languages';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
@@ -67,7 +68,11 @@ function Overview(): ReactNode {
       <div className="pane">
         <h1>{heading()}</h1>
         <Late of={failed ? { error: failed.error, dataUpdatedAt: 0 } : names} />
-        {away.length > 0 && <p className="late">{t('floor.incomplete', { services: list(away) })}</p>}
+        {away.length > 0 && (
+          <p className="late">
+            {t('floor.incomplete', { services: list(away.map((it) => t(`service.${it}` as MessageId))) })}
+          </p>
+        )}
         <Decisions alerts={shown} now={now} />
         <PoorAudio />
         {search.client || search.team || search.site ? <FilteredOffPlan filter={search} /> : <OffPlan />}

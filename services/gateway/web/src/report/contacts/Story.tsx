@@ -1,8 +1,11 @@
 import { useState, type ReactNode } from 'react';
+import { useIntl } from 'react-intl';
 
 import { useNames } from '../../api/names';
 import type { Contact, Fact } from '../../api/queries';
+import type { MessageId } from '../../i18n/languages';
 import { ServerText, useFormats, useText } from '../../i18n/text';
+import { factText } from './factText';
 import type { Span } from './seconds';
 import { story } from './story';
 
@@ -28,8 +31,7 @@ export function Story({ company, contact, facts, counted }: Props): ReactNode {
           ? facts.map((fact) => (
               <li key={fact.eventId}>
                 <span className="quiet">{clock(fact.occurredAtMs)}</span>
-                <ServerText of={fact.text} />
-                <span className="small quiet">{fact.name}</span>
+                <FactDetails of={fact} parties={Object.values(names(fact))} />
               </li>
             ))
           : story(facts, contact, counted).map(({ fact, id, charge }) => (
@@ -46,5 +48,25 @@ export function Story({ company, contact, facts, counted }: Props): ReactNode {
         </button>
       )}
     </>
+  );
+}
+
+/** The kind of a fact with its agents and queue. Its line is translated only when it is opened: a contact may have thousands. */
+function FactDetails({ of, parties }: { of: Fact; parties: string[] }): ReactNode {
+  const t = useText();
+  const { messages } = useIntl();
+  const { clock } = useFormats();
+  const [open, setOpen] = useState(false);
+  // During an upgrade, reporting may know more kinds than the portal.
+  const id = `fact.${of.name}` in messages ? (`fact.${of.name}` as MessageId) : 'story.otherFact';
+  return (
+    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>{[t(id), ...parties].filter(Boolean).join(' · ')}</summary>
+      {open && (
+        <p className="small quiet">
+          <ServerText of={factText(of, clock)} /> · <code>{of.name}</code>
+        </p>
+      )}
+    </details>
   );
 }
