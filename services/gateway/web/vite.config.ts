@@ -34,6 +34,9 @@ const DESK_CONTROLS = /\/src\/pages\/desk\/(Command|CustomerRequested|Icon)\./;
 /** The queries that the overview shares with other pages. In one piece they pack better. */
 const OVERVIEW_QUERIES = /\/src\/api\/(queries|reports\/(intraday|live|reporting))\./;
 
+/** The queries that most pages of the set-up have. In one piece they pack better. */
+const SETUP_QUERIES = /\/src\/api\/admin\/(access|configuration|personNames)\./;
+
 /** The portal's entry has loaded these. Naming them among the preloads of every page would only lengthen the first script. */
 const LOADED = /^assets\/(rolldown-runtime|packages|parts|api|frame)-[\w-]{8}\.js$/;
 
@@ -73,6 +76,7 @@ export default defineConfig({
             { name: 'setup', test: SETUP, includeDependenciesRecursively: false },
             { name: 'controls', test: DESK_CONTROLS, includeDependenciesRecursively: false },
             { name: 'queries', test: OVERVIEW_QUERIES, includeDependenciesRecursively: false },
+            { name: 'admin', test: SETUP_QUERIES, includeDependenciesRecursively: false },
             { name: 'frame', test: FRAME, minShareCount: 2, priority: 1 },
           ],
         },

@@ -20,6 +20,9 @@ test('a document’s changes and mistakes are shown before it is applied @short'
     .click();
   expect(await page.evaluate(() => String(window.getSelection()))).toContain('wrap_up: soon');
 
+  await plan(cluster.document.replace('\nskills:\n', '\nskills:\n  - { id: skl_fi, name: Finnish }\n'));
+  await expect(page.locator('.changes b')).toHaveText(['Finnish']);
+
   const changed = cluster.document.replace('wrap_up: 10m', 'wrap_up: 11m');
   await plan(changed.replace(new RegExp(`^.*${QUIET}.*\n`, 'm'), ''));
   await page.getByText('2 changes against revision').waitFor();
@@ -85,7 +88,9 @@ test('a key works until it is revoked, and the audit log has that and a forced s
   });
   await page.goto('/setup/audit');
   await page.getByText(/entries, none changed or removed since/).waitFor();
-  await expect(page.getByRole('row').filter({ hasText: 'revoked a key' })).toContainText('wallboard');
+  await expect(page.getByRole('row').filter({ hasText: 'revoked a key' })).toContainText(/Ada.*wallboard/);
+  await expect(page.getByRole('table')).toContainText('added skill Helio support');
+  await expect(page.getByRole('table')).not.toContainText(/\b[a-z]{3}_|unknown/);
   await expect(page.getByRole('row').filter({ hasText: 'forced an agent’s state' })).toContainText(
     /left her desk.*Vera Schneider/,
   );

@@ -82,7 +82,7 @@ test('one supervisor acknowledges an alert for all, and an added agent gets the 
   await expect(wallboard.getByRole('row', { name: FORMULA }).locator('.missed')).toHaveText(/^\d+:\d\d$/);
   await page.getByRole('button', { name: 'Acknowledge for 15 min' }).click();
   await other.getByText('1 acknowledged').click();
-  await other.getByText(/^Acknowledged by olga until/).waitFor();
+  await other.getByText(/^Acknowledged by Olga Petrova until/).waitFor();
   await other.getByRole('button', { name: 'Reopen' }).click();
 
   await page.getByRole('list', { name: 'Alerts' }).getByRole('link', { name: 'Add agents' }).click();
@@ -165,13 +165,14 @@ test('a queue says why each contact waits, and is paused, resumed and moved from
   await page.getByRole('cell', { name: 'No agent with the skills is signed in' }).waitFor();
   await page.getByRole('button', { name: 'Pause' }).click();
   await submit(page, 'Pause', DRILL);
-  await page.getByText(/Paused by .+: drill/).waitFor();
+  await page.getByText(/Paused by Olga Petrova: drill/).waitFor();
   await page.getByRole('cell', { name: 'The queue is paused' }).waitFor();
+  await page.getByRole('link', { name: 'No. 1' }).click();
+  await expect(page.locator('.releases')).toContainText(`${FORMULA} is resumed`);
   await page.getByRole('button', { name: 'Resume' }).click();
   await submit(page, 'Resume', DRILL);
   await expect(page.getByText(/Paused by .+: drill/)).toBeHidden();
 
-  await page.getByRole('link', { name: 'No. 1' }).click();
   await page.getByRole('button', { name: 'Change priority' }).click();
   await submit(page, 'Change priority', { Priority: '-7', ...DRILL });
   expect((await explained()).priority).toBe(-7);

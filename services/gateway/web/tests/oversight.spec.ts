@@ -2,7 +2,7 @@
 import { expectAccessible } from './support/axe';
 import { submit } from './support/dialog';
 import { expect, test } from './support/fixtures';
-import { HELIO, today } from './support/scene';
+import { HELIO, MIRA, today } from './support/scene';
 
 const VIEW = { width: 390, colorScheme: 'light' } as const;
 
@@ -31,11 +31,12 @@ test('a manager approves a script and decides the trial, and an agent passes the
   await page.getByLabel('Severity').selectOption('Blocking');
   await submit(page, 'Raise a defect', { 'What is wrong': 'Old prices' });
   await expect(page.locator('h1')).toHaveText('1 of 2 exit criteria are met');
+  await expect(page.getByRole('main')).toContainText('· Ines ·');
   await page.getByRole('button', { name: 'Close: Old prices' }).click();
   await submit(page, 'Close');
   await page.getByRole('button', { name: 'Go live' }).click();
   await submit(page, 'Go live');
-  await expect(page.getByRole('heading', { name: /The service goes on/ })).toBeVisible();
+  await expect(page.getByRole('heading', { name: /The service goes on \(Ines,/ })).toBeVisible();
 
   const agent = await signIn('agent', '/exams');
   await agent.getByRole('button', { name: 'Begin the exam' }).click();
@@ -45,4 +46,11 @@ test('a manager approves a script and decides the trial, and an agent passes the
   await expect(agent.getByText(/You are certified until/)).toBeVisible();
   const supervisor = await signIn('supervisor', `/${HELIO}/agreement/certifications`);
   await expect(supervisor.locator('h1')).toHaveText('1 agent is certified');
+  await cluster.post('/v1/companies/{company_id}/certifications/{agent_id}:grant', {
+    company_id: HELIO,
+    agent_id: MIRA.id,
+    author: 'olga',
+  });
+  await supervisor.reload();
+  await expect(supervisor.getByRole('row', { name: /Mira Lindt/ })).toContainText('Olga Petrova');
 });

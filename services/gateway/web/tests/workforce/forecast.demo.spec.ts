@@ -13,7 +13,7 @@ test('a promotion raises the forecast until it is withdrawn', async ({ signIn })
   await page.route('**/DateField-*.js', (route) => sent.then(() => route.continue()));
   await page.getByRole('button', { name: 'Announce a promotion' }).click();
   await submit(page, 'Announce a promotion', { 'Per cent more; negative for fewer': '50', Reason: 'Winter sale' });
-  await expect(page.getByRole('row', { name: /Winter sale/ })).toContainText('+50%');
+  await expect(page.getByRole('row', { name: /Winter sale/ })).toContainText(/\+50%.*Ines/);
   await expect(page.getByText(/^Adjusted from/)).toHaveCount(1);
   await page.getByRole('button', { name: 'Withdraw: Winter sale' }).click();
   await submit(page, 'Withdraw');

@@ -24,7 +24,10 @@ export function Decisions({ alerts, now }: { alerts: Alert[]; now: number }): Re
         <h2>{title}</h2>
         <p>
           {alert.acknowledgedBy
-            ? t('alert.acknowledgedBy', { name: alert.acknowledgedBy, time: time(alert.acknowledgedUntilMs) })
+            ? t('alert.acknowledgedBy', {
+                name: alert.acknowledgedByName || alert.acknowledgedBy,
+                time: time(alert.acknowledgedUntilMs),
+              })
             : detail}
         </p>
         <div className="acts">

@@ -61,7 +61,8 @@ export function useAlertText(
         return worst.sinceMs === '0'
           ? t('certifications.noneLeft')
           : t('certifications.lastEnds', { day: date(worst.sinceMs) });
-      if (kind === 'ALERT_KIND_QUEUE_STOPPED') return [queue?.switched?.author, queue?.switched?.reason].join(': ');
+      if (kind === 'ALERT_KIND_QUEUE_STOPPED')
+        return [queue?.switched?.authorName || queue?.switched?.author, queue?.switched?.reason].join(': ');
       const [level, target] = [
         percent(worst.levelBasisPoints / 10_000),
         shortPercent(worst.targetBasisPoints / 10_000),

@@ -10,6 +10,7 @@ import {
   withdraw,
   type Adjustment,
   type AdjustmentInput,
+  type Forecast,
   type UnusualDay,
 } from '../../api/reports/forecast';
 import { useMay } from '../../app/session';
@@ -126,7 +127,12 @@ function Fields({ company, planner, day }: Scope & { day: string }): ReactNode {
   );
 }
 
-export function Adjustments({ company, planner, rows }: Scope & { rows: Adjustment[] }): ReactNode {
+export function Adjustments({
+  company,
+  planner,
+  rows,
+  authors,
+}: Scope & { rows: Adjustment[]; authors: Forecast['authors'] | undefined }): ReactNode {
   const t = useText();
   const name = useNames(company);
   const { dayTime, number, list } = useFormats();
@@ -139,6 +145,7 @@ export function Adjustments({ company, planner, rows }: Scope & { rows: Adjustme
         percent: `${it.factorBasisPoints > 10_000 ? '+' : ''}${number(it.factorBasisPoints / 100 - 100)}`,
         count: number(it.contactCount),
       });
+    const authorOf = ({ author }: Adjustment) => authors?.find((it) => it.author === author)?.authorName || author;
     const withdrawal = (it: Adjustment) => (
       <Action
         title={t('forecast.withdraw')}
@@ -160,12 +167,12 @@ export function Adjustments({ company, planner, rows }: Scope & { rows: Adjustme
       {
         id: 'author',
         title: t('forecast.by'),
-        cell: (it) => (planner && it.promotion ? t('forecast.byClient', { name: it.author }) : it.author),
+        cell: (it) => (planner && it.promotion ? t('forecast.byClient', { name: authorOf(it) }) : authorOf(it)),
         wide: true,
       },
       ...(allowed ? [{ id: 'withdraw', title: t('forecast.act'), cell: withdrawal }] : []),
     ];
-  }, [t, name, dayTime, number, list, refresh, allowed, planner]);
+  }, [t, name, dayTime, number, list, refresh, allowed, planner, authors]);
   return (
     <Rows
       title={t(planner ? 'forecast.adjustments' : 'forecast.promotions')}

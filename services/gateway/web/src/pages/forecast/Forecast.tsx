@@ -100,6 +100,7 @@ function Page({ company, planner, selection: { week, queue }, select }: Props): 
         <Adjustments
           company={company}
           planner={planner}
+          authors={(planner ? listed : read).data?.authors}
           rows={adjustments.filter((it) => Number(it.toMs) > first || it.kind === 'ADJUSTMENT_KIND_EXCLUSION')}
         />
       )}

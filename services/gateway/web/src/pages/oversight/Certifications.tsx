@@ -110,7 +110,9 @@ function useColumns(company: string, certifies: boolean): Column<Certification>[
         id: 'source',
         title: t('certifications.source'),
         cell: (it) =>
-          it.grantedAtMs === '0' ? '–' : it.author || t('certifications.byExam', { version: it.examVersion }),
+          it.grantedAtMs === '0'
+            ? '–'
+            : it.authorName || it.author || t('certifications.byExam', { version: it.examVersion }),
         wide: true,
       },
       {

@@ -118,7 +118,7 @@ function DefectArticle({ company, of }: { company: string; of: Defect }): ReactN
       <ul className="small quiet">
         {of.entries.map((it) => (
           <li key={`${it.changedAtMs} ${it.status}`} className="token">
-            {dayTime(it.changedAtMs)} · {it.author} · {t('defects.status', { status: it.status })}
+            {dayTime(it.changedAtMs)} · {it.authorName || it.author} · {t('defects.status', { status: it.status })}
             {it.comment && `: ${it.comment}`}
           </li>
         ))}

@@ -55,7 +55,7 @@ export function TrialPage(): ReactNode {
                   <h3>
                     {t('trial.decided', {
                       verdict: it.verdict,
-                      author: it.author,
+                      author: it.authorName || it.author,
                       at: dayTime(it.decidedAtMs),
                       day: calendarDay(it.lastDate),
                     })}

@@ -1,5 +1,7 @@
+import { useQuery } from '@tanstack/react-query';
 import type { FocusEvent, FormEvent, ReactNode } from 'react';
 
+import { peopleQuery } from '../../../api/admin/access';
 import { useNow } from '../../../app/now';
 import { dateOf, dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
@@ -30,6 +32,7 @@ export function AuditFilters(props: { search: AuditSearch; change: (next: AuditS
   const { search, change } = props;
   const t = useText();
   const { zone } = useFormats();
+  const people = useQuery(peopleQuery).data;
   const today = dayOf(useNow(60_000), zone);
   const [from, to] = [dateOf(search.from), dateOf(search.to)];
   const apply = (form: HTMLFormElement) => {
@@ -55,8 +58,24 @@ export function AuditFilters(props: { search: AuditSearch; change: (next: AuditS
       <Choice title={t('audit.what')} of={actions} value={search.action} pick={(action) => change({ action })} />
       <label>
         {t('audit.who')}
-        <input key={search.actor} name="actor" type="search" size={18} defaultValue={search.actor} onBlur={leave} />
+        <input
+          key={search.actor}
+          name="actor"
+          type="search"
+          size={18}
+          list="audit-actors"
+          defaultValue={search.actor}
+          onBlur={leave}
+        />
       </label>
+      {/* The list shows names, and the filter takes a login. */}
+      <datalist id="audit-actors">
+        {people?.map((it) => (
+          <option key={it.login} value={it.login}>
+            {it.name}
+          </option>
+        ))}
+      </datalist>
       <label>
         {t('audit.subject')}
         <input

@@ -1,13 +1,11 @@
-import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
 import type { Audited } from '../../../api/admin/audit';
 import { useNames } from '../../../api/names';
-import { ServerText, useFormats, useText } from '../../../i18n/text';
+import { useFormats, useText } from '../../../i18n/text';
 import type { Column } from '../../../parts/DataTable';
 import { ACTIONS, ACTORS } from './auditText';
-
-type Entry = NonNullable<Audited['entry']>;
+import { Actor, Detail, Subject, type Entry } from './EntryCells';
 
 /** What a row tells of an action: when, by whom, what, and about what. */
 export function useAuditColumns(): Column<Audited>[] {
@@ -24,19 +22,11 @@ export function useAuditColumns(): Column<Audited>[] {
     const word = (of: Record<string, Parameters<typeof t>[0]>, it: string) => (of[it] ? t(of[it]) : it);
     return [
       column('at', t('audit.when'), (it) => <span className="unbroken">{moment(it.atMs)}</span>),
-      column('who', t('audit.who'), (it) => (
-        <Link to="/setup/audit" search={{ actor: it.actor }} data-row="" className="token unbroken" title={it.actor}>
-          {it.actor || '–'}
-        </Link>
-      )),
+      column('who', t('audit.who'), (it) => <Actor of={it} />),
       column('what', t('audit.what'), (it) => (
         <>
           {word(ACTIONS, it.action)}
-          {it.detail && (
-            <p className="small quiet token">
-              <ServerText of={it.detail} />
-            </p>
-          )}
+          {it.detail && <Detail of={it} />}
         </>
       )),
       column('subject', t('audit.subject'), (it) => <Subject of={it} />),
@@ -49,16 +39,4 @@ export function useAuditColumns(): Column<Audited>[] {
       ),
     ];
   }, [t, name, moment]);
-}
-
-/** A call leads to its story. */
-function Subject({ of: { companyId, subject } }: { of: Entry }): ReactNode {
-  const name = useNames();
-  if (/^revision \d+$/.test(subject)) return <ServerText of={subject} />;
-  if (!companyId || !subject.startsWith('ctc_')) return <span className="token">{name(subject) || '–'}</span>;
-  return (
-    <Link to="/$company/calls/$contact" params={{ company: companyId, contact: subject }} className="token unbroken">
-      {subject}
-    </Link>
-  );
 }

@@ -2,6 +2,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState, type FormEvent, type ReactNode } from 'react';
 
 import { applyChangeSet, DIRECTORY, type Conflict } from '../../../api/admin/configuration';
+import { usePersonNames } from '../../../api/admin/personNames';
 import { useText } from '../../../i18n/text';
 import { MinuteField } from '../../../parts/LazyDateField';
 import { Late } from '../../../parts/Late';
@@ -173,7 +174,8 @@ function Conflicting({ of }: { of: Conflict }): ReactNode {
   const [id, current] = [idOf(of), JSON.parse(of.currentJson) as Json];
   const subject = { kind: of.kind as Kind, key: of.key };
   const name = title(item(subject.kind, of.key) ?? { ...subject, companyId: '', value: {} });
-  const values = { author: of.author, revision: of.revision, name };
+  const person = usePersonNames();
+  const values = { author: person(of.author), revision: of.revision, name };
   const keep = () =>
     change((next) => {
       const edit = next.get(id);

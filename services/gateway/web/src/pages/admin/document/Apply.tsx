@@ -1,11 +1,11 @@
 import type { ReactNode } from 'react';
 
 import { applyDirectory, type Change, type Plan } from '../../../api/admin/configuration';
-import { useNames } from '../../../api/names';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { DateField } from '../../../parts/DateField';
 import { Refusal } from '../../../parts/Why';
+import { useChangeNames } from './PlannedChanges';
 
 interface Props {
   fileName: string;
@@ -47,10 +47,10 @@ const NAMED_COUNT_MAX = 8;
 /** Removals need a confirmation of their own. A grave one, such as a client or a contract, needs their number typed. */
 function Removals({ of }: { of: Change[] }): ReactNode {
   const t = useText();
-  const name = useNames();
+  const { title } = useChangeNames([]);
   const count = of.length;
   const named = of.toSorted((one, other) => Number(other.grave) - Number(one.grave)).slice(0, NAMED_COUNT_MAX);
-  const first = named.map((it) => name(it.subjectKey)).join(', ');
+  const first = named.map(title).join(', ');
   return (
     <fieldset>
       <legend className="missed">

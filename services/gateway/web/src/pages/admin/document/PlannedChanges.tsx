@@ -1,8 +1,9 @@
 import type { ReactNode } from 'react';
 
 import type { Change, Plan } from '../../../api/admin/configuration';
-import { useNames } from '../../../api/names';
+import { usePersonNames } from '../../../api/admin/personNames';
 import { ServerText, useText } from '../../../i18n/text';
+import { useSetup } from '../changes/context';
 
 const KINDS = {
   CHANGE_KIND_RETIRED: 'change.retired',
@@ -23,9 +24,18 @@ export function PlannedChanges({ plan }: { plan: Plan }): ReactNode {
   );
 }
 
+/** Looks up the name of an id, and of a change's subject. Only the changes know the names that they bring. */
+export function useChangeNames(changes: Change[]) {
+  const [setup, person] = [useSetup(), usePersonNames()];
+  const planned = new Map(changes.map((it) => [it.subjectKey, it.subjectName]));
+  const name = (id: string) => planned.get(id) || setup.name(id);
+  const title = (it: Change) => it.subjectName || (it.subjectKind === 'person' ? person : setup.name)(it.subjectKey);
+  return { name, title };
+}
+
 /** Removals first, the grave ones at the top; then changes and additions. */
 export function ChangeList({ of }: { of: Change[] }): ReactNode {
-  const name = useNames();
+  const { name, title } = useChangeNames(of);
   const t = useText();
   return Object.entries(KINDS).map(([kind, word]) => {
     const changes = of
@@ -38,7 +48,7 @@ export function ChangeList({ of }: { of: Change[] }): ReactNode {
           <ul className={`changes ${kind}`}>
             {changes.map((change) => (
               <li key={`${change.subjectKind} ${change.subjectKey} ${change.detail}`}>
-                <b>{name(change.subjectKey)}</b>{' '}
+                <b>{title(change)}</b>{' '}
                 <span className="quiet">{t('change.subject', { kind: change.subjectKind })}</span>
                 {change.approverCompanyId && (
                   <p className="small missed">{t('approvals.waitsFor', { client: name(change.approverCompanyId) })}</p>
@@ -46,7 +56,7 @@ export function ChangeList({ of }: { of: Change[] }): ReactNode {
                 {/* `offer_timeout 15 s → 20 s; …` */}
                 {change.detail && (
                   <p className="small">
-                    <ServerText of={change.detail} />
+                    <ServerText of={change.detail} name={name} />
                   </p>
                 )}
               </li>

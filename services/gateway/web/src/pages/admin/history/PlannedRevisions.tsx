@@ -2,6 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
 import { DIRECTORY, plannedQuery, withdrawRevision, type Planned } from '../../../api/admin/configuration';
+import { usePersonNames } from '../../../api/admin/personNames';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { Late } from '../../../parts/Late';
@@ -30,12 +31,13 @@ function Revision({ of }: { of: Planned }): ReactNode {
   const t = useText();
   const { dayTime } = useFormats();
   const queries = useQueryClient();
+  const person = usePersonNames();
   const withdraw = async (author: string) => {
     const { problems } = await withdrawRevision(of.revision, author);
     if (problems[0]) throw new Refusal(problems[0].reason);
     await queries.invalidateQueries({ queryKey: [DIRECTORY] });
   };
-  const values = { revision: of.revision, time: dayTime(of.effectiveAtMs), author: of.author };
+  const values = { revision: of.revision, time: dayTime(of.effectiveAtMs), author: person(of.author) };
   return (
     <li>
       <details>

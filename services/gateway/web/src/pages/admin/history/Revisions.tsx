@@ -12,6 +12,7 @@ import {
   type Revision,
   type WireEdit,
 } from '../../../api/admin/configuration';
+import { usePersonNames } from '../../../api/admin/personNames';
 import { namesQuery } from '../../../api/names';
 import { useTitle } from '../../../app/title';
 import { useFormats, useText } from '../../../i18n/text';
@@ -28,6 +29,7 @@ import { PlannedRevisions } from './PlannedRevisions';
 /** Who changed what, newest first, and the way back to any revision. */
 export function Revisions(): ReactNode {
   const t = useText();
+  const person = usePersonNames();
   const { dayTime } = useFormats();
   const { name, promptTitle } = useSetup();
   const titleOfDelta = useDeltaTitles();
@@ -80,7 +82,7 @@ export function Revisions(): ReactNode {
                 </td>
                 <td>{dayTime(it.appliedAtMs)}</td>
                 <td>
-                  {it.author} {it.documented && <span className="small quiet">YAML</span>}
+                  {person(it.author)} {it.documented && <span className="small quiet">YAML</span>}
                 </td>
                 <td className="wide">
                   {it.withdrawn && <span className="pending">{t('setup.history.withdrawn')}</span>}{' '}
@@ -106,6 +108,7 @@ export function Revisions(): ReactNode {
 
 function Chosen({ of, whole }: { of: Revision; whole: boolean }): ReactNode {
   const t = useText();
+  const person = usePersonNames();
   const { dayTime } = useFormats();
   const { change, saved, setReviewing } = useSetup();
   const { revision } = of;
@@ -126,7 +129,7 @@ function Chosen({ of, whole }: { of: Revision; whole: boolean }): ReactNode {
     <section className="pane column side-form" aria-label={title}>
       <h2>{title}</h2>
       <p className="small quiet">
-        {t('setup.history.by', { author: of.author, time: dayTime(of.effectiveAtMs) })} {of.comment}
+        {t('setup.history.by', { author: person(of.author), time: dayTime(of.effectiveAtMs) })} {of.comment}
       </p>
       <Late of={read} />
       <div className="grows">

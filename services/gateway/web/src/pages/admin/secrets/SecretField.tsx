@@ -4,6 +4,7 @@ import './secrets.css';
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useId, useState, type ReactNode } from 'react';
 
+import { usePersonNames } from '../../../api/admin/personNames';
 import { removeSecret, secretsQuery, storeSecret } from '../../../api/admin/secrets';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
@@ -22,6 +23,7 @@ export function SecretField({ ownerId, kind }: { ownerId: string; kind: SecretKi
 function NamedSecret({ name, kind }: { name: string; kind: SecretKind }): ReactNode {
   const t = useText();
   const id = useId();
+  const person = usePersonNames();
   const { date } = useFormats();
   const read = useQuery(secretsQuery);
   const { draft, type, saving, remove, replacing, setReplacing, generated, setGenerated } = useSecretEditor(name, kind);
@@ -81,7 +83,9 @@ function NamedSecret({ name, kind }: { name: string; kind: SecretKind }): ReactN
       </label>
       {stored && !replacing && !draft ? (
         <div className="acts">
-          <span role="status">{t('secret.stored', { date: date(stored.storedAtMs), author: stored.author })}</span>
+          <span role="status">
+            {t('secret.stored', { date: date(stored.storedAtMs), author: person(stored.author) })}
+          </span>
           <button type="button" onClick={() => setReplacing(true)}>
             {t('secret.replace')}
           </button>

@@ -70,7 +70,7 @@ function Switched({ by }: { by: NonNullable<Queue['switched']> }): ReactNode {
   const id = by.mode === 'QUEUE_MODE_DRAINED' ? 'queue.drained' : 'queue.paused';
   return (
     <p className="outcome lost">
-      {t(id, { author: by.author, reason: by.reason })} <Since at={by.sinceMs} />
+      {t(id, { author: by.authorName || by.author, reason: by.reason })} <Since at={by.sinceMs} />
     </p>
   );
 }
