@@ -183,7 +183,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.floor.v1.FloorService", &[
         // The gateway answers these itself.
-        (&[], &["ListAlerts", "GetFloorFigures", "GetRoster"]),
+        (&[], &["ListAlerts", "GetFloorFigures", "GetRoster", "ListProviderFaults"]),
     ]),
     ("trunkline.media.v1.CallService", &[
         (&[Gateway], &["TransferCall", "ConsultCall", "JoinCall", "HandOverCall", "ResumeCall", "RecordCall", "ListenToCall", "TakeOverCall"]),

@@ -18,6 +18,7 @@ const BOUNDED: &[(&str, &str)] = &[
     ("ListIntervals", "9,600 cells; a longer range is refused"),
     ("ListLeases", "a lease for each process, and for each service and cell"),
     ("ListPreviewCampaigns", "the campaigns that one agent serves"),
+    ("ListProviderFaults", "a fault for each inbox, and a few for each trunk"),
     ("ListRuleSets", "200 rule sets, and the presets"),
     ("ListSchedules", "50 schedules a company and process"),
     ("ListSwapOptions", "the best 100"),

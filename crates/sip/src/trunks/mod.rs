@@ -109,14 +109,19 @@ impl Trunks {
 
     /// What is wrong with the trunks, for the health report. `None` when all of them answer.
     pub fn health_remark(&self) -> Option<String> {
-        let silent = self.silent.iter().map(|trunk_id| match self.unreachable.get(trunk_id) {
-            Some(why) => format!("{trunk_id} cannot be reached: {why}"),
-            None => format!("{trunk_id} does not answer"),
-        });
-        let refused =
-            self.unregistered.iter().map(|(trunk_id, why)| format!("{trunk_id} is not registered: {why}"));
-        let all: Vec<String> = silent.chain(refused).collect();
+        let all: Vec<String> = self.faults().map(|(trunk_id, fault)| format!("{trunk_id} {fault}")).collect();
         (!all.is_empty()).then(|| all.join("; "))
+    }
+
+    /// Each fault is a sentence without its subject, the trunk.
+    pub fn faults(&self) -> impl Iterator<Item = (&TrunkId, String)> {
+        let silent = self.silent.iter().map(|trunk_id| match self.unreachable.get(trunk_id) {
+            Some(why) => (trunk_id, format!("cannot be reached: {why}")),
+            None => (trunk_id, "does not answer".to_owned()),
+        });
+        silent.chain(
+            self.unregistered.iter().map(|(trunk_id, why)| (trunk_id, format!("is not registered: {why}"))),
+        )
     }
 
     /// The trunks for a call, in the order in which they are tried: the named one, then one by weight, then the rest.

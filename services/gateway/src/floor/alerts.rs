@@ -6,6 +6,7 @@ use std::time::Duration;
 use tonic::Status;
 use trunkline_agent_state_api::v1::{self as agent_state, AgentView};
 use trunkline_channels_api::v1::FailingInbox;
+use trunkline_directory_rules::Directory;
 use trunkline_gateway_api::v1 as pb;
 use trunkline_gateway_rules::{
     AgentActivity, AgentStatus, Alert, AlertRules, AlertSubject, Breach, QueueLevel, QueueStatus, Roster,
@@ -85,7 +86,8 @@ pub(super) async fn list(
         );
     }
     breaches.retain(shown);
-    let alerts = group(breaches, &keys.acknowledgements, now).iter().map(alert_answer).collect();
+    let alerts = group(breaches, &keys.acknowledgements, now);
+    let alerts = alerts.iter().map(|it| alert_answer(it, keys.directory(), now)).collect();
     Ok(pb::ListAlertsResponse { alerts, unavailable_services })
 }
 
@@ -145,7 +147,8 @@ fn agent_status(agent: &AgentView, roster: &Roster) -> Option<AgentStatus> {
     Some(AgentStatus { agent_id, site_id, activity, since: Timestamp(agent.since_ms) })
 }
 
-fn alert_answer(alert: &Alert) -> pb::Alert {
+fn alert_answer(alert: &Alert, directory: &Directory, now: Timestamp) -> pb::Alert {
+    let author = alert.acknowledgement.as_ref().and_then(|it| directory.person(&it.author, now));
     let subject = |breach: &Breach| {
         let (queue_id, agent_id) = match &breach.subject {
             AlertSubject::Queue(queue_id) => (queue_id.to_string(), String::new()),
@@ -166,6 +169,7 @@ fn alert_answer(alert: &Alert) -> pb::Alert {
         subjects: alert.breaches.iter().map(subject).collect(),
         site_id: text(alert.site_id.as_ref()),
         acknowledged_by: text(alert.acknowledgement.as_ref().map(|it| &it.author)),
+        acknowledged_by_name: text(author.map(|it| &it.name)),
         acknowledged_until_ms: alert.acknowledgement.as_ref().map_or(0, |it| it.expires_at.0),
     }
 }

@@ -4,6 +4,7 @@
 mod alerts;
 mod polled;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -76,6 +77,7 @@ pub(crate) async fn answer(
             pb::GetFloorFiguresResponse { companies, agents }.encode_to_vec()
         }
         "GetRoster" => roster_answer(&roster(gateway)).encode_to_vec(),
+        "ListProviderFaults" => Box::pin(provider_faults(gateway)).await.encode_to_vec(),
         other => return Err(Status::unimplemented(other)),
     };
     DynamicMessage::decode(route.rpc.output(), answer.as_slice()).map_err(internal)
@@ -84,6 +86,20 @@ pub(crate) async fn answer(
 async fn figures(gateway: &Gateway) -> Result<Arc<GetTodayFiguresResponse>, Status> {
     let upstreams = Arc::clone(&gateway.upstreams);
     gateway.floor.figures.get(FIGURES_AGE_MAX, async move { upstreams.today().await }).await
+}
+
+async fn provider_faults(gateway: &Gateway) -> pb::ListProviderFaultsResponse {
+    let (inboxes, trunks) =
+        tokio::join!(gateway.upstreams.failing_inboxes(), gateway.upstreams.failing_trunks());
+    let unavailable = [inboxes.is_err().then_some("channels"), trunks.is_err().then_some("media")];
+    let inboxes = inboxes.into_iter().flatten().map(|it| (it.inbox_id, it.reason));
+    // Every media node meets the same fault of a carrier.
+    let faults: BTreeSet<_> =
+        trunks.into_iter().flatten().map(|it| (it.trunk_id, it.reason)).chain(inboxes).collect();
+    pb::ListProviderFaultsResponse {
+        faults: faults.into_iter().map(|(owner_id, reason)| pb::ProviderFault { owner_id, reason }).collect(),
+        unavailable_services: unavailable.into_iter().flatten().map(str::to_owned).collect(),
+    }
 }
 
 fn roster(gateway: &Gateway) -> Arc<Roster> {

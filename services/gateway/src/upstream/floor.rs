@@ -6,6 +6,8 @@ use std::time::Duration;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 use trunkline_agent_state_api::v1::{AgentSlot, AgentView, ListAgentsRequest};
+use trunkline_media_api::v1::media_service_client::MediaServiceClient;
+use trunkline_media_api::v1::{DescribeNodeRequest, FailingTrunk};
 use trunkline_reporting_api::v1::intraday_service_client::IntradayServiceClient;
 use trunkline_reporting_api::v1::{
     GetContactPartiesRequest, GetContactPartiesResponse, GetTodayFiguresRequest, GetTodayFiguresResponse,
@@ -17,6 +19,16 @@ use super::Upstreams;
 use crate::surface::Service;
 
 impl Upstreams {
+    /// The faults of trunks at all media nodes.
+    pub(crate) async fn failing_trunks(&self) -> Result<Vec<FailingTrunk>, Status> {
+        let describe = |channel| async move {
+            MediaServiceClient::new(channel).describe_node(DescribeNodeRequest {}).await
+        };
+        let nodes =
+            futures::future::try_join_all(self.media.nodes().await?.into_iter().map(describe)).await?;
+        Ok(nodes.into_iter().flat_map(|it| it.into_inner().failing_trunks).collect())
+    }
+
     /// Every agent's state. Any voter may answer, so that the floor goes on without a leader.
     pub(crate) async fn agents(&self) -> Result<Vec<AgentView>, Status> {
         let request = ListAgentsRequest { stale_ok: true, ..Default::default() };

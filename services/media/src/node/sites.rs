@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::future::join_all;
 use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_media_api::v1::media_service_client::MediaServiceClient;
-use trunkline_media_api::v1::{DescribeNodeRequest, DescribeNodeResponse};
+use trunkline_media_api::v1::{DescribeNodeRequest, DescribeNodeResponse, FailingTrunk};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 use trunkline_runtime::grpc::channel_to;
 use trunkline_runtime::tls::Identity;
@@ -28,7 +28,14 @@ impl Node {
         let takes_calls = self.admitting_writer().is_some();
         let sip = self.stack.advertised();
         let tls = self.stack.tls_port().map(|port| SocketAddr::new(sip.ip(), port).to_string());
+        let failing_trunks = self
+            .trunks
+            .lock()
+            .faults()
+            .map(|(id, reason)| FailingTrunk { trunk_id: id.to_string(), reason })
+            .collect();
         DescribeNodeResponse {
+            failing_trunks,
             node_id: self.platform.node_id.to_string(),
             site: self.config.site.clone(),
             takes_calls,

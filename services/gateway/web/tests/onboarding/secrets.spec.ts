@@ -1,5 +1,6 @@
 // Secrets that are typed into the set-up.
 import { createHmac } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -64,6 +65,42 @@ test('a generated and a typed secret both sign a delivery', async ({ cluster, re
   await cluster.openContact(HELIO, CHATS.id, 'Roaming');
   const delivery = await until('an event is delivered', async () => receiver.deliveries[0]);
   expect(delivery.headers['webhook-signature']).toBe(secrets.map((it) => signature(it, delivery)).join(' '));
+});
+
+test('the forms of a trunk and an inbox show why they do not work', async ({ cluster, signIn }) => {
+  const registrar = createSocket('udp4').unref();
+  let status = '403 Forbidden';
+  registrar.on('message', (request, { port, address }) =>
+    registrar.send(String(request).replace(/.*/, `SIP/2.0 ${status}`), port, address),
+  );
+  await once(registrar.bind(0, '127.0.0.1'), 'listening');
+  const telegram = createServer((_, response) => response.writeHead(401).end('{"ok":false,"error_code":401}')).unref();
+  await once(telegram.listen(0, '127.0.0.1'), 'listening');
+  const trunk = `{ id: trk_portal, address: '127.0.0.1:${registrar.address().port}', user: us, registers: yes }`;
+  const inbox = `{ id: inb_bot, name: Bot, queue: que_bot,
+      telegram: { api_url: 'http://127.0.0.1:${(telegram.address() as AddressInfo).port}' } }`;
+  await cluster.apply(
+    cluster.document
+      .replace(/\{ id: trk_portal.*\}/, trunk)
+      .replace('    queues:\n', `    inboxes: [${inbox}]\n$&      - { id: que_bot, name: Bot, channel: messaging }\n`),
+  );
+  const page = await signIn('administrator', '/setup/trunks', { language: 'ru' });
+  const save = async (value: string) => {
+    await page.locator('input[type=password]').first().fill(value);
+    await page.keyboard.press('Enter');
+    await button(page, 'Заменить').waitFor();
+  };
+  const refusal = page.getByText('Транк не зарегистрирован: провайдер отвечает кодом 403');
+  await expect(refusal).toBeVisible();
+  status = '200 OK';
+  await save('right');
+  await expect(refusal).toBeHidden();
+
+  await page.goto('/setup/inboxes?id=inb_bot');
+  await save('1:wrong');
+  await expect(page.getByText(/^Сбой канала: не работает приём: Telegram [а-я ]+$/)).toBeVisible();
+  registrar.close();
+  telegram.close();
 });
 
 test('an unsaved password is neither kept in the browser nor lost @short', async ({ cluster, signIn }) => {

@@ -11,6 +11,12 @@ export const secretsQuery = queryOptions({
   refetchInterval: unlessAbsent(30_000),
 });
 
+export const providerFaultsQuery = queryOptions({
+  queryKey: ['provider-faults'],
+  queryFn: ({ signal }) => body(api.GET('/v1/floor/provider-faults', { signal })),
+  refetchInterval: unlessAbsent(5000),
+});
+
 export const storeSecret = (name: string, value: string) =>
   body(api.PUT('/v1/secrets/{name}', { params: { path: { name } }, body: { value } }));
 

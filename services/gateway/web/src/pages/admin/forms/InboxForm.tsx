@@ -21,6 +21,7 @@ import {
 import { More, OwnProblems, Rows, Section } from '../fields/Groups';
 import { OriginsField } from '../fields/Origins';
 import { Part, useBound, usePlace } from '../fields/scope';
+import ProviderFaults from '../secrets/ProviderFaults';
 import { SecretField } from '../secrets/SecretField';
 import { channelOf, kindOf, secretsOf, type InboxKind } from './inboxKinds';
 import { QueuesField } from './SmallForms';
@@ -65,6 +66,7 @@ export function InboxForm(): ReactNode {
         {secretsOf(value).map((it) => (
           <SecretField key={it} ownerId={key} kind={it} />
         ))}
+        <ProviderFaults ownerId={key} kind="inbox" />
       </Section>
       <More keys="bot continue_within customer_idle agent_idle">
         <SpanField k="continue_within" unit="days" fallback={kind === 'email' ? 30 : 3} />
@@ -222,7 +224,7 @@ export function CannedReplyForm(): ReactNode {
       <TextField k="shortcut" hint={t('setup.reply.shortcut')} />
       <TextField k="language" placeholder="en" />
       <QueuesField />
-      <LongText k="text" rows={8} hint="{first_name} {name} {agent_name} {company} {case_number}" />
+      <LongText k="text" rows={8} hint={<code>{'{first_name} {name} {agent_name} {company} {case_number}'}</code>} />
     </div>
   );
 }

@@ -15,6 +15,7 @@ import { AlertFields } from './QueueForm';
 import { RosterFields } from './RosterFields';
 import { StaffGroups } from './SharingFields';
 
+const ProviderFaults = lazy(() => import('../secrets/ProviderFaults'));
 const SecretField = lazy(() => import('../secrets/SecretField').then((it) => ({ default: it.SecretField })));
 
 /** An id that no row of a list has. */
@@ -59,6 +60,7 @@ export function Trunks(): ReactNode {
             <TickField k="registers" on="yes" />
             <Suspense>
               <SecretField ownerId={textOf(trunk.id)} kind="password" />
+              <ProviderFaults ownerId={textOf(trunk.id)} kind="trunk" />
             </Suspense>
           </>
         )}
