@@ -154,24 +154,15 @@ pub(crate) async fn own(
     view.lock().fell_behind(cell, "it is rating the work that ended before the takeover");
     view.lock().meters.insert(cell, inputs.meter.clone());
     let mut kept_at = Instant::now();
-    let mut ends = Ends::of(log, cell).await?;
-    while let Some(work) = inputs.batch_in_step(&mut ends).await? {
-        owner.price(&mut inputs, work).await?;
-        owner.keep_sometimes(&mut inputs, &mut kept_at).await?;
-    }
-    if let Some(end) = log.end(LogName::Campaigns, cell).await? {
-        while let Some(delivered) = inputs.campaigns.next_to(end).await? {
-            let work = inputs.attempted(delivered)?;
-            owner.price(&mut inputs, work).await?;
-            owner.keep_sometimes(&mut inputs, &mut kept_at).await?;
-        }
-    }
+    owner.price_to_ends(&mut inputs, &mut kept_at).await?;
     owner.look_back(&mut inputs).await?;
     owner.keep(&mut inputs).await?;
     owner.reached(&inputs);
     let mut figures = Figures::open(log, cell, view, store).await;
     let (sender, mut releases) = mpsc::channel(RELEASE_COUNT_MAX);
     view.lock().releases.insert(cell, sender);
+    let (sender, mut refreshes) = mpsc::unbounded_channel();
+    view.lock().refreshes.insert(cell, sender);
     view.lock().caught_up(cell);
     inputs.unhurried();
     loop {
@@ -194,6 +185,10 @@ pub(crate) async fn own(
             read = owner.directory.next() => owner.learn(&read?),
             record = owner.ledger.follow() => owner.ledger.enter(vec![record?], Vec::new()).await?,
             Some(asked) = releases.recv() => owner.release(&mut inputs, asked).await?,
+            Some(done) = refreshes.recv() => {
+                owner.price_to_ends(&mut inputs, &mut kept_at).await?;
+                _ = done.send(());
+            }
             published = figures.next() => if let Some(published) = published {
                 figures.take(published).await;
             },
@@ -234,6 +229,24 @@ impl Owner<'_> {
     fn learn(&mut self, delivered: &Delivered<DirectoryFact>) {
         fold_directory(&mut self.terms, &mut self.look_backs, delivered);
         self.view.lock().learn(&self.terms);
+    }
+
+    /// Prices all work that has ended in the logs by now.
+    async fn price_to_ends(&mut self, inputs: &mut Inputs, kept_at: &mut Instant) -> Result<(), Stopped> {
+        let (log, cell) = (&self.platform.log, self.cell);
+        let mut ends = Ends::of(log, cell).await?;
+        while let Some(work) = inputs.batch_in_step(&mut ends).await? {
+            self.price(inputs, work).await?;
+            self.keep_sometimes(inputs, kept_at).await?;
+        }
+        if let Some(end) = log.end(LogName::Campaigns, cell).await? {
+            while let Some(delivered) = inputs.campaigns.next_to(end).await? {
+                let work = inputs.attempted(delivered)?;
+                self.price(inputs, work).await?;
+                self.keep_sometimes(inputs, kept_at).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Prices the unpriced work that a later contract now covers.

@@ -136,6 +136,9 @@ impl BillingApi {
 
     /// Lets a standby read what the owner has written. The owner may have answered with more than its last batch has.
     async fn refresh(&self, company_id: &CompanyId) -> Result<(), Status> {
+        if !self.view.lock().stands_by_for(company_id) {
+            return Ok(());
+        }
         let Some(refreshed) = self.view.lock().refresh(company_id) else { return Ok(()) };
         match deadline::timeout(REFRESH_WITHIN, refreshed).await {
             Ok(Ok(())) => Ok(()),

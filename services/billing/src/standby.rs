@@ -34,7 +34,7 @@ const BATCH_EVERY: Duration = Duration::from_secs(1);
 /// The most work that waits for the owner's items. At this limit the standby reads no further inputs.
 const PENDING_COUNT_MAX: usize = 8_192;
 /// When the owner has not priced work that ended so long ago, the sums of this process are incomplete.
-const OWNER_LAG_MAX: Millis = Millis::from_secs(10);
+pub(crate) const OWNER_LAG_MAX: Millis = Millis::from_secs(10);
 
 /// Work for which the owner may still have to write something.
 struct PendingWork {

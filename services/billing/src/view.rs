@@ -27,7 +27,7 @@ pub(crate) struct View {
     pub issuer_elsewhere: bool,
     /// Channels for decisions about suspended work, one for each cell whose owner is running.
     pub releases: BTreeMap<Cell, mpsc::Sender<Releasing>>,
-    /// Channels that make the standby of a cell read to the ends of its logs, and then answer.
+    /// Channels that make the owner or the standby of a cell read to the ends of its logs, and then answer.
     pub refreshes: BTreeMap<Cell, mpsc::UnboundedSender<oneshot::Sender<()>>>,
     /// Why a cell is not caught up; absent when it is.
     behind: BTreeMap<Cell, String>,
@@ -98,14 +98,21 @@ impl View {
         self.tell();
     }
 
-    /// Asks the standby of a company's cell to read on. `None` unless this process stands by for that cell.
+    /// Whether another process owns a company's cell.
+    pub fn stands_by_for(&self, company_id: &CompanyId) -> bool {
+        self.cell_of(company_id).is_some_and(|it| self.standing_by.contains(&it))
+    }
+
+    /// Asks the owner or the standby of a company's cell to read on. `None` if this process has been neither.
     pub fn refresh(&self, company_id: &CompanyId) -> Option<oneshot::Receiver<()>> {
-        let (_, cell) = self.terms.companies().find(|(it, _)| *it == company_id)?;
-        let standby = self.refreshes.get(&cell).filter(|_| self.standing_by.contains(&cell))?;
         let (done, refreshed) = oneshot::channel();
-        // A standby that has stopped drops `done`, which the receiver sees.
-        let _ = standby.send(done);
+        // A reader that has stopped drops `done`, which the receiver sees.
+        let _ = self.refreshes.get(&self.cell_of(company_id)?)?.send(done);
         Some(refreshed)
+    }
+
+    fn cell_of(&self, company_id: &CompanyId) -> Option<Cell> {
+        self.terms.companies().find(|(it, _)| *it == company_id).map(|(_, cell)| cell)
     }
 
     /// The first cell that is behind, with the reason.

@@ -2,15 +2,17 @@
 
 use calamine::{Data, Reader as _, Xlsx};
 use futures::TryStreamExt as _;
+use trunkline_billing_api::v1::reconciliation_service_server::ReconciliationService as _;
 use trunkline_billing_api::v1::{
-    CostEntry, DownloadInvoiceRequest, DownloadInvoiceResponse, InvoiceFormat, ListCostsRequest,
-    RecordCostsRequest,
+    CostEntry, DownloadInvoiceRequest, DownloadInvoiceResponse, InvoiceFormat, ListContactAmountsRequest,
+    ListCostsRequest, RecordCostsRequest,
 };
 use trunkline_model::facts::{Measure, Operator, Price, Tariff};
 use trunkline_proto::common::v1::Money as WireMoney;
 
 use super::*;
 use crate::issuer;
+use crate::service::ReconciliationApi;
 
 impl World {
     /// A company that pays for calls and for its carrier's charges. Agent names are hidden from clients.
@@ -125,4 +127,38 @@ async fn a_cost_is_charged_once_however_often_its_file_is_recorded_and_stands_in
     assert_eq!(rows.iter().filter(|row| row[3] == formula).count(), 1, "{rows:?}");
     issuer.abort();
     owned.kill().await;
+}
+
+#[tokio::test]
+async fn the_amounts_of_contacts_wait_for_an_owner_that_lags() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::new(dir.path()).await;
+    let (platform, store) = (world.platform.clone(), world.store("lagging"));
+    let (view, session) =
+        (SharedView::new(store.clone(), platform.health.component("billing"), 1), store.session());
+    // The owner runs only while this test polls it.
+    let mut owner = Box::pin(own(&platform, Cell(0), Epoch(1), &view, &session));
+    while view.lock().behind().is_some() {
+        tokio::select! {
+            ended = &mut owner => panic!("{ended:?}"),
+            () = tokio::time::sleep(Duration::from_millis(1)) => {}
+        }
+    }
+    for n in 1..=20 {
+        world.call(n, i64::from(n) * 100_000, UsageUnit::TalkTime).await;
+    }
+    let api = ReconciliationApi::new(Arc::new(BillingApi::new(view.clone(), platform.clock.clone())));
+    let request = ListContactAmountsRequest {
+        company_id: company(UsageUnit::TalkTime).to_string(),
+        month: "2026-01".to_owned(),
+        contact_ids: vec!["ctc_c20".to_owned()],
+    };
+    let parts = tokio::select! {
+        biased;
+        parts = api.list_contact_amounts(Request::new(request)) => parts.unwrap().into_inner(),
+        ended = &mut owner => panic!("{ended:?}"),
+    };
+    let parts: Vec<_> = parts.try_collect().await.unwrap();
+    let charged: Vec<_> = parts.into_iter().flat_map(|it| it.amounts).map(|it| it.contact_id).collect();
+    assert_eq!(charged, ["ctc_c20"]);
 }

@@ -43,8 +43,8 @@ pub(super) struct ContactAmounts<'a> {
 #[derive(Default)]
 struct MonthAmounts {
     currency: String,
-    /// When billing added the month up, by this process's clock.
-    computed_at_ms: i64,
+    /// The time up to which billing had rated the month's work, by this process's clock.
+    rated_until_ms: i64,
     /// In micro-units, by contact.
     amounts: BTreeMap<String, i64>,
 }
@@ -73,7 +73,7 @@ impl BillingClient {
                 (client.list_contact_amounts(request).await?.into_inner(), MonthAmounts::default());
             while let Some(part) = parts.message().await? {
                 all.currency = part.currency;
-                all.computed_at_ms = self.clock.now().0 - part.age_ms;
+                all.rated_until_ms = self.clock.now().0 - part.age_ms;
                 all.amounts.extend(part.amounts.into_iter().map(|it| (it.contact_id, it.amount_micros)));
             }
             Ok::<_, Status>(all)
@@ -100,9 +100,9 @@ impl<'a> ContactAmounts<'a> {
         Self { contact_ids, ..self }
     }
 
-    /// The earliest time at which billing added up one of the present months; `None` if it did not answer for one.
-    pub(super) fn computed_at(&self) -> Option<Timestamp> {
-        self.months.values().map(|it| Some(Timestamp(it.as_ref()?.computed_at_ms))).min()?
+    /// The time up to which billing had rated all of the present months; `None` if it did not answer for one.
+    pub(super) fn rated_until(&self) -> Option<Timestamp> {
+        self.months.values().map(|it| Some(Timestamp(it.as_ref()?.rated_until_ms))).min()?
     }
 
     /// What all invoices charge for a contact, in micro-units, and the currency. `None` when that is not known. Blocks.
@@ -145,7 +145,7 @@ mod tests {
     fn a_contact_costs_what_all_months_charge_for_it_in_one_currency() {
         let month = |currency: &str, amounts: &[(&str, i64)]| MonthAmounts {
             currency: currency.to_owned(),
-            computed_at_ms: 0,
+            rated_until_ms: 0,
             amounts: amounts.iter().map(|(id, micros)| ((*id).to_owned(), *micros)).collect(),
         };
         let (none, may) = (month("", &[]), month("EUR", &[("ctc_a", 5), ("ctc_b", 1)]));

@@ -12,8 +12,8 @@ use super::amounts::{BillingClient, ContactAmounts};
 use crate::service::{ReportingApi, record_answer};
 
 const CONTACT_COUNT_MAX: usize = 100;
-/// The time that billing gets to rate work that has ended. Before that, a contact without items is not yet free.
-const RATING_LAG: Millis = Millis::from_secs(3);
+/// The time that the end of work gets to reach the logs. A month in billing's cache may lack work that ended so late.
+const APPEND_LAG: Millis = Millis::from_secs(3);
 
 pub(crate) struct ContactCostApi {
     reports: ReportingApi,
@@ -74,9 +74,9 @@ fn costs(
     let mut amounts = ContactAmounts::new(billing, &company_id).only(&request.contact_ids);
     for (contact, ended_at) in ended {
         let amount = amounts.of(&contact);
-        match (amount, amounts.computed_at()) {
+        match (amount, amounts.rated_until()) {
             (_, None) => answer.incomplete = true,
-            (_, Some(at)) if at < ended_at + RATING_LAG => answer.pending = true,
+            (_, Some(at)) if at < ended_at + APPEND_LAG => answer.pending = true,
             (Some((amount_micros, currency)), _) => {
                 answer.costs.push(ContactCost { contact_id: contact.contact_id, amount_micros, currency });
             }

@@ -55,7 +55,9 @@ pub enum Problem {
     NotOver { month: Month, end: Timestamp },
     #[error("{month} is invoiced with {number}")]
     Issued { month: Month, number: String },
-    #[error("the company has no `invoicing` in the operator's document: address, seller and VAT are missing")]
+    #[error(
+        "the company has no `invoicing` in the operator's document: address, seller and VAT are missing; enter them under Set-up, Clients"
+    )]
     NoInvoicing,
     #[error("the operator's document has no seller {0}")]
     UnknownSeller(SellerId),

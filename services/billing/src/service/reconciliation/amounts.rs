@@ -12,8 +12,10 @@ use trunkline_billing_rules::{
     InvoiceError, Month, Terms, contact_amounts, issued_ledger, issued_terms, pinned_terms,
 };
 use trunkline_model::vocabulary::CompanyId;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use crate::service::{BillingApi, Present, refused};
+use crate::service::{BillingApi, Present, caught_up, refused};
+use crate::standby::OWNER_LAG_MAX;
 use crate::store::{DatabaseError, Store};
 
 const KEPT_MAX: Duration = Duration::from_secs(300);
@@ -22,7 +24,8 @@ const CACHED_AMOUNT_COUNT_MAX: usize = 1_000_000;
 
 pub(super) struct MonthAmounts {
     pub currency: String,
-    pub computed_at: Instant,
+    /// Work that had ended by then is in the amounts.
+    pub rated_until: Instant,
     /// When the computation ended. The time in the cache counts from then.
     ready_at: Instant,
     /// In micro-units, by contact.
@@ -34,8 +37,9 @@ impl MonthAmounts {
         store: &Store,
         terms: &Terms,
         present: &Present,
+        rated_until: Instant,
     ) -> Result<Result<Self, Status>, DatabaseError> {
-        let (company_id, computed_at) = (&present.company_id, Instant::now());
+        let company_id = &present.company_id;
         let docs = store.company_documents(company_id)?;
         let invoice = docs.documents.invoice_of(company_id, &present.month.to_string());
         // Each later invoice corrects the month, under the present rules, for the work that was recorded by then.
@@ -54,7 +58,7 @@ impl MonthAmounts {
                 Ok(Self {
                     currency: currency.map(|it| it.to_string()).unwrap_or_default(),
                     ready_at: Instant::now(),
-                    computed_at,
+                    rated_until,
                     amounts,
                 })
             });
@@ -77,6 +81,20 @@ impl MonthAmounts {
     }
 }
 
+/// Waits until billing has read a company's logs to their ends, because a contact without items counts as free.
+/// Returns the time up to which all work is rated.
+pub(super) async fn await_rating(bills: &BillingApi, company_id: &CompanyId) -> Result<Instant, Status> {
+    let (asked_at, refreshed) = (Instant::now(), bills.view.lock().refresh(company_id));
+    if let Some(refreshed) = refreshed {
+        let stopped = |_| status_of(RejectionKind::Unavailable, "NOT_CAUGHT_UP", "billing has not caught up");
+        refreshed.await.map_err(stopped)?;
+    }
+    let view = bills.view.lock();
+    caught_up(&view)?;
+    let lag_ms = if view.stands_by_for(company_id) { OWNER_LAG_MAX.0.unsigned_abs() } else { 0 };
+    Ok(asked_at.checked_sub(Duration::from_millis(lag_ms)).unwrap_or(asked_at))
+}
+
 type MonthKey = (CompanyId, Month);
 
 /// The months that lists of contacts have asked for lately.
@@ -94,13 +112,14 @@ impl AmountCache {
             return Ok(month);
         }
         let (computing, cache) = (self.computing.clone().lock_owned().await, self.clone());
+        let rated_until = await_rating(bills, &key.0).await?;
         // The blocking task fills the cache, so the work of a request that timed out serves the next one.
         let month = bills.ask(move |store, terms| {
             let _computing = computing;
             if let Some(month) = cache.get(&key, Instant::now()) {
                 return Ok(Ok(month));
             }
-            Ok(MonthAmounts::compute(store, terms, &present)?.map(|it| cache.insert(key, it)))
+            Ok(MonthAmounts::compute(store, terms, &present, rated_until)?.map(|it| cache.insert(key, it)))
         });
         month.await
     }
@@ -132,7 +151,12 @@ mod tests {
         let amounts = (0..2_000).map(|n| (format!("ctc_{n}"), n)).collect();
         cache.insert(
             key("cmp_a"),
-            MonthAmounts { currency: "EUR".to_owned(), computed_at, ready_at: computed_at, amounts },
+            MonthAmounts {
+                currency: "EUR".to_owned(),
+                rated_until: computed_at,
+                ready_at: computed_at,
+                amounts,
+            },
         );
         let after = |company, ms| cache.get(&key(company), computed_at + Duration::from_millis(ms));
         let found = after("cmp_a", 1_999).unwrap().of(&["ctc_7".to_owned(), "ctc_free".to_owned()]);

@@ -26,7 +26,7 @@ use trunkline_reporting_api::v1::ListReportedWorkRequest;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
-use self::amounts::{AmountCache, MonthAmounts};
+use self::amounts::{AmountCache, MonthAmounts, await_rating};
 use super::lines::requested_language;
 use super::{BillingApi, bad_id, caught_up, refused};
 
@@ -186,12 +186,16 @@ impl ReconciliationService for ReconciliationApi {
         let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
         let present = self.bills.present(&company_id, &request.month)?;
         let month = if request.contact_ids.is_empty() {
-            Arc::new(self.bills.ask(move |store, terms| MonthAmounts::compute(store, terms, &present)).await?)
+            let rated_until = await_rating(&self.bills, &company_id).await?;
+            let month = self
+                .bills
+                .ask(move |store, terms| MonthAmounts::compute(store, terms, &present, rated_until));
+            Arc::new(month.await?)
         } else {
             self.amounts.month(&self.bills, present).await?
         };
         let amounts = month.of(&request.contact_ids);
-        let age_ms = i64::try_from(month.computed_at.elapsed().as_millis()).unwrap_or_default();
+        let age_ms = i64::try_from(month.rated_until.elapsed().as_millis()).unwrap_or_default();
         let parts = amounts.chunks(PART_AMOUNT_COUNT).chain([&[][..]]);
         let part = |it: &[ContactAmount]| {
             Ok(ListContactAmountsResponse { currency: month.currency.clone(), amounts: it.to_vec(), age_ms })

@@ -325,7 +325,7 @@ fn what_keeps_an_invoice_from_being_issued_is_said() {
     desk.invoiced(2, None);
     refused(
         desk.issue("2026-03", APRIL),
-        "the company has no `invoicing` in the operator's document: address, seller and VAT are missing",
+        "the company has no `invoicing` in the operator's document: address, seller and VAT are missing; enter them under Set-up, Clients",
     );
     desk.invoiced(3, Some(invoicing("S", 19_000)));
     let francs = Money { currency: trunkline_model::vocabulary::Currency::parse("CHF").unwrap(), micros: 1 };
