@@ -33,6 +33,8 @@ pub struct Import {
     pub calls: Vec<Call>,
     /// Every agent, with its attendance where the records have it.
     pub agents: BTreeMap<AgentId, Option<Attendance>>,
+    /// The name of each agent in the records.
+    pub agent_names: BTreeMap<AgentId, String>,
     /// By the name in the records.
     queues: BTreeMap<String, QueueId>,
     /// By the position of the call and of the segment in it.
@@ -64,10 +66,16 @@ impl Import {
                 handling.result = definitions.result(&handling.result);
             }
         }
-        let handlers = handlers(&calls, &names);
+        let mut agent_names = BTreeMap::new();
+        let mut agent_id = |name: String| {
+            let id = names.agent(&name);
+            agent_names.entry(id.clone()).or_insert(name);
+            id
+        };
+        let handlers = handlers(&calls, &mut agent_id);
         let mut agents: BTreeMap<_, _> = handlers.values().map(|it| (it.clone(), None)).collect();
-        agents.extend(attendance.into_iter().map(|(name, it)| (names.agent(&name), Some(it))));
-        Self { name, company_id, calls, agents, queues, handlers, zone }
+        agents.extend(attendance.into_iter().map(|(name, it)| (agent_id(name), Some(it))));
+        Self { name, company_id, calls, agents, agent_names, queues, handlers, zone }
     }
 
     pub fn contact_id(&self, call: usize) -> ContactId {
@@ -93,7 +101,10 @@ impl Import {
 
 /// The agent of each answered segment. Calls without an agent's name, and simultaneous calls of one extension or trunk, go to as
 /// few agents as could have served them.
-fn handlers(calls: &[Call], names: &Names) -> BTreeMap<(usize, usize), AgentId> {
+fn handlers(
+    calls: &[Call],
+    mut agent_id: impl FnMut(String) -> AgentId,
+) -> BTreeMap<(usize, usize), AgentId> {
     let mut answered = Vec::new();
     for (call, it) in calls.iter().enumerate() {
         let handled =
@@ -118,7 +129,7 @@ fn handlers(calls: &[Call], names: &Names) -> BTreeMap<(usize, usize), AgentId> 
                 _ => format!("{name}-line-{}", line + 1),
             };
         }
-        handlers.insert(place, names.agent(&name));
+        handlers.insert(place, agent_id(name));
     }
     handlers
 }

@@ -171,7 +171,7 @@ fn as_json(it: &GetReconciliationResponse) -> Value {
 }
 
 /// A line of CSV. A text that a spreadsheet would take for a formula gets an apostrophe.
-fn csv_line(texts: &[&str], numbers: &[String]) -> String {
+pub(crate) fn csv_line(texts: &[&str], numbers: &[String]) -> String {
     let text = |it: &&str| {
         let defused = if it.starts_with(['=', '+', '-', '@']) { format!("'{it}") } else { (*it).to_owned() };
         if it.contains([',', '"', '\n', '\r']) {

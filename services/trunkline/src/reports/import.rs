@@ -20,6 +20,7 @@ use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::settings::{LogKind, log_settings};
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
+use crate::billing::reconcile::csv_line;
 use crate::endpoints::DATA_DIR;
 use crate::input::{CdrArgs, time_zone};
 use crate::{Failure, logs};
@@ -44,6 +45,9 @@ pub(crate) struct ImportArgs {
     time_zone: Option<String>,
     #[command(flatten)]
     cdr: CdrArgs,
+    /// Import nothing, and print the ids and names of the agents as CSV. The portal's import of agents takes that file.
+    #[arg(long)]
+    list_agents: bool,
     /// The data directory, on which no process runs.
     #[arg(long, default_value = DATA_DIR, env = "TRUNKLINE_DATA_DIR")]
     data: PathBuf,
@@ -54,6 +58,9 @@ pub(crate) struct ImportArgs {
 
 pub(crate) async fn run(args: ImportArgs) -> Result<(), Failure> {
     let company_id = CompanyId::parse(&args.company).map_err(|error| Failure::usage(error.to_string()))?;
+    if args.list_agents {
+        return list_agents(&args, company_id);
+    }
     let settings = log_settings(&args.data, args.config.as_deref(), &[])
         .map_err(|error| Failure::usage(error.to_string()))?;
     if settings.kind != LogKind::Embedded {
@@ -115,6 +122,21 @@ pub(crate) async fn run(args: ImportArgs) -> Result<(), Failure> {
         args.company
     );
     print_summary(&importer.import, &before, now);
+    if importer.import.agents.keys().any(|it| directory.agent(it, now).is_none()) {
+        eprintln!(
+            "reports show these agents by id until they are defined; --list-agents prints a file for that"
+        );
+    }
+    Ok(())
+}
+
+fn list_agents(args: &ImportArgs, company_id: CompanyId) -> Result<(), Failure> {
+    let zone = time_zone(args.time_zone.as_deref().unwrap_or("UTC"))?;
+    let records = args.cdr.read(&args.cdr.open(&args.files)?, &zone)?;
+    print!("{}", csv_line(&["agent_id", "name"], &[]));
+    for (agent_id, name) in Import::new(company_id, &Definitions::default(), zone, records).agent_names {
+        print!("{}", csv_line(&[agent_id.as_str(), &name], &[]));
+    }
     Ok(())
 }
 

@@ -270,3 +270,22 @@ fn an_import_needs_the_settings_that_name_the_clusters_key_store() {
     let (code, stdout, stderr) = told(&trunkline(&[&import[..], &["--config", &path("settings")]].concat()));
     assert!(code == Some(0) && stdout.contains("2 calls written"), "{stdout}{stderr}");
 }
+
+#[test]
+fn the_agents_of_a_log_are_listed_with_their_ids_and_names() {
+    let dir = TempDir::new().unwrap();
+    let log = dir.path().join("calls.csv");
+    let rows = "start;talk;agent\n2026-01-05 10:00:00;60;Иван Петров 6\n2026-01-05 10:05:00;60;Berg, Anna\n";
+    std::fs::write(&log, rows).unwrap();
+    let (code, said, reason) =
+        told(&trunkline(&["import", log.to_str().unwrap(), "--company", "cmp_alpha", "--list-agents"]));
+    assert_eq!(code, Some(0), "{reason}");
+    assert_eq!(
+        said.lines().collect::<Vec<_>>(),
+        [
+            "agent_id,name",
+            "agt_alpha-------------6-a75d43,Иван Петров 6",
+            "agt_alpha-berg--anna,\"Berg, Anna\""
+        ]
+    );
+}
