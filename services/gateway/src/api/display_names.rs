@@ -8,7 +8,7 @@ use prost_reflect::DynamicMessage;
 use tonic::Status;
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_rules::Names;
-use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, SkillId, Timestamp};
 use trunkline_proto::common::v1::Channel;
 use trunkline_reporting_api::v1::GetReportRequest;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
@@ -78,6 +78,17 @@ async fn of_company(
         if visitor.caller.of_client() {
             let served = gateway.serving_agents.of(gateway, visitor, &company_id, now).await?;
             gateway.keys.read().directory().names_for_client(&company_id, &served, now)
+        } else if let Some(scope) = visitor.scope.as_ref().filter(|it| !it.team_limited()) {
+            // Without reporting, only the names of the company's former agents are missing.
+            let served =
+                gateway.serving_agents.of(gateway, visitor, &company_id, now).await.unwrap_or_default();
+            let mut all = gateway.keys.read().directory().names_about_company(&company_id, now);
+            all.names.retain(|it| {
+                let own =
+                    AgentId::parse(&it.id).map_or(SkillId::parse(&it.id).is_err(), |it| served.contains(&it));
+                own || scope.covers(&it.id)
+            });
+            all
         } else {
             gateway.keys.read().directory().names_about_company(&company_id, now)
         },

@@ -5,7 +5,7 @@ use tonic::{Request, Response, Status};
 use trunkline_gateway::Surface;
 use trunkline_model::facts::{Agent, DirectoryFact, Person, Queue, Role};
 use trunkline_model::samples::{self, id, revision};
-use trunkline_model::vocabulary::{AlertKind, Clause, Timestamp};
+use trunkline_model::vocabulary::{AlertKind, Clause, SkillId, SkillLevel, Timestamp};
 use trunkline_reporting_api::v1 as pb;
 use trunkline_reporting_api::v1::intraday_service_server::IntradayService;
 
@@ -100,6 +100,41 @@ async fn limited() -> (Scene, String) {
     let signed_in = sign_in(&scene, "supervisor", PASSWORD).await;
     assert_eq!(signed_in.json()["companies"].as_array().unwrap().len(), 1);
     (scene, portal(&cookie(&signed_in)))
+}
+
+#[tokio::test]
+async fn a_supervisor_of_one_company_gets_no_names_of_the_others_agents() {
+    let scene = Scene::new().await;
+    let mut facts = vec![revision(2, 0)];
+    for (company, queue, agent) in [("cmp_aurora", "orders", "anna"), ("cmp_boreal", "loans", "bert")] {
+        let skill_id = id::<SkillId>(&format!("skl_{queue}"));
+        let required_skills = vec![Clause::has(skill_id.clone())];
+        facts.extend([
+            DirectoryFact::QueueDefined(Queue {
+                company_id: id(company),
+                required_skills,
+                ..samples::queue(queue)
+            }),
+            DirectoryFact::AgentDefined(Agent {
+                skills: vec![SkillLevel { skill_id, level: 5 }],
+                ..samples::agent(agent)
+            }),
+        ]);
+    }
+    let companies = vec![id("cmp_aurora")];
+    facts.push(DirectoryFact::PersonDefined(Person {
+        companies,
+        ..samples::person("supervisor", Role::Supervisor)
+    }));
+    let target = "/v1/companies/cmp_aurora/names";
+    change(&scene, facts, target, "agt_bert").await;
+    let headers = portal(&cookie(&sign_in(&scene, "supervisor", PASSWORD).await));
+    let names = scene.raw(&head("GET", target, &headers, "")).await.body;
+    assert_eq!(
+        ["que_orders", "agt_anna", "agt_bert"].map(|it| names.contains(it)),
+        [true, true, false],
+        "{names}"
+    );
 }
 
 #[tokio::test]
