@@ -166,7 +166,7 @@ impl Directory {
         Some((person, ViewOwner { login: login.to_owned(), revision, of_client: person.role.of_client() }))
     }
 
-    /// Whether a person is left who can delete a shared view. Administrators do not see those of clients.
+    /// Whether any remaining user can delete a shared view. Administrators do not see those of clients.
     fn maintained(&self, owner: &ViewOwner, view: &SavedView, at: Timestamp) -> bool {
         !owner.of_client
             || self.view_owner(&owner.login, at).is_some_and(|(person, present)| {

@@ -20,7 +20,7 @@ interface Props {
   children?: ReactNode;
 }
 
-/** A link to a settings page, for a user who may open it. */
+/** A link to a settings page, shown only with its permission. */
 export function SettingsLink({ to, company = '', children }: Props): ReactNode {
   const t = useText();
   const [route, name, feature] = PAGES[to];

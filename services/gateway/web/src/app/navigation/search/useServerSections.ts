@@ -36,7 +36,7 @@ export function useServerSections(query: string, clients: Client[]): Section[] {
   const t = useText();
   const who = useSession();
   const severalClients = clients.length > 1;
-  // Keys that no later search has, so that the cache cannot show a person who has been erased since.
+  // Keys that no later search has, so that the cache cannot show an erased person.
   const [threadsKey, callsKey, transcriptsKey] = [useId(), useId(), useId()];
   const byId = CONTACT_ID.test(query);
   const byWords = query !== '' && !byId;

@@ -35,7 +35,7 @@ function batches(pages: { contacts: Contact[] }[], wanted: (of: Contact) => bool
 
 const byContact = <T extends { contactId: string }>(all: T[]) => new Map(all.map((it) => [it.contactId, it]));
 
-/** The rows show at once. Customers and costs follow, for a user who may read them. */
+/** The rows show at once. Customers and costs follow, each with its permission. */
 export function ContactTable({ pages, onEnd }: { pages: { contacts: Contact[] }[]; onEnd: () => void }): ReactNode {
   const t = useText();
   const { clock, weekday, price, money } = useFormats();

@@ -9,7 +9,7 @@ import { Since } from '../../../parts/Since';
 
 type Wait = LiveMoment['waits'][number];
 
-/** Everybody who waits, the longest first. The wait leads to the call. */
+/** The waiting contacts, the longest first. The wait leads to the call. */
 export function Waits(props: { company: string; waits: Wait[]; queues: LiveQueue[] }): ReactNode {
   const { company, waits, queues } = props;
   const t = useText();
