@@ -207,7 +207,9 @@ function Table({ rows, chosen, ticked, setTicked }: TableProps): ReactNode {
                   <td className="wide" title={channels}>
                     {channels}
                   </td>
-                  <td className="r">{textOf(row.value.sip_user)}</td>
+                  <td className="r">
+                    <code>{textOf(row.value.sip_user)}</code>
+                  </td>
                 </tr>
               );
             }),
