@@ -1,11 +1,33 @@
-// Every page of each role's navigation at 1366 × 768, in both languages, with long names. Russian pages have no English.
+// Every route for every role, in both languages and with long names: no id, foreign word, layout fault or finding of axe.
 import type { Page } from '@playwright/test';
+import type { AnyRouter } from '@tanstack/react-router';
 
-import { expect, test } from '../support/fixtures';
-import { LAPTOP, layoutFaults, LONG_NAME } from '../support/layout';
+import type { Role } from '../../src/api/session';
+import type { Api } from '../support/api';
+import { expect, test, type Visitor } from '../support/fixtures';
+import { LAPTOP, LONG_NAME } from '../support/layout';
 import { entriesOf, railOf } from '../support/navigation';
-import { englishOn, watchTypedTexts } from './english';
+import { until } from '../support/until';
+import { detailsOf } from './details';
+import { Inspector } from './inspector';
 import { settled, watchRequests } from './requests';
+import { watchTypedTexts } from './texts';
+
+const ROLES: Record<Role, Visitor> = {
+  manager: 'manager',
+  administrator: 'administrator',
+  supervisor: 'supervisor',
+  evaluator: { login: 'vera' },
+  agent: 'agent',
+  reader: 'reader',
+};
+const TEAM_LEAD = { login: 'tilda' };
+/** These get a part of a role's pages with fewer names. Russian shows every fault of that kind, so English leaves them out. */
+const RESTRICTED = { 'team lead': TEAM_LEAD, 'client’s key': { key: 'demo-aurora-key' } };
+
+/** Routes that only lead to another. */
+const REDIRECTS = ['/setup', '/admin/configuration', '/admin/keys', '/admin/audit'];
+const NO_PAGE = /^(Nothing is here|This page could not be drawn|Здесь ничего нет|Не удалось показать страницу)/;
 
 /** Other tests share the demo, so the names change only on their way to this page. */
 async function prepare(page: Page): Promise<void> {
@@ -21,31 +43,97 @@ async function prepare(page: Page): Promise<void> {
   await watchRequests(page);
 }
 
+/** Adds a supervisor who is limited to a client and a team, which the demo lacks, and returns all logins. */
+async function addTeamLead(api: Api): Promise<string[]> {
+  const logins = async () => (await api.get('/v1/people')).people.map((it) => it.login);
+  const exists = async () => (await logins()).includes(TEAM_LEAD.login);
+  const limits = { companies: ['cmp_aurora'], teams: ['tem_travel'] };
+  if (!(await exists()))
+    await api.post('/v1/people', { ...TEAM_LEAD, name: 'Tilda', role: 'ROLE_SUPERVISOR', ...limits });
+  await until('the gateway knows the team lead', exists);
+  return logins();
+}
+
+const routerOf = (page: Page) => page.evaluateHandle<AnyRouter>('__TSR_ROUTER__');
+const pathOf = (address: string) => address.replace(/\/?([?#].*)?$/, '');
+
 const placesOf = (page: Page) =>
   page
     .locator('.top > *, .groups > a')
     .evaluateAll((all) => all.map((it) => it.getBoundingClientRect()).map(({ x, width }) => [x, width]));
 
-for (const language of ['en', 'ru'] as const) {
-  for (const role of ['administrator', 'supervisor', 'evaluator', 'agent', 'manager'] as const) {
-    test(`the ${role}’s pages fit a laptop in ${language}`, async ({ signIn }) => {
-      test.slow();
-      const visitor = role === 'evaluator' ? { login: 'vera' } : role;
-      const page = await signIn(visitor, '/?client=cmp_aurora', { language, viewport: LAPTOP, prepare });
-      const entries = await entriesOf(page);
-      await expect(page.locator('html')).toHaveAttribute('lang', language);
-      const [groups, places] = [await railOf(page).textContent(), await placesOf(page)];
-      for (const { href } of entries) {
-        // Without a reload, the styles of all pages before stay in force, as they do for a user.
-        await page.evaluate((to) => history.pushState(history.state, '', to), href);
-        await page.locator(`.navigation [aria-current][href="${href}"]`).first().waitFor({ state: 'attached' });
-        await expect(page.locator('h1').first()).not.toHaveText(/^(Nothing is here|This page could not be drawn)/);
-        await settled(page);
-        expect.soft(await layoutFaults(page), href).toEqual([]);
-        if (language === 'ru') expect.soft(await englishOn(page), href).toEqual([]);
-        expect(await railOf(page).textContent(), href).toBe(groups);
-        if (!href.includes('/wall')) expect(await placesOf(page), href).toEqual(places);
-      }
-    });
+/** The first entry of a list in Set-up. Inboxes have a form for each channel, so all of them. */
+const itemsOn = (page: Page, path: string) =>
+  page
+    .locator(`main a[href^="${path}?"][href*="id="]`)
+    .evaluateAll((all) => all.map((it) => it.getAttribute('href')!))
+    .then((all) => (path === '/setup/inboxes' ? all : all.slice(0, 1)));
+
+class Sweep extends Inspector {
+  readonly routes = new Set<string>();
+  readonly #addresses = new Set<string>();
+
+  /** Inspects an address, and returns its heading. */
+  async visit(page: Page, who: string, at: string): Promise<string> {
+    const router = await routerOf(page);
+    const route = pathOf(await router.evaluate((it, path) => it.matchRoutes(path).at(-1)!.fullPath, pathOf(at)));
+    // A page must work with its own styles and messages alone, and with the styles of all pages before it.
+    if (at.includes('#') || (this.language === 'en' && !this.routes.has(route))) await page.goto(at);
+    else await page.evaluate((to) => history.pushState(history.state, '', to), at);
+    this.routes.add(route);
+    this.#addresses.add(at);
+    await page.locator('h1').first().waitFor();
+    await page.waitForFunction((it) => it.state.status === 'idle', await routerOf(page));
+    await settled(page);
+    await expect(page.locator('html')).toHaveAttribute('lang', this.language);
+    const heading = await page.locator('h1').first().innerText();
+    await this.inspect(page, route === '/setup/$section' ? pathOf(at) : route, `${who}, ${at}`);
+    return heading;
   }
+
+  /** Visits each entry of the navigation, with its details: in English, those that are new. The frame stays the same throughout. */
+  async visitAll(page: Page, who: string, details: Record<string, string[]>): Promise<void> {
+    const entries = await entriesOf(page);
+    const [groups, places] = [await railOf(page).textContent(), await placesOf(page)];
+    const visit = async (at: string) => {
+      // An empty page passes every check.
+      expect.soft(await this.visit(page, who, at), at).not.toMatch(NO_PAGE);
+      expect.soft(await railOf(page).textContent(), at).toBe(groups);
+      if (!at.includes('/wall')) expect.soft(await placesOf(page), at).toEqual(places);
+    };
+    for (const { href } of entries) {
+      await visit(href);
+      await page.locator(`.navigation [aria-current][href="${href}"]`).first().waitFor({ state: 'attached' });
+      for (const at of [...(await itemsOn(page, pathOf(href))), ...(details[pathOf(href)] ?? [])]) {
+        if (this.language === 'ru' || !this.#addresses.has(at)) await visit(at);
+      }
+    }
+  }
+}
+
+for (const language of ['en', 'ru'] as const) {
+  // One test for all roles, since together they cover the routes, and none repeats what another has checked.
+  test(`no page of any role has a fault in ${language}`, async ({ cluster, signIn }) => {
+    test.setTimeout(1_800_000);
+    const sweep = new Sweep(language, await addTeamLead(cluster));
+    const details = await detailsOf(cluster);
+    const options = { language, viewport: LAPTOP, prepare };
+
+    for (const [who, visitor] of Object.entries({ ...ROLES, ...(language === 'ru' && RESTRICTED) })) {
+      await test.step(who, async () => {
+        const page = await signIn(visitor, '/?client=cmp_aurora', options);
+        await sweep.visitAll(page, who, details);
+        if (who === 'manager') expect(await sweep.visit(page, who, '/cmp_borealis/calls')).toMatch(NO_PAGE);
+        await page.close();
+      });
+    }
+    const page = await signIn(null, '/', options);
+    await page.locator('h1').waitFor();
+    for (const at of ['/', '/welcome#pass-none']) await sweep.visit(page, 'signed out', at);
+
+    expect.soft([...sweep.faults].map(([fault, place]) => `${place}: ${fault}`)).toEqual([]);
+    const routes = await (await routerOf(page)).evaluate((it) => Object.keys(it.routesByPath));
+    const unvisited = routes.map(pathOf).filter((it) => !sweep.routes.has(it));
+    expect(new Set(unvisited), 'routes that no role visited').toEqual(new Set(REDIRECTS));
+  });
 }

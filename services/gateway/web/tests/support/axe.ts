@@ -13,28 +13,50 @@ export interface View {
 }
 
 /** The page scrolls sideways at neither width, and axe finds nothing. axe is slow, so it looks at one view. */
-export async function expectAccessible(page: Page, { width = 1440, colorScheme = 'light' }: View = {}): Promise<void> {
+export async function expectAccessible(page: Page, view: View = {}): Promise<void> {
+  expect.soft(await accessibilityFaults(page, view), JSON.stringify(view)).toEqual([]);
+}
+
+/** Charts take their new width some frames after the window. */
+const scrollsSideways = (page: Page) =>
+  page.evaluate(async () => {
+    for (let frame = 0; frame < 120; frame++) {
+      if (document.documentElement.scrollWidth <= innerWidth) return false;
+      await new Promise(requestAnimationFrame);
+    }
+    return true;
+  });
+
+/** What `expectAccessible` fails on. `scope` selects the part of the page that axe looks at. */
+export async function accessibilityFaults(page: Page, view: View, scope?: string): Promise<string[]> {
+  const { width = 1440, colorScheme = 'light' } = view;
   const before = page.viewportSize();
+  const faults = [];
   for (const each of [...WIDTHS.filter((it) => it !== width), width]) {
     await page.setViewportSize({ width: each, height: 900 });
-    // Charts take their new width with the next frame.
-    const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
-    await expect.poll(overflow, { message: `overflow at ${each} px`, intervals: [50] }).toBeLessThanOrEqual(0);
+    if (await scrollsSideways(page)) faults.push(`overflow at ${each} px: ${await page.title()}`);
   }
   await page.emulateMedia({ colorScheme });
-  expect.soft(await axeFindings(page), `axe, ${colorScheme}, ${width} px`).toEqual([]);
+  faults.push(...(await axeFindings(page, scope)));
   if (before) await page.setViewportSize(before);
+  return faults;
 }
 
 /** What axe finds in one document. */
-export async function axeFindings(page: Page | Frame): Promise<string[]> {
+export async function axeFindings(page: Page | Frame, scope?: string): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(AXE);
-  return page.evaluate(async (runOnly) => {
-    const { violations } = await (window as unknown as { axe: typeof axe }).axe.run(document, {
-      runOnly,
-      iframes: false,
-      resultTypes: ['violations'],
-    });
-    return violations.map(({ id, nodes: [it] }) => `${id}: ${it?.html.slice(0, 160)} (${it?.failureSummary})`);
-  }, RULES);
+  return page.evaluate(
+    async ({ runOnly, part }) => {
+      const { violations } = await (window as unknown as { axe: typeof axe }).axe.run(
+        (part && document.querySelector(part)) || document,
+        {
+          runOnly,
+          iframes: false,
+          resultTypes: ['violations'],
+        },
+      );
+      return violations.map(({ id, nodes: [it] }) => `${id}: ${it?.html.slice(0, 160)} (${it?.failureSummary})`);
+    },
+    { runOnly: RULES, part: scope },
+  );
 }

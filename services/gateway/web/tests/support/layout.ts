@@ -17,7 +17,7 @@ export const layoutFaults = (page: Page): Promise<string[]> =>
     };
     const frame = '.top, .phone-place > *, .navigation > nav, .navigation a, .navigation .cut, .group-pages > div';
     check(
-      `html, main, aside, .pane, .bill, .items, .item, ${frame}`,
+      `html, main, aside, .pane, .bill, .items, .item, .modal, ${frame}`,
       'is too wide',
       (it) => it.scrollWidth > it.clientWidth + 1,
     );
