@@ -51,8 +51,8 @@ class Program {
 export class Cluster extends Api {
   /** The configuration document that was applied last through this object. */
   document = '';
-  /** The address of the demo's sample page. */
-  site = '';
+  /** What the demo printed: its links and its summary. */
+  #output = '';
 
   private constructor(
     http: string,
@@ -85,21 +85,34 @@ export class Cluster extends Api {
     }
   }
 
-  /** Runs the demo for the duration of `provide`. */
+  /** Runs the demo for the duration of `provide`, unless `DEMO_OUTPUT` names a file with the output of a running one. */
   static async demo(provide: (cluster: Cluster) => Promise<void>): Promise<void> {
     const child = new Program();
     try {
-      const dir = path.join(child.dir, 'demo');
-      const output = await child.start('trunkline-loadtest', ['demo', '--dir', dir], /^data /);
+      const output = process.env.DEMO_OUTPUT
+        ? readFileSync(process.env.DEMO_OUTPUT, 'utf8')
+        : await child.start('trunkline-loadtest', ['demo', '--dir', path.join(child.dir, 'demo')], /^data /);
       const field = (pattern: RegExp) => pattern.exec(output)?.[1] ?? '';
       const [http, sip] = [field(/^REST +(http:\/\/[^/]+)/m), field(/^SIP +(\S+)/m)];
-      const cluster = new Cluster(http, sip, path.join(dir, 'data'), child.log);
+      const cluster = new Cluster(http, sip, field(/^data +(.+), for/m), child.log);
       cluster.document = readFileSync(field(/^document +(.+)/m), 'utf8');
-      cluster.site = field(/^chat with us +(.+)/m);
+      cluster.#output = output;
       await provide(cluster);
     } finally {
       await child.stop('SIGINT');
     }
+  }
+
+  /** The link that the demo printed under a label, and the login that it signs in, if any. */
+  printedLink(label: string): { url: string; login: string | undefined } {
+    const [, url, login] = new RegExp(`^${label} +(http\\S+)(?: +\\((.+)\\))?$`, 'm').exec(this.#output) ?? [];
+    if (!url) throw new Error(`the demo printed no link for “${label}”`);
+    return { url, login };
+  }
+
+  /** The address of the demo's sample page. */
+  get site(): string {
+    return this.printedLink('chat with us').url;
   }
 
   /** Runs a command of `trunkline` on this cluster, and returns its standard output. */
