@@ -1,4 +1,4 @@
-// Takes the pictures of docs/images from the demo: npm run screenshots
+// Takes the pictures of docs/images from the demo: ./dev portal --screenshots
 import type { FrameLocator, Page } from '@playwright/test';
 
 import { submit } from '../tests/support/dialog';
@@ -73,6 +73,15 @@ test('the form editor', async ({ signIn }) => {
   await save(page, 'form-editor');
 });
 
+test('an evaluation', async ({ signIn }) => {
+  const page = await signIn({ login: 'vera' });
+  await page.getByRole('table', { name: 'To score' }).getByRole('link').first().click();
+  await page.getByRole('region', { name: 'Transcript' }).getByRole('listitem').first().waitFor();
+  const answers = await page.getByRole('radio', { name: /^(Yes|4)$/ }).all();
+  for (const answer of answers.slice(0, 4)) await answer.check();
+  await save(page, 'evaluation');
+});
+
 test('the desk', async ({ signIn }) => {
   const page = await signIn('agent');
   for (const name of ['Start shift', 'Use this browser', 'Available']) await page.getByRole('button', { name }).click();
@@ -145,8 +154,10 @@ test('a chat', async ({ cluster, signIn }) => {
 
 // Last, because Borealis' queue takes a minute or two to back up.
 test('the floor', async ({ cluster, signIn }) => {
+  // A slow run has missed the first rush, and the next is ten minutes later.
+  test.setTimeout(800_000);
   const waiting = async () =>
     (await cluster.get('/v1/companies/{company_id}/live', { company_id: 'cmp_borealis' })).waitingCount;
-  await expect.poll(waiting, { timeout: 200_000 }).toBeGreaterThan(0);
+  await expect.poll(waiting, { timeout: 720_000 }).toBeGreaterThan(0);
   await save(await signIn('supervisor'), 'floor');
 });
