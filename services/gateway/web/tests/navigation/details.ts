@@ -56,7 +56,7 @@ export async function detailsOf(api: Api): Promise<Record<string, string[]>> {
     '/schedule': ['/schedule?view=edit'],
     '/quality': ['/quality', '/quality/appeals', '/all', '/all/calls', '/all/reports'],
     '/quality/appeals': oneOfEachState(assigned),
-    '/quality/kpis': [`/quality/kpis?month=${month}&agent=agt_anna`],
+    '/quality/kpis': [`/quality/kpis?month=${month}&agent=agt_anna`, '/quality/kpis?agent=agt_anna'],
     '/my-quality': [`/my-quality?month=${month}`],
     '/cmp_aurora': [`/cmp_aurora?month=${month}`, `/cmp_aurora/days/${to}`],
     '/cmp_aurora/reports': [`/cmp_aurora/reports?from=${from}&to=${to}`],

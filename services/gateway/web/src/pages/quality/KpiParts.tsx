@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 
 import type { Kpi } from '../../api/quality/figures';
+import { useResultNames } from '../../api/names';
 import { Text, useFormats, useText } from '../../i18n/text';
 import { DataTable } from '../../parts/DataTable';
 
@@ -28,6 +29,7 @@ export function KpiParts({ of }: { of: Kpi }): ReactNode {
   const measured = rows.filter((it) => it.result?.valueHundredths !== undefined);
   const points = (row: (typeof rows)[number]) => number((row.result?.pointHundredths ?? 0) / 100);
   const sum = measured.map((it) => `${it.part.weight} × ${points(it)}`).join(' + ');
+  const resultName = useResultNames('');
   const weights = measured.reduce((all, it) => all + it.part.weight, 0);
   const amount = (it: { amountMicros: string; currency: string }) => money(it.amountMicros, it.currency);
   return (
@@ -50,7 +52,7 @@ export function KpiParts({ of }: { of: Kpi }): ReactNode {
           {
             id: 'metric',
             title: t('scoring.figure'),
-            cell: ({ part }) => [metric(part.metric), ...part.wrapUpCodes].join(' · '),
+            cell: ({ part }) => [metric(part.metric), ...part.wrapUpCodes.map(resultName)].join(' · '),
           },
           {
             id: 'value',
