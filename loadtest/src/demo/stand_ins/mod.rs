@@ -95,7 +95,6 @@ impl StandIns {
             ("channels", format!("secret_dir={}", secret_dir.canonicalize()?.display())),
             ("quality", format!("speech.url=http://{}/v1/audio/transcriptions", self.http)),
             ("quality", "speech.model=sample-text".to_owned()),
-            ("quality", "speech.request_count_max=4".to_owned()),
         ] {
             for process in cluster.processes.iter_mut().filter(|it| it.runs(service)) {
                 process.settings.push(format!("{service}.{setting}"));

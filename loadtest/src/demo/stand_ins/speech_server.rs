@@ -1,5 +1,7 @@
 //! A speech-to-text server that recognises nothing: each stretch of sound gets a sample sentence, which says so.
 
+use std::sync::atomic::{AtomicUsize, Ordering};
+
 use axum::Json;
 use axum::body::Bytes;
 use axum::http::StatusCode;
@@ -17,11 +19,15 @@ const NOTICE: &str = "(Sample text, not speech recognition.)";
 const WAV_HEADER_BYTES: usize = 44;
 const FRAMES_PER_SECOND: usize = 10;
 
+/// The sentences handed out so far. Each request continues the last, so that the parties of a call do not echo each other.
+static SENTENCE_COUNT: AtomicUsize = AtomicUsize::new(0);
+
 /// Answers a form with a WAV file in the format `verbose_json`.
 pub async fn transcribe(form: Bytes) -> Result<Json<Value>, StatusCode> {
-    let sentences = SENTENCES.iter().cycle().skip(form.len() / 64 % SENTENCES.len());
     let segment = |((start, end), it)| json!({"start": start, "end": end, "text": format!(" {it} {NOTICE}")});
     let sounds = sounds(&form).ok_or(StatusCode::BAD_REQUEST)?;
+    let first = SENTENCE_COUNT.fetch_add(sounds.len(), Ordering::Relaxed) % SENTENCES.len();
+    let sentences = SENTENCES.iter().cycle().skip(first);
     let segments: Vec<Value> = sounds.into_iter().zip(sentences).map(segment).collect();
     Ok(Json(json!({"text": NOTICE, "segments": segments})))
 }
