@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-xe8E1xAc.js";

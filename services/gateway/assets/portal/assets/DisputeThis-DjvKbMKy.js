@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-cECOV_jZ.js";

@@ -1,1 +1,0 @@
-import{P as e}from"./packages-D9srQnvs.js";import{ot as t}from"./parts-DgyHNufl.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};

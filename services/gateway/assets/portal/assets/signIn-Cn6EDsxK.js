@@ -1,0 +1,1 @@
+export{r as signIn}from"./signIn-D2BFv6aL.js";

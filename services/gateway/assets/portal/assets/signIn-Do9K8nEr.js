@@ -1,1 +1,0 @@
-export{r as signIn}from"./signIn-JuECk6ei.js";
