@@ -133,6 +133,7 @@ async fn a_cost_is_charged_once_however_often_its_file_is_recorded_and_stands_in
 async fn the_amounts_of_contacts_wait_for_an_owner_that_lags() {
     let dir = tempfile::tempdir().unwrap();
     let mut world = World::new(dir.path()).await;
+    world.define(-1_000).await;
     let (platform, store) = (world.platform.clone(), world.store("lagging"));
     let (view, session) =
         (SharedView::new(store.clone(), platform.health.component("billing"), 1), store.session());
