@@ -82,7 +82,10 @@ test('the forms of a trunk and an inbox show why they do not work', async ({ clu
   await cluster.apply(
     cluster.document
       .replace(/\{ id: trk_portal.*\}/, trunk)
-      .replace('    queues:\n', `    inboxes: [${inbox}]\n$&      - { id: que_bot, name: Bot, channel: messaging }\n`),
+      .replace(
+        '    queues:\n',
+        `    inboxes: [${inbox}]\n$&      - { id: que_bot, name: Bot, channel: chat, offer_timeout: 60s }\n`,
+      ),
   );
   const page = await signIn('administrator', '/setup/trunks', { language: 'ru' });
   const save = async (value: string) => {
