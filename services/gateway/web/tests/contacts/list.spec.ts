@@ -6,7 +6,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible } from '../support/axe';
 import { expect, test } from '../support/fixtures';
 import { LAPTOP, layoutFaults } from '../support/layout';
-import { CHATS, HELIO, HOSTILE, QUIET, SUPPORT, TASKS, VERA } from '../support/scene';
+import { CHATS, documentOf, HELIO, HOSTILE, QUIET, SUPPORT, TASKS, VERA } from '../support/scene';
 import { until } from '../support/until';
 
 const INBOX = `    inboxes: [{ id: inb_app, name: App, queue: ${CHATS.id}, api: {} }]\n`;
@@ -19,86 +19,88 @@ const DOWN = { status: 503, json: { reason: 'UNAVAILABLE', detail: 'channels doe
 
 const rowsOf = (page: Page) => page.locator('tbody tr');
 
-test('calls and chats of two clients have their customers, subjects and costs @short', async ({
-  cluster,
-  phones,
-  signIn,
-}) => {
-  await cluster.apply(
-    cluster.document
-      .replace(/0\.60( EUR per minute,\s+first_increment:) 60s/, '0.06$1 10m')
-      .replace('    flows:\n', `${INBOX}$&`)
-      .replace(`{ id: ${QUIET}, name: Quiet,`, SECOND_CLIENT),
-  );
-  await phones.seat(VERA);
-  for (const [company_id, number, wrapUpCode, exactAmount] of [
-    [HELIO, SUPPORT.number, 'sold', '600000/1'],
-    [QUIET, '+493023125903', '', '2500000/1'],
-  ] as const) {
-    const caller = await phones.dial(number);
-    const { contactId } = await cluster.slot(VERA.id, 'TALKING');
-    await until('they are connected', async () => {
-      const { contact } = await cluster.get('/v1/companies/{company_id}/contacts/{contact_id}', {
-        company_id,
-        contact_id: contactId,
-      });
-      return contact!.connectedAtMs !== '0';
-    });
-    // Any talk time is charged as the first increment.
-    await setTimeout(1000);
-    await caller.hangUp();
-    const { offerId } = await cluster.slot(VERA.id, 'WRAP_UP');
-    await cluster.post('/v1/agents/{agent_id}:finishWrapUp', { agent_id: VERA.id, offerId, wrapUpCode });
-    const item = await until('the call is charged', async () =>
-      (await cluster.get('/v1/companies/{company_id}/items', { company_id, contactId })).items.at(0),
+/** An applied contract cannot change, and the scene's first increment is shorter than a pause of the machine may be. */
+const unseededTest = test.extend({ seed: 'none' });
+
+unseededTest(
+  'calls and chats of two clients have their customers, subjects and costs @short',
+  async ({ carrier, cluster, phones, signIn }) => {
+    await cluster.apply(
+      documentOf('scene', carrier.address)
+        .replace(/0\.60( EUR per minute,\s+first_increment:) 60s/, '0.06$1 10m')
+        .replace('    flows:\n', `${INBOX}$&`)
+        .replace(`{ id: ${QUIET}, name: Quiet,`, SECOND_CLIENT),
     );
-    expect(item.exactAmount).toBe(exactAmount);
-  }
-  const message = {
-    externalId: '1',
-    address: 'tomasz@home.example',
-    name: 'Tomasz Nowak',
-    text: 'Why is my bill so high?',
-  };
-  await cluster.post('/v1/companies/{company_id}/inboxes/{inbox_id}/messages', {
-    company_id: HELIO,
-    inbox_id: 'inb_app',
-    ...message,
-  });
-  await until(
-    'the chat is reported',
-    async () =>
-      (await cluster.get('/v1/companies/{company_id}/contacts', { company_id: HELIO })).contacts[0]?.queueId ===
-      CHATS.id,
-  );
+    await phones.seat(VERA);
+    for (const [company_id, number, wrapUpCode, exactAmount] of [
+      [HELIO, SUPPORT.number, 'sold', '600000/1'],
+      [QUIET, '+493023125903', '', '2500000/1'],
+    ] as const) {
+      const caller = await phones.dial(number);
+      const { contactId } = await cluster.slot(VERA.id, 'TALKING');
+      await until('they are connected', async () => {
+        const { contact } = await cluster.get('/v1/companies/{company_id}/contacts/{contact_id}', {
+          company_id,
+          contact_id: contactId,
+        });
+        return contact!.connectedAtMs !== '0';
+      });
+      // Any talk time is charged as the first increment.
+      await setTimeout(1000);
+      await caller.hangUp();
+      const { offerId } = await cluster.slot(VERA.id, 'WRAP_UP');
+      await cluster.post('/v1/agents/{agent_id}:finishWrapUp', { agent_id: VERA.id, offerId, wrapUpCode });
+      const item = await until('the call is charged', async () =>
+        (await cluster.get('/v1/companies/{company_id}/items', { company_id, contactId })).items.at(0),
+      );
+      expect(item.exactAmount).toBe(exactAmount);
+    }
+    const message = {
+      externalId: '1',
+      address: 'tomasz@home.example',
+      name: 'Tomasz Nowak',
+      text: 'Why is my bill so high?',
+    };
+    await cluster.post('/v1/companies/{company_id}/inboxes/{inbox_id}/messages', {
+      company_id: HELIO,
+      inbox_id: 'inb_app',
+      ...message,
+    });
+    await until(
+      'the chat is reported',
+      async () =>
+        (await cluster.get('/v1/companies/{company_id}/contacts', { company_id: HELIO })).contacts[0]?.queueId ===
+        CHATS.id,
+    );
 
-  const page = await signIn('administrator', '/all/calls?period=week', { viewport: LAPTOP });
-  await expect(rowsOf(page)).toHaveText([
-    /Tomasz Nowak Why is my bill so high\?Helio Mobile Web chat.*–$/,
-    /Quiet OrdersVera Schneider.*€2\.50$/,
-    /Helio Mobile Technical supportVera Schneider Plan sold.*€0\.60$/,
-  ]);
-  expect(await layoutFaults(page)).toEqual([]);
-  await expectAccessible(page);
-  await page.getByRole('combobox', { name: 'Result' }).selectOption({ label: 'Without result' });
-  await page.getByRole('combobox', { name: 'Channel' }).selectOption('email');
-  await page.getByRole('button', { name: '2 contacts without the filter “Channel”' }).click();
-  await page.getByRole('combobox', { name: 'Queue' }).selectOption('que_quiet');
-  await expect(page).toHaveURL(`/${QUIET}/calls?period=week&without=result&queue=que_quiet`);
+    const page = await signIn('administrator', '/all/calls?period=week', { viewport: LAPTOP });
+    await expect(rowsOf(page)).toHaveText([
+      /Tomasz Nowak Why is my bill so high\?Helio Mobile Web chat.*–$/,
+      /Quiet OrdersVera Schneider.*€2\.50$/,
+      /Helio Mobile Technical supportVera Schneider Plan sold.*€0\.60$/,
+    ]);
+    expect(await layoutFaults(page)).toEqual([]);
+    await expectAccessible(page);
+    await page.getByRole('combobox', { name: 'Result' }).selectOption({ label: 'Without result' });
+    await page.getByRole('combobox', { name: 'Channel' }).selectOption('email');
+    await page.getByRole('button', { name: '2 contacts without the filter “Channel”' }).click();
+    await page.getByRole('combobox', { name: 'Queue' }).selectOption('que_quiet');
+    await expect(page).toHaveURL(`/${QUIET}/calls?period=week&without=result&queue=que_quiet`);
 
-  const reader = await signIn('reader', `/${HELIO}/calls`);
-  await expect(rowsOf(reader)).toHaveText([/Web chat/, /€0\.60$/]);
-  await expect(reader.getByRole('main')).not.toContainText(/Tomasz|missing/);
+    const reader = await signIn('reader', `/${HELIO}/calls`);
+    await expect(rowsOf(reader)).toHaveText([/Web chat/, /€0\.60$/]);
+    await expect(reader.getByRole('main')).not.toContainText(/Tomasz|missing/);
 
-  const failing = new RegExp(`contact-subjects|contact-costs|${QUIET}/contacts`);
-  await page.route(failing, (route) => route.fulfill(DOWN));
-  await page.goto('/all/calls');
-  await expect(page.locator('main .late')).toHaveText([/lacks Quiet/, /subjects are missing/, /Costs are missing/]);
-  await expect(rowsOf(page)).toHaveText([/Web chat/, /Plan sold.*–$/]);
-  await page.unroute(failing);
-  await page.getByRole('button', { name: 'Try again' }).click();
-  await expect(rowsOf(page)).toHaveText([/Tomasz Nowak/, /€2\.50$/, /€0\.60$/]);
-});
+    const failing = new RegExp(`contact-subjects|contact-costs|${QUIET}/contacts`);
+    await page.route(failing, (route) => route.fulfill(DOWN));
+    await page.goto('/all/calls');
+    await expect(page.locator('main .late')).toHaveText([/lacks Quiet/, /subjects are missing/, /Costs are missing/]);
+    await expect(rowsOf(page)).toHaveText([/Web chat/, /Plan sold.*–$/]);
+    await page.unroute(failing);
+    await page.getByRole('button', { name: 'Try again' }).click();
+    await expect(rowsOf(page)).toHaveText([/Tomasz Nowak/, /€2\.50$/, /€0\.60$/]);
+  },
+);
 
 test('scrolling through all clients shows each contact once', async ({ cluster, signIn }) => {
   const ids: string[] = [];
