@@ -111,7 +111,10 @@ async fn a_person_signs_in_at_a_real_provider_with_role_and_company_by_groups() 
     let issuer = format!("http://{}", real.address);
     let scene = Scene::with(config(&issuer)).await;
     let ways = scene.get("", "/session/ways").await.json();
-    assert_eq!(ways, json!({"password": true, "providers": [{"id": "corp", "name": "Corporate login"}]}));
+    assert_eq!(
+        ways,
+        json!({"empty": false, "password": true, "providers": [{"id": "corp", "name": "Corporate login"}]})
+    );
 
     let (mut address, way) = start(&scene).await;
     // As a browser does: from the provider's pages to the portal, each with its cookies.
