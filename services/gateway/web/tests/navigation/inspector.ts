@@ -19,12 +19,13 @@ const DIALOG = '[role=dialog], :popover-open';
 
 /** The kinds of elements within `scope`: what the styles and axe's rules tell apart. */
 const shapesOf = (page: Page, scope: string) =>
-  page.locator(`:is(${scope}) *`).evaluateAll((all) => {
-    const shapes = all.map((element) =>
+  // Not by a locator: a live page may remove an element between its query and its evaluation.
+  page.evaluate((selector) => {
+    const shapes = [...document.querySelectorAll(selector)].map((element) =>
       [element.parentElement!, element].map((it) => [it.localName, it.classList, it.getAttributeNames()]).join(' '),
     );
     return [...new Set(shapes)];
-  });
+  }, `:is(${scope}) *`);
 
 /** Presses the first opener whose name is not among `done`, in one step, since a live page may remove it at any time. */
 const pressOpener = (page: Page, route: string, done: Set<string>) =>
@@ -64,6 +65,9 @@ export class Inspector {
       await settled(page);
       if (await dialog.isVisible()) {
         await this.#check(page, 'dialog', `${place}, ${name}`, DIALOG);
+        // React Aria refocuses a dialog after 500 ms. Unless the last input was a key, the focus is then lost for a frame.
+        await page.keyboard.press('Pause');
+        await page.locator('[role=dialog]:focus-within, :popover-open').first().waitFor();
         await page.keyboard.press('Escape');
         await dialog.waitFor({ state: 'hidden' });
       } else await this.#check(page, route, `${place}, ${name}`);
