@@ -41,6 +41,12 @@ test('the set-up', async ({ signIn }) => {
   await save(await signIn('administrator', '/setup/queues?id=que_aurora-bookings'), 'admin');
 });
 
+test('all contacts, with the search', async ({ signIn }) => {
+  const page = await signIn('supervisor', '/all/calls');
+  await page.getByRole('combobox', { name: 'Find', exact: true }).fill('booking');
+  await save(page, 'contacts');
+});
+
 test('the checklist', async ({ signIn }) => {
   await save(await signIn('administrator', '/setup/start'), 'start');
 });
