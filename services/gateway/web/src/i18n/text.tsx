@@ -64,10 +64,11 @@ export function formats(locale: string, zone: string) {
   const minutes = new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 });
   const date = (options: Intl.DateTimeFormatOptions) => {
     const format = (more?: object) => new Intl.DateTimeFormat(locale, { timeZone: zone, ...options, ...more });
+    // Dates with a weekday stand in narrow columns, where the year fits only among digits.
     let near: Intl.DateTimeFormat, far: Intl.DateTimeFormat;
     return (ms: number | string) =>
       (options.month && Math.abs(Date.now() - Number(ms)) > YEARLESS_MS_MAX
-        ? (far ??= format({ year: 'numeric' }))
+        ? (far ??= format({ year: 'numeric', ...(options.weekday && { weekday: undefined, month: 'numeric' }) }))
         : (near ??= format())
       ).format(Number(ms));
   };

@@ -1,0 +1,1 @@
+export{n as EarlierState}from"./Corrections-Dcgiy-4E.js";

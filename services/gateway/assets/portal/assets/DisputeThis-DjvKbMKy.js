@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-cECOV_jZ.js";

@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-CX9mP9Gt.js";

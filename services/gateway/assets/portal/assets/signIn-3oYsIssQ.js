@@ -1,0 +1,1 @@
+export{r as signIn}from"./signIn-CT2LpPP0.js";

@@ -1,1 +1,0 @@
-export{r as signIn}from"./signIn-D2BFv6aL.js";
