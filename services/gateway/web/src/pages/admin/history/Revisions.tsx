@@ -86,7 +86,11 @@ export function Revisions(): ReactNode {
                 </td>
                 <td className="wide">
                   {it.withdrawn && <span className="pending">{t('setup.history.withdrawn')}</span>}{' '}
-                  {it.comment && <b>{it.comment}: </b>}
+                  {it.comment && (
+                    <b>
+                      <Comment of={it.comment} />:{' '}
+                    </b>
+                  )}
                   {summary(it)}
                 </td>
               </tr>
@@ -104,6 +108,13 @@ export function Revisions(): ReactNode {
       {chosen && <Chosen key={chosen.revision} of={chosen} whole={!kind} />}
     </main>
   );
+}
+
+/** The server writes the comment of an approval, with the proposal's id and a login. Every other comment is its author's. */
+function Comment({ of }: { of: string }): ReactNode {
+  const [t, person] = [useText(), usePersonNames()];
+  const approver = /^Proposal prp_\S+, approved by (.+)$/.exec(of)?.[1];
+  return approver ? t('setup.history.approved', { name: person(approver) }) : of;
 }
 
 function Chosen({ of, whole }: { of: Revision; whole: boolean }): ReactNode {
@@ -129,7 +140,8 @@ function Chosen({ of, whole }: { of: Revision; whole: boolean }): ReactNode {
     <section className="pane column side-form" aria-label={title}>
       <h2>{title}</h2>
       <p className="small quiet">
-        {t('setup.history.by', { author: person(of.author), time: dayTime(of.effectiveAtMs) })} {of.comment}
+        {t('setup.history.by', { author: person(of.author), time: dayTime(of.effectiveAtMs) })}{' '}
+        <Comment of={of.comment} />
       </p>
       <Late of={read} />
       <div className="grows">
