@@ -107,7 +107,7 @@ export function DayShifts(props: { week: Week; roster: Roster; day: number; now:
                 <td>
                   {share(it && adherenceOf([it]))}
                   {it && it.excusedMs !== '0' && (
-                    <span className="quiet"> {t('roster.unexcused', { share: share(adherenceOf([it], false)) })}</span>
+                    <div className="quiet"> {t('roster.unexcused', { share: share(adherenceOf([it], false)) })}</div>
                   )}
                   {out(agent) > 0 && <span className="outcome lost missed"> {t('roster.outNow')}</span>}
                 </td>

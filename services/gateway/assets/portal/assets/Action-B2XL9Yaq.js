@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-CGP2TnpC.js";

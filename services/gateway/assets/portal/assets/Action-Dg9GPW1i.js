@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-DIw1U0AJ.js";

@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-DV2ouC9x.js";

@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-CX9mP9Gt.js";

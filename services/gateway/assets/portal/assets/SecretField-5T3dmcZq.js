@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-L5-18Ca7.js";

@@ -1,0 +1,1 @@
+export{t as Timeline}from"./Timeline-CHU6Xd67.js";

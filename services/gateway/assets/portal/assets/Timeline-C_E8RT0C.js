@@ -1,1 +1,0 @@
-export{t as Timeline}from"./Timeline-DS1r-KeL.js";
