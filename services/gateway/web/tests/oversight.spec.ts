@@ -54,3 +54,18 @@ test('a manager approves a script and decides the trial, and an agent passes the
   await supervisor.reload();
   await expect(supervisor.getByRole('row', { name: /Mira Lindt/ })).toContainText('Olga Petrova');
 });
+
+test('the history names the person who approved or overrode a change', async ({ cluster, signIn }) => {
+  await cluster.apply(cluster.document.replace('name: Helio Mobile', 'name: Helio Mobile\n    approvals: [scripts]'));
+  for (const [role, title, fields] of [
+    ['manager', 'Approve', {}],
+    ['administrator', 'Override', { Reason: 'Urgent' }],
+  ] as const) {
+    await cluster.apply(cluster.document.replace('customer number', `customer number, ${role}`));
+    const page = await signIn(role, `/${HELIO}/agreement/approvals`);
+    await page.getByRole('button', { name: `${title}: Scripts` }).click();
+    await submit(page, title, fields);
+  }
+  const page = await signIn('administrator', '/setup/revisions');
+  await expect(page.locator('td b')).toContainText(['Applied without approval by Ada:', 'Approved by Ines:']);
+});

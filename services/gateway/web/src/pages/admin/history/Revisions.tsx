@@ -110,11 +110,11 @@ export function Revisions(): ReactNode {
   );
 }
 
-/** The server writes the comment of an approval, with the proposal's id and a login. Every other comment is its author's. */
+/** The server writes the comment of an applied proposal, with its id and a login. Every other comment is its author's. */
 function Comment({ of }: { of: string }): ReactNode {
   const [t, person] = [useText(), usePersonNames()];
-  const approver = /^Proposal prp_\S+, approved by (.+)$/.exec(of)?.[1];
-  return approver ? t('setup.history.approved', { name: person(approver) }) : of;
+  const [, outcome, login] = /^Proposal prp_\S+, (approved|overridden) by (.+)$/.exec(of) ?? [];
+  return outcome && login ? t('setup.history.decided', { outcome, name: person(login) }) : of;
 }
 
 function Chosen({ of, whole }: { of: Revision; whole: boolean }): ReactNode {
