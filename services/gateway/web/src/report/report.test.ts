@@ -87,6 +87,12 @@ test('after a transfer the conversation goes on during the first agent’s wrap-
   expect(drawn(transfer, 999_000)).toEqual(['talking 0-10', 'hold 10-30', 'talking 30-90']);
 });
 
+test('a scheduled callback is drawn from when it is due', () => {
+  const scheduled = [fact('ContactArrived', 0), fact('CallbackPromised', 0)];
+  expect(drawn(scheduled, 999_000)).toEqual([]);
+  expect(drawn([...scheduled, fact('ContactQueueRequested', 900)], 999_000)).toEqual(['waiting 900-999']);
+});
+
 test('an item draws the seconds that its price counts, and none that are not known', () => {
   const item = { causeEventIds: ['evt_12', 'evt_230'], measuredMs: '188000' };
   const parts = [span(98, 129), span(12, 98), span(129, 200)].map(({ from, to }) => ({

@@ -13,7 +13,7 @@ export interface Phase extends Span {
   kind: Kind;
 }
 
-/** What the caller does from a fact on; `null` once the caller is gone. */
+/** What the caller does from a fact on; `null` while the caller is off the line. */
 const CALLER: Record<string, Kind | null> = {
   ContactArrived: 'greeting',
   ContactQueueRequested: 'waiting',
@@ -22,6 +22,7 @@ const CALLER: Record<string, Kind | null> = {
   OutsideConnected: 'talking',
   LegHeld: 'hold',
   LegRetrieved: 'talking',
+  CallbackPromised: null,
   ContactEnded: null,
 };
 
