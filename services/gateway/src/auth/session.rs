@@ -168,10 +168,7 @@ async fn make_link(gateway: &Gateway, request: Request<Body>) -> Result<Response
 
 async fn sign_in(gateway: &Gateway, request: Request<Body>) -> Result<Response, Problem> {
     let (head, body) = request.into_parts();
-    if !gateway.following.is_ready() {
-        let detail = "the gateway does not know the people now";
-        return Err(Problem::new(StatusCode::SERVICE_UNAVAILABLE, "NOT_READY", detail));
-    }
+    knows_people(gateway)?;
     let address = gateway.address(&head.extensions, &head.headers);
     let login = match read(&receive(gateway, &head.headers, body).await?)? {
         SignIn::Password { .. } if !gateway.passwords => return Err(refused()),
@@ -306,6 +303,15 @@ fn pass(gateway: &Gateway, kind: PassKind, login: &str) -> Option<(SessionToken,
 /// One answer for an unknown login, a wrong password and a link that was used.
 pub(super) fn refused() -> Problem {
     Problem::new(StatusCode::UNAUTHORIZED, "SIGN_IN_REFUSED", "no person signs in with this")
+}
+
+/// A gateway that has not read the directory would take a valid password or link for a wrong one.
+pub(super) fn knows_people(gateway: &Gateway) -> Result<(), Problem> {
+    if !gateway.following.is_ready() {
+        let detail = "the gateway does not know the people now";
+        return Err(Problem::new(StatusCode::SERVICE_UNAVAILABLE, "NOT_READY", detail));
+    }
+    Ok(())
 }
 
 pub(super) fn read<T: for<'a> Deserialize<'a>>(body: &[u8]) -> Result<T, Problem> {

@@ -8,16 +8,23 @@ use axum::response::Response;
 use http::request::Parts;
 use http::{Request, StatusCode};
 use serde::Deserialize;
+use serde_json::json;
 use tonic::Code;
 use trunkline_directory_api::v1::SetUpClusterRequest;
 use trunkline_runtime::password;
 use trunkline_runtime_host::session_token::PassKind;
 
 use super::audit::Actor;
-use super::session::{caught_up, entered, read, refused};
+use super::session::{caught_up, entered, knows_people, read, refused};
 use crate::Gateway;
-use crate::json_body::receive;
+use crate::json_body::{fresh_json, receive};
 use crate::problem::Problem;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Invitation {
+    link: String,
+}
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -39,36 +46,50 @@ struct ClusterSetup {
     language: String,
 }
 
+fn link_void() -> Problem {
+    let detail = "this link was used, is too old, or was replaced: ask for another one";
+    Problem::new(StatusCode::UNAUTHORIZED, "LINK_VOID", detail)
+}
+
+fn invited_login(gateway: &Gateway, link: &str) -> Result<String, Problem> {
+    if !gateway.passwords {
+        return Err(refused());
+    }
+    knows_people(gateway)?;
+    let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
+    let (token, _) = keys.person(PassKind::Password, link, now).ok_or_else(link_void)?;
+    Ok(token.login)
+}
+
+/// Answers with the login that an invitation is for, and leaves the link valid. A POST keeps the link out of access logs.
+pub(crate) async fn check_invitation(
+    State(gateway): State<Arc<Gateway>>,
+    request: Request<Body>,
+) -> Result<Response, Problem> {
+    let (head, body) = request.into_parts();
+    let Invitation { link } = read(&receive(&gateway, &head.headers, body).await?)?;
+    Ok(fresh_json(json!({ "login": invited_login(&gateway, &link)? }).to_string()))
+}
+
 /// Sets the password that an invited person chose, and signs the person in.
 pub(crate) async fn set_password(
     State(gateway): State<Arc<Gateway>>,
     request: Request<Body>,
 ) -> Result<Response, Problem> {
-    if !gateway.passwords {
-        return Err(refused());
-    }
     let (head, body) = request.into_parts();
     let NewPassword { link, password } = read(&receive(&gateway, &head.headers, body).await?)?;
-    let void = || {
-        let detail = "this link was used, is too old, or was replaced: ask for another one";
-        Problem::new(StatusCode::UNAUTHORIZED, "LINK_VOID", detail)
-    };
     // Check the link before hashing the password, so that a stranger cannot keep the gateway busy.
-    let now = gateway.platform.clock.now();
-    gateway.keys.read().person(PassKind::Password, &link, now).ok_or_else(void)?;
+    invited_login(&gateway, &link)?;
     let hash = hashed(&gateway, password).await?;
     let login = gateway.upstreams.set_password(&link, &hash).await.map_err(|status| match status.code() {
-        Code::FailedPrecondition => void(),
+        Code::FailedPrecondition => link_void(),
         _ => Problem::of("directory", &status),
     })?;
     sign_in(&gateway, &head, "password_set", &login, &hash).await
 }
 
-/// Gives an empty cluster its operator and its first administrator, and signs that person in.
-pub(crate) async fn set_up(
-    State(gateway): State<Arc<Gateway>>,
-    request: Request<Body>,
-) -> Result<Response, Problem> {
+/// Refuses once the cluster has a configuration.
+pub(crate) async fn check_setup(State(gateway): State<Arc<Gateway>>) -> Result<Response, Problem> {
     if gateway.keys.read().directory().revision() > 0 {
         return Err(Problem::new(
             StatusCode::CONFLICT,
@@ -76,6 +97,15 @@ pub(crate) async fn set_up(
             "the cluster is set up already: sign in",
         ));
     }
+    Ok(fresh_json(json!({}).to_string()))
+}
+
+/// Gives an empty cluster its operator and its first administrator, and signs that person in.
+pub(crate) async fn set_up(
+    State(gateway): State<Arc<Gateway>>,
+    request: Request<Body>,
+) -> Result<Response, Problem> {
+    check_setup(State(gateway.clone())).await?;
     if !gateway.passwords {
         let detail = "gateway.passwords is off: set the cluster up with `trunkline apply`";
         return Err(Problem::new(StatusCode::FORBIDDEN, "PASSWORDS_OFF", detail));

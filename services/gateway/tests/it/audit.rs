@@ -72,11 +72,16 @@ async fn a_link_sets_a_password_and_signs_its_person_in() {
         let body = json!({ "link": link, "password": password }).to_string();
         scene.raw(&head("POST", "/session/password", "x-trunkline-portal: 1\r\n", &body)).await
     };
+    let check = async |link: &str| {
+        scene.raw(&head("POST", "/session/invitation", "", &json!({ "link": link }).to_string())).await
+    };
     let good = link("reader", now + Millis(600_000));
+    assert_eq!(check(&good).await.json(), json!({ "login": "reader" }));
     assert_eq!(set(&good, "short").await.problem(), (400, "PASSWORD_TOO_SHORT".to_owned()));
     let late = link("reader", now);
     for void in [late.as_str(), "pass-1", "", &good.replace("pass", "past")] {
         assert_eq!(set(void, "a long sentence").await.problem(), (401, "LINK_VOID".to_owned()), "{void}");
+        assert_eq!(check(void).await.problem(), (401, "LINK_VOID".to_owned()), "{void}");
     }
     let answer = set(&good, "a long sentence").await;
     assert_eq!((answer.status, &answer.json()["role"]), (200, &json!("reader")), "{answer:?}");
@@ -84,4 +89,5 @@ async fn a_link_sets_a_password_and_signs_its_person_in() {
     assert_eq!(sign_in(&scene, "reader", PASSWORD).await.status, 401);
     assert_eq!(sign_in(&scene, "reader", "a long sentence").await.status, 200);
     assert_eq!(set(&good, "another sentence").await.problem().1, "LINK_VOID", "it counts once");
+    assert_eq!(check(&good).await.problem().1, "LINK_VOID");
 }

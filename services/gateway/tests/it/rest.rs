@@ -361,6 +361,8 @@ async fn a_gateway_that_cannot_know_the_keys_says_so_and_lets_nobody_in() {
     let scene = Scene::over(GatewayConfig::default(), Arc::new(Damaged), data).await;
     let answer = scene.get(OPERATOR, "/v1/queues").await;
     assert_eq!(answer.problem(), problem(503, "NOT_READY"));
+    let invited = scene.post("", "/session/invitation", r#"{"link":"pass-1"}"#).await;
+    assert_eq!(invited.problem(), problem(503, "NOT_READY"), "the link may be valid");
     assert!(!scene.health.ready());
     assert!(scene.shutdown.drained(PATIENCE).await.is_empty());
 }

@@ -24,12 +24,23 @@ export const waysQuery = queryOptions({
   staleTime: Infinity,
 });
 
-/** The answer sets the cookie. */
-async function enter(path: string, by: object): Promise<void> {
+async function post(path: string, by: object): Promise<Response> {
   const headers = { 'content-type': 'application/json', 'x-trunkline-portal': '1' };
   const response = await fetch(path, { method: 'POST', headers, body: JSON.stringify(by) });
   if (!response.ok) throw await Problem.of(response);
+  return response;
+}
+
+/** The answer sets the cookie. */
+async function enter(path: string, by: object): Promise<void> {
+  await post(path, by);
   session.enterByCookie();
+}
+
+/** Fails with `LINK_VOID` when the invitation was used or has expired. */
+export async function invitedLogin(link: string): Promise<string> {
+  const response = await post('/session/invitation', { link });
+  return ((await response.json()) as { login: string }).login;
 }
 
 export const signIn = (by: { login: string; password: string } | { link: string }): Promise<void> =>
@@ -38,6 +49,8 @@ export const signIn = (by: { login: string; password: string } | { link: string 
 /** Gives the person of an invitation a password, and signs the person in. */
 export const choosePassword = (link: string, password: string): Promise<void> =>
   enter('/session/password', { link, password });
+
+export const isSetUp = async (): Promise<boolean> => (await fetch('/session/setup')).status === 409;
 
 /** Gives an empty cluster its operator and first administrator, and signs that person in. */
 export const setUpCluster = (fields: object): Promise<void> => enter('/session/setup', fields);

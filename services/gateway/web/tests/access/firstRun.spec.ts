@@ -38,4 +38,8 @@ test('the printed link makes the first administrator, in Russian @short', async 
     language: 'ru',
     timeZone: 'Asia/Yekaterinburg',
   });
+
+  const late = await signIn(null, link, { language: 'ru' });
+  await expect(late.getByText('Кластер уже настроен')).toBeVisible();
+  await expect(late.locator('form')).toHaveCount(0);
 });

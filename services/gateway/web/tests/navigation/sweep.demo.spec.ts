@@ -129,7 +129,8 @@ for (const language of ['en', 'ru'] as const) {
     }
     const page = await signIn(null, '/', options);
     await page.locator('h1').waitFor();
-    for (const at of ['/', '/welcome#pass-none']) await sweep.visit(page, 'signed out', at);
+    const invitation = await cluster.post('/v1/people/{login}:invite', TEAM_LEAD);
+    for (const at of ['/welcome#pass-none', '/', invitation.path]) await sweep.visit(page, 'signed out', at);
 
     expect.soft([...sweep.faults].map(([fault, place]) => `${place}: ${fault}`)).toEqual([]);
     const routes = await (await routerOf(page)).evaluate((it) => Object.keys(it.routesByPath));

@@ -5,9 +5,12 @@ import { expect, test, type SignIn } from '../support/fixtures';
 import { MailServer } from './mailServer';
 import { button, downloaded } from './steps';
 
-/** Follows the link in a text, and chooses a password. */
-async function accept(signIn: SignIn, text = '') {
-  const page = await signIn(null, /http[^\s"]+#[^\s"]+/.exec(text)![0]);
+const linkIn = (text = '') => /http[^\s"]+#[^\s"]+/.exec(text)![0];
+
+/** Follows an invitation, and chooses a password. */
+async function accept(signIn: SignIn, link: string, login: string) {
+  const page = await signIn(null, link);
+  await expect(page.getByLabel('Login')).toHaveValue(login);
   await page.getByLabel('Password, at least').fill('a long enough password');
   await page.getByLabel('The same again').fill('a long enough password');
   await button(page, 'Save and sign in').click();
@@ -28,10 +31,13 @@ test('an agent signs in with a link from the file @short', async ({ signIn }) =>
   expect(headings).toBe('"Name","Login","Link","Valid until"');
   expect(rows).toHaveLength(3);
 
-  const desk = await accept(
-    signIn,
-    rows.find((it) => it.startsWith('"Vera Schneider","vera"')),
-  );
+  const link = linkIn(rows.find((it) => it.startsWith('"Vera Schneider","vera"')));
+  const desk = await accept(signIn, link, 'vera');
+  await expect(button(desk, 'Start shift')).toBeVisible();
+  await desk.goto(link);
+  await expect(desk.getByText('This link was used')).toBeVisible();
+  await expect(desk.locator('form')).toHaveCount(0);
+  await desk.getByRole('link', { name: 'Sign in' }).click();
   await expect(button(desk, 'Start shift')).toBeVisible();
   await button(page.getByRole('dialog'), 'Close').click();
   await button(page, 'Invite').click();
@@ -73,7 +79,7 @@ mailTest('e-mails pass a refused recipient, stop at an outage, and go out once',
   const rows = (await downloaded(page, 'Download the unsent')).trim().split('\r\n');
   expect(rows.map((it) => it.split(',')[0])).toEqual(['"Name"', '"Ada"', `"'=bea"`]);
 
-  const invited = await accept(signIn, mail.mails[0]?.text);
+  const invited = await accept(signIn, linkIn(mail.mails[0]?.text), 'cem@n.example');
   expect(await (await invited.request.get('/session')).json()).toMatchObject({ name: '=cem' });
   await page.goto('/setup/audit');
   await expect(page.getByRole('row', { name: 'sent an invitation by e-mail' })).toHaveCount(5);

@@ -1,8 +1,9 @@
-import { useMutation } from '@tanstack/react-query';
-import { useNavigate } from '@tanstack/react-router';
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { Link, useNavigate } from '@tanstack/react-router';
 import { useEffect, useState, type FormEvent, type ReactNode } from 'react';
 
-import { choosePassword, setUpCluster } from '../../api/signIn';
+import { Problem } from '../../api/problem';
+import { choosePassword, invitedLogin, isSetUp, setUpCluster } from '../../api/signIn';
 import { useText } from '../../i18n/text';
 import { Failed, Refusal } from '../../parts/Why';
 import { useLanguage } from '../shell/Language';
@@ -46,6 +47,18 @@ export function Welcome(): ReactNode {
       await navigate({ to: first ? '/setup/start' : '/', replace: true });
     },
   });
+  // Saving uses the link up, which is no reason to report it.
+  const checking = !choosing.isPending && !choosing.isSuccess;
+  const setUp = useQuery({ queryKey: ['setUp'], queryFn: isSetUp, enabled: checking && first });
+  const login = useQuery({
+    queryKey: ['invitation', link],
+    queryFn: () => invitedLogin(link),
+    enabled: checking && !first && link !== '',
+  });
+  const used = first ? setUp.data : login.error instanceof Problem && login.error.reason === 'LINK_VOID';
+  const [lead, usedLead] = first
+    ? (['firstRun.lead', 'refusal.ALREADY_SET_UP'] as const)
+    : ([link ? 'welcome.lead' : 'welcome.noLink', 'welcome.used'] as const);
   const choose = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     choosing.mutate(new FormData(event.currentTarget));
@@ -53,10 +66,20 @@ export function Welcome(): ReactNode {
   return (
     <main id="main" className="signin">
       <h1>{title}</h1>
-      <p className="lead">{t(first ? 'firstRun.lead' : link ? 'welcome.lead' : 'welcome.noLink')}</p>
-      {link && (
+      <p className="lead" role="status">
+        {t(used ? usedLead : lead)}
+      </p>
+      {used && <Link to="/">{t('signin.enter')}</Link>}
+      {link && !used && (
         <form onSubmit={choose}>
-          {first && <SetupFields />}
+          {first ? (
+            <SetupFields />
+          ) : (
+            <>
+              <label htmlFor="login">{t('signin.login')}</label>
+              <input id="login" autoComplete="username" value={login.data ?? ''} readOnly />
+            </>
+          )}
           <label htmlFor="password">{t('welcome.password', { count: LETTERS_MIN })}</label>
           <input
             id="password"
