@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-DB9PLOu0.js";

@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-DV2ouC9x.js";

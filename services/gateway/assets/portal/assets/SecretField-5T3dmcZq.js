@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-L5-18Ca7.js";

@@ -1,1 +1,0 @@
-export{t as Timeline}from"./Timeline-CHU6Xd67.js";

@@ -1,0 +1,1 @@
+export{t as Timeline}from"./Timeline-Pq2lX1BQ.js";

@@ -1,1 +1,0 @@
-export{r as signIn}from"./signIn-CT2LpPP0.js";
