@@ -72,19 +72,14 @@ export const AGENT_ROWS: RowTests = {
   },
 
   'calling a lead with preview': async (page, cluster) => {
-    // On a slow machine Anna's next customer calls before the click.
-    const answer = button(page.getByRole('main'), /^Answer/);
-    await page.addLocatorHandler(answer, async () => {
-      await answer.click();
-      await button(page.getByRole('main'), /^Hang up/).click();
-      await page.getByLabel('Question answered').check();
-      await button(page, /^Finish wrap-up/).click();
-    });
-    await startShift(page, true);
+    await button(page, 'Start shift').click();
+    await button(page, /^Use this browser/).click();
+    await page.getByRole('region', { name: 'Browser phone' }).getByText('Ready in this tab').waitFor();
     await button(page, 'Next lead: After the trip').click();
     await expect(page.getByRole('main')).toContainText(/K-\d+/);
-    await page.removeLocatorHandler(answer);
     await button(page, 'Call').click();
+    await expect(page.getByRole('main')).toContainText('The call begins as soon as your line is free');
+    await button(page, /^Available/).click();
     await until('the lead has answered', async () => {
       const { contacts } = await cluster.get('/v1/companies/{company_id}/contacts', {
         ...AURORA,
