@@ -75,6 +75,7 @@ impl Service {
             let message = "not every voter takes part in the rules of this command yet";
             return Err(status_of(RejectionKind::FailedPrecondition, "FEATURE_LEVEL", message));
         }
+        let proposed = tokio::time::Instant::now();
         let (outcome, answer) = match self.consensus.propose(party, command.command_id.as_str(), logged).await
         {
             Ok((_, Ok(done))) => ("done", Ok(done)),
@@ -88,6 +89,7 @@ impl Service {
         }
         let labels = [("command", name), ("outcome", outcome)];
         self.telemetry.counter(names::COMMANDS_APPLIED, &labels).inc();
+        self.telemetry.histogram(names::COMMAND_DURATION, &[]).observe(proposed.elapsed());
         answer
     }
 

@@ -38,6 +38,13 @@ use crate::server::runtimes::Runtimes;
 /// silent may keep one for longer.
 const CLIENTS_END_WITHIN: Duration = Duration::from_secs(2);
 
+/// The version in metrics and load reports. It names a debug build, whose speed says little about a release.
+const BUILD_VERSION: &str = if cfg!(debug_assertions) {
+    concat!(env!("CARGO_PKG_VERSION"), " (debug build)")
+} else {
+    env!("CARGO_PKG_VERSION")
+};
+
 #[derive(Parser)]
 #[command(name = "trunkline", version, about = "Run and inspect a contact-centre cluster")]
 struct Cli {

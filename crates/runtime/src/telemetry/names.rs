@@ -55,6 +55,7 @@ metrics! {
     RAFT_LEADS "trunkline.agent_state.raft.leads" "1 while this replica leads, else 0.";
     RAFT_TERM "trunkline.agent_state.raft.term" "The current Raft term.";
     COMMANDS_APPLIED "trunkline.agent_state.commands.applied" "Commands applied, by command and outcome.";
+    COMMAND_DURATION "trunkline.agent_state.command.duration" "How long commands took from their proposal to their answer.";
     OUTBOX_LAG "trunkline.agent_state.outbox.lag" "Raft indexes applied and not yet published.";
     LEASES_HELD "trunkline.agent_state.leases.held" "Leases held now.";
     LEASES_VACANT "trunkline.agent_state.leases.vacant" "Leases that had a holder and have none now, by kind; not those of media nodes.";
@@ -102,6 +103,7 @@ metrics! {
     HTTP_REQUESTS "trunkline.gateway.requests" "Requests answered, by method and status.";
     HTTP_REQUEST_DURATION "trunkline.gateway.request.duration" "How long requests took, by method.";
     // every process
+    BUILD_INFO "trunkline.build.info" "Always 1, with the version and the services of the process.";
     PROCESS_READY "trunkline.process.ready" "1 while /readyz answers 200, else 0.";
     COMPONENT_READY "trunkline.component.ready" "1 while a component of the process is ready, else 0, by component.";
     CERTIFICATE_EXPIRY "trunkline.tls.certificate.expiry_timestamp_seconds" "Unix time at which a certificate expires, by certificate.";

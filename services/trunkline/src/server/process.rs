@@ -123,6 +123,9 @@ pub(crate) async fn run(
     // Without an endpoint no spans are exported, but facts still carry the trace context of their decision.
     let telemetry = Telemetry::start(&config.telemetry, "trunkline", node_id.as_str())
         .map_err(|error| Failure::usage(error.to_string()))?;
+    let names: Vec<&str> = services.iter().map(|it| it.name()).collect();
+    let labels = [("version", crate::BUILD_VERSION), ("services", &names.join(","))];
+    telemetry.gauge(telemetry::names::BUILD_INFO, &labels).set(1);
 
     let mut listeners = Listeners::bind(&config, services)?;
     let grpc = listeners.addresses()?;
