@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use http::{Request, Response, StatusCode};
+use http_body_util::combinators::BoxBody;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::connect::HttpConnector;
@@ -124,17 +125,31 @@ impl HttpClient {
         begun_within: Duration,
         silence_max: Duration,
     ) -> Result<Response<Bytes>, HttpError> {
-        let begun = tokio::time::timeout(begun_within, self.begin(request)?).await;
         let ((head, mut body), mut content) =
-            (begun.map_err(|_| HttpError::TimedOut)??.into_parts(), Vec::new());
-        while let Some(frame) =
-            tokio::time::timeout(silence_max, body.frame()).await.map_err(|_| HttpError::TimedOut)?
-        {
-            let frame =
-                frame.map_err(|error| HttpError::Body { status: head.status, reason: error.to_string() })?;
-            content.extend_from_slice(&frame.into_data().unwrap_or_default());
+            (self.stream(request, begun_within).await?.into_parts(), Vec::new());
+        while let Some(chunk) = body.next(silence_max).await? {
+            content.extend_from_slice(&chunk);
         }
         Ok(Response::from_parts(head, content.into()))
+    }
+
+    /// Sends a request to a server that the operator named, and returns once the response has begun.
+    ///
+    /// # Errors
+    /// When it does not begin within `begun_within`.
+    pub async fn stream(
+        &self,
+        request: Request<Bytes>,
+        begun_within: Duration,
+    ) -> Result<Response<BodyStream>, HttpError> {
+        let begun = tokio::time::timeout(begun_within, self.begin(request)?).await;
+        let response = begun.map_err(|_| HttpError::TimedOut)??;
+        let status = response.status();
+        Ok(response.map(|body| {
+            BodyStream(
+                body.map_err(move |error| HttpError::Body { status, reason: error.to_string() }).boxed(),
+            )
+        }))
     }
 
     fn begin(&self, request: Request<Bytes>) -> Result<ResponseFuture, HttpError> {
@@ -143,6 +158,21 @@ impl HttpClient {
             (self.check)(ip).map_err(HttpError::Forbidden)?;
         }
         Ok(self.client.request(request.map(Full::new)))
+    }
+}
+
+/// The body of a response, as it arrives.
+pub struct BodyStream(BoxBody<Bytes, HttpError>);
+
+impl BodyStream {
+    /// The next bytes; `None` at the end.
+    ///
+    /// # Errors
+    /// When the body breaks off, or stops for `silence_max`.
+    pub async fn next(&mut self, silence_max: Duration) -> Result<Option<Bytes>, HttpError> {
+        let frame =
+            tokio::time::timeout(silence_max, self.0.frame()).await.map_err(|_| HttpError::TimedOut)?;
+        Ok(frame.transpose()?.map(|it| it.into_data().unwrap_or_default()))
     }
 }
 
