@@ -97,6 +97,16 @@ impl Audio {
         self.state.lock().remote = Some(remote);
     }
 
+    /// Waits for the other party's first frame, and returns when it arrived. Cancel-safe.
+    pub(crate) async fn first_heard(&self) -> Instant {
+        loop {
+            if let Some((first, _)) = self.reception().period {
+                return first;
+            }
+            tokio::time::sleep(FRAME).await;
+        }
+    }
+
     pub(crate) fn reception(&self) -> Reception {
         self.state.lock().reception
     }

@@ -11,11 +11,12 @@ use crate::audio::{Audio, Quality};
 use crate::generator::{Generator, LiveCall, PhoneEvent, Stop};
 use crate::plan::PlannedCall;
 use crate::sip::{Dialog, TRANSACTION_TIMEOUT};
+use crate::workload::Workload;
 
 /// How long a media node may leave an INVITE without any response before the next node is tried.
 const FAILOVER_AFTER: Duration = Duration::from_secs(3);
 /// A conversation of this length fails if a party never heard the other.
-const MUTE_MAX: Duration = Duration::from_secs(5);
+pub(crate) const MUTE_MAX: Duration = Duration::from_secs(5);
 /// Events of phones that may wait for their caller.
 const EVENT_COUNT_MAX: usize = 64;
 
@@ -24,12 +25,16 @@ pub(crate) enum Outcome {
     Completed,
     Abandoned,
     Failed(Failure),
+    /// A lead let the phone ring.
+    Unanswered,
     Interrupted,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Failure {
     Refused(u16),
+    Http(u16),
+    Undelivered,
     Timeout,
     DroppedWaiting,
     DroppedTalking,
@@ -42,6 +47,8 @@ impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Refused(status) => return write!(f, "sip_{status}"),
+            Self::Http(status) => return write!(f, "http_{status}"),
+            Self::Undelivered => "undelivered",
             Self::Timeout => "timeout",
             Self::DroppedWaiting => "dropped_waiting",
             Self::DroppedTalking => "dropped_talking",
@@ -52,6 +59,7 @@ impl fmt::Display for Failure {
     }
 }
 
+/// What a customer experienced. In a chat, the first message stands for the INVITE, and the offer at the desk for the ringing.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct CallRecord {
     /// The first INVITE, from the start of the run.
@@ -64,8 +72,14 @@ pub(crate) struct CallRecord {
     pub ring: Option<Duration>,
     /// From the first INVITE until an agent was connected.
     pub wait: Option<Duration>,
+    /// Of a chat, the longest time until a message was shown to the other side.
+    pub delivery: Option<Duration>,
+    /// From a lead's answer until it heard the agent.
+    pub connect: Option<Duration>,
     /// From the first INVITE to the end.
     pub length: Duration,
+    /// How long the plan lets it ring and talk.
+    pub planned_work: Option<Duration>,
     pub quality: Option<Quality>,
     pub outcome: Outcome,
 }
@@ -73,7 +87,29 @@ pub(crate) struct CallRecord {
 impl CallRecord {
     pub(crate) const fn new(began: Duration, lag: Duration) -> Self {
         let (length, outcome) = (Duration::ZERO, Outcome::Interrupted);
-        Self { began, lag, setup: None, ring: None, wait: None, length, quality: None, outcome }
+        Self {
+            began,
+            lag,
+            setup: None,
+            ring: None,
+            wait: None,
+            delivery: None,
+            connect: None,
+            length,
+            planned_work: None,
+            quality: None,
+            outcome,
+        }
+    }
+
+    /// When an agent was occupied with it, from the start of the run.
+    pub(crate) fn with_agent(&self) -> Option<[Duration; 2]> {
+        // An agent stands by while a lead's phone rings.
+        let outbound = self.connect.is_some() || self.outcome == Outcome::Unanswered;
+        let from = if outbound { Duration::ZERO } else { self.setup? + self.ring? };
+        // A contact that a slow cluster prolongs shows no lack of agents.
+        let until = self.planned_work.map_or(self.length, |it| self.length.min(from + it.mul_f64(1.25)));
+        Some([self.began + from, self.began + until])
     }
 }
 
@@ -152,7 +188,7 @@ impl Caller<'_> {
                     PhoneEvent::Rang(at) => record.ring = record.ring.or(Some(at - queued_at)),
                     PhoneEvent::Answered(at, audio) => {
                         record.wait = Some(at - self.began);
-                        self.generator.connect();
+                        self.generator.connect(Workload::Calls);
                         return Ok((at, audio));
                     }
                 },

@@ -1,11 +1,12 @@
-//! The few REST requests of a load test: configuration, and agents' sessions.
+//! The REST requests and event streams of a load test.
 
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use http::header::{AUTHORIZATION, CONTENT_TYPE};
-use http::{Method, Request, StatusCode};
+use http::{HeaderName, Method, Request, StatusCode};
 use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
 use trunkline_https::HttpClient;
 
 use crate::LoadError;
@@ -18,21 +19,53 @@ const EDIT_COUNT_MAX: usize = 2_000;
 /// How long the services may take to learn of a new agent, or to finish a failover.
 pub(crate) const SETTLES_WITHIN: Duration = Duration::from_secs(60);
 pub(crate) const RETRY_AFTER: Duration = Duration::from_millis(250);
+/// How long a request of a chat is repeated during an outage.
+const OUTAGE_MAX: Duration = Duration::from_secs(30);
+const RECONNECT_AFTER: Duration = Duration::from_secs(1);
 
-/// A client of the gateway with an operator's key.
+/// A client of the gateway with an operator's key, or with a visitor's token.
+#[derive(Clone)]
 pub(crate) struct Gateway {
-    client: HttpClient,
+    pub client: HttpClient,
     url: String,
-    key: String,
+    credential: (HeaderName, String),
 }
 
 /// A request that had no success.
-struct Problem {
+pub(crate) struct Problem {
     /// `None` without a response.
-    status: Option<StatusCode>,
+    pub status: Option<StatusCode>,
     /// The gateway's code, such as `ALREADY_SIGNED_IN`.
-    reason: String,
-    text: String,
+    pub reason: String,
+    pub text: String,
+}
+
+impl Problem {
+    /// Whether a browser would try again.
+    pub(crate) fn transient(&self) -> bool {
+        self.status.is_none_or(|it| it.is_server_error())
+    }
+
+    /// Whether it is transient, a definition may be too new to be known, or the rate limit applies.
+    pub(crate) fn unsettled(&self) -> bool {
+        self.transient() || self.status.is_some_and(|it| matches!(it.as_u16(), 404 | 429))
+    }
+
+    fn unanswered(url: &str, error: &(dyn std::error::Error + 'static)) -> Self {
+        let causes: Vec<String> =
+            std::iter::successors(Some(error), |it| (*it).source()).map(ToString::to_string).collect();
+        Self { status: None, reason: String::new(), text: format!("{url}: {}", causes.join(": ")) }
+    }
+
+    fn refused(url: &str, status: StatusCode, body: &[u8]) -> Self {
+        let body: Value = serde_json::from_slice(body).unwrap_or_default();
+        let detail = body["detail"].as_str().unwrap_or("this is no answer of a Trunkline gateway");
+        Self {
+            status: Some(status),
+            reason: text(&body, "reason"),
+            text: format!("{url}: {status}: {detail}"),
+        }
+    }
 }
 
 impl From<Problem> for LoadError {
@@ -50,41 +83,97 @@ impl Gateway {
             return Err(LoadError::Refused(why.to_owned()));
         }
         let client = HttpClient::new().map_err(|error| LoadError::Failed(error.to_string()))?;
-        Ok(Self { client, url: url.trim_end_matches('/').to_owned(), key: key.to_owned() })
+        Ok(Self {
+            client,
+            url: url.trim_end_matches('/').to_owned(),
+            credential: (AUTHORIZATION, format!("Bearer {key}")),
+        })
     }
 
-    async fn send(&self, path: &str, body: Option<&Value>) -> Result<Value, Problem> {
-        let url = format!("{}{path}", self.url);
-        let unanswered = |error: &(dyn std::error::Error + 'static)| {
-            let causes: Vec<String> =
-                std::iter::successors(Some(error), |it| (*it).source()).map(ToString::to_string).collect();
-            Problem { status: None, reason: String::new(), text: format!("{url}: {}", causes.join(": ")) }
-        };
-        let request = Request::builder()
+    /// A client of the chat widget's routes. Only the holder of the key can derive its token.
+    pub(crate) fn as_visitor(&self, name: &str) -> Self {
+        let token = hex::encode(Sha256::digest(format!("trunkline load:{name}:{}", self.credential.1)));
+        Self { credential: (HeaderName::from_static("x-visitor-token"), token), ..self.clone() }
+    }
+
+    /// A POST with a body, and otherwise a GET.
+    fn request(&self, url: &str, body: Option<&Value>) -> Result<Request<Bytes>, Problem> {
+        Request::builder()
             .method(if body.is_some() { Method::POST } else { Method::GET })
-            .uri(&url)
-            .header(AUTHORIZATION, format!("Bearer {}", self.key))
+            .uri(url)
+            .header(&self.credential.0, &self.credential.1)
             .header(CONTENT_TYPE, "application/json")
             .body(body.map_or_else(Bytes::new, |it| it.to_string().into()))
-            .map_err(|error| unanswered(&error))?;
-        let response = self
-            .client
-            .send(request, TIMEOUT, RESPONSE_BYTES_MAX)
-            .await
-            .map_err(|error| unanswered(&error))?;
-        let (status, body) = (response.status(), serde_json::from_slice::<Value>(response.body()).ok());
-        match body {
-            Some(body) if status.is_success() => Ok(body),
-            body => {
-                let body = body.unwrap_or_default();
-                let detail = body["detail"].as_str().unwrap_or("this is no answer of a Trunkline gateway");
-                Err(Problem {
-                    status: Some(status),
-                    reason: text(&body, "reason"),
-                    text: format!("{url}: {status}: {detail}"),
-                })
+            .map_err(|error| Problem::unanswered(url, &error))
+    }
+
+    pub(crate) async fn send(&self, path: &str, body: Option<&Value>) -> Result<Value, Problem> {
+        let url = format!("{}{path}", self.url);
+        let response = self.client.send(self.request(&url, body)?, TIMEOUT, RESPONSE_BYTES_MAX).await;
+        let response = response.map_err(|error| Problem::unanswered(&url, &error))?;
+        match (response.status(), serde_json::from_slice(response.body())) {
+            (StatusCode::NO_CONTENT, _) => Ok(Value::Null),
+            (status, Ok(body)) if status.is_success() => Ok(body),
+            (status, _) => Err(Problem::refused(&url, status, response.body())),
+        }
+    }
+
+    /// A request of the load itself. It is repeated during an outage, and the time counts in the figures.
+    pub(crate) async fn post(&self, path: &str, body: &Value) -> Result<Value, Problem> {
+        self.repeat(path, Some(body), OUTAGE_MAX, Problem::transient).await
+    }
+
+    /// A request before or after the load. It is repeated until the cluster has settled.
+    pub(crate) async fn settled(&self, path: &str, body: Option<&Value>) -> Result<Value, Problem> {
+        self.repeat(path, body, SETTLES_WITHIN, Problem::unsettled).await
+    }
+
+    async fn repeat(
+        &self,
+        path: &str,
+        body: Option<&Value>,
+        within: Duration,
+        passing: fn(&Problem) -> bool,
+    ) -> Result<Value, Problem> {
+        let began = Instant::now();
+        loop {
+            match self.send(path, body).await {
+                Err(problem) if passing(&problem) && began.elapsed() < within => {
+                    tokio::time::sleep(RETRY_AFTER).await
+                }
+                result => return result,
             }
         }
+    }
+
+    /// Follows server-sent events, and reconnects as a browser does. Returns the first problem that is not `passing`.
+    pub(crate) async fn watch(
+        &self,
+        path: &str,
+        passing: fn(&Problem) -> bool,
+        on_event: impl Fn(&Value),
+    ) -> Problem {
+        loop {
+            match self.read_events(&format!("{}{path}", self.url), &on_event).await {
+                Err(problem) if !passing(&problem) => return problem,
+                _ => tokio::time::sleep(RECONNECT_AFTER).await,
+            }
+        }
+    }
+
+    async fn read_events(&self, url: &str, on_event: &impl Fn(&Value)) -> Result<(), Problem> {
+        let unanswered = |error| Problem::unanswered(url, &error);
+        let mut response = self.client.stream(self.request(url, None)?, TIMEOUT).await.map_err(unanswered)?;
+        let (status, mut unread) = (response.status(), Vec::new());
+        // An idle stream repeats its state every few seconds, so a long silence is a dead connection.
+        while let Some(chunk) = response.body_mut().next(TIMEOUT).await.map_err(unanswered)? {
+            unread.extend_from_slice(&chunk);
+            if !status.is_success() || unread.len() > RESPONSE_BYTES_MAX {
+                return Err(Problem::refused(url, status, &unread));
+            }
+            take_events(&mut unread).iter().for_each(on_event);
+        }
+        if status.is_success() { Ok(()) } else { Err(Problem::refused(url, status, &[])) }
     }
 
     pub(crate) async fn definitions(&self) -> Result<Vec<Definition>, LoadError> {
@@ -100,7 +189,7 @@ impl Gateway {
                 keys,
             })
         };
-        listed["definitions"].as_array().into_iter().flatten().map(definition).collect()
+        list(&listed["definitions"]).map(definition).collect()
     }
 
     /// Applies edits in order, in as few revisions as the request size allows.
@@ -132,25 +221,50 @@ impl Gateway {
         self.command(agent_id, "signOut", Some("NOT_SIGNED_IN")).await
     }
 
-    /// Sends a command until it succeeds or is refused with `done`. It is repeated while the agent is too new to be known, the
-    /// rate limit applies, or a service is unavailable.
+    /// A refusal with the reason `done` counts as a success.
     async fn command(&self, agent_id: &str, verb: &str, done: Option<&str>) -> Result<(), LoadError> {
-        let (path, body, began) = (format!("/v1/agents/{agent_id}:{verb}"), json!({}), Instant::now());
-        let transient = |it: StatusCode| matches!(it.as_u16(), 404 | 429 | 500..);
-        loop {
-            match self.send(&path, Some(&body)).await {
-                Err(problem) if done != Some(problem.reason.as_str()) => {
-                    if !problem.status.is_none_or(transient) || began.elapsed() > SETTLES_WITHIN {
-                        return Err(problem.into());
-                    }
-                }
-                _ => return Ok(()),
-            }
-            tokio::time::sleep(RETRY_AFTER).await;
+        match self.settled(&format!("/v1/agents/{agent_id}:{verb}"), Some(&json!({}))).await {
+            Err(problem) if done != Some(problem.reason.as_str()) => Err(problem.into()),
+            _ => Ok(()),
         }
     }
 }
 
-fn text(object: &Value, key: &str) -> String {
+/// Removes the complete lines of an event stream, and returns their data.
+fn take_events(unread: &mut Vec<u8>) -> Vec<Value> {
+    let length = unread.iter().rposition(|it| *it == b'\n').map_or(0, |at| at + 1);
+    let lines = unread.drain(..length);
+    let data = lines.as_slice().split(|it| *it == b'\n').filter_map(|it| it.strip_prefix(b"data:"));
+    data.filter_map(|it| serde_json::from_slice(it).ok()).collect()
+}
+
+pub(crate) fn text(object: &Value, key: &str) -> String {
     object[key].as_str().unwrap_or_default().to_owned()
+}
+
+pub(crate) fn list(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
+}
+
+/// Protobuf's JSON has a 64-bit number as text. An absent one is 0.
+pub(crate) fn count(value: &Value) -> u64 {
+    value.as_u64().or_else(|| value.as_str()?.parse().ok()).unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn events_are_read_wherever_the_chunks_end() {
+        let stream = ": idle\n\ndata: {\"text\": \"é\"}\n\nid: 2\ndata: 12\n\ndata: 3".as_bytes();
+        for size in 1..=stream.len() {
+            let (mut unread, mut events) = (Vec::new(), Vec::new());
+            for chunk in stream.chunks(size) {
+                unread.extend_from_slice(chunk);
+                events.extend(take_events(&mut unread));
+            }
+            assert_eq!(events, [json!({"text": "é"}), json!(12)], "{size}");
+        }
+    }
 }

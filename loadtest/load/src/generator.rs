@@ -1,9 +1,9 @@
-//! Places the calls of a plan on time, and holds what callers and phones share.
+//! Begins the contacts of a plan on time, and holds what the simulated parties share.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -12,10 +12,13 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
+use crate::LoadError;
 use crate::audio::Audio;
 use crate::caller::{self, CallRecord, Outcome};
+use crate::chat::Chats;
 use crate::plan::PlannedCall;
 use crate::sip::Endpoint;
+use crate::workload::Workload;
 
 /// Simulated callers have the country code that ITU-T E.164 keeps in reserve, so no subscriber has their numbers.
 pub(crate) const CALLER_PREFIX: &str = "999";
@@ -33,7 +36,7 @@ pub enum Stop {
     Now,
 }
 
-/// The state of a run. Totals count from its start.
+/// The state of a workload. Totals count from the start of the run.
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 pub struct Progress {
     /// Since the start of the run.
@@ -73,13 +76,13 @@ pub(crate) struct Generator {
     pub nodes: Mutex<Vec<SocketAddr>>,
     /// By the caller's number.
     pub live: Mutex<HashMap<String, LiveCall>>,
-    pub progress: Mutex<Progress>,
+    /// Of each workload in the scenario.
+    pub progress: Mutex<BTreeMap<Workload, Progress>>,
     pub stop: watch::Sender<Stop>,
-    /// Calls at the phones that are not test calls.
-    pub foreign_count: AtomicU64,
+    pub warnings: Mutex<Vec<String>>,
     /// Begins at a value that depends on the time, so that runs do not share numbers.
-    pub caller_count: AtomicU64,
-    pub started_at: Instant,
+    pub serial: AtomicU64,
+    pub started_at: OnceLock<Instant>,
 }
 
 impl Generator {
@@ -93,7 +96,31 @@ impl Generator {
 
     /// A number that no other call of this run has.
     pub(crate) fn caller_number(&self) -> String {
-        format!("+{CALLER_PREFIX}{:011}", self.caller_count.fetch_add(1, Ordering::Relaxed) % 100_000_000_000)
+        format!("+{CALLER_PREFIX}{:011}", self.next_serial() % 100_000_000_000)
+    }
+
+    pub(crate) fn next_serial(&self) -> u64 {
+        self.serial.fetch_add(1, Ordering::Relaxed)
+    }
+
+    /// The zero of the plan, the progress, the metrics and the report. The first use sets it, after the sign-in.
+    pub(crate) fn started_at(&self) -> Instant {
+        *self.started_at.get_or_init(Instant::now)
+    }
+
+    pub(crate) fn plays(&self, workload: Workload) -> bool {
+        self.progress.lock().contains_key(&workload)
+    }
+
+    pub(crate) fn warn(&self, warning: String) {
+        self.warnings.lock().push(warning);
+    }
+
+    /// Stops the run at once. The report has the first reason.
+    pub(crate) fn abort(&self, why: String) {
+        if self.stop.send_replace(Stop::Now) != Stop::Now {
+            self.warn(why);
+        }
     }
 
     /// Resolves once the run has been told to stop at least so far. Cancel-safe.
@@ -102,10 +129,29 @@ impl Generator {
         let _ = self.stop.subscribe().wait_for(|it| *it >= level).await.map(drop);
     }
 
-    /// Places the calls, and returns their records when the last one has ended.
-    pub(crate) async fn play(self: &Arc<Self>, plan: Vec<PlannedCall>) -> Vec<CallRecord> {
-        let (began, mut calls, mut records) =
-            (Instant::now(), JoinSet::new(), Vec::with_capacity(plan.len()));
+    /// Does a part of the preparation, which any stop ends.
+    pub(crate) async fn unless_stopped<T>(
+        &self,
+        work: impl Future<Output = Result<T, LoadError>>,
+    ) -> Result<T, LoadError> {
+        tokio::select! {
+            biased;
+            () = self.stopped(Stop::Finish) => {
+                Err(LoadError::Failed(self.warnings.lock().pop().unwrap_or_else(|| "stopped before the first call".to_owned())))
+            }
+            result = Box::pin(work) => result,
+        }
+    }
+
+    /// Plays a plan that begins at `began`, as calls or else as `chats`. Returns the records when the last contact has ended.
+    pub(crate) async fn play(
+        self: &Arc<Self>,
+        plan: Vec<PlannedCall>,
+        began: Instant,
+        chats: Option<&Arc<Chats>>,
+    ) -> Vec<CallRecord> {
+        let workload = if chats.is_some() { Workload::Chats } else { Workload::Calls };
+        let (mut calls, mut records) = (JoinSet::new(), Vec::with_capacity(plan.len()));
         for (nth, planned) in plan.into_iter().enumerate() {
             let due_at = began + planned.at;
             tokio::select! {
@@ -116,15 +162,17 @@ impl Generator {
             while let Some(ended) = calls.try_join_next() {
                 records.push(ended.expect("a caller neither panics nor is aborted"));
             }
-            let (generator, overloaded) = (Arc::clone(self), calls.len() >= LIVE_COUNT_MAX);
+            let (generator, chats, overloaded) =
+                (Arc::clone(self), chats.cloned(), calls.len() >= LIVE_COUNT_MAX);
             calls.spawn(async move {
-                let mut record = CallRecord::new(generator.started_at.elapsed(), due_at.elapsed());
-                generator.begin();
-                record.outcome = match overloaded {
-                    true => Outcome::Failed(caller::Failure::Generator),
-                    false => caller::call(&generator, nth, planned, &mut record).await,
+                let mut record = generator.begin(workload, due_at);
+                record.planned_work = Some(planned.answer_after + planned.talk);
+                record.outcome = match chats {
+                    _ if overloaded => Outcome::Failed(caller::Failure::Generator),
+                    Some(chats) => Box::pin(chats.play(planned, &mut record)).await,
+                    None => caller::call(&generator, nth, planned, &mut record).await,
                 };
-                generator.end(&record);
+                generator.end(workload, &record);
                 record
             });
         }
@@ -132,39 +180,41 @@ impl Generator {
         records
     }
 
-    fn begin(&self) {
-        let mut progress = self.progress.lock();
-        progress.calls += 1;
-        progress.waiting += 1;
+    fn count(&self, workload: Workload, change: impl FnOnce(&mut Progress)) {
+        change(self.progress.lock().entry(workload).or_default());
     }
 
-    /// Counts a waiting caller as talking.
-    pub(crate) fn connect(&self) {
-        let mut progress = self.progress.lock();
-        progress.waiting -= 1;
-        progress.talking += 1;
+    pub(crate) fn begin(&self, workload: Workload, due_at: Instant) -> CallRecord {
+        self.count(workload, |it| (it.calls, it.waiting) = (it.calls + 1, it.waiting + 1));
+        CallRecord::new(self.started_at().elapsed(), due_at.elapsed())
     }
 
-    fn end(&self, record: &CallRecord) {
-        let mut progress = self.progress.lock();
-        match record.wait {
-            Some(_) => progress.talking -= 1,
-            None => progress.waiting -= 1,
-        }
-        match record.outcome {
-            Outcome::Completed => progress.completed += 1,
-            Outcome::Abandoned => progress.abandoned += 1,
-            Outcome::Failed(_) => progress.failed += 1,
-            Outcome::Interrupted => {}
-        }
+    /// Counts a waiting customer as talking.
+    pub(crate) fn connect(&self, workload: Workload) {
+        self.count(workload, |it| (it.waiting, it.talking) = (it.waiting - 1, it.talking + 1));
+    }
+
+    pub(crate) fn end(&self, workload: Workload, record: &CallRecord) {
+        self.count(workload, |progress| {
+            match record.wait {
+                Some(_) => progress.talking -= 1,
+                None => progress.waiting -= 1,
+            }
+            match record.outcome {
+                Outcome::Completed => progress.completed += 1,
+                Outcome::Abandoned => progress.abandoned += 1,
+                Outcome::Failed(_) => progress.failed += 1,
+                Outcome::Unanswered | Outcome::Interrupted => {}
+            }
+        });
     }
 
     /// Reports the progress at an interval, until it is dropped.
-    pub(crate) async fn report_every(&self, interval: Duration, report: &dyn Fn(Progress)) {
+    pub(crate) async fn report_every(&self, interval: Duration, report: &dyn Fn(Workload, Progress)) {
         loop {
             tokio::time::sleep(interval).await;
-            let progress = *self.progress.lock();
-            report(Progress { seconds: self.started_at.elapsed().as_secs(), ..progress });
+            let (all, seconds) = (self.progress.lock().clone(), self.started_at().elapsed().as_secs());
+            all.into_iter().for_each(|(workload, it)| report(workload, Progress { seconds, ..it }));
         }
     }
 }

@@ -1,14 +1,18 @@
-//! Loads a running cluster with calls, and judges it by what the callers experience.
+//! Loads a running cluster with calls, chats and a campaign, and judges it by what the customers experience.
 //!
-//! The generator uses only what carriers, phones and API clients use: SIP and RTP at the media nodes, and REST at the gateway.
+//! The generator uses only what carriers, phones, API clients and Prometheus use: SIP and RTP at the media nodes, REST at the
+//! gateway, and `/metrics`.
 //! A [`Scenario`] says what to play, [`run`] plays it, and the [`Report`] has the figures and the verdict.
 
 mod audio;
 mod caller;
+mod campaign;
 mod capacity;
+mod chat;
 mod company;
 mod gateway;
 mod generator;
+mod metrics;
 mod phones;
 mod plan;
 mod quantity;
@@ -17,11 +21,13 @@ mod scenario;
 mod session;
 pub mod sip;
 mod thresholds;
+mod workload;
 
 pub use generator::{Progress, Stop};
 pub use report::Report;
 pub use scenario::Scenario;
 pub use session::{Options, run};
+pub use workload::Workload;
 
 /// Why a load test could not be run.
 #[derive(Debug, thiserror::Error)]

@@ -1,7 +1,6 @@
 //! The agents' phones: they stay registered, and answer the test calls.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep, timeout};
@@ -10,8 +9,9 @@ use crate::LoadError;
 use crate::audio::Audio;
 use crate::company::TestAgent;
 use crate::gateway::{RETRY_AFTER, SETTLES_WITHIN};
-use crate::generator::{CALLER_PREFIX, Generator, PhoneEvent, Stop};
+use crate::generator::{CALLER_PREFIX, Generator, PhoneEvent};
 use crate::sip::Dialog;
+use crate::workload::Workload;
 
 /// The registration that a phone asks for, in seconds.
 const EXPIRES_S: u32 = 600;
@@ -19,6 +19,8 @@ const EXPIRES_S: u32 = 600;
 const LINGER: Duration = Duration::from_secs(5);
 /// How long a phone waits after a failed refresh of its registration.
 const REFRESH_RETRY: Duration = Duration::from_secs(5);
+/// The calling user of a campaign's open line.
+const OPEN_LINE_CALLER: &str = "campaign";
 
 /// Registers a phone at the first media node that accepts it, and returns for how many seconds. 0 seconds unregisters it.
 pub(crate) async fn register(
@@ -68,16 +70,30 @@ pub(crate) async fn stay_registered(generator: Arc<Generator>, agent: TestAgent,
     }
 }
 
+/// Keeps a campaign's open line until the media node closes it. Each lead that is connected to it hears its tone.
+async fn stand_by(generator: &Generator, mut line: Dialog) {
+    let Ok(audio) = Audio::open(generator.phones.address.ip()).await else {
+        return line.respond("500 Server Internal Error");
+    };
+    line.audio = Some(Arc::new(audio));
+    if line.answer().await {
+        line.ended().await;
+    }
+}
+
 /// Serves one incoming call to its end.
 pub(crate) async fn answer(generator: Arc<Generator>, mut dialog: Dialog) {
     let rang_at = Instant::now();
     let digits = dialog.caller().unwrap_or_default().trim_start_matches('+').to_owned();
+    if digits == OPEN_LINE_CALLER && generator.plays(Workload::Campaign) {
+        return stand_by(&generator, dialog).await;
+    }
     if !digits.starts_with(CALLER_PREFIX) {
         // A real caller, as after a change of a queue during the run. It goes on to another agent, and the test ends.
         dialog.respond("486 Busy Here");
-        generator.foreign_count.fetch_add(1, Ordering::Relaxed);
-        generator.stop.send_replace(Stop::Now);
-        return;
+        let why =
+            "A call that is no test call rang at a simulated agent. It was declined, and the test stopped.";
+        return generator.abort(why.to_owned());
     }
     let call = generator.live.lock().get(&format!("+{digits}")).cloned();
     let Some(call) = call else {

@@ -7,9 +7,9 @@ use trunkline_model::vocabulary::Millis;
 use trunkline_replay::cdr::{Call, Outcome};
 use trunkline_replay::random::{exponential, uniform};
 
-use crate::scenario::{Arrivals, CallLog, Scenario, Stage};
+use crate::scenario::{Arrivals, CallLog, ChatLoad, Scenario, Stage};
 
-/// The most calls in one run. Each takes about 250 bytes until the report is written.
+/// The most calls in one run. Each takes about 300 bytes until the report is written.
 pub(crate) const CALL_COUNT_MAX: usize = 2_000_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,6 +22,43 @@ pub(crate) struct PlannedCall {
     /// From the INVITE until the caller hangs up, unless an agent has answered.
     pub patience: Duration,
     pub audio: bool,
+}
+
+/// The planned rate over the time of a run.
+#[derive(Debug, Default)]
+pub(crate) enum Schedule {
+    /// The cluster decides it, as in a campaign.
+    #[default]
+    Unplanned,
+    /// Each stage with its start.
+    Stages(Vec<(Duration, Stage)>),
+    /// The calls of a log, in order.
+    Arrivals(Vec<Duration>),
+}
+
+impl Schedule {
+    pub(crate) fn consecutive(stages: &[Stage]) -> Self {
+        let start = |at: &mut Duration, it: &Stage| Some((std::mem::replace(at, *at + it.duration.0), *it));
+        Self::Stages(stages.iter().scan(Duration::ZERO, start).collect())
+    }
+
+    /// How many contacts are planned in the first `seconds`.
+    pub(crate) fn count_within(&self, seconds: f64) -> Option<f64> {
+        let of_stage = |(start, stage): &(Duration, Stage)| {
+            let length = stage.duration.0.as_secs_f64();
+            let part = (seconds - start.as_secs_f64()).min(length);
+            if part > 0.0 {
+                part * (stage.rate + (stage.end_rate() - stage.rate) * part / length / 2.0)
+            } else {
+                0.0
+            }
+        };
+        match self {
+            Self::Unplanned => None,
+            Self::Stages(stages) => Some(stages.iter().map(of_stage).sum()),
+            Self::Arrivals(times) => Some(times.partition_point(|it| it.as_secs_f64() < seconds) as f64),
+        }
+    }
 }
 
 fn draw(scenario: &Scenario, at: Duration, rng: &mut Rng) -> PlannedCall {
@@ -53,6 +90,14 @@ pub(crate) fn of_stages(scenario: &Scenario, stages: &[Stage], rng: &mut Rng) ->
         begins_at += stage.duration.0;
     }
     calls
+}
+
+/// The scenario's chats, which arrive as calls do.
+pub(crate) fn of_chats(scenario: &Scenario, chats: &ChatLoad, rng: &mut Rng) -> Vec<PlannedCall> {
+    let mut as_calls = scenario.clone();
+    (as_calls.answer_after, as_calls.talk, as_calls.patience) =
+        (chats.answer_after, chats.talk, chats.patience);
+    of_stages(&as_calls, &chats.stages, rng)
 }
 
 /// The inbound calls of a log that reached a queue. A caller who was answered talks as long as in the log, and one who gave up

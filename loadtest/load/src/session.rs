@@ -1,29 +1,33 @@
-//! One load test from start to end: checks, setup, sign-in, calls, sign-out.
+//! One load test from start to end: checks, setup, sign-in, contacts, sign-out.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::AtomicU64;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use futures::stream::{self, StreamExt as _, TryStreamExt as _};
 use parking_lot::Mutex;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use tokio::sync::watch;
+use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 use trunkline_model::kernel::Rng;
 use trunkline_replay::cdr;
 
-use crate::caller::CallRecord;
+use crate::campaign::Campaign;
+use crate::chat::Chats;
 use crate::company::{self, Configuration, TestAgent};
 use crate::gateway::Gateway;
 use crate::generator::{Generator, Progress, Stop};
-use crate::plan::PlannedCall;
-use crate::report::{self, Capacity, Check, Report, Step, Summary, rate_text};
+use crate::metrics::Scraper;
+use crate::plan::{PlannedCall, Schedule};
+use crate::report::{Report, Run, Step, Summary, WorkloadRun, rate_text};
 use crate::scenario::{CapacitySearch, Scenario, Stage};
-use crate::sip::Endpoint;
+use crate::sip::{Dialog, Endpoint};
 use crate::thresholds::{Threshold, judge};
-use crate::{LoadError, capacity, phones, plan};
+use crate::workload::Workload;
+use crate::{LoadError, campaign, capacity, phones, plan};
 
 /// Agents that sign in or out at the same time.
 const AT_ONCE: usize = 32;
@@ -35,13 +39,15 @@ const COOL_DOWN: Duration = Duration::from_secs(5);
 const PHONES_IDLE_WITHIN: Duration = Duration::from_secs(10);
 /// How long the agents may take to sign out, besides 10 ms for each.
 const SIGN_OUT_WITHIN: Duration = Duration::from_secs(20);
-/// Calls that begin later than this, in ms at the 99th percentile, show an overloaded generator.
-const LAG_MS_MAX: f64 = 100.0;
+/// Calls of the campaign that may wait for their lead's task.
+const CAMPAIGN_BACKLOG_MAX: usize = 10_000;
 
 /// What a run needs besides its scenario.
 pub struct Options<'a> {
     /// An operator's API key.
     pub key: &'a str,
+    /// Of this program, for the report.
+    pub version: &'a str,
     /// Whether to add the test company and its agents where they are missing.
     pub setup: bool,
     /// The calls in [`Scenario::log_files`].
@@ -49,8 +55,8 @@ pub struct Options<'a> {
     pub stop: watch::Sender<Stop>,
     /// Gets a line about each phase.
     pub announce: &'a dyn Fn(&str),
-    /// Gets the progress while calls are played.
-    pub progress: &'a dyn Fn(Progress),
+    /// Gets the progress of each workload while it is played.
+    pub progress: &'a dyn Fn(Workload, Progress),
     pub progress_every: Duration,
 }
 
@@ -68,7 +74,7 @@ pub async fn run(scenario: &Scenario, options: &Options<'_>) -> Result<Report, L
     let gateway = Gateway::new(&scenario.gateway, options.key)?;
     let generator = open(scenario, options.stop.clone()).await?;
     let agents = company::agents(scenario, options.key);
-    prepare(scenario, options, &gateway, &agents).await?;
+    let carrier = generator.unless_stopped(prepare(scenario, options, &gateway, &generator, &agents)).await?;
 
     // Dropping the set ends its tasks.
     let mut background = JoinSet::new();
@@ -78,11 +84,17 @@ pub async fn run(scenario: &Scenario, options: &Options<'_>) -> Result<Report, L
         tokio::spawn(phones::answer(Arc::clone(&answering), call));
     }));
     background.spawn(follow_nodes(Arc::clone(&generator), scenario.sip.clone()));
+    let (dialled, campaign_calls) = mpsc::channel(CAMPAIGN_BACKLOG_MAX);
+    if let Some(carrier) = carrier {
+        let generator = Arc::clone(&generator);
+        background.spawn(carrier.serve(move |call| campaign::receive(&generator, &dialled, call)));
+    }
 
-    let session = Session { scenario, options, gateway, generator, agents, thresholds };
+    let chats = Chats::new(scenario, &generator, &gateway);
+    let session = Session { scenario, options, gateway, generator, chats, agents, thresholds };
     let mut registrations = JoinSet::new();
-    let mut report = match session.sign_in(&mut registrations).await {
-        Ok(()) => Ok(session.play(plan, &mut rng).await),
+    let mut report = match session.generator.unless_stopped(session.sign_in(&mut registrations)).await {
+        Ok(()) => Ok(Box::pin(session.play(plan, campaign_calls, &mut rng)).await),
         Err(error) => Err(error),
     };
     // Each agent that signed in has a task here, and they sign in in order.
@@ -99,21 +111,40 @@ pub async fn run(scenario: &Scenario, options: &Options<'_>) -> Result<Report, L
     report
 }
 
-/// Checks the configuration, and completes it if the options say so.
+/// Checks the configuration, and completes it if the options say so. Returns the socket of the campaign's carrier.
 async fn prepare(
     scenario: &Scenario,
     options: &Options<'_>,
     gateway: &Gateway,
+    generator: &Generator,
     agents: &[TestAgent],
-) -> Result<(), LoadError> {
+) -> Result<Option<Arc<Endpoint>>, LoadError> {
     let definitions = gateway.definitions().await?;
     let configuration = Configuration::new(scenario, &definitions);
     configuration.check_isolated(agents).map_err(LoadError::Refused)?;
-    if !options.setup {
-        return configuration.check_complete(agents).map_err(LoadError::Refused);
+    let mut carrier = None;
+    if scenario.campaign.is_some() {
+        let (trunk_id, address) =
+            (scenario.id("trk"), configuration.test_trunk().map_err(LoadError::Refused)?);
+        (options.announce)(&format!("opening {trunk_id} at {address}"));
+        carrier = Some(campaign::open_carrier(generator, &trunk_id, address).await?);
     }
-    (options.announce)(&format!("setting up {} with {} agents", scenario.company, agents.len()));
-    gateway.apply(&configuration.edits(agents)).await
+    if options.setup {
+        (options.announce)(&format!("setting up {} with {} agents", scenario.company, agents.len()));
+        gateway.apply(&configuration.edits(agents)).await?;
+    } else {
+        configuration.check_complete(agents).map_err(LoadError::Refused)?;
+    }
+    if configuration.has_campaign() {
+        // A run that was killed has left it running. Calls and chats do not need the dialler.
+        let paused = campaign::switch(scenario, gateway, false);
+        if scenario.campaign.is_some() {
+            paused.await?;
+        } else if !matches!(timeout(campaign::BRIEF_TIMEOUT, paused).await, Ok(Ok(()))) {
+            (options.announce)("could not make sure that the test campaign is paused");
+        }
+    }
+    Ok(carrier)
 }
 
 /// Opens the generator's sockets, on the address by which this machine reaches the first media node.
@@ -135,16 +166,16 @@ async fn open(scenario: &Scenario, stop: watch::Sender<Stop>) -> Result<Arc<Gene
     let _ = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum });
     let run_id = jiff::Timestamp::now().as_millisecond().unsigned_abs();
     Ok(Arc::new(Generator {
-        trunk: Endpoint::open(ip, run_id).await.map_err(failed)?,
-        phones: Endpoint::open(ip, run_id).await.map_err(failed)?,
+        trunk: Endpoint::open((ip, 0).into(), run_id).await.map_err(failed)?,
+        phones: Endpoint::open((ip, 0).into(), run_id).await.map_err(failed)?,
         number: scenario.number.clone(),
         nodes: Mutex::new(nodes),
         live: Mutex::default(),
-        progress: Mutex::default(),
+        progress: Mutex::new(scenario.workloads().map(|it| (it, Progress::default())).collect()),
         stop,
-        foreign_count: AtomicU64::new(0),
-        caller_count: AtomicU64::new(run_id * 20),
-        started_at: Instant::now(),
+        warnings: Mutex::default(),
+        serial: AtomicU64::new(run_id * 20),
+        started_at: OnceLock::new(),
     }))
 }
 
@@ -185,35 +216,48 @@ struct Session<'a> {
     options: &'a Options<'a>,
     gateway: Gateway,
     generator: Arc<Generator>,
+    chats: Option<Arc<Chats>>,
     agents: Vec<TestAgent>,
     thresholds: Vec<Threshold>,
 }
 
 impl Session<'_> {
-    async fn sign_in(&self, registrations: &mut JoinSet<()>) -> Result<(), LoadError> {
-        (self.options.announce)(&format!("signing in {} agents", self.agents.len()));
-        let mut ready = stream::iter(&self.agents).map(|agent| self.begin_shift(agent)).buffered(AT_ONCE);
-        loop {
-            let next = tokio::select! {
-                biased;
-                () = self.generator.stopped(Stop::Finish) => return Err(LoadError::Failed("stopped before the first call".to_owned())),
-                next = ready.try_next() => next?,
-            };
-            let Some((agent, granted_s)) = next else { return Ok(()) };
-            registrations.spawn(phones::stay_registered(Arc::clone(&self.generator), agent, granted_s));
-        }
+    fn campaign(&self) -> Option<Campaign<'_>> {
+        let Self { scenario, gateway, generator, .. } = self;
+        Some(Campaign { scenario, load: scenario.campaign.as_ref()?, gateway, generator })
     }
 
-    /// Returns the agent, and for how many seconds its phone is registered.
-    async fn begin_shift(&self, agent: &TestAgent) -> Result<(TestAgent, u32), LoadError> {
+    /// Prepares the workloads and signs the agents in. Each gets a task that keeps its phone registered, or its desk open.
+    async fn sign_in(&self, tasks: &mut JoinSet<()>) -> Result<(), LoadError> {
+        if let Some(campaign) = self.campaign() {
+            campaign.prepare(self.options.announce).await?;
+        }
+        if let Some(chats) = &self.chats {
+            chats.prepare().await?;
+        }
+        (self.options.announce)(&format!("signing in {} agents", self.agents.len()));
+        let mut ready = stream::iter(&self.agents).map(|agent| self.begin_shift(agent)).buffered(AT_ONCE);
+        while let Some(task) = ready.try_next().await? {
+            tasks.spawn(task);
+        }
+        Ok(())
+    }
+
+    async fn begin_shift(&self, agent: &TestAgent) -> Result<BoxFuture<'static, ()>, LoadError> {
         self.gateway.sign_in(&agent.agent_id).await?;
-        Ok((agent.clone(), phones::switch_on(&self.generator, agent, self.options.setup).await?))
+        if let (Some(chats), Some(_)) = (&self.chats, agent.chat_count) {
+            return Ok(Box::pin(Arc::clone(chats).follow_desk(agent.agent_id.clone())));
+        }
+        let granted_s = phones::switch_on(&self.generator, agent, self.options.setup).await?;
+        Ok(Box::pin(phones::stay_registered(Arc::clone(&self.generator), agent.clone(), granted_s)))
     }
 
     async fn end_shift(&self, agent: &TestAgent) -> Result<(), String> {
         self.gateway.sign_out(&agent.agent_id).await.map_err(|error| error.to_string())?;
         // A registration that stays expires, and no call is offered to an agent that has signed out.
-        let _ = phones::register(&self.generator, agent, 0).await;
+        if agent.chat_count.is_none() {
+            let _ = phones::register(&self.generator, agent, 0).await;
+        }
         Ok(())
     }
 
@@ -222,101 +266,106 @@ impl Session<'_> {
         let all = stream::iter(self.agents.iter().take(count))
             .map(|agent| self.end_shift(agent))
             .buffer_unordered(AT_ONCE);
-        let within = SIGN_OUT_WITHIN + Duration::from_millis(10) * self.scenario.agents;
+        let within = SIGN_OUT_WITHIN + Duration::from_millis(10 * self.agents.len() as u64);
         let results = timeout(within, all.collect::<Vec<_>>()).await;
         let result: Result<(), String> = results
             .map_or(Err("the cluster did not answer in time".to_owned()), |it| it.into_iter().collect());
         result.map_err(|why| format!("Some simulated agents are still signed in: {why}."))
     }
 
-    async fn play(&self, plan: Vec<PlannedCall>, rng: &mut Rng) -> Report {
-        let (generator, options) = (&self.generator, self.options);
-        let started_at = jiff::Timestamp::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string();
-        let playing = async {
-            match &self.scenario.capacity {
-                Some(search) => self.search(search, rng).await,
-                None => {
-                    let seconds = plan.last().map_or(0, |it| it.at.as_secs() + 1);
-                    (options.announce)(&format!("placing {} calls in {seconds} s", plan.len()));
-                    (generator.play(plan).await, Vec::new())
-                }
-            }
+    async fn play(
+        &self,
+        plan: Vec<PlannedCall>,
+        campaign_calls: mpsc::Receiver<Dialog>,
+        rng: &mut Rng,
+    ) -> Report {
+        let Self { scenario, options, generator, thresholds, .. } = self;
+        let scraper = Scraper::new(self.gateway.client.clone(), &scenario.metrics);
+        // Each workload draws its own numbers, so that adding one leaves the others as they were.
+        let [mut chat_rng, campaign_rng] = [1, 2].map(|it| Rng(scenario.seed ^ (it << 62)));
+        let chat_plan = scenario
+            .chats
+            .as_ref()
+            .map(|it| (plan::of_chats(scenario, it, &mut chat_rng), Schedule::consecutive(&it.stages)));
+        scraper.scrape(None).await;
+        scraper.warning().inspect(|it| (options.announce)(it));
+        let (began, started_at) = (generator.started_at(), jiff::Timestamp::now());
+        let chats = async {
+            let (plan, schedule) = chat_plan?;
+            Some(self.play_plan(Workload::Chats, plan, schedule).await)
         };
-        let (records, steps) = tokio::select! {
-            played = playing => played,
+        let campaign = async {
+            let records = self.campaign()?.play(campaign_calls, campaign_rng).await;
+            Some((Workload::Campaign, WorkloadRun { records, ..WorkloadRun::default() }))
+        };
+        let played = tokio::select! {
+            played = futures::future::join3(self.play_calls(plan, rng), chats, campaign) => <[_; 3]>::from(played),
             () = generator.report_every(options.progress_every, options.progress) => unreachable!("it reports until dropped"),
+            () = scraper.follow(began) => unreachable!("it scrapes until dropped"),
         };
-        let (summary, thresholds, capacity) = match &self.scenario.capacity {
-            Some(search) => conclude(search, steps),
-            None => {
-                let summary = Summary::of(&records);
-                let thresholds = judge(&self.thresholds, &summary);
-                (summary, thresholds, None)
-            }
-        };
-        let stopped = *generator.stop.borrow() != Stop::No;
-        let mut warnings = Vec::new();
-        if generator.foreign_count.load(Ordering::Relaxed) > 0 {
-            warnings.push("A call that is no test call rang at a simulated agent. It was declined, and the test stopped.".to_owned());
-        }
-        if let Some(lag) = Summary::of(&records).lag_ms.map(|it| it.p99).filter(|it| *it > LAG_MS_MAX) {
-            let lag = report::duration_text(lag);
-            warnings.push(format!("The generator placed 1 % of the calls {lag} late or more. Give it more processors: the figures include its delays."));
-        }
-        let (interval_seconds, timeline) = report::timeline(&records);
-        Report {
-            passed: !stopped && thresholds.iter().all(|it| it.passed),
-            stopped,
-            company: self.scenario.company.clone(),
-            agents: self.scenario.agents,
+        let length = began.elapsed();
+        scraper.scrape(Some(began)).await;
+        let report = Report {
+            stopped: *generator.stop.borrow() != Stop::No,
+            company: scenario.company.clone(),
+            agents: self.agents.len() as u32,
             media_nodes: generator.nodes.lock().len(),
-            started_at,
-            thresholds,
-            summary,
-            capacity,
-            warnings,
-            interval_seconds,
-            timeline,
-        }
+            started_at: started_at.strftime("%Y-%m-%dT%H:%M:%SZ").to_string(),
+            version: options.version.to_owned(),
+            scenario: scenario.text.clone(),
+            warnings: generator.warnings.lock().drain(..).chain(scraper.warning()).collect(),
+            ..Report::default()
+        };
+        let (workloads, processes) = (played.into_iter().flatten().collect(), scraper.into_processes());
+        Run { scenario, thresholds, length, workloads, processes }.complete(report)
+    }
+
+    async fn play_calls(&self, plan: Vec<PlannedCall>, rng: &mut Rng) -> Option<(Workload, WorkloadRun)> {
+        let schedule = match (&self.scenario.capacity, &self.scenario.log) {
+            _ if !self.generator.plays(Workload::Calls) => return None,
+            (Some(search), _) => return Some((Workload::Calls, self.search(search, rng).await)),
+            (None, Some(_)) => Schedule::Arrivals(plan.iter().map(|it| it.at).collect()),
+            (None, None) => Schedule::consecutive(&self.scenario.stages),
+        };
+        Some(self.play_plan(Workload::Calls, plan, schedule).await)
+    }
+
+    async fn play_plan(
+        &self,
+        workload: Workload,
+        plan: Vec<PlannedCall>,
+        schedule: Schedule,
+    ) -> (Workload, WorkloadRun) {
+        let seconds = plan.last().map_or(0, |it| it.at.as_secs() + 1);
+        (self.options.announce)(&format!("placing {} {} in {seconds} s", plan.len(), workload.unit()));
+        let chats = self.chats.as_ref().filter(|_| workload == Workload::Chats);
+        let records = self.generator.play(plan, self.generator.started_at(), chats).await;
+        (workload, WorkloadRun { records, schedule, steps: Vec::new() })
     }
 
     /// Plays the steps of a capacity search. Each begins when the calls of the one before have ended.
-    async fn search(&self, search: &CapacitySearch, rng: &mut Rng) -> (Vec<CallRecord>, Vec<Step>) {
-        let (mut all, mut steps) = (Vec::new(), Vec::<Step>::new());
+    async fn search(&self, search: &CapacitySearch, rng: &mut Rng) -> WorkloadRun {
+        let (mut all, mut stages, mut steps) = (Vec::new(), Vec::new(), Vec::<Step>::new());
         while let Some(rate) = capacity::next_rate(search, &steps) {
             if steps.last().is_some_and(|it| !it.passed()) {
                 sleep(COOL_DOWN).await;
             }
             (self.options.announce)(&format!("trying {} calls a second", rate_text(rate)));
             let stage = Stage { duration: search.step, rate, ramp_to: None };
-            let records = self.generator.play(plan::of_stages(self.scenario, &[stage], rng)).await;
+            let (plan, began) = (plan::of_stages(self.scenario, &[stage], rng), Instant::now());
+            stages.push((began - self.generator.started_at(), stage));
+            let records = self.generator.play(plan, began, None).await;
             let summary = Summary::of(&records);
             all.extend(records);
             if *self.generator.stop.borrow() != Stop::No {
                 break;
             }
-            steps.push(Step { rate, thresholds: judge(&self.thresholds, &summary), summary });
+            steps.push(Step {
+                rate,
+                thresholds: judge(&self.thresholds, Workload::Calls, &summary),
+                summary,
+            });
         }
-        (all, steps)
+        WorkloadRun { records: all, schedule: Schedule::Stages(stages), steps }
     }
-}
-
-/// The figures and checks of the highest step that passed, or else of the first.
-fn conclude(search: &CapacitySearch, steps: Vec<Step>) -> (Summary, Vec<Check>, Option<Capacity>) {
-    let best = capacity::highest(&steps);
-    let rate = best.map(|it| it.rate);
-    let (summary, mut checks) =
-        best.or(steps.first()).map(|it| (it.summary.clone(), it.thresholds.clone())).unwrap_or_default();
-    let required = search.required.unwrap_or(search.from);
-    checks.push(Check {
-        name: "capacity".to_owned(),
-        limit: format!("at least {} calls/s", rate_text(required)),
-        measured: rate.map_or_else(|| "less".to_owned(), |it| format!("{} calls/s", rate_text(it))),
-        passed: rate.is_some_and(|it| it >= required),
-    });
-    (
-        summary,
-        checks,
-        Some(Capacity { calls_per_second: rate, limit_found: steps.iter().any(|it| !it.passed()), steps }),
-    )
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::Args;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
-use trunkline_load::{LoadError, Options, Progress, Report, Scenario, Stop};
+use trunkline_load::{LoadError, Options, Progress, Report, Scenario, Stop, Workload};
 
 use crate::Failure;
 use crate::input::{CdrArgs, time_zone};
@@ -21,7 +21,7 @@ pub(crate) struct LoadArgs {
     /// The scenario, in YAML; - for standard input.
     #[arg(value_name = "SCENARIO", required_unless_present = "from")]
     scenario: Option<PathBuf>,
-    /// Add the test company, its queue, number and agents where they are missing, and set the agents' passwords.
+    /// Add the test company, its queues, number, inbox, campaign and agents where they are missing, and set the agents' passwords.
     #[arg(long)]
     setup: bool,
     /// The gateway, instead of the scenario's.
@@ -30,6 +30,9 @@ pub(crate) struct LoadArgs {
     /// The media nodes, instead of the scenario's.
     #[arg(long, value_name = "HOST:PORT", env = "TRUNKLINE_LOAD_SIP", value_delimiter = ',')]
     sip: Vec<String>,
+    /// The metrics of the cluster's processes, instead of the scenario's.
+    #[arg(long, value_name = "HOST:PORT", env = "TRUNKLINE_LOAD_METRICS", value_delimiter = ',')]
+    metrics: Vec<String>,
     #[command(flatten)]
     key: KeyArgs,
     /// Print lines of JSON instead of text: the progress, and last the result.
@@ -89,6 +92,9 @@ async fn play(args: &LoadArgs, path: &Path) -> Result<Report, Failure> {
     if !args.sip.is_empty() {
         scenario.sip.clone_from(&args.sip);
     }
+    if !args.metrics.is_empty() {
+        scenario.metrics.clone_from(&args.metrics);
+    }
     let key = args.key.read()?;
     let key = key.text().ok_or_else(|| {
         Failure::usage("a load test needs an operator's API key: --key-file, or TRUNKLINE_KEY")
@@ -101,19 +107,21 @@ async fn play(args: &LoadArgs, path: &Path) -> Result<Report, Failure> {
         eprint!("{}", records.report);
         logged = records.calls;
     }
-    let progress = |it: Progress| {
+    let progress = |workload: Workload, it: Progress| {
         if args.json {
-            return println!("{}", serde_json::json!({"progress": it}));
+            return println!("{}", serde_json::json!({workload.key("progress"): it}));
         }
+        let unit = workload.unit();
         let Progress { seconds, calls, waiting, talking, completed, abandoned, failed } = it;
         eprintln!(
-            "{:>3}:{:02}  {calls} calls  {waiting} waiting  {talking} talking  {completed} completed  {abandoned} abandoned  {failed} failed",
+            "{:>3}:{:02}  {calls} {unit}  {waiting} waiting  {talking} talking  {completed} completed  {abandoned} abandoned  {failed} failed",
             seconds / 60,
             seconds % 60
         );
     };
     let options = Options {
         key,
+        version: crate::BUILD_VERSION,
         setup: args.setup,
         logged: &logged,
         stop: stop_on_signals()?,

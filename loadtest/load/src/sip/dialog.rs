@@ -131,6 +131,11 @@ impl Dialog {
         Message::parse(self.ringing.as_ref()?)?.calling_user()
     }
 
+    /// The called user of such a call.
+    pub(crate) fn callee(&self) -> Option<&str> {
+        Message::parse(self.ringing.as_ref()?)?.user("to")
+    }
+
     /// Sends a provisional response or a refusal to an incoming call.
     pub(crate) fn respond(&self, status: &str) {
         if let Some(invite) = self.ringing.as_deref().and_then(Message::parse) {

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::io;
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -34,8 +34,9 @@ pub(crate) struct Endpoint {
 }
 
 impl Endpoint {
-    pub(crate) async fn open(ip: IpAddr, run_id: u64) -> io::Result<Arc<Self>> {
-        let (socket, discard) = (UdpSocket::bind((ip, 0)).await?, std::net::UdpSocket::bind((ip, 0))?);
+    pub(crate) async fn open(address: SocketAddr, run_id: u64) -> io::Result<Arc<Self>> {
+        let (socket, discard) =
+            (UdpSocket::bind(address).await?, std::net::UdpSocket::bind((address.ip(), 0))?);
         socket2::SockRef::from(&socket).set_recv_buffer_size(BUFFER_BYTES)?;
         // Until the socket has been seen writable, `try_send_to` sends nothing.
         socket.writable().await?;

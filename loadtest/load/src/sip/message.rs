@@ -49,7 +49,12 @@ impl<'a> Message<'a> {
     }
 
     pub fn calling_user(&self) -> Option<&'a str> {
-        Some(self.header("from")?.rsplit_once("sip:")?.1.split_once('@')?.0)
+        self.user("from")
+    }
+
+    /// The user in the URI of a header.
+    pub(super) fn user(&self, header: &'static str) -> Option<&'a str> {
+        Some(self.header(header)?.rsplit_once("sip:")?.1.split_once('@')?.0)
     }
 
     /// A request that follows this final response to an INVITE: its ACK, or with a higher CSeq the BYE of its dialog. The ACK of

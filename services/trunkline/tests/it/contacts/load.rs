@@ -6,8 +6,8 @@ use std::process::Command;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::support::cluster::{Cluster, TRUNKLINE, facts, told, trunkline, verify};
-use crate::support::operator::OPERATOR_KEY;
+use crate::support::cluster::{Cluster, TRUNKLINE, facts, free_port, told, trunkline, verify};
+use crate::support::operator::{OPERATOR_KEY, document_with};
 use crate::support::{hold, until};
 
 const COMPANY: &str = "company: cmp_load\nnumber: \"+49 30 23125 999\"\n";
@@ -87,4 +87,81 @@ fn only_a_test_company_is_loaded_and_its_calls_are_judged_and_never_priced() {
     assert!(billed.iter().all(|it| it["name"] != "UsageRated"), "{billed:?}");
     let issued = told(&trunkline(&["invoice", "issue", "cmp_load", "2026-01", "--data", &cluster.data()]));
     assert!(issued.0 == Some(64) && issued.2.contains("has no `invoicing`"), "{issued:?}");
+}
+
+#[test]
+fn chats_and_a_campaign_run_beside_calls_and_again_in_the_same_company() {
+    let dir = TempDir::new().unwrap();
+    let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
+    let scenario = format!(
+        "{COMPANY}agents: 2\nanswer_after: 0s\ntalk: 500ms\npatience: 5m\narrivals: even\nstages: [{{duration: 1s, rate: 2}}]\n\
+         chats: {{agents: 1, concurrency: 2, messages: 2, answer_after: 0s, talk: 1s, patience: 5m, stages: [{{duration: 1s, rate: 3}}]}}\n\
+         campaign: {{duration: 15s, leads: 3, answered: 100 %, answer_after: 100ms, talk: 500ms}}"
+    );
+    let set_trunk = |address: &str| {
+        let operator = format!(
+            "  id: opr_test\n  trunks: [{{id: trk_load, address: '{address}'}}]\n  rule_sets: [{{id: rul_any}}]\n"
+        );
+        cluster.apply_text(dir.path(), &document_with(&[("  id: opr_test\n", &operator)]));
+    };
+    let port = free_port();
+    set_trunk(&format!("127.0.0.2:{port}"));
+    let (code, _, stderr) = load(&cluster, dir.path(), &scenario, &["--setup"]);
+    assert!(code == Some(64) && stderr.contains("expected this generator's, 127.0.0.1"), "{stderr}");
+
+    set_trunk(&format!("127.0.0.1:{port}"));
+    for flags in [&["--setup"][..], &[]] {
+        let (code, result, stderr) = load(&cluster, dir.path(), &scenario, flags);
+        let completed =
+            [&result, &result["chats"], &result["campaign"]].map(|it| it["summary"]["completed"].as_u64());
+        assert_eq!((code, completed), (Some(0), [2, 3, 3].map(Some)), "{stderr}{result}");
+        assert!(result["chats"]["summary"]["delivery_ms"]["max"].is_number(), "{result}");
+        assert!(result["campaign"]["summary"]["connect_ms"]["max"].is_number(), "{result}");
+        assert!(result["warnings"].to_string().contains("had no lead to call"), "{result}");
+    }
+    let status = cluster.get("/v1/companies/cmp_load/campaigns/cpg_load/status").unwrap();
+    assert_eq!(status["campaign"]["status"]["running"], false);
+
+    let impatient = "arrivals: even\nchats: {agents: 1, concurrency: 2, answer_after: 5m, patience: 1s, stages: [{duration: 1s, rate: 3}]}";
+    let (code, result, stderr) = load(&cluster, dir.path(), &format!("{COMPANY}{impatient}"), &[]);
+    assert_eq!((code, &result["chats"]["summary"]["abandoned"]), (Some(1), &json!(3)), "{stderr}{result}");
+    until("the cluster's own count", || {
+        let count = |log, name: &str| {
+            facts(&cluster.data, log).map(|all| all.iter().filter(|it| it["name"] == name).count())
+        };
+        let counts = [
+            count("contacts", "ContactEnded")?,
+            count("threads", "MessageAdded")?,
+            count("campaigns", "AttemptSettled")?,
+        ];
+        hold(counts == [2 * 8 + 3, 2 * 3 * 4 + 3, 2 * 3], counts)
+    });
+    cluster.stop_and_verify();
+}
+
+#[test]
+fn the_report_has_plan_and_cluster_on_one_clock_and_names_too_few_agents_as_the_limit() {
+    let dir = TempDir::new().unwrap();
+    let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
+    let calls = "agents: 1\nanswer_after: 0s\ntalk: 4s\npatience: 5m\narrivals: even\nthresholds: {ring_max: 2s}\n\
+                 stages: [{duration: 2s, rate: 0}, {duration: 1s, rate: 3}]";
+    let silent = format!("127.0.0.1:{}", free_port());
+    let flags = ["--setup", "--metrics", &format!("{},{silent}", cluster.ops())];
+    let (code, result, stderr) = load(&cluster, dir.path(), &format!("{COMPANY}{calls}"), &flags);
+    assert_eq!(code, Some(1), "{stderr}{result}");
+    let report: trunkline_load::Report = serde_json::from_value(result.clone()).unwrap();
+    let limit = &report.bottlenecks[0];
+    assert!(limit.limiting && limit.cause == "agents" && limit.periods[0][0] > 2.0, "{limit:?}");
+    let planned: Vec<_> = report.timeline[..4].iter().filter_map(|it| it.planned_rate).collect();
+    assert_eq!((planned, report.timeline[0].summary.calls), (vec![0.0, 0.0, 3.0, 0.0], 0));
+    assert!(
+        report.scenario.contains(calls) && report.warnings.iter().any(|it| it.contains(&silent)),
+        "{result}"
+    );
+
+    let [process] = &report.processes[..] else { panic!("{result}") };
+    assert_eq!((process.services.len(), process.timeline.len()), (11, report.timeline.len()));
+    assert_eq!(process.versions, [report.version.as_str()]);
+    let figures = result["processes"][0]["summary"].as_object().unwrap();
+    assert!(figures.values().all(|it| it.as_f64() > Some(0.0)), "{figures:?}");
 }
