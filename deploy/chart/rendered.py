@@ -280,6 +280,19 @@ def check_jobs(chart: str) -> None:
         check(len(set(names)) == 2, f"{values}: the Jobs of two images are called {names}")
 
 
+def check_load(chart: str) -> None:
+    """A load test scrapes every pod that serves metrics, at its port."""
+    for change in ("media.ports.ops=7591", "backOffice.enabled=true", "quality.replicas=0"):
+        things = render(chart, "one-site-values.yaml", "--set", change)
+        generator = next(spec for name, _, spec in pods(things) if "trunkline-load" in name)["containers"][0]
+        targets = next(it["value"] for it in generator["env"] if it["name"] == "TRUNKLINE_LOAD_METRICS")
+        headless = {it["metadata"]["name"]: it["spec"]["selector"] for it in things if it["kind"] == "Service" and it["spec"].get("clusterIP") == "None"}
+        scraped = {headless[host]["app.kubernetes.io/component"]: int(port) for host, port in (it.split(":") for it in targets.split(","))}
+        ports = ((name, port) for name, pod in workloads(things).items() for port in pod["spec"]["containers"][0].get("ports", []))
+        served = {name: port["containerPort"] for name, port in ports if port["name"] == "ops"}
+        check(scraped == served, f"with {change}, a load test scrapes {scraped}, not {served}")
+
+
 def check_restarts(chart: str) -> None:
     """A change replaces the pods of the services that read it, and no others."""
     before = workloads(render(chart, "one-site-values.yaml"))
@@ -448,6 +461,7 @@ def main(chart, program):
     check_options(chart)
     check_proxies(chart)
     check_jobs(chart)
+    check_load(chart)
     check_sites(chart)
     check_turn(chart)
     check_alerts(chart)

@@ -24,6 +24,13 @@ template:
       env:
       - {name: TRUNKLINE_LOAD_GATEWAY, value: "http://{{ $name }}-gateway"}
       - {name: TRUNKLINE_LOAD_SIP, value: "{{ $name }}-media:{{ .Values.media.ports.sip }}"}
+      {{- $metrics := list }}
+      {{- range include "trunkline.components" . | splitList " " }}
+      {{- if dig "replicas" 1 (index $.Values . | default dict) }}
+      {{- $metrics = append $metrics (printf "%s-%s-pods:%v" $name . (ternary $.Values.media.ports.ops 7590 (eq . "media"))) }}
+      {{- end }}
+      {{- end }}
+      - {name: TRUNKLINE_LOAD_METRICS, value: {{ join "," $metrics | quote }}}
       - {name: TRUNKLINE_KEY_FILE, value: /key/key}
       {{- include "trunkline.more" (list $options.extraEnv 6) }}
       resources: {{- toYaml $of.resources | nindent 8 }}
@@ -51,6 +58,17 @@ kind: ConfigMap
 metadata: {{- include "trunkline.metadata" (list . "load" "-load") | nindent 2 }}
 data:
   scenario.json: {{ toJson .Values.load.scenario | quote }}
+{{- /* Names for all pods of a component, ready or not: the generator scrapes each, and a campaign's trunk finds the generator. */}}
+{{- range append (include "trunkline.components" . | splitList " ") "load" }}
+---
+apiVersion: v1
+kind: Service
+metadata: {{- include "trunkline.metadata" (list $ "load" (printf "-%s-pods" .)) | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{ include "trunkline.selector" (list $ .) }}
+{{- end }}
 ---
 # The template of a run: kubectl create job NAME --from=cronjob/THIS. The chaos rounds take their callers' pod from it too.
 apiVersion: batch/v1
