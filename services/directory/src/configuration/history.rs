@@ -117,6 +117,16 @@ impl RevisionRecord {
         comment.unwrap_or_default()
     }
 
+    /// The outcome and the author of the decision by which it applied a proposal.
+    fn decision(&self) -> Option<(String, String)> {
+        self.facts.iter().find_map(|it| match it {
+            DirectoryFact::ProposalDecided { outcome, author, .. } if outcome.applied() => {
+                Some((outcome.as_str().to_owned(), author.clone()))
+            }
+            _ => None,
+        })
+    }
+
     /// Whether it came from the portal and has not taken effect yet.
     pub(crate) fn planned_after(&self, now: Timestamp) -> bool {
         !self.documented && self.effective_at > now
@@ -193,6 +203,7 @@ impl History {
         let mut later = self.records().take_while(|it| it.number > record.number);
         let shown: Vec<&Transition> = shown.collect();
         let words = shown.iter().filter_map(|it| Change::between(it.before.as_ref(), it.after.as_ref()));
+        let (proposal_outcome, decided_by) = record.decision().unwrap_or_default();
         pb::Revision {
             revision: record.number,
             author: record.author.clone(),
@@ -205,6 +216,8 @@ impl History {
             difference_count: u32::try_from(record.transitions.len()).unwrap_or(u32::MAX),
             differences: shown.iter().map(|it| it.difference(zone)).collect(),
             changes: words.map(change).collect(),
+            proposal_outcome,
+            decided_by,
         }
     }
 }

@@ -66,6 +66,11 @@ test('the history names the person who approved or overrode a change', async ({ 
     await page.getByRole('button', { name: `${title}: Scripts` }).click();
     await submit(page, title, fields);
   }
+  const comment = 'Proposal prp_1, approved by ines';
+  const json = JSON.stringify({ id: 'skl_new', name: 'New' });
+  const edits = [{ kind: 'skill', key: 'skl_new', change: 'CHANGE_KIND_ADDED' as const, json }];
+  await cluster.post('/v1/directory/changes:apply', { edits, comment });
   const page = await signIn('administrator', '/setup/revisions');
-  await expect(page.locator('td b')).toContainText(['Applied without approval by Ada:', 'Approved by Ines:']);
+  await expect(page.locator('td b')).toHaveText([`${comment}:`]);
+  await expect(page.locator('td div')).toHaveText(['Applied without approval by Ada', 'Approved by Ines']);
 });

@@ -11527,6 +11527,8 @@ export interface components {
             changes: components["schemas"]["trunkline.directory.v1.Change"][];
             /** @description Why it was made; may be empty. */
             comment: string;
+            /** @description The login of the person who made that decision. */
+            decidedBy: string;
             /** @description How many definitions it changed. */
             differenceCount: number;
             /** @description What it changed, removals first. */
@@ -11538,6 +11540,8 @@ export interface components {
              * @description Unix time from which it counts.
              */
             effectiveAtMs: string;
+            /** @description `approved` or `overridden` if it applied a proposal; otherwise empty. */
+            proposalOutcome: string;
             /**
              * Format: uint64
              * @description Its number.

@@ -83,14 +83,11 @@ export function Revisions(): ReactNode {
                 <td>{dayTime(it.appliedAtMs)}</td>
                 <td>
                   {person(it.author)} {it.documented && <span className="small quiet">YAML</span>}
+                  <Decision of={it} />
                 </td>
                 <td className="wide">
                   {it.withdrawn && <span className="pending">{t('setup.history.withdrawn')}</span>}{' '}
-                  {it.comment && (
-                    <b>
-                      <Comment of={it.comment} />:{' '}
-                    </b>
-                  )}
+                  {it.comment && !it.proposalOutcome && <b>{it.comment}: </b>}
                   {summary(it)}
                 </td>
               </tr>
@@ -110,11 +107,11 @@ export function Revisions(): ReactNode {
   );
 }
 
-/** The server writes the comment of an applied proposal, with its id and a login. Every other comment is its author's. */
-function Comment({ of }: { of: string }): ReactNode {
+/** It stands apart from the comment, in which an author can write anything. */
+function Decision({ of: { proposalOutcome: outcome, decidedBy } }: { of: Revision }): ReactNode {
   const [t, person] = [useText(), usePersonNames()];
-  const [, outcome, login] = /^Proposal prp_\S+, (approved|overridden) by (.+)$/.exec(of) ?? [];
-  return outcome && login ? t('setup.history.decided', { outcome, name: person(login) }) : of;
+  if (!outcome) return null;
+  return <div className="small">{t('setup.history.decided', { outcome, name: person(decidedBy) })}</div>;
 }
 
 function Chosen({ of, whole }: { of: Revision; whole: boolean }): ReactNode {
@@ -141,8 +138,9 @@ function Chosen({ of, whole }: { of: Revision; whole: boolean }): ReactNode {
       <h2>{title}</h2>
       <p className="small quiet">
         {t('setup.history.by', { author: person(of.author), time: dayTime(of.effectiveAtMs) })}{' '}
-        <Comment of={of.comment} />
+        {of.comment && !of.proposalOutcome && <q>{of.comment}</q>}
       </p>
+      <Decision of={of} />
       <Late of={read} />
       <div className="grows">
         <Differences of={((whole && read.data?.revision) || of).differences.map(deltaOf)} />
