@@ -31,6 +31,11 @@ const LAST_CALL_WITHIN: Duration = Duration::from_secs(1);
 /// How long a request may take whose failure is only a warning. A pod that is stopped must still write its report.
 pub(crate) const BRIEF_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// Whether these digits are the number of a simulated lead.
+pub(crate) fn is_lead(digits: &str) -> bool {
+    digits.strip_prefix(LEAD_PREFIX).is_some_and(|serial| serial.len() == 6)
+}
+
 /// The routes of the campaign begin with it.
 fn path(scenario: &Scenario) -> String {
     format!("/v1/companies/{}/campaigns/{}", scenario.company, scenario.id("cpg"))
@@ -150,9 +155,10 @@ impl Campaign<'_> {
         if let Err(why) = self.switch(true).await {
             generator.abort(format!("The test stopped, because the campaign did not start: {why}."));
         }
-        let _ = timeout(self.load.duration.0, generator.stopped(Stop::Finish)).await;
-        if let Ok(Ok(status)) =
-            timeout(BRIEF_TIMEOUT, gateway.send(&format!("{}/status", path(scenario)), None)).await
+        let stopped = timeout(self.load.duration.0, generator.stopped(Stop::Finish)).await.is_ok();
+        if !stopped
+            && let Ok(Ok(status)) =
+                timeout(BRIEF_TIMEOUT, gateway.send(&format!("{}/status", path(scenario)), None)).await
             && let Some(warning) = constraint_warning(&status["campaign"]["status"])
         {
             generator.warn(warning);
@@ -180,7 +186,7 @@ fn constraint_warning(status: &Value) -> Option<String> {
     let why = match status["constraint"].as_str()? {
         "agents" | "budget" => return None,
         "leads" => "it had no lead to call. Raise campaign.leads, and check that a rule set covers surveys in Germany".to_owned(),
-        other => format!("it was held back by `{other}` {}", text(status, "detail")),
+        other => format!("its status had the constraint `{other}`. {}", text(status, "detail")),
     };
     Some(format!("When the campaign's time ended, {}.", why.trim_end_matches([' ', '.'])))
 }
@@ -188,7 +194,7 @@ fn constraint_warning(status: &Value) -> Option<String> {
 /// Passes a call at the carrier's socket to [`Campaign::play`].
 pub(crate) fn receive(generator: &Generator, calls: &mpsc::Sender<Dialog>, call: Dialog) {
     const REFUSAL: &str = "503 Service Unavailable";
-    if !call.callee().is_some_and(|it| it.trim_start_matches('+').starts_with(LEAD_PREFIX)) {
+    if !call.callee().is_some_and(|it| is_lead(it.trim_start_matches('+'))) {
         call.respond(REFUSAL);
         let why = "A call that is no test call reached the test trunk. It was refused, and the test stopped.";
         generator.abort(why.to_owned());

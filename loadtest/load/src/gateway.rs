@@ -21,13 +21,14 @@ pub(crate) const SETTLES_WITHIN: Duration = Duration::from_secs(60);
 pub(crate) const RETRY_AFTER: Duration = Duration::from_millis(250);
 /// How long a request of a chat is repeated during an outage.
 const OUTAGE_MAX: Duration = Duration::from_secs(30);
+const RETRY_AFTER_MAX: Duration = Duration::from_secs(2);
 const RECONNECT_AFTER: Duration = Duration::from_secs(1);
 
 /// A client of the gateway with an operator's key, or with a visitor's token.
 #[derive(Clone)]
 pub(crate) struct Gateway {
     pub client: HttpClient,
-    url: String,
+    pub url: String,
     credential: (HeaderName, String),
 }
 
@@ -135,14 +136,19 @@ impl Gateway {
         within: Duration,
         passing: fn(&Problem) -> bool,
     ) -> Result<Value, Problem> {
-        let began = Instant::now();
+        let (began, mut pause, mut earlier) = (Instant::now(), RETRY_AFTER, None);
         loop {
-            match self.send(path, body).await {
-                Err(problem) if passing(&problem) && began.elapsed() < within => {
-                    tokio::time::sleep(RETRY_AFTER).await
-                }
-                result => return result,
+            let problem = match (self.send(path, body).await, earlier) {
+                (Ok(answer), _) => return Ok(answer),
+                // The repeats can use up a rate limit, which must not hide their cause.
+                (Err(Problem { status: Some(StatusCode::TOO_MANY_REQUESTS), .. }), Some(earlier)) => earlier,
+                (Err(problem), _) => problem,
+            };
+            if !passing(&problem) || began.elapsed() > within {
+                return Err(problem);
             }
+            tokio::time::sleep(pause).await;
+            (pause, earlier) = (RETRY_AFTER_MAX.min(2 * pause), Some(problem));
         }
     }
 
@@ -211,10 +217,40 @@ impl Gateway {
         Ok(())
     }
 
-    /// Signs an agent in and makes it ready. A session that an earlier run left behind is used again.
-    pub(crate) async fn sign_in(&self, agent_id: &str) -> Result<(), LoadError> {
-        self.command(agent_id, "signIn", Some("ALREADY_SIGNED_IN")).await?;
+    /// Signs an agent of the test company in, and makes it ready.
+    pub(crate) async fn sign_in(&self, agent_id: &str, company_id: &str) -> Result<(), LoadError> {
+        match self.settled(&format!("/v1/agents/{agent_id}:signIn"), Some(&json!({}))).await {
+            Err(problem) if problem.reason == "ALREADY_SIGNED_IN" => {
+                self.end_calls(agent_id, company_id).await?
+            }
+            result => drop(result?),
+        }
         self.command(agent_id, "goReady", None).await
+    }
+
+    /// Ends the test calls that a killed run has left at an agent. Nothing else would: neither party sends a BYE.
+    async fn end_calls(&self, agent_id: &str, company_id: &str) -> Result<(), LoadError> {
+        let (path, began) = (format!("/v1/agents?agentIds={agent_id}"), Instant::now());
+        while began.elapsed() < SETTLES_WITHIN {
+            let listed = self.settled(&path, None).await?;
+            let own = |it: &&Value| {
+                it["channel"] == "CHANNEL_VOICE"
+                    && it["companyId"] == company_id
+                    && it["activity"] != "AGENT_ACTIVITY_WRAP_UP"
+            };
+            let Some(slot) = list(&listed["agents"][0]["slots"]).find(own) else {
+                return self.command(agent_id, "signIn", Some("ALREADY_SIGNED_IN")).await;
+            };
+            // The sign-out keeps further offers away. After a refusal, the next round sees what is left.
+            let _ = self.sign_out(agent_id).await;
+            if let Some(contact_id) = slot["contactId"].as_str().filter(|it| !it.is_empty()) {
+                let _ = self
+                    .send(&format!("/v1/contacts/{contact_id}:hangUp"), Some(&json!({"agentId": agent_id})))
+                    .await;
+            }
+            tokio::time::sleep(RETRY_AFTER).await;
+        }
+        Err(LoadError::Failed(format!("{agent_id} still has a call of an earlier run: try again later")))
     }
 
     pub(crate) async fn sign_out(&self, agent_id: &str) -> Result<(), LoadError> {
@@ -254,6 +290,26 @@ pub(crate) fn count(value: &Value) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn a_rate_limit_fails_a_request_unless_its_own_repeats_have_met_it() {
+        use std::io::{BufRead as _, BufReader, Write as _};
+
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let gateway = Gateway::new(&format!("http://{}", listener.local_addr().unwrap()), "key").unwrap();
+        std::thread::spawn(move || {
+            for status in [429, 503, 429, 204] {
+                let (mut socket, _) = listener.accept().unwrap();
+                BufReader::new(&socket).skip_until(b'}').unwrap();
+                write!(socket, "HTTP/1.1 {status} X\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
+                    .unwrap();
+            }
+        });
+        for expected in [Err(Some(StatusCode::TOO_MANY_REQUESTS)), Ok(Value::Null)] {
+            let answer = gateway.repeat("/", Some(&json!({})), Duration::MAX, Problem::transient).await;
+            assert_eq!(answer.map_err(|it| it.status), expected);
+        }
+    }
 
     #[test]
     fn events_are_read_wherever_the_chunks_end() {

@@ -174,7 +174,7 @@ impl Scraper {
         }
         (!silent.is_empty()).then(|| {
             format!(
-                "No metrics came from {}. Name each process's process.ops_listen, as host:port.",
+                "No metrics came from {}. The process is down, or this is not its process.ops_listen.",
                 silent.join(", ")
             )
         })

@@ -7,6 +7,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::LoadError;
 use crate::audio::Audio;
+use crate::campaign::is_lead;
 use crate::company::TestAgent;
 use crate::gateway::{RETRY_AFTER, SETTLES_WITHIN};
 use crate::generator::{CALLER_PREFIX, Generator, PhoneEvent};
@@ -88,7 +89,7 @@ pub(crate) async fn answer(generator: Arc<Generator>, mut dialog: Dialog) {
     if digits == OPEN_LINE_CALLER && generator.plays(Workload::Campaign) {
         return stand_by(&generator, dialog).await;
     }
-    if !digits.starts_with(CALLER_PREFIX) {
+    if !digits.starts_with(CALLER_PREFIX) && !is_lead(&digits) {
         // A real caller, as after a change of a queue during the run. It goes on to another agent, and the test ends.
         dialog.respond("486 Busy Here");
         let why =

@@ -244,7 +244,7 @@ impl Session<'_> {
     }
 
     async fn begin_shift(&self, agent: &TestAgent) -> Result<BoxFuture<'static, ()>, LoadError> {
-        self.gateway.sign_in(&agent.agent_id).await?;
+        self.gateway.sign_in(&agent.agent_id, &self.scenario.company).await?;
         if let (Some(chats), Some(_)) = (&self.chats, agent.chat_count) {
             return Ok(Box::pin(Arc::clone(chats).follow_desk(agent.agent_id.clone())));
         }
@@ -311,6 +311,7 @@ impl Session<'_> {
             agents: self.agents.len() as u32,
             media_nodes: generator.nodes.lock().len(),
             started_at: started_at.strftime("%Y-%m-%dT%H:%M:%SZ").to_string(),
+            gateway: self.gateway.url.clone(),
             version: options.version.to_owned(),
             scenario: scenario.text.clone(),
             warnings: generator.warnings.lock().drain(..).chain(scraper.warning()).collect(),

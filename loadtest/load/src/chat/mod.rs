@@ -36,9 +36,16 @@ pub(crate) struct Chats {
     live: Mutex<HashMap<String, watch::Sender<Option<WorkItem>>>>,
 }
 
-impl From<Problem> for Outcome {
+/// Why a chat was not completed.
+enum ChatError {
+    Abandoned,
+    Failed(Failure),
+    Request(Problem),
+}
+
+impl From<Problem> for ChatError {
     fn from(problem: Problem) -> Self {
-        Self::Failed(problem.status.map_or(Failure::Timeout, |it| Failure::Http(it.as_u16())))
+        Self::Request(problem)
     }
 }
 
@@ -84,8 +91,13 @@ impl Chats {
         let outcome = tokio::select! {
             biased;
             () = self.generator.stopped(Stop::Now) => Outcome::Interrupted,
-            refusal = visitor.watch(&events_path, Problem::transient, on_event) => refusal.into(),
-            ended = chat.converse(record) => ended.err().unwrap_or(Outcome::Completed),
+            refusal = visitor.watch(&events_path, Problem::transient, on_event) => self.failure(&refusal),
+            ended = chat.converse(record) => match ended {
+                Ok(()) => Outcome::Completed,
+                Err(ChatError::Abandoned) => Outcome::Abandoned,
+                Err(ChatError::Failed(failure)) => Outcome::Failed(failure),
+                Err(ChatError::Request(problem)) => self.failure(&problem),
+            },
         };
         record.length = began.elapsed();
         self.live.lock().remove(&name);
@@ -93,6 +105,17 @@ impl Chats {
             let _ = timeout(CLEANUP_TIMEOUT, chat.leave()).await;
         }
         outcome
+    }
+
+    /// The report quotes the first problem of each kind.
+    fn failure(&self, problem: &Problem) -> Outcome {
+        let failure = problem.status.map_or(Failure::Timeout, |it| Failure::Http(it.as_u16()));
+        let (heading, mut warnings) =
+            (format!("The first chat with {failure}: "), self.generator.warnings.lock());
+        if !warnings.iter().any(|it| it.starts_with(&heading)) {
+            warnings.push(heading + &problem.text);
+        }
+        Outcome::Failed(failure)
     }
 }
 
@@ -108,11 +131,11 @@ struct Chat<'a> {
 }
 
 impl Chat<'_> {
-    async fn converse(&mut self, record: &mut CallRecord) -> Result<(), Outcome> {
+    async fn converse(&mut self, record: &mut CallRecord) -> Result<(), ChatError> {
         let mut number = self.write(0).await?;
         record.setup = Some(self.began.elapsed());
         let accepted = timeout_at(self.began + self.planned.patience, self.accept(record)).await;
-        accepted.map_err(|_| Outcome::Abandoned)??;
+        accepted.map_err(|_| ChatError::Abandoned)??;
         record.wait = Some(self.began.elapsed());
         self.chats.generator.connect(Workload::Chats);
         let pause = self.planned.talk / (2 * self.chats.message_count - 1);
@@ -130,7 +153,7 @@ impl Chat<'_> {
             timed(self.reply(number), record).await?;
         }
         let complete = self.as_agent(|it| it.request("complete"));
-        match timeout(DELIVERY_TIMEOUT, complete).await.map_err(|_| Outcome::Failed(Failure::Timeout))? {
+        match timeout(DELIVERY_TIMEOUT, complete).await.map_err(|_| ChatError::Failed(Failure::Timeout))? {
             // A repeated request finds that the first one has ended the contact.
             Err(problem) if problem.reason != "CONTACT_GONE" => Err(problem.into()),
             _ => Ok(()),
@@ -146,14 +169,18 @@ impl Chat<'_> {
     }
 
     /// Answers the message with this number, and waits until the visitor sees the reply.
-    async fn reply(&mut self, number: u64) -> Result<(), Outcome> {
+    async fn reply(&mut self, number: u64) -> Result<(), ChatError> {
         let reply = |WorkItem { agent_id, contact_id, last_number, .. }: &WorkItem| {
             let (command_id, seen) = (format!("reply-{number}"), number.max(*last_number).to_string());
             let body = json!({"commandId": command_id, "lastSeenNumber": seen, "text": "It is on its way."});
             (format!("/v1/agents/{agent_id}/contacts/{contact_id}:reply"), body)
         };
         self.as_agent(reply).await?;
-        self.reply_number.wait_for(|it| *it > number).await.map(drop).map_err(|_| Outcome::Interrupted)
+        self.reply_number
+            .wait_for(|it| *it > number)
+            .await
+            .map(drop)
+            .map_err(|_| ChatError::Failed(Failure::Undelivered))
     }
 
     /// Sends a request of the chat's agent. After a long failover the chat is offered again, and is taken first.
@@ -211,12 +238,12 @@ fn has_moved(problem: &Problem) -> bool {
 
 /// Measures the delivery of one message.
 async fn timed<T>(
-    delivery: impl Future<Output = Result<T, Outcome>>,
+    delivery: impl Future<Output = Result<T, ChatError>>,
     record: &mut CallRecord,
-) -> Result<T, Outcome> {
+) -> Result<T, ChatError> {
     let sent_at = Instant::now();
     let delivered =
-        timeout(DELIVERY_TIMEOUT, delivery).await.map_err(|_| Outcome::Failed(Failure::Undelivered))??;
+        timeout(DELIVERY_TIMEOUT, delivery).await.map_err(|_| ChatError::Failed(Failure::Undelivered))??;
     record.delivery = record.delivery.max(Some(sent_at.elapsed()));
     Ok(delivered)
 }

@@ -1,7 +1,7 @@
 //! Finds what was exhausted or out of order during a run, and which of it coincided with the missed thresholds.
 
 use super::figures::{overlap, round};
-use super::processes::{Window, restarted};
+use super::processes::{WINDOW_SECONDS_MIN, Window, restarted};
 use super::{Bottleneck, Period, Process, ProcessInterval};
 use crate::caller::CallRecord;
 use crate::metrics::ScrapedProcess;
@@ -14,10 +14,8 @@ const FULL_SHARE: f64 = 0.9;
 const WAITING_THREADS_MIN: f64 = 0.5;
 /// Of a mean append or Raft command, and of a late start of a contact.
 pub(super) const SLOW_MS: f64 = 100.0;
-/// A rate over a shorter window, such as the last of a run, is mostly the scrape's own work.
-const WINDOW_SECONDS_MIN: f64 = 0.4;
 /// The share of the breaches with which a bottleneck must coincide to be named as the limit.
-const LIMIT_PERCENT_MIN: f64 = 50.0;
+pub(super) const LIMIT_PERCENT_MIN: f64 = 50.0;
 
 /// A cause stands before its effects: a process without processor time also has slow appends, and refuses calls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,7 +61,7 @@ impl Cause {
         let waiting_min = WAITING_THREADS_MIN.max(figures.cpu_cores.unwrap_or(0.0));
         [
             (Self::Descriptors, window.after.descriptor_share >= FULL_SHARE),
-            (Self::Processor, measurable && figures.cpu_wait_threads >= Some(waiting_min)),
+            (Self::Processor, figures.cpu_wait_threads >= Some(waiting_min)),
             (Self::Thread, measurable && window.rate(|it| it.busiest_thread_seconds) >= Some(FULL_SHARE)),
             (
                 Self::LogFailure,
@@ -177,8 +175,15 @@ impl Diagnosis {
         let share = |it: &Bottleneck| it.breaches_percent.unwrap_or(0.0);
         self.found
             .sort_by(|(_, a), (_, b)| share(b).total_cmp(&share(a)).then(b.seconds.total_cmp(&a.seconds)));
+        // A standby or a follower that stays down coincides with everything. It comes last if contacts were mostly fine meanwhile.
+        let troubled = merged(self.breaches.iter().map(|it| it.period).collect(), 0.0);
+        let tolerated = |it: &Bottleneck| {
+            let shared = it.periods.iter().flat_map(|own| troubled.iter().map(|other| overlap(*own, *other)));
+            shared.sum::<f64>() < it.seconds / 2.0
+        };
+        let rank = |cause, it: &Bottleneck| (cause == Cause::Unreachable && tolerated(it), cause);
         let candidates = self.found.iter_mut().filter(|(_, it)| share(it) >= LIMIT_PERCENT_MIN);
-        if let Some((_, limit)) = candidates.min_by_key(|(cause, _)| *cause) {
+        if let Some((_, limit)) = candidates.min_by_key(|(cause, it)| rank(*cause, it)) {
             limit.limiting = true;
         }
         self.found.sort_by_key(|(_, it)| !it.limiting);
@@ -278,6 +283,18 @@ mod tests {
     fn a_fault_at_another_time_or_off_the_call_path_or_too_short_is_not_the_limit() {
         for (service, seconds) in [("media", 0..4), ("billing", 4..7), ("media", 5..6)] {
             assert_eq!(diagnose(service, seconds, starved), "processor");
+        }
+    }
+
+    #[test]
+    fn a_process_that_stays_down_does_not_hide_a_later_fault() {
+        for (down, expected) in
+            [([0.0, 10.0], "slow_log* unreachable"), ([3.0, 8.0], "unreachable* slow_log")]
+        {
+            let mut diagnosis = Diagnosis::new(vec![SLOW_CALL]);
+            diagnosis.add(Cause::Unreachable, ("", None), vec![down], |_| true);
+            diagnosis.add(Cause::SlowLog, ("", None), vec![[4.0, 7.0]], |_| true);
+            assert_eq!(causes(diagnosis), expected);
         }
     }
 

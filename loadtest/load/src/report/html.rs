@@ -63,11 +63,13 @@ impl Report {
             format!("{company} · {started_at} · {length} · {agents} agents · {media_nodes} {nodes}");
         let versions: BTreeSet<&str> =
             self.processes.iter().flat_map(|it| &it.versions).map(String::as_str).collect();
-        for (name, version) in
-            [("cluster", &Vec::from_iter(versions).join(", ")), ("generator", &self.version)]
-        {
-            if !version.is_empty() {
-                let _ = write!(facts, " · {name} {version}");
+        for (name, value) in [
+            ("at", &self.gateway),
+            ("cluster", &Vec::from_iter(versions).join(", ")),
+            ("generator", &self.version),
+        ] {
+            if !value.is_empty() {
+                let _ = write!(facts, " · {name} {value}");
             }
         }
         let [company, facts, verdict] = [company, &facts, &capitalised(&self.verdict())].map(|it| escape(it));

@@ -41,6 +41,9 @@ pub struct Report {
     pub interval_seconds: u64,
     /// The course of the inbound calls; empty if the scenario has none.
     pub timeline: Vec<Interval>,
+    /// The URL that was used, which a flag may have set in place of the scenario's.
+    #[serde(default)]
+    pub gateway: String,
     /// The generator's version.
     #[serde(default)]
     pub version: String,

@@ -4,6 +4,9 @@ use super::figures::{TimeAxis, overlap, round};
 use super::{Period, Process, ProcessInterval};
 use crate::metrics::{Sample, ScrapedProcess};
 
+/// A rate over a shorter window, such as the last of a run, is mostly the scrape's own work.
+pub(super) const WINDOW_SECONDS_MIN: f64 = 0.4;
+
 /// The time between two answered scrapes of a process.
 pub(super) struct Window {
     pub period: Period,
@@ -47,7 +50,8 @@ impl ProcessInterval {
             (weight > 0.0).then(|| round(sum / weight))
         };
         let rate = |counter: fn(&Sample) -> Option<f64>| {
-            mean(&mut parts().filter_map(|(it, seconds)| Some((it.rate(counter)? * seconds, seconds))))
+            let measurable = parts().filter(|(it, _)| it.seconds() >= WINDOW_SECONDS_MIN);
+            mean(&mut measurable.filter_map(|(it, seconds)| Some((it.rate(counter)? * seconds, seconds))))
         };
         let mean_ms = |sum: fn(&Sample) -> f64, count: fn(&Sample) -> f64| {
             mean(&mut parts().map(|(it, seconds)| {

@@ -17,7 +17,7 @@ use crate::scenario::{CapacitySearch, Scenario};
 use crate::thresholds::{Threshold, judge};
 use crate::workload::Workload;
 
-const RATE_LIMITED: &str = "The gateway's limits refused chats. Raise gateway.visitor_messages_per_minute_max, \
+pub(super) const RATE_LIMITED: &str = "The gateway's limits refused chats. Raise gateway.visitor_messages_per_minute_max, \
     connection_count_max or requests_per_second_max.";
 
 /// What was played of one workload.

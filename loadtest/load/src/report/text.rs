@@ -1,6 +1,8 @@
 //! The report's tables, and their form for a terminal.
 
+use super::bottlenecks::LIMIT_PERCENT_MIN;
 use super::chart::clock_text;
+use super::run::RATE_LIMITED;
 use super::{Bottleneck, Percentiles, Process, Report, Step, Summary};
 use crate::workload::Workload;
 
@@ -64,11 +66,20 @@ impl Report {
             } else {
                 ""
             };
-            return Some(format!("No single bottleneck explains the missed thresholds.{hint}"));
+            let explained = self.warnings.iter().any(|it| it == RATE_LIMITED);
+            return (!explained)
+                .then(|| format!("No single bottleneck explains the missed thresholds.{hint}"));
         };
         let ([length, from, to], share) = (limit.times(), limit.breaches_percent.unwrap_or_default());
+        let alike = |it: &&Bottleneck| {
+            it.cause == limit.cause && it.process.is_some() && it.breaches_percent >= Some(LIMIT_PERCENT_MIN)
+        };
+        let others = match self.bottlenecks.iter().filter(alike).count() {
+            0 | 1 => String::new(),
+            count => format!(" In all, {count} processes had this bottleneck then: look at what they share."),
+        };
         Some(format!(
-            "Likely limit: {}, for {length} between {from} and {to}. That coincides with {share:.0} % of the breaches.",
+            "Likely limit: {}, for {length} between {from} and {to}. That coincides with {share:.0} % of the breaches.{others}",
             limit.description
         ))
     }
@@ -137,6 +148,10 @@ fn outcome_rows(workload: Workload, summary: &Summary) -> Table {
     let all =
         [("completed", summary.completed), ("abandoned", summary.abandoned), ("failed", summary.failed)];
     let causes = summary.failures.iter().map(|(cause, count)| (format!("failed: {cause}"), *count));
+    let cut_short = all
+        .iter()
+        .fold(summary.calls.saturating_sub(summary.unanswered), |rest, it| rest.saturating_sub(it.1));
+    let causes = causes.chain((cut_short > 0).then(|| ("interrupted".to_owned(), cut_short)));
     let counts = all.into_iter().map(|(name, count)| (name.to_owned(), count)).chain(causes);
     let rows =
         counts.map(|(name, count)| vec![workload.key(&name), count.to_string(), summary.share_text(count)]);

@@ -12,8 +12,7 @@ use crate::support::{hold, until};
 
 const COMPANY: &str = "company: cmp_load\nnumber: \"+49 30 23125 999\"\n";
 
-/// Plays a scenario; returns the exit code, the result and standard error.
-fn load(cluster: &Cluster, dir: &Path, scenario: &str, flags: &[&str]) -> (Option<i32>, Value, String) {
+fn command(cluster: &Cluster, dir: &Path, scenario: &str, flags: &[&str]) -> Command {
     let file = dir.join("scenario.yaml");
     std::fs::write(
         &file,
@@ -22,7 +21,12 @@ fn load(cluster: &Cluster, dir: &Path, scenario: &str, flags: &[&str]) -> (Optio
     .unwrap();
     let mut command = Command::new(TRUNKLINE);
     command.arg("load").arg(file).arg("--json").args(flags).env("TRUNKLINE_KEY", OPERATOR_KEY);
-    let (code, stdout, stderr) = told(&command.output().unwrap());
+    command
+}
+
+/// Plays a scenario; returns the exit code, the result and standard error.
+fn load(cluster: &Cluster, dir: &Path, scenario: &str, flags: &[&str]) -> (Option<i32>, Value, String) {
+    let (code, stdout, stderr) = told(&command(cluster, dir, scenario, flags).output().unwrap());
     (code, stdout.lines().last().map_or(Value::Null, |it| serde_json::from_str(it).unwrap()), stderr)
 }
 
@@ -90,7 +94,7 @@ fn only_a_test_company_is_loaded_and_its_calls_are_judged_and_never_priced() {
 }
 
 #[test]
-fn chats_and_a_campaign_run_beside_calls_and_again_in_the_same_company() {
+fn chats_and_a_campaign_run_beside_calls_and_after_a_killed_run() {
     let dir = TempDir::new().unwrap();
     let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
     let scenario = format!(
@@ -110,6 +114,15 @@ fn chats_and_a_campaign_run_beside_calls_and_again_in_the_same_company() {
     assert!(code == Some(64) && stderr.contains("expected this generator's, 127.0.0.1"), "{stderr}");
 
     set_trunk(&format!("127.0.0.1:{port}"));
+    let endless =
+        format!("{COMPANY}agents: 2\ncampaign: {{duration: 3m, leads: 2, answered: 100 %, talk: 3m}}");
+    let mut killed = command(&cluster, dir.path(), &endless, &["--setup"]).spawn().unwrap();
+    until("two conversations", || {
+        let agents = cluster.agents()?;
+        hold(agents.values().filter(|it| *it == "talking").count() == 2, agents)
+    });
+    killed.kill().unwrap();
+    killed.wait().unwrap();
     for flags in [&["--setup"][..], &[]] {
         let (code, result, stderr) = load(&cluster, dir.path(), &scenario, flags);
         let completed =
@@ -134,7 +147,7 @@ fn chats_and_a_campaign_run_beside_calls_and_again_in_the_same_company() {
             count("threads", "MessageAdded")?,
             count("campaigns", "AttemptSettled")?,
         ];
-        hold(counts == [2 * 8 + 3, 2 * 3 * 4 + 3, 2 * 3], counts)
+        hold(counts == [2 + 2 * 8 + 3, 2 * 3 * 4 + 3, 2 + 2 * 3], counts)
     });
     cluster.stop_and_verify();
 }
