@@ -193,14 +193,25 @@ impl Figures {
         self.abandoned_waits.extend(&other.abandoned_waits);
     }
 
+    /// An estimate of its size in memory.
+    pub(crate) fn byte_count(&self) -> usize {
+        let response_count: u64 = self.responses.iter().map(ResponseTotals::answered_count).sum();
+        let wait_count = self.answered_waits.capacity() + self.abandoned_waits.capacity();
+        size_of::<Self>() + wait_count * size_of::<u32>() + response_count as usize * size_of::<Millis>()
+    }
+
     /// The waits of answered visits at these percentiles, by nearest rank: the smallest wait that this share of them did not
     /// exceed.
     pub fn percentiles<const N: usize>(&self, percents: [u32; N]) -> [Option<Millis>; N] {
         let mut waits = self.answered_waits.clone();
-        waits.sort_unstable();
+        // No wait before this index is longer than any from it on.
+        let mut split = 0;
         percents.map(|percent| {
             let rank = (waits.len() as u64 * u64::from(percent)).div_ceil(100).max(1);
-            waits.get(rank as usize - 1).map(|wait| Millis(i64::from(*wait)))
+            let index = Some(rank as usize - 1).filter(|it| *it < waits.len())?;
+            let from = if split <= index { split } else { 0 };
+            split = index;
+            Some(Millis(i64::from(*waits[from..].select_nth_unstable(index - from).1)))
         })
     }
 

@@ -17,6 +17,7 @@ mod moves;
 mod periods;
 mod planning;
 mod publish;
+mod report;
 mod responses;
 mod scope;
 mod terms;
@@ -45,6 +46,7 @@ pub use planning::service_level::{Formula, Share, Tally};
 pub use planning::staffing::{Demand, Goal, Service, Staffing, StaffingError, staffing};
 pub use planning::today::{QueueToday, ServiceCounts, ServiceTarget, TREND_SPAN};
 pub use publish::{LATE_MS, Measurement, OPEN_MS_MAX, Outline, Published, RULES_VERSION, Span};
+pub use report::{ReportGroup, ReportQuery, ReportTotals};
 pub use responses::{DelayedReply, MessageHistory, ResponseTime, ResponseTotals, response_times};
 pub use scope::{Counted, Scope, WaitKind};
 pub use terms::{

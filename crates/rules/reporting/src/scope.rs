@@ -66,7 +66,8 @@ impl<'a> Scope<'a> {
 
     /// Counts the visits of one contact, given in order. Gives each kind of wait at most once.
     pub fn count(self, stays: &[CountedVisit]) -> impl Iterator<Item = Counted> + use<> {
-        let mut all: [Option<Counted>; 6] = Default::default();
+        // In the order of the kinds. Most contacts have one, and an array for all six is costly to move.
+        let mut all: Vec<Counted> = Vec::with_capacity(1);
         let exempt =
             stays.last().is_some_and(|it| it.measured.responses.iter().any(ResponseTime::exempts_contact));
         let (mut continued, mut earlier) = (None, WorkTotals::default());
@@ -90,9 +91,12 @@ impl<'a> Scope<'a> {
             };
             waited |= kind != WaitKind::Consulted;
             continued = Some(kind);
-            let counted = match &mut all[kind as usize] {
-                Some(counted) => counted.extend(stay),
-                slot => slot.insert(Counted::begin(kind, stay)),
+            let counted = match all.binary_search_by_key(&(kind as u8), |it| it.kind as u8) {
+                Ok(index) => all[index].extend(stay),
+                Err(index) => {
+                    all.insert(index, Counted::begin(kind, stay));
+                    &mut all[index]
+                }
             };
             counted.wait_in_scope = kind != WaitKind::Consulted
                 && (self.agent_id.is_none() || self.agent_id == counted.wait.agent_id.as_ref());
@@ -105,8 +109,9 @@ impl<'a> Scope<'a> {
             counted.wait.responses.extend(stay.measured.responses.iter().filter(own).cloned());
         }
         // A transferred contact has one handle time, which is known when its last agent has finished.
-        all.iter_mut().flatten().for_each(|it| it.wait.in_progress = earlier.unfinished_count > 0);
-        all.into_iter().flatten().filter(|it| it.wait_in_scope || it.work != WorkTotals::default())
+        all.iter_mut().for_each(|it| it.wait.in_progress = earlier.unfinished_count > 0);
+        all.retain(|it| it.wait_in_scope || it.work != WorkTotals::default());
+        all.into_iter()
     }
 
     /// Counts one contact for each of the scope's queues by itself. The queue is that of [`Counted::wait`].

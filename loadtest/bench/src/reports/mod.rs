@@ -31,7 +31,9 @@ pub struct Options {
 const ASKED: usize = 21;
 const MEMORY_MIB_MAX: u64 = 300;
 const READY_MS_MAX: u64 = 5_000;
-const REPORT_MS_MAX: u64 = 200;
+const REPORT_MS_MAX: u64 = 50;
+/// The first request counts every contact, and later ones add up the days' totals.
+const FIRST_REPORT_MS_MAX: u64 = 200;
 const PAGE_MS_MAX: u64 = 50;
 
 pub async fn run(options: &Options, dir: &Path, verdict: &mut BenchVerdict) -> Result<(), AnyError> {
@@ -49,7 +51,7 @@ pub async fn run(options: &Options, dir: &Path, verdict: &mut BenchVerdict) -> R
         let served = Served::start(dir).await?;
         let ready_ms = served.ready_ms;
         let mut client = ReportingServiceClient::new(grpc::channel(&served.address));
-        let report = median(&mut client, async |client: &mut ReportingServiceClient<Channel>| {
+        let report = repeat(&mut client, async |client: &mut ReportingServiceClient<Channel>| {
             let request = GetReportRequest {
                 company_id: "cmp_c1".into(),
                 period: "2026-10".into(),
@@ -60,7 +62,7 @@ pub async fn run(options: &Options, dir: &Path, verdict: &mut BenchVerdict) -> R
             client.get_report(request).await.map(|it| it.into_inner().total.map_or(0, |it| it.entered_count))
         })
         .await?;
-        let page = median(&mut client, async |client: &mut ReportingServiceClient<Channel>| {
+        let page = repeat(&mut client, async |client: &mut ReportingServiceClient<Channel>| {
             let request = ListContactsRequest {
                 company_id: "cmp_c1".into(),
                 from_ms: history::BEGIN,
@@ -83,30 +85,37 @@ pub async fn run(options: &Options, dir: &Path, verdict: &mut BenchVerdict) -> R
             Bar::at_most("memory_mib", memory_mib, MEMORY_MIB_MAX),
             Bar::at_most("ready_ms", ready_ms, READY_MS_MAX),
             Bar::at_most("ready_after_kill_ms", ready_after_kill_ms, READY_MS_MAX),
-            Bar::at_most("month_ms", report.0, REPORT_MS_MAX),
-            Bar::at_most("page_ms", page.0, PAGE_MS_MAX),
+            Bar::at_most("month_ms", report.median_ms, REPORT_MS_MAX),
+            Bar::at_most("month_first_ms", report.first_ms, FIRST_REPORT_MS_MAX),
+            Bar::at_most("page_ms", page.median_ms, PAGE_MS_MAX),
         ];
         let figures = json!({
-            "memory_mib": memory_mib, "ready_ms": ready_ms, "ready_after_kill_ms": ready_after_kill_ms, "month_ms": report.0, "month_visits": report.1,
-            "page_ms": page.0, "page_total": page.1,
+            "memory_mib": memory_mib, "ready_ms": ready_ms, "ready_after_kill_ms": ready_after_kill_ms, "month_ms": report.median_ms, "month_visits": report.answer,
+            "month_first_ms": report.first_ms, "page_ms": page.median_ms, "page_total": page.answer,
         });
         verdict.report(&format!("contacts={count}"), figures, bars);
     }
     Ok(())
 }
 
-/// The median time of a question in milliseconds, and its answer.
-async fn median(
+struct RequestTimes {
+    first_ms: u64,
+    median_ms: u64,
+    answer: u64,
+}
+
+async fn repeat(
     client: &mut ReportingServiceClient<Channel>,
     ask: impl AsyncFn(&mut ReportingServiceClient<Channel>) -> Result<u64, tonic::Status>,
-) -> Result<(u64, u64), AnyError> {
+) -> Result<RequestTimes, AnyError> {
     let (mut times, mut answer) = (Vec::with_capacity(ASKED), 0);
     for _ in 0..ASKED {
         let began = Instant::now();
         answer = ask(client).await?;
         times.push(began.elapsed());
     }
+    let first_ms = u64::try_from(times[0].as_millis())?;
     times.sort_unstable();
     let median = times.get(ASKED / 2).copied().unwrap_or(Duration::MAX);
-    Ok((u64::try_from(median.as_millis())?, answer))
+    Ok(RequestTimes { first_ms, median_ms: u64::try_from(median.as_millis())?, answer })
 }

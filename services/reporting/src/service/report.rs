@@ -8,7 +8,8 @@ use trunkline_reporting_api::v1::{
     self as api, GetReportRequest, GetReportResponse, ListIntervalsRequest, ListIntervalsResponse, ReportRow,
 };
 use trunkline_reporting_rules::{
-    Counted, Figures, INTERVAL, IntervalCell, Period, PeriodError, Scope, Step, StepSpan,
+    Figures, INTERVAL, IntervalCell, Period, PeriodError, ReportGroup, ReportQuery, ReportTotals, Scope,
+    Step, StepSpan,
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
@@ -29,13 +30,6 @@ fn refused(reason: &'static str, message: String) -> Status {
 
 pub(super) fn bad_period(error: &PeriodError) -> Status {
     status_of(RejectionKind::InvalidArgument, "MALFORMED_PERIOD", error.to_string())
-}
-
-/// The grouping of a report's rows within each step.
-enum By {
-    Nothing,
-    Queue,
-    Agent,
 }
 
 impl ReportingApi {
@@ -92,9 +86,9 @@ impl ReportingApi {
         let agent_id = optional::<AgentId>(&request.agent_id)?;
         let channel = choice("channel", &request.channel, &Channel::ALL.map(|it| (it.as_str(), it)))?;
         let by = match request.by.as_str() {
-            "" => By::Nothing,
-            "queue" => By::Queue,
-            "agent" => By::Agent,
+            "" => ReportGroup::Nothing,
+            "queue" => ReportGroup::Queue,
+            "agent" => ReportGroup::Agent,
             _ => {
                 let message =
                     format!("`{}` is not queue or agent", request.by.chars().take(40).collect::<String>());
@@ -116,41 +110,11 @@ impl ReportingApi {
         let step = Step::parse(&request.step).map_err(|error| bad_period(&error))?;
         let steps = period.steps(step).map_err(|error| bad_period(&error))?;
         let snapshot = self.snapshot(&request.company_id, (period.from, period.to))?;
-        // By step, then group.
-        let mut rows: Vec<BTreeMap<String, Figures>> = vec![BTreeMap::new(); steps.len()];
-        let mut add_to_row = |group: &str, counted: &Counted| {
-            let step = steps.partition_point(|it| it.to <= counted.wait.entered_at);
-            let Some(of_step) = rows.get_mut(step).filter(|_| snapshot.covers(counted)) else { return };
-            match of_step.get_mut(group) {
-                Some(figures) => figures.add_under(&snapshot.terms, counted),
-                None => of_step.entry(group.to_owned()).or_default().add_under(&snapshot.terms, counted),
-            }
-        };
-        // The total is no sum of rows: a contact may be in the rows of several queues and agents.
-        let mut total = Figures::default();
-        let scope = Scope { queues: queue_id.as_slice(), agent_id: agent_id.as_ref() };
-        snapshot.each(|stays| {
-            if channel.is_some_and(|wanted| stays.iter().any(|it| it.measured.channel != wanted)) {
-                return;
-            }
-            for counted in scope.count(stays).filter(|it| snapshot.covers(it)) {
-                total.add_under(&snapshot.terms, &counted);
-                if matches!(by, By::Nothing) {
-                    add_to_row("", &counted);
-                }
-            }
-            match by {
-                By::Nothing => {}
-                By::Queue => scope.count_by_queue(stays, |it| add_to_row(it.wait.queue_id.as_str(), &it)),
-                By::Agent => {
-                    scope.count_by_agent(stays, |agent_id, it| {
-                        add_to_row(agent_id.map_or("", AgentId::as_str), &it)
-                    });
-                }
-            }
-        })?;
+        let bounds = steps.iter().map(|it| it.from).chain([period.to]).collect();
+        let query = ReportQuery { queue_id, agent_id, channel, by, bounds };
+        let ReportTotals { rows, total } = snapshot.report(&query)?;
         let row_count: usize = rows.iter().map(BTreeMap::len).sum();
-        if let Some(queue_id) = queue_id.as_ref().filter(|_| row_count == 0) {
+        if let Some(queue_id) = query.queue_id.as_ref().filter(|_| row_count == 0) {
             self.known_queue(&snapshot.company_id, queue_id)?;
         }
         if row_count > ROW_COUNT_MAX {
@@ -161,8 +125,8 @@ impl ReportingApi {
             from_ms: span.from.0,
             to_ms: span.to.0,
             label: span.label.clone(),
-            queue_id: if matches!(by, By::Queue) { group.clone() } else { String::new() },
-            agent_id: if matches!(by, By::Agent) { group.clone() } else { String::new() },
+            queue_id: if matches!(by, ReportGroup::Queue) { group.clone() } else { String::new() },
+            agent_id: if matches!(by, ReportGroup::Agent) { group.clone() } else { String::new() },
             figures: Some(figures_answer(figures)),
         };
         let of_steps = steps.iter().zip(&rows);

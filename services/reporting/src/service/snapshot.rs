@@ -3,7 +3,9 @@
 use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 use trunkline_reporting_api::v1 as api;
-use trunkline_reporting_rules::{Counted, CountedVisit, Definitions, Scope, TermVersion, stays};
+use trunkline_reporting_rules::{
+    Counted, CountedVisit, Definitions, ReportQuery, ReportTotals, Scope, TermVersion, stays,
+};
 
 use super::{ReportingApi, unreadable, watermarks};
 use crate::book::ReportState;
@@ -79,6 +81,23 @@ impl Snapshot {
                 }
             });
         })
+    }
+
+    /// The totals of a query over this range.
+    pub(super) fn report(&self, query: &ReportQuery) -> Result<ReportTotals, Status> {
+        let (mut report, mut thresholds) =
+            (ReportTotals::new(query), self.definitions.thresholds_of(&self.company_id));
+        for mut stays in self.here.iter().cloned() {
+            stays.iter_mut().for_each(|stay| thresholds.set(stay));
+            report.add(query, &self.terms, &stays);
+        }
+        if let Some(past) = &self.past {
+            let counted =
+                past.add_to_report(&mut report, &self.company_id, query, (&self.definitions, &self.terms));
+            let counted_day_count = counted.map_err(|error| unreadable(&error))?;
+            tracing::debug!(company_id = %self.company_id, counted_day_count, "computed a report");
+        }
+        Ok(report)
     }
 
     /// Calls `each` with all visits of each contact, with their thresholds set.

@@ -8,6 +8,7 @@
 mod audio_quality;
 mod chunks;
 pub mod columns;
+mod day_totals;
 mod names;
 mod numbers;
 mod pages;
@@ -28,6 +29,7 @@ use trunkline_runtime_host::database::{DatabaseFile, RowError};
 
 pub use self::audio_quality::AudioQuarters;
 pub use self::chunks::day_of;
+use self::day_totals::DayCache;
 use self::names::Names;
 use self::numbers::NumberCache;
 pub use self::pages::ContactFilter;
@@ -54,6 +56,7 @@ pub struct Store {
     pub file: DatabaseFile<ReportSchema>,
     names: Arc<Names>,
     numbers: Arc<NumberCache>,
+    days: DayCache,
 }
 
 impl Store {
@@ -66,7 +69,7 @@ impl Store {
     pub fn open(path: &Path) -> Result<(Self, ReportState), DatabaseError> {
         let file = DatabaseFile::<ReportSchema>::open(path)?;
         let names = Arc::new(Names::read(&*file.db()?)?);
-        let store = Self { file, names, numbers: Arc::default() };
+        let store = Self { file, names, numbers: Arc::default(), days: DayCache::default() };
         let book = store.load()?;
         Ok((store, book))
     }

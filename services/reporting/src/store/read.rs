@@ -11,6 +11,7 @@ use trunkline_runtime_host::database::{RebuildSignal, Schema as _};
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact};
 use super::columns::{IndexRow, Row as _};
+use super::day_totals::DayCache;
 use super::names::Names;
 use super::numbers::NumberCache;
 use super::stays::{self, StayDecoder};
@@ -28,6 +29,7 @@ pub struct StoreSnapshot {
     pub(super) read: ReadTransaction,
     pub(super) names: Arc<Names>,
     pub(super) numbers: Arc<NumberCache>,
+    pub(super) days: DayCache,
     checkpoint_number: u64,
     recalled: BTreeSet<ContactId>,
     pub(super) hidden: BTreeMap<ChunkKey, BTreeSet<u32>>,
@@ -43,6 +45,7 @@ impl Store {
             read,
             names: self.names.clone(),
             numbers: self.numbers.clone(),
+            days: self.days.clone(),
             checkpoint_number: number,
             recalled: BTreeSet::new(),
             hidden: BTreeMap::new(),
@@ -161,29 +164,40 @@ impl StoreSnapshot {
         range: (Timestamp, Timestamp),
         each: impl FnMut(&mut [CountedVisit]),
     ) -> Result<(), DatabaseError> {
-        self.noted(self.read_stays(company_id, range, each))
+        let chunks = self.noted(self.chunks_with_visits(company_id, range))?;
+        self.noted(self.read_stays(&chunks, &mut StayDecoder::new(&self.names, company_id), range, each))
     }
 
-    fn read_stays(
+    /// The company's chunks that may have a visit beginning in `from..to`, in order.
+    pub(super) fn chunks_with_visits(
         &self,
         company_id: &CompanyId,
         (from, to): (Timestamp, Timestamp),
-        mut each: impl FnMut(&mut [CountedVisit]),
-    ) -> Result<(), DatabaseError> {
-        let Some(company) = self.names.find(company_id.as_str()) else { return Ok(()) };
+    ) -> Result<Vec<(ChunkKey, HeadRow)>, DatabaseError> {
+        let Some(company) = self.names.find(company_id.as_str()) else { return Ok(Vec::new()) };
         let heads = self.read.open_table(HEADS).map_err(failed("read"))?;
-        let table = self.read.open_table(STAYS).map_err(failed("read"))?;
-        let mut decoder = StayDecoder::new(&self.names, company_id);
-        let last = (company, day_of(to), u32::MAX);
+        let (last, mut chunks) = ((company, day_of(to), u32::MAX), Vec::new());
         for entry in heads.range((company, i32::MIN, 0)..=last).map_err(failed("read"))? {
             let (key, head) = entry.map_err(failed("read"))?;
             let head: HeadRow = unseal(head.value()).map_err(bad_row("a chunk"))?;
-            let begin = i64::from(key.value().1) * DAY_MS;
-            if begin.saturating_add(i64::from(head.entered_max)) < from.0 {
-                continue;
+            if i64::from(key.value().1) * DAY_MS + i64::from(head.entered_max) >= from.0 {
+                chunks.push((key.value(), head));
             }
-            let Some(rows) = table.get(key.value()).map_err(failed("read"))? else { continue };
-            let hidden = self.hidden.get(&key.value());
+        }
+        Ok(chunks)
+    }
+
+    pub(super) fn read_stays(
+        &self,
+        chunks: &[(ChunkKey, HeadRow)],
+        decoder: &mut StayDecoder<'_>,
+        (from, to): (Timestamp, Timestamp),
+        mut each: impl FnMut(&mut [CountedVisit]),
+    ) -> Result<(), DatabaseError> {
+        let table = self.read.open_table(STAYS).map_err(failed("read"))?;
+        for (key, head) in chunks {
+            let Some(rows) = table.get(key).map_err(failed("read"))? else { continue };
+            let (begin, hidden) = (i64::from(key.1) * DAY_MS, self.hidden.get(key));
             for contact in stays::contacts(intact(rows.value(), head.stays_sum)?) {
                 let in_range =
                     contact.visits().any(|it| (from.0..to.0).contains(&(begin + i64::from(it.entered))));

@@ -1,5 +1,6 @@
 //! The store against the fold that keeps everything in memory.
 
+mod day_totals;
 mod open_work;
 mod repeated;
 
@@ -126,6 +127,7 @@ impl StoreAndModel {
     /// Compares the results of all queries on both.
     fn agree(&self, company_id: &CompanyId, now: i64) {
         self.agree_on_totals();
+        self.agree_on_reports(company_id);
         assert_eq!(self.book.reporting.state_hash(), self.whole.state_hash());
         let (past, records) = self.book.whole().unwrap();
         let past = past.unwrap();
