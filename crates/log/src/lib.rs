@@ -79,7 +79,7 @@ pub enum ReadFrom {
 }
 
 /// How soon a reader sees new records.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Pace {
     /// Immediately: a client is waiting for the record's effect.
     Prompt,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
@@ -46,6 +46,7 @@ pub struct ErrorRecorder {
     said: Arc<Mutex<Option<ClientError>>>,
     /// How many of the latest statistics named no broker.
     brokerless_count: watch::Sender<u32>,
+    fetched_count: Arc<AtomicUsize>,
     token: Option<TokenFile>,
 }
 
@@ -72,6 +73,11 @@ impl ErrorRecorder {
     /// Resolves when [`Self::has_lost_brokers`]. Cancel-safe.
     pub async fn lost_brokers(&self) {
         drop(self.brokerless_count.subscribe().wait_for(|count| *count >= BROKERLESS_COUNT_MIN).await);
+    }
+
+    /// The number of partitions whose end a consumer has learnt from a fetch, by its latest statistics.
+    pub fn fetched_count(&self) -> usize {
+        self.fetched_count.load(Ordering::Relaxed)
     }
 
     /// The client's last error, as `: text`; empty when there was none.
@@ -106,6 +112,8 @@ impl ClientContext for ErrorRecorder {
             *count = if known { 0 } else { count.saturating_add(1) };
             !known
         });
+        let ends = json.split(r#""hi_offset":"#).skip(1).filter(|it| !it.starts_with('-'));
+        self.fetched_count.store(ends.count(), Ordering::Relaxed);
     }
 
     fn error(&self, error: KafkaError, reason: &str) {

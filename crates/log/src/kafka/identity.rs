@@ -13,7 +13,6 @@ use trunkline_model::vocabulary::Cell;
 
 use super::client::{ErrorRecorder, MetadataClient, client_error, passes, words};
 use super::{KafkaOpenError, KafkaOptions};
-use crate::Pace;
 
 const RECOVERY_BEGUN: &str = "recovery begun";
 const RECOVERY_ENDED: &str = "recovery ended";
@@ -80,7 +79,7 @@ async fn find(options: &KafkaOptions, asker: &MetadataClient) -> Result<Option<S
 async fn record_at(options: &KafkaOptions, offset: u64) -> Result<String, KafkaOpenError> {
     let (topic, refused) = (options.identity_topic(), |error| refusal(options, error));
     let consumer: StreamConsumer<ErrorRecorder> =
-        options.consumer(Pace::Prompt).create_with_context(options.voice()).map_err(client_error)?;
+        options.consumer().create_with_context(options.voice()).map_err(client_error)?;
     let mut wanted = TopicPartitionList::new();
     wanted.add_partition_offset(&topic, 0, Offset::Offset(offset.cast_signed())).map_err(refused)?;
     consumer.assign(&wanted).map_err(refused)?;

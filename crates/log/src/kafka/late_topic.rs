@@ -10,8 +10,8 @@ use tokio::sync::watch;
 use trunkline_model::vocabulary::{Cell, LogName};
 
 use super::KafkaOptions;
-use super::client::{MetadataClient, log_error};
-use super::stream::KafkaStream;
+use super::client::MetadataClient;
+use super::stream::{KafkaStream, ReaderContext};
 use crate::{LogError, Pace, RecordStream, Stored};
 
 /// The logs that clusters of earlier releases don't have.
@@ -68,10 +68,8 @@ pub fn came(missing: &watch::Sender<Missing>, log: LogName) -> bool {
 pub struct LateStream {
     pub log: LogName,
     pub cell: Cell,
-    pub options: Arc<KafkaOptions>,
-    pub asker: MetadataClient,
+    pub context: ReaderContext,
     pub missing: watch::Receiver<Missing>,
-    pub closed: watch::Receiver<bool>,
     pub pace: Pace,
     /// Absent until the topic is there.
     pub stream: Option<KafkaStream>,
@@ -86,12 +84,10 @@ impl RecordStream for LateStream {
         let (log, cell) = (self.log, self.cell);
         tokio::select! {
             biased;
-            _ = self.closed.wait_for(|closed| *closed) => return Err(LogError::Closed { log, cell }),
+            _ = self.context.closed.wait_for(|closed| *closed) => return Err(LogError::Closed { log, cell }),
             _ = self.missing.wait_for(|missing| !missing.contains(&log)) => {}
         }
-        let closed = self.closed.clone();
-        let opened = KafkaStream::open(self.options.clone(), (log, cell), 0, self.asker.clone(), closed);
-        let mut stream = opened.map_err(|error| log_error(log, cell, "begin a reader", &error))?;
+        let mut stream = KafkaStream::open(self.context.clone(), (log, cell), 0)?;
         stream.pace(self.pace);
         self.stream.insert(stream).next().await
     }

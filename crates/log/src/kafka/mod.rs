@@ -8,11 +8,13 @@
 //! does not sync its disks before that. Durability comes from replication, so a single broker is for development only.
 
 mod client;
+mod consumer;
 mod identity;
 mod late_topic;
 mod options;
 mod partition;
 mod producer;
+mod shared_consumer;
 mod stream;
 mod threads;
 mod token;
@@ -36,7 +38,8 @@ use self::client::{MetadataClient, log_error};
 use self::late_topic::{LATE, LateStream, Missing, came};
 use self::partition::Partition;
 use self::producer::SpareProducer;
-use self::stream::KafkaStream;
+use self::shared_consumer::SharedConsumers;
+use self::stream::{KafkaStream, ReaderContext};
 use super::{AppendTicket, EventLog, LogError, Pace, ReadFrom, Record, RecordStream};
 
 /// Why the log could not be opened, or its topics not be made.
@@ -78,6 +81,7 @@ pub struct KafkaLog {
     options: Arc<KafkaOptions>,
     asker: MetadataClient,
     spare: Arc<SpareProducer>,
+    shared: SharedConsumers,
     /// By cell, then log. Cells are only added.
     partitions: Arc<RwLock<Vec<Arc<Partition>>>>,
     /// The logs of later releases whose topics are not there.
@@ -122,7 +126,8 @@ impl KafkaLog {
             let (missing, closed) = (missing.clone(), closed.subscribe());
             tokio::spawn(late_topic::seek(options.clone(), asker.clone(), missing, closed));
         }
-        let log = Self { options, asker, spare, partitions, missing, closed };
+        let shared = SharedConsumers::new(&options, &asker, &closed);
+        let log = Self { options, asker, spare, shared, partitions, missing, closed };
         log.grow(log.options.cells);
         Ok(log)
     }
@@ -340,15 +345,13 @@ impl EventLog for KafkaLog {
             ReadFrom::After(after) if after.0 + 1 < low => return Err(LogError::Gone { log, cell, after }),
             ReadFrom::After(position) => position.0 + 1,
         };
-        let closed = self.closed.subscribe();
+        let (options, asker, shared) = (self.options.clone(), self.asker.clone(), self.shared.clone());
+        let context = ReaderContext { options, asker, shared, closed: self.closed.subscribe() };
         if self.lacks(log) {
-            let (options, asker, missing) =
-                (self.options.clone(), self.asker.clone(), self.missing.subscribe());
-            let (pace, stream) = (Pace::Prompt, None);
-            return Ok(Box::new(LateStream { log, cell, options, asker, missing, closed, pace, stream }));
+            let (missing, pace, stream) = (self.missing.subscribe(), Pace::Prompt, None);
+            return Ok(Box::new(LateStream { log, cell, context, missing, pace, stream }));
         }
-        let stream = KafkaStream::open(self.options.clone(), (log, cell), next, self.asker.clone(), closed);
-        Ok(Box::new(stream.map_err(|error| log_error(log, cell, "begin a reader", &error))?))
+        Ok(Box::new(KafkaStream::open(context, (log, cell), next)?))
     }
 
     /// One before the last stable offset: topics are written by this port alone, without transactions, so a record is

@@ -183,16 +183,12 @@ impl KafkaOptions {
         config
     }
 
-    /// A consumer of one partition at one offset: no group decides anything, nothing is committed.
+    /// A consumer at given offsets: no group decides anything, nothing is committed.
     ///
     /// The client fetches when it holds fewer than `queued.min.messages`, and otherwise checks again after
-    /// `fetch.queue.backoff.ms`. With a minimum of one, it fetches nothing while its reader leaves a record unread.
-    pub(super) fn consumer(&self, pace: Pace) -> ClientConfig {
+    /// `fetch.queue.backoff.ms`.
+    pub(super) fn consumer(&self) -> ClientConfig {
         let mut config = self.client();
-        let (queued_min, look_again_ms) = match pace {
-            Pace::Prompt => ("2000", "10"),
-            Pace::Unhurried | Pace::Background => ("1", "50"),
-        };
         config
             // librdkafka hands out records only in the name of a group, which is never joined.
             .set("group.id", "trunkline-unused")
@@ -204,13 +200,27 @@ impl KafkaOptions {
             .set("check.crcs", "true")
             .set("fetch.message.max.bytes", self.batch_bytes_max().to_string())
             // Bounds a slow reader's memory without holding up a fast one.
-            .set("queued.min.messages", queued_min)
+            .set("queued.min.messages", "2000")
             .set("queued.max.messages.kbytes", "8192")
-            .set("fetch.queue.backoff.ms", look_again_ms)
+            .set("fetch.queue.backoff.ms", "10")
             // A fetch at the end returns as soon as data arrives, so polling twice a second is wasted work. The wait adds to the
             // time needed to detect an unresponsive broker.
             .set("fetch.wait.max.ms", "2000")
             .set("fetch.error.backoff.ms", "100");
+        config
+    }
+
+    /// A consumer of many partitions. It has one fetch at a time with each broker, so a partition that is not in that fetch, as
+    /// after a change of its leader, waits until the fetch returns.
+    pub(super) fn shared_consumer(&self, pace: Pace) -> ClientConfig {
+        let mut config = self.consumer();
+        config.set("queued.min.messages", "100000").set("fetch.wait.max.ms", "500");
+        if let Some(interval) = pace.interval() {
+            // The broker collects the batch.
+            config
+                .set("fetch.min.bytes", "262144")
+                .set("fetch.wait.max.ms", interval.as_millis().to_string());
+        }
         config
     }
 }
