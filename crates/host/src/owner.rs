@@ -134,7 +134,8 @@ pub async fn hold<S, B, R, E>(
     hold_as(platform, seat, None, shutdown, idle, stand_by, tenure).await;
 }
 
-/// As [`hold`]. With a `role`, the process holds the lease only while its cell is assigned here.
+/// As [`hold`]. With a `role`, the process holds the lease only while its cell is assigned here, and it ends when
+/// the cell is left to other processes.
 pub(super) async fn hold_as<S, B, R, E>(
     platform: &Platform,
     seat: &OwnerSpec,
@@ -152,13 +153,15 @@ pub(super) async fn hold_as<S, B, R, E>(
     let client = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
     let holder = Holder { platform, client: &client, seat, role, shutdown, idle: &idle };
     let (mut failing, mut after_standby, mut after_tenure) = (false, BACKOFF, BACKOFF);
+    let mut stays_ready = role.is_some_and(|it| it.added_later);
     loop {
-        if !failing {
+        if !std::mem::take(&mut stays_ready) && !failing {
             idle(IdleReason::NotReady(format!("folds the logs of {}", seat.resource)));
         }
         let begun = tokio::select! {
             biased;
             () = shutdown.begun() => return,
+            () = holder.unassigned() => return,
             begun = stand_by() => begun,
         };
         let waited = match begun {
@@ -174,7 +177,7 @@ pub(super) async fn hold_as<S, B, R, E>(
             Err(error) => StandbyResult::FoldFailed(error),
         };
         let reason = match waited {
-            StandbyResult::ShuttingDown => return,
+            StandbyResult::Ended => return,
             StandbyResult::Refused(reason) => reason,
             StandbyResult::FoldFailed(error) => {
                 holder.fold_failed(&error, std::mem::replace(&mut failing, true));
@@ -217,7 +220,8 @@ enum StandbyResult<S: Standby> {
     Granted(Lease, S),
     FoldFailed(S::Error),
     Refused(String),
-    ShuttingDown,
+    /// By shutdown, or because the cell is left to other processes.
+    Ended,
 }
 
 enum TenureEnd {
@@ -245,7 +249,10 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
         };
         let mut asking = pin!(async {
             let Some(role) = self.role else {
-                return candidate.wait(self.shutdown, |denied| (self.idle)(self.idle_because(denied))).await;
+                return candidate
+                    .wait(self.shutdown, |denied| (self.idle)(self.idle_because(denied)))
+                    .await
+                    .map(Some);
             };
             tokio::select! {
                 biased;
@@ -257,8 +264,8 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
             tokio::select! {
                 biased;
                 answer = &mut asking => return match answer {
-                    Ok(lease) => StandbyResult::Granted(lease, standby),
-                    Err(LeaseError::ShuttingDown { .. }) => StandbyResult::ShuttingDown,
+                    Ok(Some(lease)) => StandbyResult::Granted(lease, standby),
+                    Ok(None) | Err(LeaseError::ShuttingDown { .. }) => StandbyResult::Ended,
                     Err(refused @ LeaseError::Refused { .. }) => {
                         self.restarts("lease refused");
                         StandbyResult::Refused(error_chain(&refused))
@@ -272,19 +279,21 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
     }
 
     /// Asks for the lease whenever the cell is assigned here. A change of the assignment interrupts no request: a lease that was
-    /// granted unnoticed would leave the cell without an owner until it lapses.
+    /// granted unnoticed would leave the cell without an owner until it lapses. `None` once the cell is left to other processes.
     async fn ask_when_assigned(
         &self,
         candidate: &Candidate<'_>,
         role: &CellRole,
-    ) -> Result<Lease, LeaseError> {
+    ) -> Result<Option<Lease>, LeaseError> {
         let (resource, mut logged) = (&self.seat.resource, false);
         loop {
             let elsewhere =
                 |owner| IdleReason::OwnedElsewhere { resource: resource.clone(), owner: Some(owner) };
-            role.assigned(|owner| (self.idle)(elsewhere(owner))).await;
+            if !role.assigned(|owner| (self.idle)(elsewhere(owner))).await {
+                return Ok(None);
+            }
             let denied = match candidate.ask().await {
-                Ok(lease) => return Ok(lease),
+                Ok(lease) => return Ok(Some(lease)),
                 // Agent-state may learn of an added cell a moment later than this process.
                 Err(AcquireError::Never(source)) if reason_of(&source) != Some("UNKNOWN_CELL") => {
                     return Err(LeaseError::Refused { resource: resource.clone(), source });
@@ -303,6 +312,13 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
     async fn revoked(&self) {
         match self.role {
             Some(role) => role.revoked().await,
+            None => std::future::pending().await,
+        }
+    }
+
+    async fn unassigned(&self) {
+        match self.role {
+            Some(role) => role.unassigned().await,
             None => std::future::pending().await,
         }
     }

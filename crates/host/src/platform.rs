@@ -50,6 +50,8 @@ pub struct Platform {
     pub health: Health,
     pub endpoints: Endpoints,
     pub standalone: Standalone,
+    /// How many processes follow a cell beside its owner.
+    pub standby_count: usize,
     /// `trunkline_schemas::DESCRIPTOR`, which says who may call an RPC and which are audited. It comes from the program, so that a change of
     /// one API does not rebuild this crate and every service.
     pub schemas: &'static [u8],
@@ -96,6 +98,7 @@ impl Platform {
             health,
             endpoints,
             standalone: Standalone::default(),
+            standby_count: 1,
             schemas,
         }
     }

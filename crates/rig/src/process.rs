@@ -241,6 +241,12 @@ impl Process {
         count.unwrap_or(0.0) as usize
     }
 
+    /// How many such cells it owns or stands by for.
+    pub async fn followed_cell_count(&self, kind: &str) -> usize {
+        let count = self.metric(&format!("trunkline_host_cells_followed{{resource=\"{kind}\"}}")).await;
+        count.unwrap_or(0.0) as usize
+    }
+
     /// All its metrics; nothing when it does not answer.
     pub async fn metrics(&self) -> String {
         self.told("/metrics").await.unwrap_or_default()

@@ -100,7 +100,8 @@ pub fn run(
             COPY_NAME,
             HostedLedger::new(&platform, &view),
         );
-        let placement = Placement::join(&platform, "billing", &address, config.lease_ttl(), &shutdown);
+        let placement =
+            Placement::join_for(&platform, "billing", [].into(), &address, config.lease_ttl(), &shutdown);
         each_cell(&platform.log, &shutdown, {
             let (platform, view, group) = (platform.clone(), view.clone(), shutdown.clone());
             move |cell| {

@@ -42,9 +42,9 @@ pub enum RoutingError {
     Serve(#[from] ServeError),
 }
 
-/// Runs routing until shutdown: answers on `listener`, owns its share of the cells, and stands by for the others.
+/// Runs routing until shutdown: answers on `listener`, and owns or stands by for its share of the cells.
 ///
-/// Ready once every cell has caught up: either it is owned here and its logs were read to their end as of the take-over, or it
+/// Ready once each of them has caught up: either it is owned here and its logs were read to their end as of the take-over, or it
 /// is owned by another node and its logs were folded here to their end as of the start of the standby.
 pub fn run(
     config: RoutingConfig,
@@ -66,13 +66,16 @@ pub fn run(
                     (platform.clone(), placement.clone(), readiness.clone());
                 let handle = handles.of(cell);
                 group.spawn("routing/owner", async move {
-                    let last = LastTakeOver::default();
-                    let idle = |idle| readiness.idle(cell, idle);
-                    // Boxed because the futures contain the router.
-                    let stand_by = || Box::pin(WarmStandby::begin(&platform, cell, last.clone()));
-                    let tenure =
-                        |grant, warm| Box::pin(owner::own(&platform, cell, grant, warm, &readiness, &handle));
-                    Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
+                    while placement.assigned(cell, || readiness.unassigned(cell)).await {
+                        let last = LastTakeOver::default();
+                        let idle = |idle| readiness.idle(cell, idle);
+                        // Boxed because the futures contain the router.
+                        let stand_by = || Box::pin(WarmStandby::begin(&platform, cell, last.clone()));
+                        let tenure = |grant, warm| {
+                            Box::pin(owner::own(&platform, cell, grant, warm, &readiness, &handle))
+                        };
+                        Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
+                    }
                 });
             }
         });

@@ -24,6 +24,8 @@ enum State {
     /// The cell is not served here but could be at any moment; holds the reason.
     StandsBy(String),
     Owned,
+    /// The cell is left to other processes.
+    Unassigned,
 }
 
 impl Readiness {
@@ -34,6 +36,10 @@ impl Readiness {
     /// The cell is owned here and its router makes decisions.
     pub(crate) fn owned(&self, cell: Cell) {
         self.say(cell, State::Owned);
+    }
+
+    pub(crate) fn unassigned(&self, cell: Cell) {
+        self.say(cell, State::Unassigned);
     }
 
     /// The cell is not owned here, or its router makes no decisions yet.
@@ -57,11 +63,11 @@ impl Readiness {
         cells.insert(cell, state);
         let mut reasons = cells.values().filter_map(|state| match state {
             State::NotReady(reason) => Some(reason),
-            State::StandsBy(_) | State::Owned => None,
+            State::StandsBy(_) | State::Owned | State::Unassigned => None,
         });
         let mut remarks = cells.values().filter_map(|state| match state {
             State::StandsBy(remark) => Some(remark),
-            State::NotReady(_) | State::Owned => None,
+            State::NotReady(_) | State::Owned | State::Unassigned => None,
         });
         match (reasons.next(), remarks.next()) {
             (Some(reason), _) => self.0.component.not_ready(reason),

@@ -96,6 +96,9 @@ pub(crate) struct ProcessSection {
     pub grpc_ip: IpAddr,
     /// How long the drain may take, in ms. On an overloaded machine it may take up to ten times as long.
     pub drain_ms_max: u64,
+    /// How many processes of routing, channels, dialler or quality follow a cell beside its owner, in a cluster of several cells.
+    /// Give all processes of a service the same value.
+    pub standby_count: usize,
     /// The networks from which people need no operator's key for what changes something over gRPC, as `10.1.0.0/16`. This
     /// machine needs none either.
     pub keyless_networks: Vec<String>,
@@ -114,6 +117,7 @@ impl Default for ProcessSection {
             ops_listen: SocketAddr::new(ip, 0),
             grpc_ip: ip,
             drain_ms_max: 8_000,
+            standby_count: 1,
             keyless_networks: Vec::new(),
             clock_offset_ms: 0,
             disk_low_bytes: 1 << 30,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::TcpListener;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -28,6 +29,8 @@ use crate::placement::Placement;
 use crate::projection::ProjectionHost;
 
 const REOPEN_AFTER: Duration = Duration::from_secs(2);
+/// How long the rows of a cell stay on disk after it has gone to other processes. In a rolling upgrade it may come back.
+const CLOSED_ROWS_KEPT: Duration = Duration::from_secs(3_600);
 
 /// The role of a process in each cell of a service. Cheap to clone.
 pub struct Cells<S: CellService>(Arc<CellRoles<S>>);
@@ -45,6 +48,7 @@ enum CellState<P> {
     NotReady(String),
     Standby(String),
     Owner(P),
+    Unassigned,
 }
 
 #[derive(Clone)]
@@ -84,6 +88,7 @@ impl<S: CellService> Cells<S> {
         shutdown.spawn("configuration", directory.run_retrying());
         let health = service.platform.health.component(S::SPEC.name);
         let store_health = service.platform.health.component(format!("{}/store", S::SPEC.name).leak());
+        store_health.ready();
         Self(Arc::new(CellRoles {
             check: RowCheck::new(service.platform.node_id.clone()),
             service: Arc::new(service),
@@ -94,7 +99,7 @@ impl<S: CellService> Cells<S> {
         }))
     }
 
-    /// Until shutdown: answers `routes` on `listener`, owns this process's share of the cells, and stands by for the others.
+    /// Until shutdown: answers `routes` on `listener`, and owns or stands by for this process's share of the cells.
     pub async fn serve(
         &self,
         listener: TcpListener,
@@ -175,12 +180,12 @@ impl<S: CellService> Cells<S> {
         let rank = |role: &&CellState<S::Port>| match role {
             CellState::NotReady(_) => 0,
             CellState::Standby(_) => 1,
-            CellState::Owner(_) => 2,
+            CellState::Owner(_) | CellState::Unassigned => 2,
         };
         match roles.values().min_by_key(rank) {
             Some(CellState::NotReady(reason)) => self.0.health.not_ready(reason),
             Some(CellState::Standby(remark)) => self.0.health.ready_with(remark),
-            Some(CellState::Owner(_)) | None => self.0.health.ready(),
+            Some(CellState::Owner(_) | CellState::Unassigned) | None => self.0.health.ready(),
         }
     }
 
@@ -188,7 +193,12 @@ impl<S: CellService> Cells<S> {
         self.set(cell, CellState::NotReady("starting".to_owned()));
         let (cells, group) = (self.clone(), shutdown.clone());
         shutdown.spawn(S::SPEC.name, async move {
-            while let Err(error) = Box::pin(cells.host(cell, &lease, &group)).await {
+            while cells.assigned(cell, &lease).await {
+                let error = match Box::pin(cells.host(cell, &lease, &group)).await {
+                    Ok(()) if matches!(lease, LeaseSource::Placement(_)) => continue,
+                    Ok(()) => return,
+                    Err(error) => error,
+                };
                 let reason = error_chain(&error);
                 tracing::error!(service = S::SPEC.name, %cell, reason, "cell is opened again");
                 cells.set(cell, CellState::NotReady(reason));
@@ -199,12 +209,37 @@ impl<S: CellService> Cells<S> {
         });
     }
 
-    /// Opens a cell's rows, and holds or stands by for its lease until shutdown begins.
+    /// As [`Placement::assigned`].
+    async fn assigned(&self, cell: Cell, lease: &LeaseSource) -> bool {
+        let LeaseSource::Placement(placement) = lease else { return true };
+        let elsewhere = || {
+            self.set(cell, CellState::Unassigned);
+            if self.0.check.remove(cell) {
+                // Another cell whose rows cannot be written says so again at its next checkpoint.
+                self.0.store_health.ready();
+            }
+        };
+        loop {
+            if let Ok(assigned) =
+                tokio::time::timeout(CLOSED_ROWS_KEPT, placement.assigned(cell, elsewhere)).await
+            {
+                return assigned;
+            }
+            (1..=S::SPEC.version)
+                .for_each(|version| drop(std::fs::remove_file(self.rows_path(cell, version))));
+        }
+    }
+
+    fn rows_path(&self, cell: Cell, version: u32) -> PathBuf {
+        let ServiceSpec { name, file, .. } = S::SPEC;
+        self.0.service.platform.data_dir.join(name).join(format!("{file}-{cell}.v{version}.redb"))
+    }
+
+    /// Opens a cell's rows, and holds or stands by for its lease until shutdown begins or the cell is left to other processes.
     async fn host(&self, cell: Cell, lease: &LeaseSource, shutdown: &Shutdown) -> Result<(), CellError> {
         let CellRoles { service, settings, store_health, .. } = &*self.0;
-        let (platform, ServiceSpec { name, file, version, .. }) = (&service.platform, S::SPEC);
-        let path_of =
-            |version: u32| platform.data_dir.join(name).join(format!("{file}-{cell}.v{version}.redb"));
+        let (platform, ServiceSpec { name, version, .. }) = (&service.platform, S::SPEC);
+        let path_of = |version: u32| self.rows_path(cell, version);
         let store_name = format!("{name}-{cell}-rows{version}");
         let spec = DatabaseSpec {
             path: path_of(version),

@@ -31,6 +31,11 @@ impl RowCheck {
     pub fn add(&self, cell: Cell, rows: &Arc<HostedDatabase<RowDatabase>>) {
         self.cells.lock().insert(cell, Arc::downgrade(rows));
     }
+
+    /// Returns whether the cell had been open.
+    pub fn remove(&self, cell: Cell) -> bool {
+        self.cells.lock().remove(&cell).is_some()
+    }
 }
 
 #[tonic::async_trait]

@@ -151,18 +151,10 @@ impl DatabaseHost {
 
     /// The database of a service that has a lease of its own under which to copy it.
     pub(crate) fn host<T: DatabaseService>(self, service: T) -> HostedDatabase<T> {
-        if let Some(download) = self.download {
-            let (rebuild, shutdown) = (service.file().rebuild().clone(), self.shutdown.clone());
-            self.shutdown.spawn("store/download", async move {
-                tokio::select! {
-                    () = shutdown.begun() => {}
-                    () = download.damaged() => rebuild.request(),
-                }
-            });
-        }
         HostedDatabase {
             service: Arc::new(service),
             spec: self.spec,
+            download: self.download,
             log: self.platform.log,
             busy: Arc::default(),
             copied_count: AtomicU64::new(0),
@@ -173,6 +165,7 @@ impl DatabaseHost {
 pub(crate) struct HostedDatabase<T> {
     service: Arc<T>,
     spec: DatabaseSpec,
+    download: Option<Arc<LazyDownload>>,
     log: SharedLog,
     /// Held by the checkpoint, copy or switch that is under way.
     busy: Arc<Mutex<()>>,
@@ -186,6 +179,7 @@ impl<T: DatabaseService> HostedDatabase<T> {
         let output = tokio::select! {
             biased;
             output = serving => output,
+            never = self.watch_download() => match never {},
             error = Box::pin(self.keep()) => return Err(error),
         };
         // The next start folds again what is not stored.
@@ -194,6 +188,14 @@ impl<T: DatabaseService> HostedDatabase<T> {
         }
         self.service.file().close();
         Ok(output)
+    }
+
+    async fn watch_download(&self) -> Infallible {
+        if let Some(download) = &self.download {
+            download.damaged().await;
+            self.service.file().rebuild().request();
+        }
+        std::future::pending().await
     }
 
     /// Runs one checkpoint, copy or switch at a time, each to its end. The blocking write of a dropped future goes on, so a lock
@@ -361,6 +363,10 @@ async fn is_of_lost_history(log: &SharedLog, copy: &StoredCopy, name: &str) -> b
 
 async fn download<S: Schema>(platform: &Platform, spec: &DatabaseSpec) -> Option<Arc<LazyDownload>> {
     let path = &spec.path;
+    // A cell can be closed and opened again while its copy still arrives.
+    if let Some(running) = super::lazy_download::at(path) {
+        return Some(running);
+    }
     if let Err(error) = discard_unfinished(path) {
         tracing::warn!(path = %path.display(), %error, "could not remove an unfinished copy of a store");
     }

@@ -114,7 +114,7 @@ enum TenureError {
 }
 
 pub(crate) struct Scene {
-    fake: Fake,
+    pub fake: Fake,
     pub(crate) platform: Platform,
     seat: OwnerSpec,
     shutdown: Shutdown,

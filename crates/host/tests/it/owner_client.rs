@@ -36,7 +36,7 @@ fn owners(fake: &Fake) -> OwnerClient {
 fn grant(fake: &Fake) {
     let mut state = fake.state();
     state.leases.insert("quality/0".to_owned(), ("nod_a".to_owned(), 1));
-    state.address = "127.0.0.1:1".to_owned();
+    state.addresses.insert("quality/0".to_owned(), "127.0.0.1:1".to_owned());
 }
 
 /// The owner answers every request. The channel is never connected.

@@ -1,6 +1,6 @@
 //! Processes share the cells of a service evenly, also when one comes or goes and when cells are added.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
@@ -33,7 +33,7 @@ fn start(platform: &Platform, name: &'static str, tenures: &Tenures) -> Shutdown
     let platform = Platform { node_id: NodeId::from_name(name).unwrap(), ..platform.clone() };
     let shutdown = Shutdown::new();
     // No lease lapses on a busy machine.
-    let placement = Placement::join(&platform, "routing", "", Millis(6_000), &shutdown);
+    let placement = Placement::join(&platform, "routing", "", Millis(60_000), &shutdown);
     let (tenures, group) = (tenures.clone(), shutdown.clone());
     each_cell(&platform.log, &shutdown, move |cell| {
         let (placement, tenures) = (placement.clone(), tenures.clone());
@@ -46,7 +46,9 @@ fn start(platform: &Platform, name: &'static str, tenures: &Tenures) -> Shutdown
                     std::future::pending::<Result<(), Infallible>>().await
                 }
             };
-            placement.hold(cell, |_| {}, ColdStandby::begin, tenure).await;
+            while placement.assigned(cell, || {}).await {
+                placement.hold(cell, |_| {}, ColdStandby::begin, tenure).await;
+            }
         });
     });
     shutdown
@@ -83,4 +85,67 @@ async fn cells_follow_the_processes_that_come_and_go_and_added_cells_get_owners(
 
     assert!(first.drained(Duration::from_secs(30)).await.is_empty());
     spread(&tenures, &[("a", 0), ("b", 4)]).await;
+}
+
+/// Waits until the replica leases of each process name so many cells.
+async fn followed(scene: &Scene, expected: &[usize]) {
+    let counts = || {
+        let (state, mut counts) = (scene.fake.state(), BTreeMap::<String, usize>::new());
+        for (resource, (holder, _)) in state.leases.iter().filter(|it| it.0.starts_with("replicas/")) {
+            let cells = state.addresses[resource].strip_prefix("cells=").unwrap();
+            *counts.entry(holder.clone()).or_default() += cells.split_terminator(',').count();
+        }
+        counts.into_values().collect::<Vec<_>>()
+    };
+    let reached = tokio::time::timeout(PATIENCE, async {
+        while counts() != expected {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    });
+    assert!(reached.await.is_ok(), "expected {expected:?}, found {:?}", counts());
+}
+
+#[tokio::test]
+async fn a_process_closes_the_cells_of_others_and_opens_them_again_when_one_leaves() {
+    // Thirty cells take two replica leases.
+    for (cell_count, standby_count) in [(30, 1), (6, 0)] {
+        let (scene, dir) = (Scene::new(Clock::system()), tempfile::tempdir().unwrap());
+        let log = EmbeddedLog::open(EmbeddedOptions::new(dir.path(), "test", cell_count as u32)).unwrap().0;
+        let platform = Platform { log: Arc::new(log), standby_count, ..scene.platform.clone() };
+        let tenures = Tenures::default();
+        let first = start(&platform, "a", &tenures);
+        followed(&scene, &[cell_count]).await;
+        let [second, third] = ["b", "c"].map(|name| start(&platform, name, &tenures));
+        spread(&tenures, &["a", "b", "c"].map(|name| (name, cell_count / 3))).await;
+        followed(&scene, &[cell_count * (1 + standby_count) / 3; 3]).await;
+
+        assert!(third.drained(PATIENCE).await.is_empty());
+        spread(&tenures, &["a", "b"].map(|name| (name, cell_count / 2))).await;
+        followed(&scene, &[cell_count * (1 + standby_count) / 2; 2]).await;
+        [first, second].iter().for_each(Shutdown::begin);
+    }
+}
+
+#[tokio::test]
+async fn a_cell_stays_with_its_owner_until_the_next_one_has_caught_up() {
+    let (scene, dir) = (Scene::new(Clock::system()), tempfile::tempdir().unwrap());
+    let log = Arc::new(EmbeddedLog::open(EmbeddedOptions::new(dir.path(), "test", 2)).unwrap().0);
+    let tenures = Tenures::default();
+    let _first = start(&Platform { log, ..scene.platform.clone() }, "a", &tenures);
+    spread(&tenures, &[("a", 2)]).await;
+    let grant = |resource: &str, epoch, address: &str| {
+        let mut state = scene.fake.state();
+        state.leases.insert(resource.to_owned(), ("nod_b".to_owned(), epoch));
+        state.addresses.insert(resource.to_owned(), address.to_owned());
+    };
+    // The replica lease is that of an earlier run.
+    grant("replicas/routing-0-9", 100, "cells=0,1");
+    grant("members/routing-9", 101, "");
+    let list_count = scene.fake.state().list_count;
+    while scene.fake.state().list_count < list_count + 3 {
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+    assert_eq!(tenures.borrow().len(), 2);
+    grant("replicas/routing-0-9", 102, "cells=0,1");
+    spread(&tenures, &[("a", 1)]).await;
 }

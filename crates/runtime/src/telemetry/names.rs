@@ -83,6 +83,7 @@ metrics! {
     // hosts
     OWNER_RESTARTS "trunkline.host.owner.restarts" "Times an owner began again from its lease, by resource kind and reason.";
     CELLS_OWNED "trunkline.host.cells.owned" "Cells that this process owns, by resource kind.";
+    CELLS_FOLLOWED "trunkline.host.cells.followed" "Cells that this process has caught up with, as owner or standby, by resource kind.";
     FOLD_POSITION "trunkline.host.fold.position" "The last position folded, by service, log and cell.";
     FACTS_FOLDED "trunkline.host.facts.folded" "Facts folded, by service and log.";
     // billing and reporting

@@ -241,6 +241,7 @@ pub(crate) async fn run(
         health: health.clone(),
         endpoints,
         standalone,
+        standby_count: config.process.standby_count,
     };
     let (link, backup_status) = (SetupLink::new(&platform.mint), BackupStatus::default());
     let (link_path, link_offers) = (link.path(), link.offers());

@@ -194,3 +194,47 @@ fn second_processes_take_half_of_the_cells_and_clients_see_all_cells_throughout(
     assert!(updates.take_while(|_| began.elapsed() < DEADLINE).any(|update| waits(&update)));
     verify(&data);
 }
+
+#[test]
+#[ignore = "needs Apache Kafka"]
+fn three_processes_keep_one_standby_for_each_cell_also_after_a_kill() {
+    let (kafka, dir) = (Kafka::up(), TempDir::new().unwrap());
+    let data = kafka.data("first", "cls_standbys", "");
+    assert_eq!(topics("create", &data, &["--cells", "3"]).0, Some(0));
+    let cluster = Cluster::with_operator(&data, &[]);
+    move_beta(&cluster, dir.path(), 2);
+    let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
+    let voter = cluster.addresses["grpc"]["agent-state"].as_str().unwrap();
+    let others = [("routing", 2), ("quality", 2), ("routing", 3), ("quality", 3)].map(|(service, number)| {
+        let name = format!("{service}-{number}");
+        let mut process = Process::new(&name, service, &dir.path().join(&name), "127.0.0.1").unwrap();
+        process.config = Some(data.join("trunkline.toml"));
+        process.settings.push(format!("endpoints.agent_state={voter}"));
+        process
+    });
+    let others = Processes(others.into());
+    let settle = |processes: &[Process], owned: &[usize], followed| {
+        until("each process has its share", || {
+            processes.iter().try_for_each(|it| {
+                let counts = now(async || {
+                    (it.owned_cell_count(&it.service).await, it.followed_cell_count(&it.service).await)
+                });
+                hold(owned.contains(&counts.0) && counts.1 == followed, (&it.name, counts))
+            })
+        });
+        processes.iter().for_each(|it| now(async || it.ready().await).unwrap());
+    };
+    others.0.iter().for_each(|process| process.start(Path::new(TRUNKLINE)).unwrap());
+    settle(&others.0, &[1], 2);
+    call_beta(&cluster, dir.path(), 1);
+    verify(&data);
+
+    let (killed, left) = others.0.split_at(2);
+    killed.iter().for_each(Process::kill_now);
+    settle(left, &[1, 2], 3);
+    call_beta(&cluster, dir.path(), 2);
+    killed.iter().for_each(|process| process.start(Path::new(TRUNKLINE)).unwrap());
+    settle(&others.0, &[1], 2);
+    call_beta(&cluster, dir.path(), 3);
+    verify(&data);
+}

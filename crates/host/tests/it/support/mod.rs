@@ -27,8 +27,8 @@ pub struct State {
     pub leases: BTreeMap<String, (String, u64)>,
     /// Whether every lease counts as lapsed when another process asks for it.
     pub lapsed: bool,
-    /// The address in every lease.
-    pub address: String,
+    /// By resource.
+    pub addresses: BTreeMap<String, String>,
     /// How often the leases were listed.
     pub list_count: u32,
     /// The leader to which a listing of the leases is redirected.
@@ -141,6 +141,7 @@ macro_rules! fake {
                     Some((holder, _)) if *holder != it.holder && !state.lapsed => Err(held()),
                     _ => {
                         state.leases.insert(it.resource.clone(), (it.holder.clone(), state.index));
+                        state.addresses.insert(it.resource.clone(), it.address.clone());
                         Ok(state.index)
                     }
                 })?;
@@ -181,10 +182,11 @@ macro_rules! fake {
                 if let Some(leader) = &state.follows {
                     return Err(not_leader(leader));
                 }
-                let view = |(resource, (holder, _)): (&String, &(String, u64))| LeaseView {
+                let view = |(resource, (holder, epoch)): (&String, &(String, u64))| LeaseView {
                     resource: resource.clone(),
                     holder: holder.clone(),
-                    address: state.address.clone(),
+                    epoch: *epoch,
+                    address: state.addresses.get(resource).cloned().unwrap_or_default(),
                     ..LeaseView::default()
                 };
                 let leases = state.leases.iter().map(view).collect();

@@ -6949,7 +6949,7 @@ export interface components {
         };
         /** @description One lease that is held. */
         "trunkline.agent_state.v1.LeaseView": {
-            /** @description The holder's gRPC address; empty when it serves nothing. */
+            /** @description The holder's gRPC address; empty when it serves nothing. A lease under `replicas/` has a list of cells here. */
             address: string;
             /**
              * Format: uint64
