@@ -1,8 +1,7 @@
 //! Measures how work divides in a cluster of many cells, and what a call costs there beside a cluster of one cell.
 //!
-//! Three cases get the same calls at the same rate: one cell; all cells with one process of routing, billing and reporting; and all
-//! cells after a second process of each has joined. Every cell has the same number of agents. The cells are added to the running
-//! cluster.
+//! All cases have the same agents, and get the same calls at the same rate: one cell; all cells with one process of routing, billing
+//! and reporting; and all cells after more processes of each have joined. The cells are added to the running cluster.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -25,8 +24,11 @@ const REVISION_AGENT_COUNT: usize = 2_000;
 const SPREAD_WITHIN: Duration = Duration::from_secs(300);
 /// The target for the cost of a call, relative to one cell.
 const COST_RATIO_MAX: f64 = 1.2;
-/// The target for the work of the busier process, relative to a single one: a half, with the same allowance.
-const WORK_RATIO_MAX: f64 = 0.6;
+/// The target for the work of the busiest process, relative to a single one, is its share of the cells, at most a half,
+/// and this much more.
+const WORK_ALLOWANCE: f64 = 0.05;
+/// How long the cluster is measured without calls.
+const IDLE_FOR: Duration = Duration::from_secs(10);
 
 /// The options of the benchmark.
 #[derive(Debug, Clone, clap::Args)]
@@ -37,6 +39,12 @@ pub struct Options {
     /// The number of cells, and of companies.
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u16).range(2..=64))]
     cells: u16,
+    /// The numbers of processes of each service to measure after a single one, in ascending order.
+    #[arg(long, value_delimiter = ',', default_value = "2,4", value_parser = clap::value_parser!(u8).range(2..=8))]
+    processes: Vec<u8>,
+    /// The value of `process.standby_count`.
+    #[arg(long, default_value_t = 1)]
+    standbys: u8,
     /// New calls a second. The default is the busiest hour of 20,000 agents.
     #[arg(long, default_value_t = 56, value_parser = clap::value_parser!(u16).range(1..))]
     rate: u16,
@@ -55,6 +63,8 @@ struct Cost {
     cpu_ms_per_call: f64,
     by_service: BTreeMap<String, f64>,
     by_process: BTreeMap<String, f64>,
+    /// The CPU time of each service without calls, in ms a second.
+    idle_ms_per_s: BTreeMap<String, f64>,
     memory_mib: BTreeMap<String, u64>,
 }
 
@@ -63,10 +73,10 @@ struct ResultLine<'a> {
     ours: &'a Cost,
     /// The cost of a call, relative to one cell.
     cost_ratio: f64,
-    /// For each service, the work of its busier process relative to a single one.
+    /// For each service, the work of its busiest process relative to a single one.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     work_ratio: BTreeMap<&'static str, f64>,
-    /// From the start of the second processes until each owns half of the cells.
+    /// From the start of the further processes until each has its share of the cells.
     #[serde(skip_serializing_if = "Option::is_none")]
     spread_ms: Option<u128>,
 }
@@ -79,52 +89,60 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
     let shape = Shape { voters: usize::from(options.voters), routing: 1, ..Shape::default() };
     let case = Case::new(usize::from(options.rate), options.calls as usize, 1, None);
 
-    let cluster = start(&paths.dir.join("one"), &program, shape).await?.hold();
-    let stage = staff(&cluster, (cell_count, 1), agent_count / cell_count).await?;
+    let standby_count = usize::from(options.standbys);
+    let name = |cells, processes| {
+        format!(
+            "cells={cells},agents={agent_count},processes={processes},standbys={standby_count},calls_per_s={}",
+            options.rate
+        )
+    };
+
+    let cluster = start(&paths.dir.join("one"), &program, shape, standby_count).await?.hold();
+    let stage = staff(&cluster, (cell_count, 1), agent_count).await?;
     let one_cell = cost(&cluster, &stage, case, "one-").await?;
     check_answered(stage, case, 1)?;
     cluster.down().await?;
+    let mut report = |name: String, ours: &Cost, work_ratio, spread_ms, mut bars: Vec<Bar>| {
+        let cost_ratio = ratio(ours.cpu_ms_per_call, one_cell.cpu_ms_per_call);
+        bars.push(Bar::at_most("cost_ratio", cost_ratio, COST_RATIO_MAX));
+        verdict.report(&name, ResultLine { ours, cost_ratio, work_ratio, spread_ms }, bars);
+    };
+    report(name(1, 1), &one_cell, BTreeMap::new(), None, Vec::new());
 
-    let cluster = start(&paths.dir.join("many"), &program, shape).await?.hold();
+    let mut cluster = start(&paths.dir.join("many"), &program, shape, standby_count).await?.hold();
     let add = ["topics", "create", "--replicas", "1", "--cells", &cell_count.to_string()];
     cluster.trunkline().demand(&add).await?;
-    spread(&cluster, cell_count).await?;
+    spread(&cluster, cell_count, standby_count).await?;
     let stage = staff(&cluster, (cell_count, cell_count), agent_count).await?;
     let single = cost(&cluster, &stage, case, "single-").await?;
+    report(name(cell_count, 1), &single, BTreeMap::new(), None, Vec::new());
 
-    let begun = Instant::now();
-    let doubled = with_second_processes(&cluster)?.hold();
-    for process in doubled.processes.iter().filter(|it| it.pid().is_none()) {
-        process.start(&doubled.program)?;
+    for process_count in options.processes.iter().copied().map(usize::from) {
+        let (begun, grown) = (Instant::now(), with_processes(&cluster, process_count)?.hold());
+        std::mem::replace(&mut cluster, grown).leave();
+        for process in cluster.processes.iter().filter(|it| it.pid().is_none()) {
+            process.start(&cluster.program)?;
+        }
+        spread(&cluster, cell_count, standby_count).await?;
+        let spread_ms = begun.elapsed().as_millis();
+        let ours = cost(&cluster, &stage, case, &format!("{process_count}-")).await?;
+        let work =
+            OWNERS.map(|(service, _)| (service, ratio(ours.busiest(service), single.busiest(service))));
+        let share = process_count.min(1 + standby_count) as f64 / process_count as f64;
+        let bars = work.map(|(service, it)| {
+            Bar::at_most(&format!("work_ratio.{service}"), it, share.min(0.5) + WORK_ALLOWANCE)
+        });
+        report(name(cell_count, process_count), &ours, work.into(), Some(spread_ms), bars.into());
     }
-    spread(&doubled, cell_count).await?;
-    let spread_ms = begun.elapsed().as_millis();
-    let double = cost(&doubled, &stage, case, "double-").await?;
-    check_answered(stage, case, 2)?;
-    doubled.down().await?;
+    check_answered(stage, case, 1 + options.processes.len())?;
+    cluster.down().await
+}
 
-    let busiest = |cost: &Cost, service: &str| {
-        let processes = cost.by_process.iter().filter(|(name, _)| name.starts_with(service));
+impl Cost {
+    fn busiest(&self, service: &str) -> f64 {
+        let processes = self.by_process.iter().filter(|(name, _)| name.starts_with(service));
         processes.map(|(_, ms)| *ms).fold(0.0, f64::max)
-    };
-    let work =
-        OWNERS.map(|(service, _)| (service, ratio(busiest(&double, service), busiest(&single, service))));
-    let cases = [
-        (&one_cell, (1, agent_count / cell_count, 1), BTreeMap::new(), None),
-        (&single, (cell_count, agent_count, 1), BTreeMap::new(), None),
-        (&double, (cell_count, agent_count, 2), BTreeMap::from(work), Some(spread_ms)),
-    ];
-    for (ours, (cells, agents, processes), work_ratio, spread_ms) in cases {
-        let cost_ratio = ratio(ours.cpu_ms_per_call, one_cell.cpu_ms_per_call);
-        let work = work_ratio
-            .iter()
-            .map(|(service, it)| Bar::at_most(&format!("work_ratio.{service}"), *it, WORK_RATIO_MAX));
-        let bars: Vec<Bar> = work.chain([Bar::at_most("cost_ratio", cost_ratio, COST_RATIO_MAX)]).collect();
-        let case =
-            format!("cells={cells},agents={agents},processes={processes},calls_per_s={}", options.rate);
-        verdict.report(&case, ResultLine { ours, cost_ratio, work_ratio, spread_ms }, bars);
     }
-    Ok(())
 }
 
 fn ratio(part: f64, whole: f64) -> f64 {
@@ -132,39 +150,49 @@ fn ratio(part: f64, whole: f64) -> f64 {
 }
 
 /// Starts a cluster of one cell.
-async fn start(dir: &Path, program: &Path, shape: Shape) -> Result<Cluster, Failure> {
+async fn start(dir: &Path, program: &Path, shape: Shape, standby_count: usize) -> Result<Cluster, Failure> {
     clear(dir)?;
-    let guard = Cluster::make(&dir.join("data"), program, shape).await?.hold();
+    let mut cluster = Cluster::make(&dir.join("data"), program, shape).await?;
+    cluster
+        .processes
+        .iter_mut()
+        .for_each(|it| it.settings.push(format!("process.standby_count={standby_count}")));
+    let guard = cluster.hold();
     guard.up().await?;
     let cluster = Cluster::clone(&guard);
     guard.leave();
     Ok(cluster)
 }
 
-fn with_second_processes(cluster: &Cluster) -> Result<Cluster, Failure> {
-    let mut doubled = cluster.clone();
+fn with_processes(cluster: &Cluster, count: usize) -> Result<Cluster, Failure> {
+    let mut grown = cluster.clone();
     for (service, _) in OWNERS {
-        let name = format!("{service}-2");
-        let mut process = Process::new(&name, service, &cluster.dir.join(&name), "127.0.0.1")?;
-        process.config = Some(cluster.dir.join("trunkline.toml"));
-        // Before the gateway, so that it stops before the voters.
-        doubled.processes.insert(doubled.processes.len() - 1, process);
+        for number in cluster.of(service).count() + 1..=count {
+            let name = format!("{service}-{number}");
+            let mut process = Process::new(&name, service, &cluster.dir.join(&name), "127.0.0.1")?;
+            process.config = Some(cluster.dir.join("trunkline.toml"));
+            process.settings.extend(cluster.of(service).take(1).flat_map(|it| it.settings.clone()));
+            // Before the gateway, so that it stops before the voters.
+            grown.processes.insert(grown.processes.len() - 1, process);
+        }
     }
-    Ok(doubled)
+    Ok(grown)
 }
 
-/// Waits until the processes of each service own equal shares of all cells.
-async fn spread(cluster: &Cluster, cell_count: usize) -> Result<(), Failure> {
+/// Waits until the processes of each service own equal shares of all cells, and those of routing follow no more than they must.
+async fn spread(cluster: &Cluster, cell_count: usize, standby_count: usize) -> Result<(), Failure> {
     for (service, kind) in OWNERS {
         let even = async || {
-            let mut counts = Vec::new();
+            let (mut counts, mut followed_count) = (Vec::new(), 0);
             for process in cluster.of(service) {
                 counts.push(process.owned_cell_count(kind).await);
+                followed_count += process.followed_cell_count(kind).await;
             }
             let even = counts.iter().all(|count| *count >= cell_count / counts.len());
-            match even && counts.iter().sum::<usize>() == cell_count {
+            let closed = service != "routing" || followed_count <= cell_count * (1 + standby_count);
+            match even && closed && counts.iter().sum::<usize>() == cell_count {
                 true => Ok(()),
-                false => Err(format!("the processes own {counts:?}")),
+                false => Err(format!("the processes own {counts:?}, and follow {followed_count} in all")),
             }
         };
         within(SPREAD_WITHIN, &format!("an even spread of {service}"), even).await?;
@@ -230,12 +258,18 @@ async fn cost(cluster: &Cluster, stage: &Stage, case: Case, prefix: &str) -> Res
     tokio::time::sleep(2 * PAUSE).await;
     let call_count = case.call_count as f64;
     let mut by_service = Cpu::now(cluster).since(&cpu, call_count);
-    by_service.retain(|name, _| name == "kafka" || cluster.processes.iter().any(|it| it.service == *name));
     let processes = cluster.processes.iter().zip(used().into_iter().zip(before));
     let by_process = processes
         .map(|(it, (now, before))| (it.name.clone(), ratio(now.saturating_sub(before) as f64, call_count)));
     let memory = cluster.processes.iter().map(|it| (it.name.clone(), it.memory_kib().unwrap_or(0) >> 10));
+    let cpu = Cpu::now(cluster);
+    tokio::time::sleep(IDLE_FOR).await;
+    let mut idle_ms_per_s = Cpu::now(cluster).since(&cpu, IDLE_FOR.as_secs_f64());
+    for costs in [&mut by_service, &mut idle_ms_per_s] {
+        costs.retain(|name, _| name == "kafka" || cluster.processes.iter().any(|it| it.service == *name));
+    }
     Ok(Cost {
+        idle_ms_per_s,
         cpu_ms_per_call: ratio(by_service.values().sum(), 1.0),
         by_process: by_process.collect(),
         by_service,

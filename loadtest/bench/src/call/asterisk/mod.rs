@@ -7,6 +7,7 @@ mod server;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use serde::Serialize;
 use serde_json::json;
@@ -25,6 +26,7 @@ const RATIO_MAX: f64 = 0.5;
 const PEAK_RATE: usize = 500;
 const PEAK_CPU_MS_MAX: f64 = 4.0;
 const TIMING: PhoneTiming = PhoneTiming { rings_us: 0, talks_us: 1_000_000 };
+const IDLE_FOR: Duration = Duration::from_secs(5);
 const WARM_UP: Case = Case::new(20, 100, 1, None);
 
 #[derive(Debug, clap::Args)]
@@ -60,6 +62,15 @@ struct CallCost {
     overhead: Spread,
 }
 
+/// The context switches of Trunkline's process.
+#[derive(Debug, Serialize)]
+struct WakeUps {
+    /// With those that it would also have without calls.
+    per_call: f64,
+    idle_per_s: f64,
+    idle_cpu_ms_per_s: f64,
+}
+
 pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
     clear(&paths.dir)?;
     let agent_count = usize::from(options.agents);
@@ -71,8 +82,8 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
             None => None,
         };
         let own_paths = Paths { dir: dir("trunkline"), program: paths.program.clone() };
-        let ours = trunkline(&own_paths, case, agent_count).await?;
-        let mut figures = json!({ "agents": agent_count, "trunkline": ours });
+        let (wake_ups, ours) = trunkline(&own_paths, case, agent_count).await?;
+        let mut figures = json!({ "agents": agent_count, "trunkline": ours, "wake_ups": wake_ups });
         let mut bars = vec![Bar::at_most("trunkline.failed", ours.failed, 0)];
         bars.extend(
             (rate >= PEAK_RATE)
@@ -109,16 +120,30 @@ async fn asterisk(
     Ok((server.version, cost))
 }
 
-async fn trunkline(paths: &Paths, case: Case, agent_count: usize) -> Result<CallCost, Failure> {
+async fn trunkline(paths: &Paths, case: Case, agent_count: usize) -> Result<(WakeUps, CallCost), Failure> {
     let ports = Ports::take()?;
     let agent_state = format!("127.0.0.1:{}", ports.port(0));
     let cluster = paths.start_one_process(vec![format!("listen.agent_state={agent_state}")]).await?;
     let mut stage = Stage::new(paths.dir.canonicalize()?, vec![cast::DIALLED.to_owned()], TIMING)?;
     stage.staff(&cluster, &[agent_state], vec![cast::document(agent_count, None)], agent_count).await?;
     say(&format!("{} calls at {}/s to Trunkline", case.call_count, case.calls_per_s));
-    let cost = measure(stage, case, || cluster.processes[0].cpu_ms()).await?;
+    let process = &cluster.processes[0];
+    let used = async || {
+        let used = process.metric("process_context_switches_total").await.zip(process.cpu_ms());
+        used.ok_or_else(|| Failure::new("the process reports no context switches"))
+    };
+    let began = used().await?;
+    let cost = measure(stage, case, || process.cpu_ms()).await?;
+    let called = used().await?;
+    tokio::time::sleep(IDLE_FOR).await;
+    let (ended, idle_s) = (used().await?, IDLE_FOR.as_secs_f64());
     cluster.down().await?;
-    Ok(cost)
+    let wake_ups = WakeUps {
+        per_call: ((called.0 - began.0) / (WARM_UP.call_count + case.call_count) as f64).round(),
+        idle_per_s: ((ended.0 - called.0) / idle_s).round(),
+        idle_cpu_ms_per_s: ended.1.saturating_sub(called.1) as f64 / idle_s,
+    };
+    Ok((wake_ups, cost))
 }
 
 async fn measure(stage: Stage, case: Case, cpu_ms: impl Fn() -> Option<u64>) -> Result<CallCost, Failure> {
