@@ -53,7 +53,11 @@ const ASLEEP: &[(&str, usize, &str)] = &[
     ("crates/log/src/kafka/client.rs", 1, "a broker that does not answer yet"),
     ("crates/log/src/kafka/late_topic.rs", 1, "a topic that a person creates"),
     ("crates/log/src/kafka/mod.rs", 1, "a broker that failed: asked again"),
-    ("crates/log/src/kafka/stream.rs", 2, "an unhurried reader; a consumer that could not be replaced"),
+    ("crates/log/src/kafka/stream.rs", 1, "until a reader subscribes; it reads meanwhile"),
+    ("crates/log/src/kafka/stream/tests.rs", 1, "a test cancels a read"),
+    ("crates/log/src/kafka/consumer.rs", 1, "a client that could not be replaced"),
+    ("crates/log/src/kafka/consumer/tests.rs", 1, "a test waits for a client's statistics"),
+    ("crates/log/src/kafka/shared_consumer.rs", 2, "more subscribers; a new client. It delivers meanwhile"),
     ("crates/log/src/kafka/topics.rs", 1, "topics that are being made"),
 ];
 
