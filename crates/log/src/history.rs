@@ -11,7 +11,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position, Timestamp};
 
-use super::{FenceState, LogError, ReadFrom, Record, SharedLog, Stored, Verdict};
+use super::{FenceState, LogError, ReadFrom, Record, RecordStream, SharedLog, Stored, Verdict};
 
 /// The lane of agent-state's leader in the agents log.
 pub const AGENTS_LANE: &str = "agents";
@@ -183,25 +183,68 @@ impl Recovery {
     }
 }
 
+/// What a process has found in the directory log so far. Every start and take-over of a cell asks for the recoveries.
+#[derive(Default)]
+pub struct RecoveryCache(tokio::sync::Mutex<RecoveryScan>);
+
+#[derive(Clone, Default)]
+struct RecoveryScan {
+    found: Vec<Recovery>,
+    last: Option<Stored>,
+}
+
 /// Every recovery of a log, oldest first.
 pub async fn recoveries(log: &SharedLog) -> Result<Vec<Recovery>, LogError> {
-    let (name, cell, mut found) = (LogName::Directory, Cell(0), Vec::new());
-    let Some(end) = log.end(name, cell).await? else { return Ok(found) };
-    let mut stream = log.read(name, cell, ReadFrom::Start).await?;
-    loop {
-        let Stored { position, record } = stream.next().await?;
-        if let Some(recovery) = Recovery::of(&record) {
+    let uncached = RecoveryCache::default();
+    let RecoveryCache(cache) = log.recovery_cache().unwrap_or(&uncached);
+    let mut cached = cache.lock().await;
+    // Callers wait for the first scan, which is long, and for no other.
+    if cached.last.is_none() {
+        return cached.read_to_end(log).await;
+    }
+    let mut scan = cached.clone();
+    drop(cached);
+    let found = scan.read_to_end(log).await?;
+    *cache.lock().await = scan;
+    Ok(found)
+}
+
+impl RecoveryScan {
+    async fn read_to_end(&mut self, log: &SharedLog) -> Result<Vec<Recovery>, LogError> {
+        let (name, cell) = (LogName::Directory, Cell(0));
+        let Some(end) = log.end(name, cell).await? else { return Ok(Vec::new()) };
+        let mut stream = self.resume(log, end).await?;
+        while self.last.as_ref().is_none_or(|it| it.position < end) {
+            let stored = stream.next().await?;
             let undecodable = |error: serde_json::Error| LogError::Undecodable {
                 log: name,
                 cell,
-                position,
+                position: stored.position,
                 reason: error.to_string(),
             };
-            found.push(recovery.map_err(undecodable)?);
+            self.found.extend(Recovery::of(&stored.record).transpose().map_err(undecodable)?);
+            self.last = Some(stored);
         }
-        if position >= end {
-            return Ok(found);
+        Ok(self.found.clone())
+    }
+
+    /// A stream after the last record of the scan. A process may outlive the loss of that record, and the scan then begins again.
+    async fn resume(&mut self, log: &SharedLog, end: Position) -> Result<Box<dyn RecordStream>, LogError> {
+        if let Some(last) = self.last.as_ref().filter(|it| it.position <= end)
+            && let Some(before) = last.position.0.checked_sub(1)
+        {
+            match log.read(LogName::Directory, Cell(0), ReadFrom::After(Position(before))).await {
+                Ok(mut stream) => {
+                    if stream.next().await? == *last {
+                        return Ok(stream);
+                    }
+                }
+                Err(LogError::Gone { .. }) => {}
+                Err(error) => return Err(error),
+            }
         }
+        *self = Self::default();
+        log.read(LogName::Directory, Cell(0), ReadFrom::Start).await
     }
 }
 
@@ -209,8 +252,10 @@ pub async fn recoveries(log: &SharedLog) -> Result<Vec<Recovery>, LogError> {
 mod tests {
     use std::sync::Arc;
 
+    use trunkline_runtime::telemetry::Telemetry;
+
     use super::*;
-    use crate::{EmbeddedLog, EmbeddedOptions};
+    use crate::{EmbeddedLog, EmbeddedOptions, MeteredLog};
 
     async fn append(log: &SharedLog, name: LogName, records: impl IntoIterator<Item = Record>) {
         let tickets: Vec<_> = records.into_iter().map(|it| log.append(name, Cell(0), it).unwrap()).collect();
@@ -245,6 +290,26 @@ mod tests {
         assert_eq!((end.history_id.as_str(), end.recovered_at), ("his_c", Some(Timestamp(7))));
         assert_eq!(end.last.unwrap().record, fact(9, 1_500));
         assert_eq!(recoveries(&log).await, Ok(vec![recovery]));
+    }
+
+    #[tokio::test]
+    async fn a_scan_for_recoveries_goes_on_from_its_last_record_unless_the_log_has_lost_that() {
+        let dir = tempfile::tempdir().unwrap();
+        let log = Arc::new(EmbeddedLog::open(EmbeddedOptions::new(dir.path(), "test", 1)).unwrap().0);
+        let log: SharedLog = Arc::new(MeteredLog::new(log, &Telemetry::off()));
+        let [first, second] = [1, 2].map(|epoch| Recovery { epoch, ..Recovery::default() });
+        append(&log, LogName::Directory, [first.record(), fact(1, 0)]).await;
+        assert_eq!(recoveries(&log).await, Ok(vec![first.clone()]));
+
+        let scan = &log.recovery_cache().unwrap().0;
+        scan.lock().await.found.clear();
+        append(&log, LogName::Directory, [second.record()]).await;
+        assert_eq!(recoveries(&log).await, Ok(vec![second.clone()]), "the first one was read again");
+        for position in [2, 3].map(Position) {
+            *scan.lock().await =
+                RecoveryScan { found: Vec::new(), last: Some(Stored { position, record: fact(1, 1) }) };
+            assert_eq!(recoveries(&log).await, Ok(vec![first.clone(), second.clone()]));
+        }
     }
 
     #[test]

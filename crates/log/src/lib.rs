@@ -146,6 +146,11 @@ pub trait EventLog: Send + Sync + 'static {
     fn snapshots(&self) -> Option<Snapshots> {
         None
     }
+
+    /// Without one, each call of [`history::recoveries`] reads the whole directory log.
+    fn recovery_cache(&self) -> Option<&history::RecoveryCache> {
+        None
+    }
 }
 
 #[async_trait]

@@ -8,6 +8,7 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::telemetry::{Counter, Histogram, Telemetry, names};
 
 use super::archive::Snapshots;
+use super::history::RecoveryCache;
 use super::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream, SharedLog};
 
 /// Wraps a log with metrics. An append is counted when the writer receives its result; reads are passed through unchanged.
@@ -15,6 +16,8 @@ pub struct MeteredLog {
     log: SharedLog,
     telemetry: Telemetry,
     series: BTreeMap<LogName, Series>,
+    /// Kept here because this is the log that all services of a process share.
+    recoveries: RecoveryCache,
 }
 
 #[derive(Clone)]
@@ -36,7 +39,12 @@ impl MeteredLog {
             };
             (name, series)
         };
-        Self { log, telemetry: telemetry.clone(), series: LogName::ALL.into_iter().map(series).collect() }
+        Self {
+            log,
+            telemetry: telemetry.clone(),
+            series: LogName::ALL.into_iter().map(series).collect(),
+            recoveries: RecoveryCache::default(),
+        }
     }
 }
 
@@ -84,6 +92,10 @@ impl EventLog for MeteredLog {
 
     fn snapshots(&self) -> Option<Snapshots> {
         self.log.snapshots()
+    }
+
+    fn recovery_cache(&self) -> Option<&RecoveryCache> {
+        Some(&self.recoveries)
     }
 }
 
