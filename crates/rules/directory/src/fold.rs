@@ -17,6 +17,7 @@ pub(super) mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::sync::Arc;
 
 use self::contract_history::ContractHistory;
 use crate::rebase::Rebase;
@@ -72,7 +73,7 @@ pub struct Directory {
     views: views::SavedViews,
     pub(super) revocations: Revocations,
     /// Every agent that ever had this SIP user.
-    by_sip_user: BTreeMap<String, BTreeSet<AgentId>>,
+    by_sip_user: Arc<BTreeMap<String, BTreeSet<AgentId>>>,
 }
 
 /// When a revision takes effect, and its source.
@@ -449,8 +450,10 @@ impl Directory {
             DirectoryFact::FlowDefined(it) => self.flows.put(key, since, Some(it.clone())),
             DirectoryFact::NumberDefined(it) => self.numbers.put(key, since, Some(it.clone())),
             DirectoryFact::AgentDefined(it) => {
-                if !it.sip_user.is_empty() {
-                    self.by_sip_user.entry(it.sip_user.clone()).or_default().insert(it.agent_id.clone());
+                let known = self.by_sip_user.get(&it.sip_user).is_some_and(|ids| ids.contains(&it.agent_id));
+                if !it.sip_user.is_empty() && !known {
+                    let by_sip_user = Arc::make_mut(&mut self.by_sip_user);
+                    by_sip_user.entry(it.sip_user.clone()).or_default().insert(it.agent_id.clone());
                 }
                 self.agents.put(key, since, Some(it.clone()));
             }

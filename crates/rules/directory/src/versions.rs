@@ -125,28 +125,29 @@ trunkline_model::canonical! {
     custom { Versions<()> = |Versions { stated: _, counts }| counts; }
 }
 
-/// Every version of every definition of one kind.
+/// Every version of every definition of one kind. A clone shares the definitions that neither side changes.
 #[derive(Clone)]
 pub(super) struct Table<T> {
-    by_key: BTreeMap<String, Versions<T>>,
+    by_key: Arc<BTreeMap<Arc<str>, Arc<Versions<T>>>>,
 }
 
 impl<T> Default for Table<T> {
     fn default() -> Self {
-        Self { by_key: BTreeMap::new() }
+        Self { by_key: Arc::default() }
     }
 }
 
 impl<T: Rebase> Table<T> {
     /// Puts a version, or with `None` a removal, in its place. The same one again changes nothing.
     pub(super) fn put(&mut self, key: String, since: VersionKey, definition: Option<T>) {
-        self.by_key.entry(key).or_default().put(since, definition);
+        let versions = Arc::make_mut(&mut self.by_key).entry(key.into()).or_default();
+        Arc::make_mut(versions).put(since, definition);
     }
 
     /// Removes every version that was stated for exactly this instant.
     pub(super) fn withdraw(&mut self, at: Timestamp) {
-        self.by_key.retain(|_, versions| {
-            versions.withdraw(at);
+        Arc::make_mut(&mut self.by_key).retain(|_, versions| {
+            Arc::make_mut(versions).withdraw(at);
             !versions.stated.is_empty()
         });
     }
@@ -187,12 +188,12 @@ impl<T: Rebase> Table<T> {
     pub(super) fn history(&self, at: Timestamp) -> impl Iterator<Item = (&str, &T)> {
         self.by_key.iter().flat_map(move |(key, versions)| {
             let past = versions.counts.range(..=(at, u64::MAX));
-            past.filter_map(move |(_, definition)| Some((key.as_str(), definition.as_deref()?)))
+            past.filter_map(move |(_, definition)| Some((&**key, definition.as_deref()?)))
         })
     }
 
     pub(super) fn versions(&self) -> impl Iterator<Item = (&str, &Versions<T>)> {
-        self.by_key.iter().map(|(key, versions)| (key.as_str(), versions))
+        self.by_key.iter().map(|(key, versions)| (&**key, &**versions))
     }
 
     /// Every version of a key that has been in force up to an instant.
@@ -209,7 +210,8 @@ impl<T: Rebase> Table<T> {
 
     /// Turns the matching versions that are planned for after `at` into removals.
     pub(super) fn cancel_planned(&mut self, at: Timestamp, matches: impl Fn(&str, &T) -> bool) {
-        for (key, versions) in &mut self.by_key {
+        for (key, versions) in Arc::make_mut(&mut self.by_key) {
+            let versions = Arc::make_mut(versions);
             let mut cancelled = false;
             for (_, planned) in versions.stated.values_mut().filter(|(since, _)| *since > at) {
                 cancelled |= planned.take_if(|it| matches(key, it)).is_some();
@@ -227,12 +229,12 @@ impl<T: Rebase> Table<T> {
 
     /// Every definition in force at an instant with its key, by key.
     pub(super) fn entries(&self, at: Timestamp) -> impl Iterator<Item = (&str, &T)> {
-        self.by_key.iter().filter_map(move |(key, versions)| Some((key.as_str(), versions.get(at)?)))
+        self.by_key.iter().filter_map(move |(key, versions)| Some((&**key, versions.get(at)?)))
     }
 
     /// When anything of this kind changes next after an instant.
     pub(super) fn next_change_after(&self, at: Timestamp) -> Option<Timestamp> {
-        let next = |versions: &Versions<T>| {
+        let next = |versions: &Arc<Versions<T>>| {
             versions.counts.range((at, u64::MAX)..).map(|((since, _), _)| *since).find(|it| *it > at)
         };
         self.by_key.values().filter_map(next).min()
@@ -244,7 +246,7 @@ impl<T: Rebase> Table<T> {
         T: Canonical,
     {
         hasher.number(self.by_key.len() as i128);
-        for (key, versions) in &self.by_key {
+        for (key, versions) in self.by_key.iter() {
             hasher.text(key).number(versions.counts.len() as i128);
             for ((since, revision), definition) in &versions.counts {
                 hasher.number(i128::from(since.0)).number(i128::from(*revision)).canonical_v1(definition);
