@@ -8,6 +8,7 @@
 //! | folds logs into a state in memory | [`projection`] |
 //! | writes a log under a lease, and stands by without it | [`owner`] |
 //! | has one owner for each cell | [`placement`], which spreads the cells over the processes, and [`cells`] |
+//! | needs the configuration in each cell, at a known position | [`shared_directory`] |
 //! | folds logs into a database on disk | [`database`]: checkpoints, copies in the archive, rebuilds |
 //!
 //! Billing and reporting use owners and a database together, and [`crate::cell_host`] uses all of these. [`sources`] reads several partitions as one stream.
@@ -31,5 +32,6 @@ pub mod platform;
 pub mod projection;
 pub mod search_index;
 pub mod session_token;
+pub mod shared_directory;
 pub mod snapshots;
 pub mod sources;

@@ -8,4 +8,5 @@ mod host;
 mod lease;
 mod owner_client;
 mod placement;
+mod shared_directory;
 mod support;

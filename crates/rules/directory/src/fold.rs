@@ -26,7 +26,7 @@ use crate::traffic::Traffic;
 use crate::versions::Table;
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, CannedReply, Company, Contract, DefinitionKind, DirectoryFact,
-    Flow, Inbox, Number, Operator, Person, Prompt, Queue, Recorded, Script, Skill, Team, Trunk,
+    Flow, Inbox, Number, Operator, Outcome, Person, Prompt, Queue, Recorded, Script, Skill, Team, Trunk,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
@@ -89,6 +89,13 @@ impl Directory {
     /// The last revision folded; zero before the first.
     pub fn revision(&self) -> u64 {
         self.revision
+    }
+
+    /// Whether a record has only sign-outs and acknowledged alerts. They come with every shift, and change nothing here.
+    pub fn ignores(record: &Outcome<DirectoryFact>) -> bool {
+        use DirectoryFact::{AlertsAcknowledged, PassEnded, PersonSignedOut};
+        let mut facts = record.facts.iter().map(|it| &it.fact);
+        facts.all(|it| matches!(it, PassEnded { .. } | PersonSignedOut { .. } | AlertsAcknowledged { .. }))
     }
 
     /// The revisions that take effect after `now`, by number.
