@@ -24,6 +24,8 @@ use tonic::Status;
 use tonic::service::Routes;
 use tonic::transport::server::TcpConnectInfo;
 use trunkline_directory_rules::{Grant, Permission};
+use trunkline_model::facts::DirectoryFact;
+use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::LogName;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::{self, RejectionKind, status_of};
@@ -36,7 +38,7 @@ use trunkline_runtime::tls::{ConnectionInfo, Identity, Mode, Tls};
 use crate::credentials::{Caller, Credentials};
 use crate::platform::Platform;
 use crate::projection::{ProjectionHost, SharedState};
-use crate::sources::Sources;
+use crate::sources::{Input, Sources};
 use crate::{callers, free_text};
 
 /// The paths that a company's key may use begin with this.
@@ -77,12 +79,27 @@ struct Secured {
     callers: BTreeMap<String, &'static [Identity]>,
 }
 
+/// The credentials without the agents, who are most of a large directory and have no part in access.
+#[derive(Default)]
+struct GuardKeys(Credentials);
+
+impl Projection for GuardKeys {
+    type Event = Input;
+
+    fn fold(&mut self, input: &Input) {
+        let Input::Directory(_, record) = input else { return };
+        let facts =
+            record.outcome.facts.iter().filter(|it| !matches!(it.fact, DirectoryFact::AgentDefined(_)));
+        facts.for_each(|it| self.0.take_recorded(it));
+    }
+}
+
 struct Guard {
     /// By path.
     rpcs: BTreeMap<String, Kind>,
     secured: Option<Secured>,
     keyless: Vec<Network>,
-    keys: SharedState<Credentials>,
+    keys: SharedState<GuardKeys>,
     /// Ready while `keys` follows the directory.
     following: Component,
     clock: Clock,
@@ -183,7 +200,7 @@ impl Guard {
                 if !Backoff::fixed(AGAIN_AFTER).wait(stop.begun()).await {
                     return;
                 }
-                keys.change(|keys| *keys = Credentials::default());
+                keys.change(|keys| *keys = GuardKeys::default());
             }
         });
         guard
@@ -222,7 +239,7 @@ impl Guard {
             let reason = "this process cannot check access now";
             return Err(status_of(RejectionKind::Unavailable, "NOT_READY", reason));
         }
-        let (keys, now) = (self.keys.read(), self.clock.now());
+        let (keys, now) = (&self.keys.read().0, self.clock.now());
         match keys.caller(headers, now) {
             None if keys.vouched(headers, now) => Ok(Some(Caller::Operator)),
             None => refuse("the key is unknown"),
@@ -374,9 +391,9 @@ struct Http {
 #[cfg(test)]
 mod tests {
     use sha2::{Digest, Sha256};
-    use trunkline_model::facts::{ApiKey, DirectoryFact, Role};
+    use trunkline_model::facts::{ApiKey, Delivered, DirectoryFact, Role};
     use trunkline_model::samples;
-    use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
+    use trunkline_model::vocabulary::{Cell, CompanyId, Millis, Position, Timestamp};
 
     use super::*;
     use crate::session_token::{PassKind, SessionToken};
@@ -416,7 +433,6 @@ mod tests {
     /// Knows the key `ours` of the operator and the key `theirs` of a company.
     fn guard() -> Guard {
         let (at, author) = (Timestamp(0), "ada".to_owned());
-        let mut known = Credentials::default();
         let key = |name: &str, company_id| {
             let key_sha256 = hex::encode(Sha256::digest(name));
             DirectoryFact::ApiKeyDefined(ApiKey {
@@ -427,17 +443,17 @@ mod tests {
             })
         };
         let (revision, source_sha256) = (1, String::new());
-        for fact in [
+        let facts = [
             DirectoryFact::RevisionApplied { revision, author, effective_at: at, source_sha256 },
             DirectoryFact::PersonDefined(samples::person("ada", Role::Administrator)),
             DirectoryFact::PassKeyMinted { secret: "1".repeat(64), minted_at: at },
             key("ours", None),
             key("theirs", Some(CompanyId::parse("cmp_aurora").unwrap())),
-        ] {
-            known.take(&fact);
-        }
-        let keys = SharedState::<Credentials>::default();
-        keys.change(|keys| *keys = known);
+        ];
+        let record =
+            Delivered { position: Position(0), lane: String::new(), outcome: samples::record(0, 0, facts) };
+        let keys = SharedState::<GuardKeys>::default();
+        keys.change(|keys| keys.fold(&Input::Directory(Cell(0), record)));
         let following = Health::new().component("keys");
         following.ready();
         let keyless = vec![Network::parse("10.9.0.0/16").unwrap()];
@@ -543,8 +559,8 @@ mod tests {
             minted_at: now,
             expires_at: now + Millis(60_000),
         };
-        let word = keys.vouch("2".repeat(26), now).unwrap();
-        let of_ada = format!("Bearer {}", keys.sign(&ada).unwrap());
+        let word = keys.0.vouch("2".repeat(26), now).unwrap();
+        let of_ada = format!("Bearer {}", keys.0.sign(&ada).unwrap());
         for (authorization, admitted) in [(&word, true), (&of_ada, false)] {
             let headers = HeaderMap::from_iter([(AUTHORIZATION, authorization.parse().unwrap())]);
             let sockets = ("10.1.0.2:40000".parse().unwrap(), "10.1.0.1:7500".parse().unwrap());
