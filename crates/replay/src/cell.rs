@@ -155,7 +155,7 @@ impl Cell {
         definitions.extend(agents.into_iter().map(DirectoryFact::AgentDefined));
         let outcome = outcome(now, 0, definitions);
         let mut heard = Vec::new();
-        cell.give(Input::Directory { position: Position(0), outcome }, &mut heard);
+        cell.give(Input::directory([&outcome]), &mut heard);
         let lease = AgentFact::LeaseGranted {
             resource: format!("media/{}", cell.node),
             holder: cell.node.clone(),

@@ -28,6 +28,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::cells::each_cell;
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::shared_directory::SharedDirectory;
 
 pub use crate::config::RoutingConfig;
 use crate::readiness::Readiness;
@@ -58,19 +59,21 @@ pub fn run(
         let readiness = Readiness::new(platform.health.component("routing"));
         let placement = Placement::join(&platform, "routing", &address, config.lease_ttl(), &shutdown);
         let handles = OwnerHandles::default();
+        let directory = SharedDirectory::default();
         each_cell(&platform.log, &shutdown, {
             let (platform, handles, group) = (platform.clone(), handles.clone(), shutdown.clone());
             move |cell| {
                 readiness.not_ready(cell, "starting".to_owned());
                 let (platform, placement, readiness) =
                     (platform.clone(), placement.clone(), readiness.clone());
-                let handle = handles.of(cell);
+                let (handle, directory) = (handles.of(cell), directory.clone());
                 group.spawn("routing/owner", async move {
                     while placement.assigned(cell, || readiness.unassigned(cell)).await {
                         let last = LastTakeOver::default();
                         let idle = |idle| readiness.idle(cell, idle);
                         // Boxed because the futures contain the router.
-                        let stand_by = || Box::pin(WarmStandby::begin(&platform, cell, last.clone()));
+                        let stand_by =
+                            || Box::pin(WarmStandby::begin(&platform, &directory, cell, last.clone()));
                         let tenure = |grant, warm| {
                             Box::pin(owner::own(&platform, cell, grant, warm, &readiness, &handle))
                         };

@@ -26,7 +26,7 @@ impl RecoveredRouter {
         self.router.handle(now, Input::Own(outcome));
     }
 
-    /// Folds a record of the directory log or the agents log.
+    /// Folds a record of the agents log.
     pub(crate) fn other(&mut self, now: Timestamp, source: Source) {
         if let Some(input) = input_of(source) {
             self.router.handle(now, input);
@@ -78,13 +78,13 @@ pub(crate) fn agents_partitions(cell: Cell) -> impl Iterator<Item = (LogName, Ce
     BTreeSet::from([Cell(0), cell]).into_iter().map(|cell| (LogName::Agents, cell))
 }
 
-/// The router input for a record; `None` for a log that is not one of its input logs.
+/// The router input for a record; `None` for a log that the router does not take record by record.
 pub(crate) fn input_of(source: Source) -> Option<Input> {
     match source {
-        Source::Directory(_, it) => Some(Input::Directory { position: it.position, outcome: it.outcome }),
         Source::Agents(cell, it) => Some(Input::Agents { cell, position: it.position, outcome: it.outcome }),
         Source::Contacts(_, it) => Some(Input::Contacts { position: it.position, outcome: it.outcome }),
-        Source::Routing(..)
+        Source::Directory(..)
+        | Source::Routing(..)
         | Source::Billing(..)
         | Source::Reports(..)
         | Source::Audit(..)

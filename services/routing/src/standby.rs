@@ -10,13 +10,14 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use trunkline_model::facts::{ContactFact, Delivered, RoutingFact};
-use trunkline_model::kernel::{restored, saved};
+use trunkline_model::kernel::{Engine, restored, saved};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_routing_rules::{Input, Router};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime_host::owner::Standby;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::shared_directory::{DirectoryReader, SharedDirectory};
 use trunkline_runtime_host::snapshots;
 use trunkline_runtime_host::sources::{Input as Source, Mark, Marks, Sources};
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
@@ -92,8 +93,8 @@ struct Folded {
 /// The logs that a router takes in, other than its own.
 pub(crate) struct Feeds {
     contacts: FactReader<ContactFact>,
-    /// Directory and agents.
-    others: Sources,
+    agents: Sources,
+    directory: DirectoryReader,
 }
 
 impl WarmStandby {
@@ -101,8 +102,13 @@ impl WarmStandby {
     ///
     /// # Errors
     /// When one cannot be read.
-    pub(crate) async fn begin(platform: &Platform, cell: Cell, last: LastTakeOver) -> Result<Self, LogError> {
-        let begun = Self::keeping(platform, cell, last.clone(), BACKLOG_MAX).await;
+    pub(crate) async fn begin(
+        platform: &Platform,
+        directory: &SharedDirectory,
+        cell: Cell,
+        last: LastTakeOver,
+    ) -> Result<Self, LogError> {
+        let begun = Self::keeping(platform, directory, cell, last.clone(), BACKLOG_MAX).await;
         if let Err(LogError::NoSuchPosition { .. } | LogError::Gone { .. } | LogError::Gap { .. }) = begun {
             // The snapshot does not fit the log any more.
             *last.0.lock() = None;
@@ -113,18 +119,17 @@ impl WarmStandby {
     /// As [`WarmStandby::begin`], with a limit on the buffered records of the contacts log.
     pub(crate) async fn keeping(
         platform: &Platform,
+        directory: &SharedDirectory,
         cell: Cell,
         last: LastTakeOver,
         backlog_max: usize,
     ) -> Result<Self, LogError> {
         let log = &platform.log;
-        let others: Vec<_> =
-            [(LogName::Directory, Cell(0))].into_iter().chain(agents_partitions(cell)).collect();
+        let directory = directory.reader(log).await?;
+        let agents: Vec<_> = agents_partitions(cell).collect();
         let (known, marks) = snapshots::begin::<RecoveredRouter>(log, cell).await;
-        let (mut known, mut marks, backlog) =
+        let (known, marks, backlog) =
             last.unless_older(cell, &marks).unwrap_or((known, marks, VecDeque::new()));
-        let mut define = |it| known.other(platform.clock.now(), Source::Directory(Cell(0), it));
-        marks.0.extend(snapshots::begin_directory(log, &mut define).await?.0);
         let backlog_fact_count = backlog.iter().map(|it| it.outcome.facts.len()).sum();
         let mut warm = Self {
             clock: platform.clock.clone(),
@@ -134,7 +139,8 @@ impl WarmStandby {
             own: marks.reader(log, cell).await?,
             feeds: Feeds {
                 contacts: marks.reader(log, cell).await?,
-                others: Sources::open(log, &others, &marks).await?,
+                agents: Sources::open(log, &agents, &marks).await?,
+                directory,
             },
             state: Folded { cell, known, backlog, backlog_fact_count, backlog_max },
             last,
@@ -173,9 +179,7 @@ impl WarmStandby {
     }
 
     fn snapshot(&self) -> MemorySnapshot {
-        let mut marks = self.feeds.others.marks();
-        // A saved router has no directory.
-        marks.0.remove(&(LogName::Directory, Cell(0)));
+        let mut marks = self.feeds.agents.marks();
         let (own, contacts) = (&self.own, &self.feeds.contacts);
         let read = [
             (LogName::Routing, own.position(), own.fence()),
@@ -192,7 +196,7 @@ impl WarmStandby {
     fn pace(&mut self, pace: Pace) {
         self.own.pace(pace);
         self.feeds.contacts.pace(pace);
-        self.feeds.others.pace(pace);
+        self.feeds.agents.pace(pace);
     }
 
     /// How many records of the contacts log are buffered.
@@ -210,7 +214,9 @@ impl WarmStandby {
     /// of the contacts log.
     async fn catch_up_feeds(&mut self) -> Result<Option<Position>, LogError> {
         let Self { clock, feeds, state, .. } = self;
-        feeds.others.catch_up(|source| state.other(clock, source)).await?;
+        feeds.agents.catch_up(|source| state.other(clock, source)).await?;
+        feeds.directory.catch_up().await?;
+        state.directory(clock, &feeds.directory);
         let contacts_end = self.log.end(LogName::Contacts, self.cell).await?;
         if let Some(end) = contacts_end {
             while state.room()
@@ -232,7 +238,8 @@ impl Standby for WarmStandby {
         // Not biased, so that no log starves the others.
         tokio::select! {
             record = own.next() => state.own(clock, record?),
-            source = feeds.others.next() => state.other(clock, source?),
+            source = feeds.agents.next() => state.other(clock, source?),
+            changed = feeds.directory.changed() => changed.map(|()| state.directory(clock, &feeds.directory))?,
             delivered = feeds.contacts.next(), if room => state.keep(delivered?),
         }
         Ok(())
@@ -251,6 +258,12 @@ impl Folded {
 
     fn other(&mut self, clock: &Clock, source: Source) {
         self.known.other(clock.now(), source);
+    }
+
+    fn directory(&mut self, clock: &Clock, reader: &DirectoryReader) {
+        if let Some(input) = directory_input(reader) {
+            self.known.router.handle(clock.now(), input);
+        }
     }
 
     fn keep(&mut self, delivered: Delivered<ContactFact>) {
@@ -276,12 +289,18 @@ impl Feeds {
     /// When one cannot be read.
     pub(crate) async fn next(&mut self) -> Result<Input, LogError> {
         loop {
-            // Not biased, so that neither starves the other.
+            // Not biased, so that no log starves the others.
             tokio::select! {
                 delivered = self.contacts.next() => return Ok(contacts(delivered?)),
-                source = self.others.next() => if let Some(input) = input_of(source?) {
+                source = self.agents.next() => if let Some(input) = input_of(source?) {
                     return Ok(input);
                 },
+                changed = self.directory.changed() => {
+                    changed?;
+                    if let Some(input) = directory_input(&self.directory) {
+                        return Ok(input);
+                    }
+                }
             }
         }
     }
@@ -293,6 +312,10 @@ impl Feeds {
     pub(crate) async fn next_contacts_to(&mut self, end: Position) -> Result<Option<Input>, LogError> {
         Ok(self.contacts.next_to(end).await?.map(contacts))
     }
+}
+
+fn directory_input(reader: &DirectoryReader) -> Option<Input> {
+    Some(Input::Directory { position: reader.position()?, directory: Arc::clone(reader.state()) })
 }
 
 fn contacts(it: Delivered<ContactFact>) -> Input {

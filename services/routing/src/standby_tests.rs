@@ -3,15 +3,16 @@
 
 use std::sync::Arc;
 
-use trunkline_model::facts::{ContactFact, RoutingFact};
+use trunkline_model::facts::{ContactFact, DirectoryFact, RoutingFact};
 use trunkline_model::kernel::Engine;
-use trunkline_model::samples::{Call, call, record};
+use trunkline_model::samples::{Call, call, record, revision};
 use trunkline_model::vocabulary::*;
 use trunkline_routing_rules::{Input, Output, Router};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_host::owner::Standby;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::shared_directory::SharedDirectory;
 use trunkline_runtime_host::snapshots::{Fold, extend};
 use trunkline_runtime_log::archive::Archive;
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
@@ -31,6 +32,7 @@ const CELL: Cell = Cell(0);
 /// A contacts log, and an owner that reads it on demand.
 struct Scene {
     platform: Platform,
+    directory: SharedDirectory,
     contacts: FactWriter<ContactFact>,
     told_count: u64,
     _data: tempfile::TempDir,
@@ -59,7 +61,7 @@ impl Scene {
             )
         };
         let (contacts, _) = FactWriter::open(&platform.log, CELL, "media/nod_one", Epoch(1)).await.unwrap();
-        Self { platform, contacts, told_count: 0, _data: data }
+        Self { platform, directory: SharedDirectory::default(), contacts, told_count: 0, _data: data }
     }
 
     /// Queues `count` more contacts, one record each.
@@ -87,7 +89,7 @@ impl Scene {
     }
 
     async fn standby(&self) -> WarmStandby {
-        WarmStandby::begin(&self.platform, CELL, LastTakeOver::default()).await.unwrap()
+        WarmStandby::begin(&self.platform, &self.directory, CELL, LastTakeOver::default()).await.unwrap()
     }
 
     async fn take_over(&self, warm: WarmStandby, epoch: u64) -> Result<TakenOver, LogError> {
@@ -168,7 +170,9 @@ async fn a_standby_keeps_fewer_records_when_they_have_many_facts() {
         let facts = (0..10).map(|it| call(&format!("{nth}-{it}")).arrived());
         scene.contacts.append(&record(1, nth, facts)).unwrap().await.unwrap();
     }
-    let warm = WarmStandby::keeping(&scene.platform, CELL, LastTakeOver::default(), 4).await.unwrap();
+    let warm = WarmStandby::keeping(&scene.platform, &scene.directory, CELL, LastTakeOver::default(), 4)
+        .await
+        .unwrap();
     assert_eq!(warm.backlog_len(), 2);
 }
 
@@ -177,7 +181,9 @@ async fn a_standby_that_may_keep_no_more_reads_on_when_some_were_consumed_and_a_
     let mut scene = Scene::new().await;
     let mut owner = scene.own(10).await;
     scene.come(5).await;
-    let mut warm = WarmStandby::keeping(&scene.platform, CELL, LastTakeOver::default(), 2).await.unwrap();
+    let mut warm = WarmStandby::keeping(&scene.platform, &scene.directory, CELL, LastTakeOver::default(), 2)
+        .await
+        .unwrap();
     assert_eq!(warm.backlog_len(), 2);
     owner.consume(3).await;
     // Each that is known to be consumed makes room for the next.
@@ -290,7 +296,7 @@ async fn after_a_lost_lease_a_standby_begins_where_its_process_took_over() {
     let (mut scene, last) = (Scene::new().await, LastTakeOver::default());
     scene.come(6).await;
     scene.own(1).await.consume(4).await;
-    let warm = WarmStandby::begin(&scene.platform, CELL, last.clone()).await.unwrap();
+    let warm = WarmStandby::begin(&scene.platform, &scene.directory, CELL, last.clone()).await.unwrap();
     drop(scene.take_over(warm, 2).await.unwrap());
     scene.come(3).await;
 
@@ -298,11 +304,28 @@ async fn after_a_lost_lease_a_standby_begins_where_its_process_took_over() {
     let expected = scene.standby().await;
     let log = Arc::new(FromSnapshotOnly(scene.platform.log.clone()));
     let platform = Platform { log, ..scene.platform.clone() };
-    assert!(WarmStandby::begin(&platform, CELL, LastTakeOver::default()).await.is_err());
-    let again = WarmStandby::begin(&platform, CELL, last).await.unwrap();
+    assert!(WarmStandby::begin(&platform, &scene.directory, CELL, LastTakeOver::default()).await.is_err());
+    let again = WarmStandby::begin(&platform, &scene.directory, CELL, last).await.unwrap();
     let known = |warm: &WarmStandby| (warm.router().state_hash(), warm.backlog_len());
     assert_eq!(known(&again), known(&expected));
     assert_eq!(known(&again).1, 5);
+}
+
+#[tokio::test]
+async fn a_take_over_has_the_newest_directory_and_shares_it_with_other_routers() {
+    let scene = Scene::new().await;
+    let (mut following, late) = (scene.standby().await, scene.standby().await);
+    let opened = FactWriter::<DirectoryFact>::open(&scene.platform.log, CELL, "directory/0", Epoch(1));
+    let (mut writer, _) = opened.await.unwrap();
+    writer.append(&record(0, 1, [revision(1, 0)])).unwrap().await.unwrap();
+    steps(&mut following, 1).await;
+    let mut taken = scene.take_over(late, 2).await.unwrap();
+    assert_eq!(taken.router.directory().revision(), 1);
+    assert!(std::ptr::eq(taken.router.directory(), following.router().directory()));
+
+    writer.append(&record(0, 2, [revision(2, 0)])).unwrap().await.unwrap();
+    taken.router.handle(Timestamp(0), taken.feeds.next().await.unwrap());
+    assert_eq!(taken.router.directory().revision(), 2);
 }
 
 /// A log whose contacts and routing logs cannot be read from their beginnings.

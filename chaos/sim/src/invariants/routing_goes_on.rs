@@ -12,7 +12,7 @@ use trunkline_invariants::checks::{
 use trunkline_invariants::{History, Violation};
 use trunkline_model::facts::{Delivered, DirectoryFact, Outcome, RoutingFact};
 use trunkline_model::kernel::Engine;
-use trunkline_model::vocabulary::{Cell, CommandId, ContactId, LogName, Millis, Position, Timestamp};
+use trunkline_model::vocabulary::{Cell, CommandId, ContactId, LogName, Millis, Timestamp};
 use trunkline_routing_rules::{Input, Router};
 
 use super::Verdict;
@@ -110,7 +110,7 @@ pub(crate) fn replayed(live: &Router, logs: &EventLog, directory: &Outcome<Direc
             }
         }
     }
-    router.handle(now, Input::Directory { position: Position(0), outcome: directory.clone() });
+    router.handle(now, Input::directory([directory]));
     if router.state_hash() == live.state_hash() {
         return Ok(());
     }

@@ -1,6 +1,7 @@
 //! The router of one partition. It dispatches each input to the part that decides, and emits the resulting outputs.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
 
 use super::choose::dirty::DirtySet;
 use super::choose::pools::Pools;
@@ -15,7 +16,7 @@ use super::state::book::RoutingState;
 use super::state::nodes::Nodes;
 use super::supervise::boards::Marked;
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::{AgentFact, ContactFact, DirectoryFact, Outcome, Recorded, RoutingFact};
+use trunkline_model::facts::{AgentFact, ContactFact, Outcome, Recorded, RoutingFact};
 use trunkline_model::kernel::{Engine, Projection, Saved, StateHash, StateHasher, Timers};
 use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, Epoch, EventId, InputPosition, LogName, NodeId, OfferId, Position,
@@ -37,7 +38,7 @@ pub struct Router {
     pub(crate) book: RoutingState,
     pub(crate) agents: Agents,
     pub(crate) nodes: Nodes,
-    pub(crate) directory: Directory,
+    pub(crate) directory: Arc<Directory>,
     /// The companies whose callers' last agents are recorded, according to the current directory.
     pub(crate) remembered: BTreeSet<CompanyId>,
     /// The newest record of each input log that the router has taken into account.
@@ -132,7 +133,7 @@ impl Router {
             book: RoutingState::default(),
             agents: Agents::default(),
             nodes: Nodes::default(),
-            directory: Directory::default(),
+            directory: Arc::default(),
             remembered: BTreeSet::new(),
             positions: BTreeMap::new(),
             recorded: None,
@@ -375,8 +376,8 @@ impl Router {
         }
     }
 
-    fn directory_record(&mut self, outcome: &Outcome<DirectoryFact>) {
-        outcome.facts.iter().for_each(|fact| self.directory.fold(fact));
+    fn directory_changed(&mut self, directory: Arc<Directory>) {
+        self.directory = directory;
         if self.phase == Phase::Live {
             self.touched.directory = true;
             self.await_directory();
@@ -384,7 +385,7 @@ impl Router {
     }
 }
 
-/// Saves the folded state except the directory: a restored router reads the directory log from its beginning.
+/// Saves the folded state except the directory, which a restored router gets as an input.
 impl Saved for Router {
     fn save(&self, out: &mut Vec<u8>) {
         let Self { cell, book, agents, nodes, positions, recorded, .. } = self;
@@ -431,9 +432,9 @@ impl Engine for Router {
                     self.agents_record(cell, &outcome);
                 }
             }
-            Input::Directory { position, outcome } => {
+            Input::Directory { position, directory } => {
                 if self.news(LogName::Directory, Cell(0), position) {
-                    self.directory_record(&outcome);
+                    self.directory_changed(directory);
                 }
             }
             Input::ReservationsAnswered { answers } => self.answered(answers),

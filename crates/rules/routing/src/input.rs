@@ -1,6 +1,10 @@
 //! The router's inputs, and its requests to its shell, the process around it.
 
+use std::sync::Arc;
+
+use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{AgentFact, ContactFact, DirectoryFact, Outcome, RoutingFact, WayOut};
+use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
     AgentId, Cell, Channel, CompanyId, ContactId, Epoch, NodeId, OfferId, Position, QueueId, Timestamp,
 };
@@ -10,7 +14,7 @@ use trunkline_model::vocabulary::{
 /// A new owner gives these inputs in this order:
 ///
 /// 1. routing's own log ([`Input::Own`]);
-/// 2. the agents log and the directory log to their ends;
+/// 2. the agents log to its end, and the directory;
 /// 3. [`Input::Taken`];
 /// 4. the contacts log to its end;
 /// 5. [`Input::CaughtUp`].
@@ -21,25 +25,13 @@ pub enum Input {
     /// A record of routing's own log, in order. Comes only before [`Input::Taken`].
     Own(Outcome<RoutingFact>),
     /// This process owns the partition, and the fence record of `epoch` is durable.
-    Taken {
-        owner: NodeId,
-        epoch: Epoch,
-    },
+    Taken { owner: NodeId, epoch: Epoch },
     /// A record of the contacts log of this cell.
-    Contacts {
-        position: Position,
-        outcome: Outcome<ContactFact>,
-    },
+    Contacts { position: Position, outcome: Outcome<ContactFact> },
     /// A record of the agents log of any cell. Of other cells, only leases count.
-    Agents {
-        cell: Cell,
-        position: Position,
-        outcome: Outcome<AgentFact>,
-    },
-    Directory {
-        position: Position,
-        outcome: Outcome<DirectoryFact>,
-    },
+    Agents { cell: Cell, position: Position, outcome: Outcome<AgentFact> },
+    /// The directory, folded up to a position of its log. The routers of a process share it.
+    Directory { position: Position, directory: Arc<Directory> },
     /// The input logs are read up to where they ended when the partition was taken. The router begins to make
     /// decisions.
     CaughtUp,
@@ -49,9 +41,7 @@ pub enum Input {
         answers: Vec<(OfferId, Result<u64, String>)>,
     },
     /// The media node will call the agent's device.
-    OfferTaken {
-        offer_id: OfferId,
-    },
+    OfferTaken { offer_id: OfferId },
     /// The media node refused an offer, or could not be reached in time.
     OfferRefused {
         offer: OfferCommand,
@@ -60,6 +50,18 @@ pub enum Input {
     },
     /// Time has passed.
     Tick,
+}
+
+impl Input {
+    /// The directory of a log that consists of these records.
+    pub fn directory<'a>(records: impl IntoIterator<Item = &'a Outcome<DirectoryFact>>) -> Self {
+        let (mut position, mut directory) = (Position(0), Directory::default());
+        for (index, record) in (0..).zip(records) {
+            record.facts.iter().for_each(|fact| directory.fold(fact));
+            position = Position(index);
+        }
+        Self::Directory { position, directory: Arc::new(directory) }
+    }
 }
 
 /// Why a media node did not take an offer.

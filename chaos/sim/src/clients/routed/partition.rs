@@ -236,8 +236,7 @@ impl Tenure {
             }
         }
         self.read_agents(wall, turn);
-        let outcome = (*turn.sight.directory).clone();
-        self.handle(wall, Input::Directory { position: Position(0), outcome });
+        self.handle(wall, Input::directory([&*turn.sight.directory]));
         self.handle(wall, Input::Taken { owner, epoch: self.epoch });
         self.read_contacts(wall, turn);
         self.handle(wall, Input::CaughtUp);

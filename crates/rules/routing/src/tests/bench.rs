@@ -224,10 +224,7 @@ impl RouterFixture {
         assert!(saved(&bench.router) == bytes);
         read(&mut bench.router, own..self.own.len(), agents..self.agents.len());
         bench.own = self.own;
-        for (index, outcome) in self.directory.iter().enumerate() {
-            let position = Position(index as u64);
-            bench.give(Input::Directory { position, outcome: outcome.clone() });
-        }
+        bench.give(Input::directory(&self.directory));
         (bench.directory, bench.agents) = (self.directory, self.agents);
         bench.give(Input::Taken { owner: node_id("owner"), epoch: Epoch(epoch) });
         // From the start: the router knows from its own log which records it has consumed, and skips them.
@@ -257,10 +254,9 @@ impl RouterFixture {
     }
 
     pub(crate) fn define(&mut self, facts: Vec<DirectoryFact>) {
-        let position = Position(self.directory.len() as u64);
         let outcome = record(self.now.0, self.directory.len() as u64, facts);
-        self.directory.push(outcome.clone());
-        self.give(Input::Directory { position, outcome });
+        self.directory.push(outcome);
+        self.give(Input::directory(&self.directory));
     }
 
     pub(crate) fn tell_agents(&mut self, facts: Vec<AgentFact>) {

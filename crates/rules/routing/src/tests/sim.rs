@@ -171,10 +171,7 @@ impl World {
             let (position, outcome) = (Position(index as u64), outcome.clone());
             router.handle(bench.now, Input::Agents { cell: Cell(0), position, outcome });
         }
-        for (index, outcome) in bench.directory.iter().enumerate() {
-            let (position, outcome) = (Position(index as u64), outcome.clone());
-            router.handle(bench.now, Input::Directory { position, outcome });
-        }
+        router.handle(bench.now, Input::directory(&bench.directory));
         (live, router.state_hash().to_string())
     }
 

@@ -80,7 +80,7 @@ impl Logs {
             }));
         }
         let mut router = Router::new(CELL);
-        let defined = Input::Directory { position: Position(0), outcome: record(logs.now.0, 0, facts) };
+        let defined = Input::directory([&record(logs.now.0, 0, facts)]);
         router.handle(logs.now, defined);
         let lease = logs.agents_record(vec![leased(&logs.call.node_id, 3, "127.0.0.1:1")]);
         router.handle(logs.now, lease);

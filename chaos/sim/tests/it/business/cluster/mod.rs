@@ -126,7 +126,7 @@ impl Cluster {
 
     /// A new owner reads the logs in the order that [`routing::Input`] asks for.
     fn start_router(&mut self) {
-        use routing::Input::{Agents, CaughtUp, Contacts, Directory, Own, Taken};
+        use routing::Input::{Agents, CaughtUp, Contacts, Own, Taken};
         (self.routing_epoch, _) = self.acquire("routing/0", "nod_router");
         self.router = Router::new(Cell(0));
         let History { routing, agents, directory, contacts, .. } = &self.history;
@@ -134,9 +134,7 @@ impl Cluster {
         for (cell, Delivered { position, outcome, .. }) in agents.iter().cloned() {
             inputs.push(Agents { cell, position, outcome });
         }
-        inputs.extend(
-            directory.iter().map(|(_, it)| Directory { position: it.position, outcome: it.outcome.clone() }),
-        );
+        inputs.push(routing::Input::directory(directory.iter().map(|(_, it)| &it.outcome)));
         inputs.push(Taken { owner: id("nod_router"), epoch: self.routing_epoch });
         inputs.extend(
             contacts.iter().map(|(_, it)| Contacts { position: it.position, outcome: it.outcome.clone() }),
