@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use trunkline_billing_rules::{Terms, unwritten};
 use trunkline_model::facts::{BillingFact, LogFact as _};
-use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime::health::Component;
@@ -20,13 +19,13 @@ use trunkline_runtime_host::database::admin::{
 };
 use trunkline_runtime_host::database::host::{DatabaseHost, DatabaseService, DatabaseSpec};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_host::snapshots::read_directory;
 
 use crate::figures::Figures;
 use crate::inputs::{Ends, Inputs};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::price::{waiting_of, written};
 use crate::store::{DatabaseError, LedgerSchema, OpenWork, Store};
+use crate::terms::CellTerms;
 use crate::view::SharedView;
 
 pub(crate) const COPY_NAME: &str = "billing";
@@ -146,11 +145,10 @@ async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store)
     if let Some(end) = log.end(BillingFact::LOG, cell).await? {
         ledger.read_to(end, |_| {}).await?;
     }
-    let mut terms = Terms::default();
-    let directory = read_directory(log, |it| it.outcome.facts.iter().for_each(|it| terms.fold(it))).await?;
+    let terms = CellTerms::open(log, view, &OpenWork::default()).await?;
     let mut inputs = Inputs::open(log, cell, OpenWork::default()).await?;
-    if fold_inputs(cell, &terms, &mut inputs, &mut ledger, store).await? {
-        let open_work = inputs.open_work(&directory);
+    if fold_inputs(cell, terms.get(), &mut inputs, &mut ledger, store).await? {
+        let open_work = inputs.open_work(terms.mark());
         store.run(move |store| store.save_open_work(cell, open_work)).await?;
     }
     drop(Figures::open(log, cell, view, store).await);

@@ -83,23 +83,23 @@ impl Inputs {
     }
 
     /// The open work, with how far the logs were read.
-    pub fn open_work(&self, directory: &FactReader<DirectoryFact>) -> OpenWork {
+    pub fn open_work(&self, directory: Option<&Mark>) -> OpenWork {
         let marks = [
             ((LogName::Contacts, self.cell), mark_of(&self.contacts)),
             ((LogName::Agents, self.cell), mark_of(&self.agents)),
             ((LogName::Campaigns, self.cell), mark_of(&self.campaigns)),
-            ((LogName::Directory, DIRECTORY), mark_of(directory)),
+            ((LogName::Directory, DIRECTORY), directory.cloned()),
         ];
         let marks: BTreeMap<_, _> = marks.into_iter().filter_map(|(of, mark)| Some((of, mark?))).collect();
         OpenWork { meter: self.meter.lock().clone(), marks: Marks(marks) }
     }
 
-    pub fn consumed(&self, directory: &FactReader<DirectoryFact>) -> Vec<InputPosition> {
+    pub fn consumed(&self, directory: Option<&Mark>) -> Vec<InputPosition> {
         let positions = [
             (ContactFact::LOG, self.cell, self.contacts.position()),
             (AgentFact::LOG, self.cell, self.agents.position()),
             (CampaignFact::LOG, self.cell, self.campaigns.position().filter(|_| self.has_attempts)),
-            (DirectoryFact::LOG, DIRECTORY, directory.position()),
+            (DirectoryFact::LOG, DIRECTORY, directory.map(|it| it.position)),
         ];
         let known = |(log, cell, position): (LogName, Cell, Option<Position>)| {
             Some(InputPosition { log, cell, position: position? })

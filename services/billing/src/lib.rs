@@ -19,6 +19,7 @@ mod release;
 mod service;
 mod standby;
 mod store;
+mod terms;
 #[cfg(test)]
 mod tests;
 mod view;

@@ -7,29 +7,27 @@
 //!
 //! A contract may apply retroactively. The owner then prices the stored work that had no price.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tokio::sync::mpsc;
 use tokio::time::Instant;
-use trunkline_billing_rules::{Terms, Work};
-use trunkline_model::facts::{BillingFact, Delivered, DirectoryFact};
-use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, LogName, Position, Timestamp};
+use trunkline_billing_rules::Work;
+use trunkline_model::facts::BillingFact;
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::owner::{Grant, IdleReason};
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_log::LogError;
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::facts::FactWriter;
 
 use crate::figures::Figures;
-use crate::inputs::{DIRECTORY, Ends, Inputs, reader};
+use crate::inputs::{Ends, Inputs};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::standby::LedgerStandby;
-use crate::store::{DatabaseError, OpenWork, Place, Store};
+use crate::store::{DatabaseError, Store};
+use crate::terms::CellTerms;
 use crate::view::SharedView;
 
 /// How often the open work is saved. A killed process rereads this much of the logs.
@@ -75,48 +73,6 @@ pub(crate) async fn reopen_after<T>(store: &Store, result: Result<T, Stopped>) -
     result
 }
 
-/// The companies with a retroactive contract, whose unpriced work must be checked again.
-pub(crate) struct LookBacks {
-    /// The directory position at which unpriced work was last checked.
-    known: Option<Position>,
-    /// For each company, the time from which its work may now have a price.
-    from: BTreeMap<CompanyId, Timestamp>,
-}
-
-impl LookBacks {
-    /// For the contracts that come after the open work was saved.
-    pub(crate) fn after(open_work: &OpenWork) -> Self {
-        let known = open_work.marks.0.get(&(LogName::Directory, DIRECTORY)).map(|it| it.position);
-        Self { known, from: BTreeMap::new() }
-    }
-
-    /// The next company, and the place in its unpriced work after which the check begins.
-    pub(crate) fn pop(&mut self) -> Option<(CompanyId, Place)> {
-        self.from.pop_first().map(|(company_id, from)| (company_id, (from, String::new())))
-    }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.from.is_empty()
-    }
-}
-
-/// Folds a record of the directory log into the terms, and notes its contracts.
-pub(crate) fn fold_directory(
-    terms: &mut Terms,
-    look_backs: &mut LookBacks,
-    delivered: &Delivered<DirectoryFact>,
-) {
-    for event in &delivered.outcome.facts {
-        terms.fold(event);
-        if let DirectoryFact::ContractDefined(it) = &event.fact
-            && Some(delivered.position) > look_backs.known
-        {
-            let from = look_backs.from.entry(it.company_id.clone()).or_insert(it.effective_at);
-            *from = it.effective_at.min(*from);
-        }
-    }
-}
-
 /// Owns the billing of `cell` under `epoch` until a log or the store fails.
 ///
 /// # Errors
@@ -142,12 +98,9 @@ pub(crate) async fn own(
     ledger.reader.catch_up(&writer, fence, |_| {}).await?;
 
     let open_work = store.run(move |store| store.open_work(cell)).await?.unwrap_or_default();
-    let look_backs = LookBacks::after(&open_work);
-    let directory = reader(log, DIRECTORY, None).await?;
+    let terms = CellTerms::open(log, view, &open_work).await?;
     let mut inputs = Inputs::open(log, cell, open_work).await?;
-    let terms = Terms::default();
-    let mut owner = Owner { platform, cell, view, store, writer, ledger, directory, terms, look_backs };
-    owner.read_directory().await?;
+    let mut owner = Owner { platform, cell, store, writer, ledger, terms };
     owner.look_back(&mut inputs).await?;
     tracing::info!(%cell, %epoch, "billing is owned");
 
@@ -182,7 +135,7 @@ pub(crate) async fn own(
                 let work = inputs.attempted(delivered?)?;
                 owner.price(&mut inputs, work).await?;
             }
-            read = owner.directory.next() => owner.learn(&read?),
+            changed = owner.terms.changed() => changed?,
             record = owner.ledger.follow() => owner.ledger.enter(vec![record?], Vec::new()).await?,
             Some(asked) = releases.recv() => owner.release(&mut inputs, asked).await?,
             Some(done) = refreshes.recv() => {
@@ -201,36 +154,13 @@ pub(crate) async fn own(
 pub(crate) struct Owner<'a> {
     pub platform: &'a Platform,
     pub cell: Cell,
-    pub view: &'a SharedView,
     pub store: &'a Store,
     pub writer: FactWriter<BillingFact>,
     pub ledger: LedgerLog,
-    pub directory: FactReader<DirectoryFact>,
-    pub terms: Terms,
-    look_backs: LookBacks,
+    pub terms: CellTerms,
 }
 
 impl Owner<'_> {
-    /// Reads the directory up to its present end, so that whatever was known when work ended is known here.
-    pub async fn read_directory(&mut self) -> Result<(), LogError> {
-        if let Some(end) = self.platform.log.end(LogName::Directory, DIRECTORY).await? {
-            let mut learned = false;
-            while let Some(delivered) = self.directory.next_to(end).await? {
-                fold_directory(&mut self.terms, &mut self.look_backs, &delivered);
-                learned = true;
-            }
-            if learned {
-                self.view.lock().learn(&self.terms);
-            }
-        }
-        Ok(())
-    }
-
-    fn learn(&mut self, delivered: &Delivered<DirectoryFact>) {
-        fold_directory(&mut self.terms, &mut self.look_backs, delivered);
-        self.view.lock().learn(&self.terms);
-    }
-
     /// Prices all work that has ended in the logs by now.
     async fn price_to_ends(&mut self, inputs: &mut Inputs, kept_at: &mut Instant) -> Result<(), Stopped> {
         let (log, cell) = (&self.platform.log, self.cell);
@@ -251,7 +181,7 @@ impl Owner<'_> {
 
     /// Prices the unpriced work that a later contract now covers.
     async fn look_back(&mut self, inputs: &mut Inputs) -> Result<(), Stopped> {
-        while let Some((company_id, mut place)) = self.look_backs.pop() {
+        while let Some((company_id, mut place)) = self.terms.pop_look_back() {
             loop {
                 let (whose, behind) = (company_id.clone(), place);
                 let page =
@@ -278,14 +208,14 @@ impl Owner<'_> {
     }
 
     async fn keep(&mut self, inputs: &mut Inputs) -> Result<(), DatabaseError> {
-        let (cell, open_work) = (self.cell, inputs.open_work(&self.directory));
+        let (cell, open_work) = (self.cell, inputs.open_work(self.terms.mark()));
         self.store.run(move |store| store.save_open_work(cell, open_work)).await
     }
 
     /// All work that ended in the logs up to here is in the ledger.
     fn reached(&self, inputs: &Inputs) {
         let cell = self.cell.to_string();
-        for it in inputs.consumed(&self.directory) {
+        for it in inputs.consumed(self.terms.mark()) {
             let labels = [("service", "billing"), ("log", it.log.as_str()), ("cell", &cell)];
             let at = self.platform.telemetry.gauge(names::FOLD_POSITION, &labels);
             at.set(i64::try_from(it.position.0).unwrap_or(i64::MAX));

@@ -60,7 +60,7 @@ impl Owner<'_> {
         if work.is_empty() {
             return Ok(());
         }
-        self.read_directory().await?;
+        self.terms.catch_up().await?;
         self.append(inputs, work, None).await?;
         inputs.meter.forget_ended(|_| false);
         Ok(())
@@ -74,12 +74,12 @@ impl Owner<'_> {
         work: Vec<Work>,
         again: Option<&CompanyId>,
     ) -> Result<(), Stopped> {
-        let mut written = written(self.store, &self.terms, &work).await?;
-        let waiting = waiting_of(&self.terms, self.cell, &work, &written, again);
+        let mut written = written(self.store, self.terms.get(), &work).await?;
+        let waiting = waiting_of(self.terms.get(), self.cell, &work, &written, again);
         let (mut facts, mut spans) = (Vec::new(), Vec::new());
         let mut sequences: BTreeMap<CompanyId, u64> = BTreeMap::new();
         for work in &work {
-            for fact in unwritten(&self.terms, work, &written) {
+            for fact in unwritten(self.terms.get(), work, &written) {
                 let company_id = fact.company_id().clone();
                 if !sequences.contains_key(&company_id) {
                     let whose = company_id.clone();
@@ -112,7 +112,7 @@ impl Owner<'_> {
             }
             return Ok(());
         }
-        let consumed = inputs.consumed(&self.directory);
+        let consumed = inputs.consumed(self.terms.mark());
         let position = self.writer.append(&Outcome { epoch: self.writer.epoch(), consumed, facts })?.await?;
         let records = self.ledger.records_to(position).await?;
         self.ledger.enter(records, waiting).await?;

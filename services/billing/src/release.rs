@@ -45,9 +45,9 @@ impl Owner<'_> {
         let settled = if let Some(standing) = standing.as_ref().and_then(Released::of) {
             Ok(standing)
         } else if let Some(waiting) = suspended.filter(|it| it.cell == self.cell) {
-            self.read_directory().await?;
+            self.terms.catch_up().await?;
             let now = self.platform.clock.now();
-            match release(&self.terms, &waiting.work, &company_id, &decision, now) {
+            match release(self.terms.get(), &waiting.work, &company_id, &decision, now) {
                 Err(refused) => Err(refused),
                 Ok(facts) => {
                     let released = facts.iter().find_map(Released::of).ok_or(ReleaseRejection::Unknown);

@@ -13,21 +13,19 @@ use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
-use trunkline_billing_rules::{Terms, Work, unwritten};
-use trunkline_model::facts::DirectoryFact;
+use trunkline_billing_rules::{Work, unwritten};
 use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Millis, Position};
 use trunkline_runtime_host::owner::Standby;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_host::snapshots::read_directory;
 use trunkline_runtime_log::Pace;
-use trunkline_runtime_log::facts::FactReader;
 
 use crate::figures::Figures;
 use crate::inputs::{Ends, Inputs, attempts};
 use crate::ledger_log::{LedgerLog, Stopped};
-use crate::owner::{KEPT_EVERY, LookBacks, WAITING_COUNT, fold_directory, reopen_after};
+use crate::owner::{KEPT_EVERY, WAITING_COUNT, reopen_after};
 use crate::price::{waiting_of, written};
 use crate::store::{Place, Store};
+use crate::terms::CellTerms;
 use crate::view::SharedView;
 
 const BATCH_EVERY: Duration = Duration::from_secs(1);
@@ -58,9 +56,7 @@ pub(crate) struct LedgerStandby {
     /// Whether another process holds the lease. Without an owner, this process does not answer.
     owned_elsewhere: Arc<AtomicBool>,
     ledger: LedgerLog,
-    directory: FactReader<DirectoryFact>,
-    terms: Terms,
-    look_backs: LookBacks,
+    terms: CellTerms,
     /// The company whose unpriced work is being checked again, and how far.
     looking_back: Option<(CompanyId, Place)>,
     inputs: Inputs,
@@ -87,10 +83,7 @@ impl LedgerStandby {
             let log = &platform.log;
             let ledger = LedgerLog::open(log, cell, &store, "ledger").await?;
             let open_work = store.run(move |store| store.open_work(cell)).await?.unwrap_or_default();
-            let (mut terms, mut look_backs) = (Terms::default(), LookBacks::after(&open_work));
-            let directory =
-                read_directory(log, |it| fold_directory(&mut terms, &mut look_backs, &it)).await?;
-            view.lock().learn(&terms);
+            let terms = CellTerms::open(log, view, &open_work).await?;
             let mut standby = Box::new(Self {
                 platform: platform.clone(),
                 cell,
@@ -98,9 +91,7 @@ impl LedgerStandby {
                 store: store.clone(),
                 owned_elsewhere,
                 ledger,
-                directory,
                 terms,
-                look_backs,
                 looking_back: None,
                 inputs: Inputs::open(log, cell, open_work).await?,
                 figures: Figures::open(log, cell, view, &store).await,
@@ -117,7 +108,6 @@ impl LedgerStandby {
         standby.due_at = Instant::now() + BATCH_EVERY / 4;
         standby.inputs.unhurried();
         standby.ledger.reader.pace(Pace::Background);
-        standby.directory.pace(Pace::Background);
         view.lock().meters.insert(cell, standby.inputs.meter.clone());
         view.lock().refreshes.insert(cell, refresh);
         Ok(standby)
@@ -134,15 +124,7 @@ impl LedgerStandby {
             self.ledger.read_to(end, |_| {}).await?;
         }
         // After the ends were taken, so that whatever was known when work ended is known here.
-        let (terms, look_backs, mut learned) = (&mut self.terms, &mut self.look_backs, false);
-        let fold = self.directory.fold_to_end(|it| {
-            fold_directory(terms, look_backs, &it);
-            learned = true;
-        });
-        fold.await?;
-        if learned {
-            self.view.lock().learn(&self.terms);
-        }
+        self.terms.catch_up().await?;
         loop {
             self.settle().await?;
             if self.pending.len() >= PENDING_COUNT_MAX {
@@ -176,7 +158,7 @@ impl LedgerStandby {
     /// Makes the unpriced work pending that a retroactive contract may cover.
     async fn look_back(&mut self) -> Result<(), Stopped> {
         while self.pending.len() < PENDING_COUNT_MAX {
-            let next = self.looking_back.take().or_else(|| self.look_backs.pop());
+            let next = self.looking_back.take().or_else(|| self.terms.pop_look_back());
             let Some((company_id, place)) = next else { break };
             let whose = company_id.clone();
             let page =
@@ -196,10 +178,10 @@ impl LedgerStandby {
         if self.pending.is_empty() || self.ledger.reader.position().is_none() {
             return Ok(());
         }
-        let written = written(&self.store, &self.terms, self.pending.iter().map(|it| &it.work)).await?;
+        let written = written(&self.store, self.terms.get(), self.pending.iter().map(|it| &it.work)).await?;
         let mut waiting = Vec::new();
         for it in std::mem::take(&mut self.pending) {
-            if !unwritten(&self.terms, &it.work, &written).is_empty() {
+            if !unwritten(self.terms.get(), &it.work, &written).is_empty() {
                 self.pending.push(it);
                 continue;
             }
@@ -207,7 +189,7 @@ impl LedgerStandby {
                 Origin::Input(..) => None,
                 Origin::Unpriced(company_id) => Some(company_id),
             };
-            waiting.extend(waiting_of(&self.terms, self.cell, &[it.work], &written, again));
+            waiting.extend(waiting_of(self.terms.get(), self.cell, &[it.work], &written, again));
         }
         if !waiting.is_empty() {
             self.ledger.enter(Vec::new(), waiting).await?;
@@ -228,9 +210,9 @@ impl LedgerStandby {
     }
 
     async fn save_when_due(&mut self) -> Result<(), Stopped> {
-        let settled = self.pending.is_empty() && self.looking_back.is_none() && self.look_backs.is_empty();
+        let settled = self.pending.is_empty() && self.looking_back.is_none() && !self.terms.has_look_backs();
         if settled && !self.dropped_work && self.saved_at.elapsed() >= KEPT_EVERY {
-            let (cell, open_work) = (self.cell, self.inputs.open_work(&self.directory));
+            let (cell, open_work) = (self.cell, self.inputs.open_work(self.terms.mark()));
             self.store.run(move |store| store.save_open_work(cell, open_work)).await?;
             self.saved_at = Instant::now();
         }

@@ -8,11 +8,13 @@ use tokio::sync::{mpsc, oneshot};
 use trunkline_billing_rules::{Ledger, Terms, going_on};
 use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
 use trunkline_runtime::health::Component;
+use trunkline_runtime_host::shared_directory::SharedDirectory;
 
 use crate::issued::IssuerRequest;
 use crate::meter::SharedMeter;
 use crate::release::Releasing;
 use crate::store::Store;
+use crate::terms::FoldedTerms;
 
 /// The current state in memory, together with the store, which holds the history.
 pub(crate) struct View {
@@ -20,6 +22,7 @@ pub(crate) struct View {
     pub store: Store,
     /// The terms, from the cell that has read the directory furthest.
     pub terms: Arc<Terms>,
+    pub directory: SharedDirectory<FoldedTerms>,
     pub meters: BTreeMap<Cell, SharedMeter>,
     /// Command channel of the issuer; `None` unless it runs in this process.
     pub orders: Option<mpsc::Sender<IssuerRequest>>,
@@ -47,6 +50,7 @@ impl SharedView {
         let view = View {
             store,
             terms: Arc::default(),
+            directory: SharedDirectory::new(FoldedTerms::fold),
             meters: BTreeMap::new(),
             orders: None,
             issuer_elsewhere: false,
@@ -72,9 +76,9 @@ impl View {
     }
 
     /// Takes a cell's terms, unless another cell has read further.
-    pub fn learn(&mut self, terms: &Terms) {
+    pub fn learn(&mut self, terms: &Arc<Terms>) {
         if terms.newer_than(&self.terms) {
-            self.terms = Arc::new(terms.clone());
+            self.terms = Arc::clone(terms);
         }
     }
 
