@@ -25,10 +25,7 @@ use std::time::Duration;
 
 use redb::Durability;
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::{
-    Delivered, DirectoryFact, FiguresPublished, Meta, Outcome, Recorded, ReportFact,
-};
-use trunkline_model::kernel::Projection;
+use trunkline_model::facts::{FiguresPublished, Meta, Outcome, Recorded, ReportFact};
 use trunkline_model::vocabulary::{Cell, ContactId, Epoch, EventId, LogName, Millis, Position, Timestamp};
 use trunkline_reporting_rules::{Measurement, Span};
 use trunkline_runtime::error_chain;
@@ -38,7 +35,6 @@ use trunkline_runtime_host::cells::each_cell;
 use trunkline_runtime_host::owner::{ColdStandby, IdleReason};
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime_host::snapshots::read_directory;
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
 
@@ -256,22 +252,10 @@ impl Publisher {
             let reached = now.iter().find(|it| it.log == name).map(|it| it.position);
             news.push(TailReader::open(log, name, self.cell, before.or(last).or(reached)).await?);
         }
-        let (mut definitions, touched, search) = (Directory::default(), BTreeMap::new(), Search::default());
-        let directory =
-            read_directory(log, |it| it.outcome.facts.iter().for_each(|it| definitions.fold(it))).await?;
+        let (definitions, touched, search) = (self.source.directory(), BTreeMap::new(), Search::default());
         let earlier = self.published.published().under_earlier_rules().collect();
-        let mut owner = Owner {
-            of: self,
-            writer,
-            ledger,
-            directory,
-            definitions,
-            news,
-            touched,
-            search,
-            earlier,
-            rebuilt_at: None,
-        };
+        let mut owner =
+            Owner { of: self, writer, ledger, definitions, news, touched, search, earlier, rebuilt_at: None };
         self.component.ready();
         tracing::info!(cell = %self.cell, %epoch, "published figures are owned");
         loop {
@@ -309,7 +293,7 @@ struct Owner<'a> {
     writer: FactWriter<ReportFact>,
     /// Positioned after the last folded outcome of the owner's own log.
     ledger: FactReader<ReportFact>,
-    directory: FactReader<DirectoryFact>,
+    /// As of the last search.
     definitions: Directory,
     news: Vec<TailReader>,
     /// Published periods affected by new facts, each with the last such fact and its contact.
@@ -340,7 +324,7 @@ impl Owner<'_> {
         let reached = self.of.source.reached(self.of.cell);
         self.hear(&reached).await?;
         let Some(heard_to) = self.heard_to(&reached) else { return Ok(false) };
-        let mut spans = self.awaited(heard_to).await?;
+        let mut spans = self.awaited(heard_to).await;
         let (definitions, now, own) = (&self.definitions, self.defined_at(heard_to), self.of.cell);
         let ours =
             |span: &&Span| definitions.last_company(&span.company_id, now).is_some_and(|it| it.cell == own);
@@ -393,22 +377,21 @@ impl Owner<'_> {
     }
 
     /// The next periods that are over and not published yet.
-    async fn awaited(&mut self, heard_to: Timestamp) -> Result<BTreeSet<Span>, LogError> {
+    async fn awaited(&mut self, heard_to: Timestamp) -> BTreeSet<Span> {
         let at = [heard_to, self.of.platform.clock.now()].map(|it| it.floor_to(SEARCH_EVERY));
+        // The source may fold a company's first contacts before its definition.
+        let redefined = self.definitions.revision() != self.of.source.directory_revision();
         // A search is worked off before the next, so that periods that are held up cannot take every round.
-        if self.search.at != at && self.search.found.is_empty() {
-            self.search = Search { at, found: self.unpublished(heard_to).await? };
+        if (self.search.at != at || redefined) && self.search.found.is_empty() {
+            self.search = Search { at, found: self.unpublished(heard_to).await };
         }
         let count = self.search.found.len().min(SPAN_COUNT_MAX);
-        Ok(self.search.found.drain(..count).collect())
+        self.search.found.drain(..count).collect()
     }
 
     /// All periods of the cell's companies that are over and not published.
-    async fn unpublished(&mut self, heard_to: Timestamp) -> Result<Vec<Span>, LogError> {
-        let definitions = &mut self.definitions;
-        let learn =
-            |it: Delivered<DirectoryFact>| it.outcome.facts.iter().for_each(|it| definitions.fold(it));
-        self.directory.fold_to_end(learn).await?;
+    async fn unpublished(&mut self, heard_to: Timestamp) -> Vec<Span> {
+        self.definitions = self.of.source.directory();
         let Publisher { cell, source, published, config, .. } = self.of;
         let now = self.defined_at(heard_to);
         let zone = self.definitions.operator(now).map_or("UTC", |it| it.time_zone.as_str());
@@ -421,13 +404,13 @@ impl Owner<'_> {
         });
         let (source, asked) = (source.clone(), Vec::from_iter(companies.clone()));
         let first = tokio::task::spawn_blocking(move || source.first_arrivals(&asked)).await;
-        let Ok(Some(first)) = first else { return Ok(Vec::new()) };
+        let Ok(Some(first)) = first else { return Vec::new() };
         let awaited = companies.iter().flat_map(|company_id| {
             let first_at = first.get(company_id).copied();
             // The directory accepts only valid zones.
             published.published().awaited(company_id, zone, first_at, heard_to).unwrap_or_default()
         });
-        Ok(awaited.collect())
+        awaited.collect()
     }
 
     async fn publish(

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use trunkline_directory_rules::Directory;
 use trunkline_model::facts::Figure;
 use trunkline_model::vocabulary::{
     Cell, CompanyId, ContactId, InputPosition, LogName, QueueId, ResponseKind, ServiceLevel, TermMetric,
@@ -34,6 +35,9 @@ pub(crate) struct Reached {
 pub(crate) trait FigureSource: Send + Sync + 'static {
     /// How far it has folded a cell's logs.
     fn reached(&self, cell: Cell) -> Reached;
+    /// The definitions that it has folded.
+    fn directory(&self) -> Directory;
+    fn directory_revision(&self) -> u64;
     /// Whether it is catching up or answers from a store of an earlier version, so that its figures must not be published.
     fn outdated(&self) -> bool;
     /// When its store replaced one whose figures may have been wrong. `None` until it has caught up.
@@ -50,6 +54,14 @@ pub(crate) trait FigureSource: Send + Sync + 'static {
 impl FigureSource for SharedBook {
     fn reached(&self, cell: Cell) -> Reached {
         reached(&self.lock(), cell)
+    }
+
+    fn directory(&self) -> Directory {
+        self.lock().directory.clone()
+    }
+
+    fn directory_revision(&self) -> u64 {
+        self.lock().directory.revision()
     }
 
     fn outdated(&self) -> bool {

@@ -1,7 +1,9 @@
 use std::path::{Path, PathBuf};
 
 use tokio::task::JoinHandle;
-use trunkline_model::facts::{AgentFact, ContactFact, Figure, FlowOutReason, LogFact, ReleaseOutcome};
+use trunkline_model::facts::{
+    AgentFact, ContactFact, Delivered, DirectoryFact, Figure, FlowOutReason, LogFact, ReleaseOutcome,
+};
 use trunkline_model::samples::{self, FactRecorder, id, revision};
 use trunkline_model::vocabulary::ContactEndCause;
 use trunkline_proto::convert::{self, WireFact};
