@@ -7,12 +7,11 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::task::{AbortHandle, JoinSet};
-use trunkline_model::facts::{AgentFact, ContactFact, Delivered, DirectoryFact, ThreadFact};
-use trunkline_model::kernel::Projection;
+use trunkline_model::facts::{AgentFact, ContactFact, ThreadFact};
 use trunkline_model::vocabulary::{Cell, LogName, Timestamp, WebhookId};
 use trunkline_runtime::health::Vital;
 use trunkline_runtime_host::lease::Tenure;
-use trunkline_runtime_host::snapshots::read_directory;
+use trunkline_runtime_host::shared_directory::SharedDirectory;
 use trunkline_runtime_host::sources::Marks;
 use trunkline_webhooks_rules::Endpoints;
 
@@ -33,7 +32,7 @@ pub(crate) struct CellHost {
     pub recoveries: Recoveries,
     tenure: Tenure,
     /// `None` until the directory log has been read.
-    pub definitions: Mutex<Option<Endpoints>>,
+    pub definitions: Mutex<Option<Arc<Endpoints>>>,
     pub endpoints: Mutex<BTreeMap<WebhookId, Arc<Endpoint>>>,
     contacts: Checkpoints,
     threads: Checkpoints,
@@ -73,34 +72,35 @@ impl CellHost {
         marks
     }
 
-    pub async fn run(self: Arc<Self>) -> Result<Infallible, TaskError> {
+    pub async fn run(
+        self: Arc<Self>,
+        directory: &SharedDirectory<Endpoints>,
+    ) -> Result<Infallible, TaskError> {
         let (log, cell) = (&self.context.platform.log, self.cell);
         let file = |log: LogName| self.file(&format!("checkpoints-{log}-{cell}"));
         tokio::select! {
             biased;
-            failed = self.supervise() => failed,
+            failed = self.supervise(directory) => failed,
             failed = self.contacts.follow::<ContactFact>(log, cell, &self.recoveries, file(LogName::Contacts)) => failed,
             failed = self.threads.follow::<ThreadFact>(log, cell, &self.recoveries, file(LogName::Threads)) => failed,
             failed = self.agents.follow::<AgentFact>(log, cell, &self.recoveries, file(LogName::Agents)) => failed,
         }
     }
 
-    async fn supervise(self: &Arc<Self>) -> Result<Infallible, TaskError> {
-        let log = &self.context.platform.log;
-        let mut known = Endpoints::default();
-        let mut directory = read_directory(log, |record| fold(&mut known, &record)).await?;
-        *self.definitions.lock() = Some(known);
+    async fn supervise(
+        self: &Arc<Self>,
+        directory: &SharedDirectory<Endpoints>,
+    ) -> Result<Infallible, TaskError> {
+        let mut directory = directory.reader(&self.context.platform.log).await?;
         // Dropping the set ends the tasks.
         let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::new());
         loop {
+            *self.definitions.lock() = Some(Arc::clone(directory.state()));
             for removed in self.reconcile(&mut tasks, &mut running) {
                 self.file(removed.as_str()).remove().await?;
             }
             while tasks.try_join_next().is_some() {}
-            if let Ok(record) = tokio::time::timeout(LOOK_EVERY, directory.next()).await {
-                let record = record?;
-                self.definitions.lock().iter_mut().for_each(|known| fold(known, &record));
-            }
+            tokio::time::timeout(LOOK_EVERY, directory.changed()).await.unwrap_or(Ok(()))?;
         }
     }
 
@@ -142,8 +142,4 @@ impl CellHost {
         }
         removed
     }
-}
-
-fn fold(endpoints: &mut Endpoints, record: &Delivered<DirectoryFact>) {
-    record.outcome.facts.iter().for_each(|it| endpoints.fold(it));
 }

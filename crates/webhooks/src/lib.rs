@@ -29,8 +29,10 @@ use trunkline_reporting_api::v1::ContactRecord;
 use trunkline_runtime::error_chain;
 use trunkline_runtime_host::lease::Tenure;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::shared_directory::SharedDirectory;
 use trunkline_runtime_log::LogError;
 use trunkline_runtime_places::{Place, PlaceError};
+use trunkline_webhooks_rules::Endpoints;
 
 use self::cell::CellHost;
 pub use self::lookup::ContactLookup;
@@ -80,6 +82,7 @@ pub struct Context {
 #[derive(Clone)]
 pub struct Webhooks {
     context: Arc<Context>,
+    directory: SharedDirectory<Endpoints>,
     cells: Arc<Mutex<BTreeMap<Cell, Arc<CellHost>>>>,
 }
 
@@ -109,7 +112,7 @@ impl Drop for Registration<'_> {
 impl Webhooks {
     /// Webhooks that own no cell yet.
     pub fn new(context: Context) -> Self {
-        Self { context: Arc::new(context), cells: Arc::default() }
+        Self { context: Arc::new(context), directory: SharedDirectory::default(), cells: Arc::default() }
     }
 
     /// Delivers the events of a cell until the future is dropped. It begins again after a failure, so that webhooks never end the
@@ -128,6 +131,6 @@ impl Webhooks {
         let host = Arc::new(CellHost::new(Arc::clone(&self.context), cell, tenure.clone(), recoveries));
         self.cells.lock().insert(cell, Arc::clone(&host));
         let _registration = Registration(self, cell);
-        host.run().await
+        host.run(&self.directory).await
     }
 }

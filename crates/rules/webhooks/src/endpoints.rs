@@ -8,7 +8,7 @@ use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
 
 /// The part of the directory's fold that webhooks need.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Endpoints {
     directory: Directory,
     /// The effective times of all revisions.
