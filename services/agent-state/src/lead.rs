@@ -7,13 +7,12 @@ use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{FEATURE_LEVEL_OUTAGES, Reply};
 use trunkline_directory_rules::Directory;
-use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{AgentId, Epoch, Timestamp};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_host::cells;
-use trunkline_runtime_host::snapshots::read_directory;
+use trunkline_runtime_host::shared_directory::SharedDirectory;
 use trunkline_runtime_log::{LogError, SharedLog};
 
 use crate::codes::Codes;
@@ -222,20 +221,17 @@ impl Leading {
     }
 
     async fn follow(&self) -> Result<(), LogError> {
-        let mut directory = Directory::default();
-        let mut reader =
-            read_directory(&self.log, |it| it.outcome.facts.iter().for_each(|it| directory.fold(it))).await?;
+        let mut reader = SharedDirectory::<Directory>::default().reader(&self.log).await?;
         let mut lines = DeviceOwners::default();
         loop {
             let (now, cell_count) = (self.consensus.clocks().now(), self.log.cell_count());
-            self.codes.learn(&directory, now);
-            let (settled, finishing) = self.define(&directory, &mut lines, now).await;
+            let directory = reader.state();
+            self.codes.learn(directory, now);
+            let (settled, finishing) = self.define(directory, &mut lines, now).await;
             let wake = if settled { directory.next_change_after(now) } else { Some(now) };
             tokio::select! {
                 biased;
-                delivered = reader.next() => {
-                    delivered?.outcome.facts.iter().for_each(|fact| directory.fold(fact));
-                }
+                changed = reader.changed() => changed?,
                 () = self.one_finished(&finishing) => {}
                 () = Box::pin(self.sign_out_moved_agents()) => {}
                 // The directory may have put agents into an added cell before this voter learnt of it.
