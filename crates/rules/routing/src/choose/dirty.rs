@@ -129,7 +129,10 @@ impl Router {
             MatchCandidates { all: std::mem::take(&mut self.touched.all), ..MatchCandidates::default() };
         if std::mem::take(&mut self.touched.directory) {
             self.replan_retired();
-            let known = self.directory.agents(self.now);
+            // An agent who was moved to another cell works here until the session ends.
+            let stays = |agent_id| self.agents.get(agent_id).is_some_and(|it| it.signed_in || it.busy());
+            let known =
+                self.directory.agents(self.now).filter(|it| it.cell == self.cell || stays(&it.agent_id));
             self.pools =
                 Pools::of(known.map(|it| (&it.agent_id, it.skills.as_slice(), it.channels.as_slice())));
             self.pools.shares = Shares::of(self.directory.companies(self.now));
@@ -199,11 +202,16 @@ impl Router {
             if let Some(waiting) = waiting {
                 let ask = (rings.count, waiting.turn(&contact_id));
                 let group = self.pools.shares.group(&waiting.company_id);
-                match waiting.wanted.as_ref().and_then(|it| self.pools.number(&it.agent_id)) {
+                let wanted = waiting.wanted.as_ref().map(|it| &it.agent_id);
+                match wanted.and_then(|it| self.pools.number(it)) {
                     // The contact belongs to this agent, who missed it. The router calls the same agent again
                     // after a while.
                     Some(agent) if missed.until(waiting, self.pools.agent_id(agent)).is_some() => {}
                     Some(agent) => self.pools.seeks_one(ask.clone(), group, agent, waiting.into()),
+                    // The agent is in another cell. The contact waits as for one who is signed out.
+                    None if wanted.is_some_and(|it| self.directory.agent(it, self.now).is_some()) => {
+                        self.pools.prepare(waiting)
+                    }
                     None => {
                         self.pools.seeks(ask.clone(), group, waiting, rings.more, again_at.is_some());
                     }

@@ -1,4 +1,4 @@
-//! The contacts that seek an agent and the agents of the directory, kept ready for the next turn.
+//! The contacts that seek an agent and the agents of the cell, kept ready for the next turn.
 //!
 //! Contacts with the same requirements share a pool (`pool.rs`). An input updates only what it changes, so its cost does not
 //! grow with the number of waiting contacts or idle agents. `matching.rs` makes the pairs.
@@ -20,14 +20,14 @@ use trunkline_model::vocabulary::{
     level_of,
 };
 
-/// The number of an agent: its position in the directory, ordered by id.
+/// The number of an agent: its position among those of the cell, ordered by id.
 pub(crate) type AgentNo = u32;
 pub(crate) type PoolNo = u32;
 /// The sort key of contacts that seek an agent. A contact for which fewer phones ring comes first; then the order of service
 /// decides.
 pub(crate) type SeekOrder = (u32, Rank);
 
-/// Every agent of the directory, and every contact that seeks one.
+/// Every agent of the cell, and every contact that seeks one.
 #[derive(Debug, Default)]
 pub(crate) struct Pools {
     pub(super) agents: Vec<Agent>,
@@ -152,7 +152,7 @@ impl Pools {
         queues
     }
 
-    /// The number of an agent; `None` when the directory does not know the agent.
+    /// The number of an agent; `None` when the directory does not have the agent in this cell.
     pub(crate) fn number(&self, agent_id: &AgentId) -> Option<AgentNo> {
         self.numbers.get(agent_id).copied()
     }

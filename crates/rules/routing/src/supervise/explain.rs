@@ -24,7 +24,7 @@ pub struct Explanation<'a> {
     pub staffing: Staffing,
     /// The closest candidates, and why each is not offered the contact; at most five.
     pub candidates: Vec<PassedOver>,
-    /// The skills it needs that no agent of the directory has at any level.
+    /// The skills it needs that no agent of the cell has at any level.
     pub nobody_has: Vec<SkillId>,
     /// How many agents lack only the company's certification.
     pub uncertified_count: u32,
@@ -71,7 +71,7 @@ pub enum WaitReason {
     },
     /// The agents with the skills, or all of them who are signed in, lack the company's certification.
     NotCertified,
-    /// No agent of the directory can do what the contact needs.
+    /// No agent of the cell can do what the contact needs.
     NobodyCan,
     /// No agent who can serve the contact is signed in.
     NobodySignedIn,

@@ -78,6 +78,25 @@ fn the_explanation_names_skills_that_no_agent_has() {
 }
 
 #[test]
+fn an_agent_of_another_cell_counts_only_while_still_signed_in_here() {
+    let moved = |name, skill| {
+        let mut fact = agent(name, &[skill]);
+        if let trunkline_model::facts::DirectoryFact::AgentDefined(it) = &mut fact {
+            it.cell = Cell(1);
+        }
+        fact
+    };
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &["german"])]);
+    bench.comes("anna");
+    bench.define(vec![moved("anna", "german"), moved("ben", "dutch")]);
+    bench.queues("c1", &["dutch"]);
+    assert_eq!(bench.router.explain(&contact_id("c1")).unwrap().why, WaitReason::NobodyCan);
+    bench.queues("c2", &["german"]);
+    bench.granted("r0-1-1", 1);
+    assert_eq!(bench.last_offer().agent_id, agent_id("anna"));
+}
+
+#[test]
 fn the_explanation_names_the_next_step_of_the_plan() {
     let steps = vec![Step {
         after_ms: Millis::from_secs(30),
