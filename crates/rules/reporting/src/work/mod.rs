@@ -177,8 +177,9 @@ impl Agents {
 
     /// A test of whether all work for a contact is finished, or there was none. Making it takes a look at every agent.
     pub fn finished(&self) -> impl Fn(&ContactId) -> bool + '_ {
+        let offers = self.fold.agents().values().flat_map(AgentState::offers);
         let engaged: BTreeSet<&ContactId> =
-            self.fold.agents().keys().flat_map(|agent_id| self.contacts_of(agent_id)).collect();
+            offers.filter_map(|(subject, _)| subject.contact_id.as_ref()).collect();
         move |contact_id| !engaged.contains(contact_id) && !self.fold.contacts().contains_key(contact_id)
     }
 }
