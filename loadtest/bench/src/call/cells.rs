@@ -9,7 +9,11 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use serde::Serialize;
+use trunkline_directory_api::v1::EndPassRequest;
+use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_rig::{Bar, BenchVerdict, Cluster, Failure, Process, Shape, clear, within};
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime::grpc;
 
 use super::phones::PhoneTiming;
 use super::usage::Cpu;
@@ -29,6 +33,8 @@ const COST_RATIO_MAX: f64 = 1.2;
 const WORK_ALLOWANCE: f64 = 0.05;
 /// How long the cluster is measured without calls.
 const IDLE_FOR: Duration = Duration::from_secs(10);
+/// The sign-outs from the portal that are measured, spread over the same time.
+const SIGN_OUT_COUNT: u32 = 50;
 
 /// The options of the benchmark.
 #[derive(Debug, Clone, clap::Args)]
@@ -65,6 +71,8 @@ struct Cost {
     by_process: BTreeMap<String, f64>,
     /// The CPU time of each service without calls, in ms a second.
     idle_ms_per_s: BTreeMap<String, f64>,
+    /// The CPU time of each service for one sign-out, in ms, beyond that of the idle cluster.
+    sign_out_ms: BTreeMap<String, f64>,
     memory_mib: BTreeMap<String, u64>,
 }
 
@@ -269,12 +277,37 @@ async fn cost(cluster: &Cluster, stage: &Stage, case: Case, prefix: &str) -> Res
         costs.retain(|name, _| name == "kafka" || cluster.processes.iter().any(|it| it.service == *name));
     }
     Ok(Cost {
+        memory_mib: memory.collect(),
+        sign_out_ms: sign_out_cost(cluster, &idle_ms_per_s).await?,
         idle_ms_per_s,
         cpu_ms_per_call: ratio(by_service.values().sum(), 1.0),
         by_process: by_process.collect(),
         by_service,
-        memory_mib: memory.collect(),
     })
+}
+
+/// A sign-out is a record of the directory log, which every service reads.
+async fn sign_out_cost(
+    cluster: &Cluster,
+    idle_ms_per_s: &BTreeMap<String, f64>,
+) -> Result<BTreeMap<String, f64>, Failure> {
+    let mut directory = DirectoryServiceClient::new(grpc::channel(&cluster.grpc("directory")[0]));
+    let (cpu, began, now) = (Cpu::now(cluster), Instant::now(), Clock::system().now().0);
+    for number in 0..SIGN_OUT_COUNT {
+        let request =
+            EndPassRequest { pass_id: format!("{now:016}{number:010}"), expires_at_ms: now + 3_600_000 };
+        directory
+            .end_pass(request)
+            .await
+            .map_err(|status| Failure::new(format!("could not sign out: {status}")))?;
+        tokio::time::sleep(IDLE_FOR / SIGN_OUT_COUNT).await;
+    }
+    tokio::time::sleep(2 * PAUSE).await;
+    let (used, seconds) = (Cpu::now(cluster).since(&cpu, 1.0), began.elapsed().as_secs_f64());
+    let cost = |(service, idle): (&String, &f64)| {
+        (service.clone(), ratio(used[service] - idle * seconds, SIGN_OUT_COUNT.into()))
+    };
+    Ok(idle_ms_per_s.iter().map(cost).collect())
 }
 
 /// Checks that agents have answered 99 % of the calls of `case_count` cases.
