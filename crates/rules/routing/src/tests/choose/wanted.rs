@@ -301,6 +301,19 @@ fn a_contact_promised_an_agent_waits_while_the_agent_is_away_and_comes_first_aft
 }
 
 #[test]
+fn a_contact_promised_an_agent_of_another_cell_goes_to_no_other_before_its_time_is_over() {
+    let ben = trunkline_model::facts::Agent::new(agent_id("ben"), trunkline_model::vocabulary::Cell(1));
+    let ben = trunkline_model::facts::DirectoryFact::AgentDefined(ben);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), ben]);
+    bench.comes("anna");
+    let (now, until) = (bench.now, bench.now + Millis::from_secs(60));
+    bench.tell_contacts(vec![owned(requested("mine", 0, now, &[]), "ben", until)]);
+    assert_eq!(bench.told(), "queued ctc_mine at 1, wants agt_ben until 60000\n");
+    bench.wait(Millis::from_secs(60));
+    assert!(bench.told().contains("→ reserve agt_anna for ctc_mine"));
+}
+
+#[test]
 fn an_agent_who_missed_its_own_customer_is_called_again_and_no_other_agent_is() {
     let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
     bench.comes("anna");
