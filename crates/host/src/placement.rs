@@ -42,6 +42,8 @@ const READ_TIME_MAX: Duration = Duration::from_millis(750);
 const FIRST_READ_WITHIN: Duration = Duration::from_secs(10);
 /// The least time for which a free cell is left to its assignee.
 const GRACE_MIN: Millis = Millis::from_secs(2);
+/// How long the database of a cell stays on disk after it has gone to other processes. In a rolling upgrade it may come back.
+const CLOSED_KEPT: Duration = Duration::from_secs(3_600);
 
 /// One process's part in the placement of a service's cells. Cheap to clone.
 #[derive(Clone)]
@@ -150,6 +152,16 @@ impl Placement {
             biased;
             () = self.0.shutdown.begun() => false,
             followed = followed => followed.is_ok(),
+        }
+    }
+
+    /// As [`Placement::assigned`], for a service with a database for each cell. `discard` deletes it after an hour of waiting.
+    pub async fn assigned_or_discard(&self, cell: Cell, elsewhere: impl Fn(), discard: impl Fn()) -> bool {
+        loop {
+            match tokio::time::timeout(CLOSED_KEPT, self.assigned(cell, &elsewhere)).await {
+                Ok(assigned) => return assigned,
+                Err(_) => discard(),
+            }
         }
     }
 

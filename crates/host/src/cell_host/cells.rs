@@ -29,8 +29,6 @@ use crate::placement::Placement;
 use crate::projection::ProjectionHost;
 
 const REOPEN_AFTER: Duration = Duration::from_secs(2);
-/// How long the rows of a cell stay on disk after it has gone to other processes. In a rolling upgrade it may come back.
-const CLOSED_ROWS_KEPT: Duration = Duration::from_secs(3_600);
 
 /// The role of a process in each cell of a service. Cheap to clone.
 pub struct Cells<S: CellService>(Arc<CellRoles<S>>);
@@ -219,15 +217,9 @@ impl<S: CellService> Cells<S> {
                 self.0.store_health.ready();
             }
         };
-        loop {
-            if let Ok(assigned) =
-                tokio::time::timeout(CLOSED_ROWS_KEPT, placement.assigned(cell, elsewhere)).await
-            {
-                return assigned;
-            }
-            (1..=S::SPEC.version)
-                .for_each(|version| drop(std::fs::remove_file(self.rows_path(cell, version))));
-        }
+        let discard =
+            || (1..=S::SPEC.version).for_each(|it| drop(std::fs::remove_file(self.rows_path(cell, it))));
+        placement.assigned_or_discard(cell, elsewhere, discard).await
     }
 
     fn rows_path(&self, cell: Cell, version: u32) -> PathBuf {

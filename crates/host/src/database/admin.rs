@@ -125,13 +125,16 @@ pub async fn fetch_summary(channel: Channel) -> Result<DatabaseSummary, Status> 
     Ok(summary)
 }
 
+/// The path and the copy name of each file.
+pub type DatabaseFiles = Vec<(PathBuf, String)>;
+
 /// Answers for the database of one process. Cheap to clone.
 #[derive(Clone)]
 pub struct DatabaseAdmin {
     platform: Platform,
-    path: PathBuf,
-    /// The folder of its copies in the archive. Those of earlier versions are rebuilt when they are downloaded.
-    copies: String,
+    files: Arc<dyn Fn() -> DatabaseFiles + Send + Sync>,
+    /// The version of its copies in the archive. Those of earlier versions are rebuilt when they are downloaded.
+    version: u8,
     store: Arc<dyn ServedDatabase>,
 }
 
@@ -143,8 +146,22 @@ impl DatabaseAdmin {
         copy_name: &str,
         store: impl ServedDatabase,
     ) -> Self {
-        let copies = format!("{copy_name}.v{}", S::VERSION);
-        Self { platform: platform.clone(), path: path.to_owned(), copies, store: Arc::new(store) }
+        let file = (path.to_owned(), copy_name.to_owned());
+        Self::of_cells::<S>(platform, move || vec![file.clone()], store)
+    }
+
+    /// For a service with a file for each cell. `files` lists the open ones.
+    pub fn of_cells<S: Schema>(
+        platform: &Platform,
+        files: impl Fn() -> DatabaseFiles + Send + Sync + 'static,
+        store: impl ServedDatabase,
+    ) -> Self {
+        Self {
+            platform: platform.clone(),
+            files: Arc::new(files),
+            version: S::VERSION,
+            store: Arc::new(store),
+        }
     }
 
     async fn blocking<T: Send + 'static>(
@@ -160,13 +177,16 @@ impl DatabaseAdmin {
     pub async fn rebuild(&self) -> Result<(), Status> {
         self.blocking(|store| store.request_rebuild().map_err(DatabaseFailure::Unavailable)).await?;
         let Some(snapshots) = self.platform.log.snapshots() else { return Ok(()) };
-        snapshots.remove_folder(&self.copies).await.map_err(|error| {
-            let reason = error_chain(&error);
-            let message = format!(
-                "the rebuild has begun, but the old copies are still in the archive; ask again: {reason}"
-            );
-            status_of(RejectionKind::Unavailable, "COPIES_KEPT", message)
-        })
+        for (_, copy_name) in (self.files)() {
+            snapshots.remove_folder(&format!("{copy_name}.v{}", self.version)).await.map_err(|error| {
+                let reason = error_chain(&error);
+                let message = format!(
+                    "the rebuild has begun, but the old copies are still in the archive; ask again: {reason}"
+                );
+                status_of(RejectionKind::Unavailable, "COPIES_KEPT", message)
+            })?;
+        }
+        Ok(())
     }
 }
 
@@ -176,7 +196,8 @@ impl StoreService for DatabaseAdmin {
 
     async fn get_store(&self, _: Request<GetStoreRequest>) -> Result<Response<GetStoreResponse>, Status> {
         let node_id = self.platform.node_id.to_string();
-        Ok(Response::new(GetStoreResponse { node_id, rebuilding: is_rebuilding(&self.path) }))
+        let rebuilding = (self.files)().iter().any(|(path, _)| is_rebuilding(path));
+        Ok(Response::new(GetStoreResponse { node_id, rebuilding }))
     }
 
     async fn list_store_totals(

@@ -57,7 +57,7 @@ fn marker(path: &Path) -> PathBuf {
 }
 
 /// Removes the file at `path` when an earlier process had not received the whole of it.
-pub(crate) fn discard_unfinished(path: &Path) -> io::Result<()> {
+pub fn discard_unfinished(path: &Path) -> io::Result<()> {
     let marker = marker(path);
     if !marker.exists() {
         return Ok(());
