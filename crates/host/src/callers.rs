@@ -64,6 +64,7 @@ const TABLE: &[(&str, &[Row])] = &[
         // The contacts export has each contact's amount.
         (&[Reporting], &["ListContactAmounts"]),
     ]),
+    ("trunkline.billing.v1.CellLedgerService", &[(&[Billing], &["ReadCellLedger"])]),
     ("trunkline.billing.v1.LedgerService", &[(&[Gateway], &["RebuildLedger"])]),
     ("trunkline.channels.v1.AgentMessageService", &[
         (&[Gateway], &["SendAgentMessage", "ListAgentMessages", "ConfirmAgentMessage"]),

@@ -2,7 +2,7 @@
 {{- /* The callers of each service. ./dev chart compares them with crates/host/src/callers.rs. */}}
 {{- $grpc := dict
   "agent-state" (list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting" "routing" "workforce")
-  "billing" (list "gateway" "reporting")
+  "billing" (list "billing" "gateway" "reporting")
   "channels" (list "dialler" "gateway" "quality" "reporting" "routing")
   "dialler" (list "channels" "gateway" "media" "reporting")
   "directory" (list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting")
