@@ -1,4 +1,4 @@
-//! Billing's part in the hosting of its store ([`DatabaseHost`]).
+//! Billing's part in the hosting of a cell's store ([`DatabaseHost`]).
 //!
 //! The old store keeps answering and pricing during a rebuild. The logs are the source of truth: nothing is copied from the old
 //! store.
@@ -15,7 +15,7 @@ use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::database::DatabaseFile;
 use trunkline_runtime_host::database::admin::{
-    DatabaseFailure, DatabaseSummary, ServedDatabase, is_rebuilding, request_rebuild,
+    DatabaseAdmin, DatabaseFailure, DatabaseSummary, ServedDatabase, is_rebuilding, request_rebuild,
 };
 use trunkline_runtime_host::database::host::{DatabaseHost, DatabaseService, DatabaseSpec};
 use trunkline_runtime_host::platform::Platform;
@@ -24,21 +24,30 @@ use crate::figures::Figures;
 use crate::inputs::{Ends, Inputs};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::price::{waiting_of, written};
-use crate::store::{DatabaseError, LedgerSchema, OpenWork, Store};
+use crate::store::{DatabaseError, LedgerSchema, OpenWork, Store, closed_path, ledger_path, summarise};
 use crate::terms::CellTerms;
 use crate::view::SharedView;
 
-pub(crate) const COPY_NAME: &str = "billing";
 /// The store is copied after so many new records.
 const COPY_EVERY_COUNT: u64 = 100_000;
 
-/// Prepares the host of the store at `path`.
-pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf) -> DatabaseHost {
-    let health = platform.health.component("billing/store");
+/// In a cluster of several cells, the copy `billing` may be that of an earlier release, with all cells.
+fn copy_name(cell: Cell, cell_count: u32) -> String {
+    if cell_count == 1 { "billing".to_owned() } else { format!("billing-{cell}") }
+}
+
+/// Prepares the host of a cell's store at `path`.
+pub(crate) async fn host(
+    platform: &Platform,
+    shutdown: &Shutdown,
+    cell: Cell,
+    path: PathBuf,
+    health: Component,
+) -> DatabaseHost {
     let spec = DatabaseSpec {
         path,
-        cell: None,
-        copy_name: COPY_NAME.to_owned(),
+        cell: Some(cell),
+        copy_name: copy_name(cell, platform.log.cell_count()),
         copy_every_count: COPY_EVERY_COUNT,
         checkpoint_every: Duration::from_secs(1),
         health: health.clone(),
@@ -47,42 +56,72 @@ pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf
     DatabaseHost::prepare::<LedgerSchema>(platform, shutdown, spec).await
 }
 
+/// Answers `trunkline verify` and `trunkline rebuild` for the open cells.
+pub(crate) fn admin(platform: &Platform, view: &SharedView) -> DatabaseAdmin {
+    let (ledgers, view) =
+        (OpenLedgers { data_dir: platform.data_dir.clone(), view: view.clone() }, view.clone());
+    let files = move || {
+        let view = view.lock();
+        let named = view.stores.iter().map(|(cell, it)| (it, copy_name(*cell, view.cell_count)));
+        // Cell 0 keeps its first name while it stays open after cells were added.
+        let first =
+            view.stores.get(&Cell(0)).filter(|_| view.cell_count > 1).map(|it| (it, copy_name(Cell(0), 1)));
+        named.chain(first).map(|(store, name)| (store.path().to_owned(), name)).collect()
+    };
+    DatabaseAdmin::of_cells::<LedgerSchema>(platform, files, ledgers)
+}
+
+struct OpenLedgers {
+    data_dir: PathBuf,
+    view: SharedView,
+}
+
+impl OpenLedgers {
+    /// The open stores and the number of all cells, or why a store is not open yet.
+    fn stores(&self) -> Result<(Vec<Store>, u32), String> {
+        let view = self.view.lock();
+        match view.behind().filter(|(cell, _)| !view.stores.contains_key(cell)) {
+            Some((cell, reason)) => Err(format!("cell {cell}: {reason}")),
+            None => Ok((view.stores.values().cloned().collect(), view.cell_count)),
+        }
+    }
+}
+
+impl ServedDatabase for OpenLedgers {
+    fn summary(&self) -> Result<DatabaseSummary, DatabaseFailure> {
+        let (stores, cell_count) = self.stores().map_err(DatabaseFailure::Unavailable)?;
+        stores.iter().try_for_each(|it| it.check())?;
+        Ok(summarise(&stores, cell_count)?)
+    }
+
+    fn request_rebuild(&self) -> Result<(), String> {
+        let (stores, cell_count) = self.stores()?;
+        for cell in (0..cell_count).map(Cell) {
+            // Most cells have no such file.
+            let _ = std::fs::remove_file(closed_path(&ledger_path(&self.data_dir, cell)));
+        }
+        stores.iter().try_for_each(|it| request_rebuild(it))
+    }
+}
+
 pub(crate) struct HostedLedger {
     platform: Platform,
     view: SharedView,
+    cell: Cell,
+    store: Store,
     replaced_count: AtomicU64,
 }
 
 impl HostedLedger {
-    pub fn new(platform: &Platform, view: &SharedView) -> Self {
-        Self { platform: platform.clone(), view: view.clone(), replaced_count: AtomicU64::new(0) }
-    }
-
-    fn store(&self) -> Store {
-        self.view.lock().store.clone()
+    pub fn new(platform: &Platform, view: &SharedView, cell: Cell, store: &Store) -> Self {
+        let (platform, view, store) = (platform.clone(), view.clone(), store.clone());
+        Self { platform, view, cell, store, replaced_count: AtomicU64::new(0) }
     }
 
     /// Counts the records of the input logs: one record of billing's own log can price thousands of calls.
     fn input_count(&self) -> Option<u64> {
-        let (store, mut count) = (self.store(), 0);
-        for cell in (0..self.platform.log.cell_count()).map(Cell) {
-            let marks = store.open_work(cell).ok()?.unwrap_or_default().marks.0;
-            count +=
-                marks.iter().filter(|((_, of), _)| *of == cell).map(|(_, it)| it.position.0 + 1).sum::<u64>();
-        }
-        Some(count)
-    }
-}
-
-impl ServedDatabase for HostedLedger {
-    fn summary(&self) -> Result<DatabaseSummary, DatabaseFailure> {
-        let store = self.store();
-        store.check()?;
-        Ok(store.rebuild().watch(store.summary(self.platform.log.cell_count()))?)
-    }
-
-    fn request_rebuild(&self) -> Result<(), String> {
-        request_rebuild(&self.file())
+        let marks = self.store.open_work(self.cell).ok()?.unwrap_or_default().marks.0;
+        Some(marks.iter().filter(|((_, of), _)| *of == self.cell).map(|(_, it)| it.position.0 + 1).sum())
     }
 }
 
@@ -92,19 +131,19 @@ impl DatabaseService for HostedLedger {
     const WHILE_UNWRITABLE: &'static str = "billing waits";
 
     fn file(&self) -> DatabaseFile<LedgerSchema> {
-        DatabaseFile::clone(&self.store())
+        DatabaseFile::clone(&self.store)
     }
 
     fn record_count(&self) -> Option<u64> {
         // A store that is being replaced may be damaged. Its successor is copied at once.
-        if is_rebuilding(self.store().path()) || self.view.lock().behind().is_some() {
+        if is_rebuilding(self.store.path()) || self.view.lock().role(self.cell).is_none() {
             return None;
         }
         Some(self.replaced_count.load(Ordering::Relaxed) + self.input_count()?)
     }
 
     async fn checkpoint(&self) -> Result<(), DatabaseError> {
-        let store = self.store();
+        let store = &self.store;
         let synced = store.run(|store| store.sync()).await;
         if synced.is_err() {
             // If this fails, the next checkpoint reports it.
@@ -120,21 +159,22 @@ impl DatabaseService for HostedLedger {
             write_atomically(&path, b"").map_err(|error| DatabaseError::file(&path, error))?;
             Store::open_or_quarantine(&path)
         };
-        let new = self.store().run(empty).await?;
-        for cell in (0..self.platform.log.cell_count()).map(Cell) {
-            progress.ready_with(format!("is built anew: cell {cell}"));
-            fold(&self.platform, &self.view, cell, &new).await?;
-        }
+        let new = self.store.run(empty).await?;
+        progress.ready_with(format!("is built anew: cell {}", self.cell));
+        fold(&self.platform, &self.view, self.cell, &new).await?;
         new.run(|store| store.sync()).await?;
         new.close();
         Ok(())
     }
 
-    /// Ends the owners' store sessions; their next tenures resume from the new store.
+    /// Ends the store's sessions; the next tenure resumes from the new store.
     async fn switch(&self, rebuilt: &Path) -> Result<(), DatabaseError> {
         let rebuilt = rebuilt.to_owned();
         self.replaced_count.fetch_add(self.input_count().unwrap_or(COPY_EVERY_COUNT), Ordering::Relaxed);
-        self.store().run(move |store| store.replace_with(&rebuilt)).await
+        self.store.run(move |store| store.replace_with(&rebuilt)).await?;
+        // The owner of an idle cell would notice only at its next save.
+        drop(self.view.lock().refresh(self.cell));
+        Ok(())
     }
 }
 

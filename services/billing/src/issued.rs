@@ -1,15 +1,17 @@
 //! The issuer's commands, and the inputs of its decisions.
 
 use tokio::sync::oneshot;
+use tonic::Status;
 use trunkline_billing_rules::{
     CostEntry, DisputeClaim, Document, Documents, InvoiceError, InvoiceInputs, InvoiceLine, Ledger,
-    LineCredit, Month, Payment, Refused, Settled, Terms, Unpriced, month_again, pinned_terms,
+    LineCredit, Month, Payment, Settled, Terms, Unpriced, month_again, pinned_terms,
 };
 use trunkline_model::facts::FileFormat;
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
-use crate::store::{CompanyDocuments, DatabaseError, Settling, Store};
+use crate::query::{CompanyLedger, LedgerReadError};
+use crate::store::{CompanyDocuments, Settling, Store};
 
 #[derive(Debug, Clone)]
 pub(crate) enum IssuerCommand {
@@ -63,7 +65,7 @@ pub(crate) enum IssuerResult {
 pub(crate) struct IssuerRequest {
     pub company_id: CompanyId,
     pub order: IssuerCommand,
-    pub answer: oneshot::Sender<Result<IssuerResult, Refused>>,
+    pub answer: oneshot::Sender<Result<IssuerResult, Status>>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -84,33 +86,36 @@ pub(crate) struct InvoiceMonth {
 }
 
 impl InvoiceMonth {
-    /// Reads it. Blocks.
+    /// Reads it; `store` is that of cell 0. Blocks.
     pub fn read(
         store: &Store,
         terms: &Terms,
-        company_id: &CompanyId,
+        company: &CompanyLedger,
         month: Month,
         purpose: Purpose,
-    ) -> Result<Self, DatabaseError> {
+    ) -> Result<Self, LedgerReadError> {
+        let company_id = &company.company_id;
         let docs = store.company_documents(company_id)?;
         let mut settled = Settled::new();
         let own = month.to_string();
         for invoice in docs.documents.standing(company_id).filter(|it| it.says.month != own) {
             if let Some(of) = Month::parse(&invoice.says.month) {
-                settled
-                    .insert(invoice.says.month.clone(), add_up(store, terms, &docs.documents, invoice, of)?);
+                settled.insert(
+                    invoice.says.month.clone(),
+                    add_up(store, company, terms, &docs.documents, invoice, of)?,
+                );
             }
         }
         let mut settling = None;
         let mut ledger = Ledger::default();
         if let Some(reach) = terms.reach(company_id, month) {
             if purpose == Purpose::Issue && docs.documents.invoice_of(company_id, &own).is_none() {
-                let definitions = terms.digest_for(company_id, reach.1);
+                let definitions = company.cache_key(terms.digest_for(company_id, reach.1), month, reach)?;
                 settling = Some(store.begin_settling(company_id, &own, reach, &definitions)?);
             }
-            ledger = store.ledger(company_id, month, reach)?;
+            ledger = company.within(month, reach)?;
         }
-        Ok(Self { ledger, unpriced: store.unpriced(Some(company_id))?, settled, settling, docs })
+        Ok(Self { ledger, unpriced: company.unpriced()?, settled, settling, docs })
     }
 
     pub fn books<'a>(&'a self, terms: &'a Terms, without_figures: bool) -> InvoiceInputs<'a> {
@@ -129,11 +134,12 @@ impl InvoiceMonth {
 /// The current cost of an invoice's month: the cached result, unless facts arrived since.
 fn add_up(
     store: &Store,
+    company: &CompanyLedger,
     terms: &Terms,
     documents: &Documents,
     invoice: &Document,
     month: Month,
-) -> Result<Result<Vec<InvoiceLine>, InvoiceError>, DatabaseError> {
+) -> Result<Result<Vec<InvoiceLine>, InvoiceError>, LedgerReadError> {
     let (company_id, name) = (&invoice.company_id, &invoice.says.month);
     let terms = pinned_terms(terms, invoice);
     let Some(reach) = terms.reach(company_id, month) else {
@@ -146,11 +152,12 @@ fn add_up(
         hasher.text(&definitions.to_string()).text(last.invoice_id.as_str());
         definitions = hasher.finish();
     }
+    let definitions = company.cache_key(definitions, month, reach)?;
     if let Some(lines) = store.settled(company_id, name, &definitions)? {
         return Ok(Ok(lines));
     }
     let settling = store.begin_settling(company_id, name, reach, &definitions)?;
-    let lines = month_again(&terms, &store.ledger(company_id, month, reach)?, documents, invoice);
+    let lines = month_again(&terms, &company.within(month, reach)?, documents, invoice);
     if let Ok(lines) = &lines {
         store.settle(&settling, lines.clone())?;
     }

@@ -16,16 +16,14 @@
 use std::time::Duration;
 
 use tokio::sync::mpsc;
+use tonic::Status;
 use trunkline_billing_rules::{
     Decision, DisputeClaim, DisputeInputs, InvoiceError, Ledger, Refused, Terms, answer, cancel, cost_item,
     credit, credit_granted, disputed_month, issue, mark_paid, object, pinned_terms, record_costs, withdraw,
 };
 use trunkline_model::facts::{BillingFact, FileFormat, FilePart, LogFact, Meta, Outcome, Recorded};
-use trunkline_model::vocabulary::{
-    Cell, CompanyId, Epoch, EventId, InvoiceId, LogName, Millis, SellerId, Timestamp,
-};
+use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, EventId, InvoiceId, LogName, SellerId, Timestamp};
 use trunkline_runtime::deadline;
-use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
@@ -34,16 +32,19 @@ use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::history::recoveries;
 use trunkline_runtime_log::{LogError, Pace};
 
+use crate::cells::BillingCells;
 use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::print::{Fonts, Printable};
+use crate::query::{CompanyLedger, LedgerReadError};
+use crate::service::refusal;
 use crate::store::{CompanyDocuments, DatabaseError, Settling, Store};
 use crate::view::SharedView;
 
 /// The lease and the lane of the issuer.
 pub(crate) const LANE: &str = "billing/documents";
 /// Everything that was issued is in this partition, whatever the cell of its company.
-const PARTITION: Cell = Cell(0);
+pub(crate) const PARTITION: Cell = Cell(0);
 const ORDER_COUNT_MAX: usize = 256;
 /// The number of other writers' records after which the read position is saved to the store.
 const PASSED_COUNT_MAX: u32 = 4_096;
@@ -52,17 +53,10 @@ const FILE_BYTES_MAX: usize = 128 * 1024;
 /// How long the archive may take to note a number.
 const RESERVED_WITHIN: Duration = Duration::from_secs(10);
 
-/// Issues whenever no other process does, until shutdown begins. `address` is where this process answers.
-pub(crate) async fn run(
-    platform: &Platform,
-    ttl: Millis,
-    address: &str,
-    view: &SharedView,
-    fonts: &Fonts,
-    component: &Component,
-    shutdown: &Shutdown,
-) {
-    let seat = OwnerSpec { resource: LANE.to_owned(), address: address.to_owned(), ttl };
+/// Issues whenever no other process does, until `shutdown` begins. `store` is that of cell 0.
+pub(crate) async fn run(cells: &BillingCells, store: &Store, shutdown: &Shutdown) {
+    let BillingCells { platform, view, fonts, issuer_health: component, .. } = cells;
+    let seat = OwnerSpec { resource: LANE.to_owned(), address: cells.address.clone(), ttl: cells.lease_ttl };
     let idle = |idle: IdleReason| {
         let elsewhere = matches!(idle, IdleReason::OwnedElsewhere { .. });
         view.lock().issuer_elsewhere = elsewhere;
@@ -74,7 +68,7 @@ pub(crate) async fn run(
     let tenure = |epoch| async move {
         let closing = Closing(view);
         view.lock().issuer_elsewhere = false;
-        let store = view.lock().store.session();
+        let store = store.session();
         let ended = own(platform, epoch, view, &store, fonts, || component.ready()).await;
         drop(closing);
         ended
@@ -164,10 +158,13 @@ impl Issuer<'_> {
             self.store_files(&company_id, std::slice::from_ref(invoice_id), &[], Some(*requested)).await?;
         }
         let now = self.platform.clock.now();
-        let (terms, mint) = (self.view.lock().terms.clone(), self.platform.mint.clone());
-        let (skipped, whose) = (self.skipped.clone(), company_id.clone());
-        let decide = move |store: &Store| decide(&mint, store, &terms, &skipped, &whose, &order, now);
-        let mut decided = self.store.run(decide).await?;
+        let mut decided = match self.decide(&company_id, order, now).await? {
+            Ok(decided) => decided,
+            Err(unavailable) => {
+                let _ = answer.send(Err(unavailable));
+                return Ok(());
+            }
+        };
         if let Ok((Decision::Decided(_, facts), _)) = &decided
             && let Err(refused) = reserve_numbers(self.platform, facts).await
         {
@@ -196,11 +193,43 @@ impl Issuer<'_> {
                 }
                 Ok(done)
             }
-            Err(refused) => Err(refused),
+            Err(refused) => Err(refusal(&refused)),
         };
         // A client that has gone retries and gets the same result.
         let _ = answer.send(settled);
         Ok(())
+    }
+
+    /// Decides a command, unless a cell's ledger cannot be read.
+    async fn decide(
+        &mut self,
+        company_id: &CompanyId,
+        order: IssuerCommand,
+        now: Timestamp,
+    ) -> Result<Result<Decided, Status>, DatabaseError> {
+        let company = match order {
+            IssuerCommand::Issue { .. } | IssuerCommand::Object(_) | IssuerCommand::Answer { .. } => {
+                CompanyLedger::open(self.view, company_id, now).await
+            }
+            // These need only the store of cell 0, so they go on while another cell is away.
+            IssuerCommand::Cancel { .. }
+            | IssuerCommand::Credit { .. }
+            | IssuerCommand::MarkPaid { .. }
+            | IssuerCommand::Withdraw { .. }
+            | IssuerCommand::StoreFiles { .. }
+            | IssuerCommand::Record(_) => Ok(CompanyLedger::empty(company_id)),
+        };
+        let company = match company {
+            Ok(company) => company,
+            Err(status) => return Ok(Err(status)),
+        };
+        let (terms, mint, skipped) =
+            (self.view.lock().terms.clone(), self.platform.mint.clone(), self.skipped.clone());
+        self.store
+            .run(move |store| {
+                LedgerReadError::nested(decide(&mint, store, &terms, &skipped, &company, &order, now))
+            })
+            .await
     }
 
     /// Writes the files that documents lack. `decision` has the facts that are about to issue them, if they are new.
@@ -353,15 +382,16 @@ fn decide(
     store: &Store,
     terms: &Terms,
     skipped: &[(SellerId, u64)],
-    company_id: &CompanyId,
+    company: &CompanyLedger,
     order: &IssuerCommand,
     now: Timestamp,
-) -> Result<Decided, DatabaseError> {
+) -> Result<Decided, LedgerReadError> {
+    let company_id = &company.company_id;
     let skip = |docs: &mut CompanyDocuments| {
         skipped.iter().for_each(|(seller_id, last)| docs.documents.reach(seller_id, *last))
     };
     if let IssuerCommand::Issue { month, without_figures } = order {
-        let mut folio = InvoiceMonth::read(store, terms, company_id, *month, Purpose::Issue)?;
+        let mut folio = InvoiceMonth::read(store, terms, company, *month, Purpose::Issue)?;
         skip(&mut folio.docs);
         let decision = issue(&folio.books(terms, *without_figures), company_id, *month, &mint.invoice(), now);
         let decision = decision.and_then(|mut decision| {
@@ -392,15 +422,13 @@ fn decide(
             mark_paid(documents, company_id, invoice_id, payment.as_ref(), now).map(document)
         }
         IssuerCommand::StoreFiles { invoice_id, .. } => Ok(document(Decision::Stands(invoice_id.clone()))),
-        IssuerCommand::Object(claim) => {
-            disputed_work(store, terms, &docs, company_id, claim)?.and_then(|ledger| {
-                let inputs = DisputeInputs { terms, ledger: &ledger, documents, disputes };
-                object(&inputs, company_id, claim, &mint.dispute(), now).map(dispute)
-            })
-        }
+        IssuerCommand::Object(claim) => disputed_work(company, terms, &docs, claim)?.and_then(|ledger| {
+            let inputs = DisputeInputs { terms, ledger: &ledger, documents, disputes };
+            object(&inputs, company_id, claim, &mint.dispute(), now).map(dispute)
+        }),
         IssuerCommand::Answer { dispute_id, credited_micros, answer: words } => {
             let work = match disputes.get(company_id, dispute_id).filter(|_| *credited_micros != 0) {
-                Some(granted) => disputed_work(store, terms, &docs, company_id, &granted.objection)?,
+                Some(granted) => disputed_work(company, terms, &docs, &granted.objection)?,
                 None => Ok(Ledger::default()),
             };
             work.and_then(|ledger| {
@@ -426,12 +454,12 @@ fn decide(
 
 /// Reads the work of the month that a claim is about. Blocks.
 fn disputed_work(
-    store: &Store,
+    company: &CompanyLedger,
     terms: &Terms,
     docs: &CompanyDocuments,
-    company_id: &CompanyId,
     claim: &DisputeClaim,
-) -> Result<Result<Ledger, Refused>, DatabaseError> {
+) -> Result<Result<Ledger, Refused>, Status> {
+    let company_id = &company.company_id;
     let (month, invoice) = match disputed_month(&docs.documents, company_id, claim) {
         Ok(found) => found,
         Err(refused) => return Ok(Err(refused)),
@@ -439,7 +467,7 @@ fn disputed_work(
     let pinned = invoice.map(|it| pinned_terms(terms, it));
     let terms = pinned.as_deref().unwrap_or(terms);
     match terms.reach(company_id, month) {
-        Some(reach) => store.ledger(company_id, month, reach).map(Ok),
+        Some(reach) => company.within(month, reach).map(Ok),
         None => Ok(Err(InvoiceError::UnknownZone(terms.time_zone().to_owned()).into())),
     }
 }

@@ -2,7 +2,9 @@
 //!
 //! Billing owns the lane `billing/<cell>` of the billing log in each cell, and the lane `billing/documents` for what it issues.
 //! Its state is the fold of that log and of its inputs. The history is on disk ([`store`]), and a restart resumes from there.
+//! Each cell has its own store, and an answer joins them ([`query`]).
 
+mod cells;
 mod config;
 mod figures;
 mod hosting;
@@ -15,6 +17,7 @@ pub mod offline;
 mod owner;
 mod price;
 mod print;
+mod query;
 mod release;
 mod service;
 mod standby;
@@ -31,26 +34,27 @@ use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 use trunkline_billing_api::agreements::v1::agreement_service_server::AgreementServiceServer;
 use trunkline_billing_api::v1::billing_service_server::BillingServiceServer;
+use trunkline_billing_api::v1::cell_ledger_service_server::CellLedgerServiceServer;
 use trunkline_billing_api::v1::ledger_service_server::{LedgerService, LedgerServiceServer};
 use trunkline_billing_api::v1::reconciliation_service_server::ReconciliationServiceServer;
 use trunkline_billing_api::v1::{RebuildLedgerRequest, RebuildLedgerResponse};
 use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
-use trunkline_runtime::grpc::ServeError;
+use trunkline_runtime::grpc::{REQUEST_TIME_MAX, ServeError};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::cells::each_cell;
-use trunkline_runtime_host::database::admin::{DatabaseAdmin, is_rebuilding};
-use trunkline_runtime_host::placement::Placement;
+use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::database::admin::DatabaseAdmin;
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime_log::LogError;
 
+use crate::cells::BillingCells;
 pub use crate::config::BillingConfig;
-use crate::hosting::{COPY_NAME, HostedLedger};
+use crate::query::CellLedgerApi;
 use crate::service::BillingApi;
-use crate::store::{DatabaseError, LedgerSchema, Store};
+use crate::store::DatabaseError;
+pub use crate::store::ledger_path;
 use crate::view::SharedView;
-
-/// The ledger, in a data directory.
-pub const STORE_FILE: &str = "billing/ledger.redb";
 
 /// Why billing stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
@@ -69,9 +73,9 @@ pub enum BillingError {
     Task(#[from] tokio::task::JoinError),
 }
 
-/// Runs billing until shutdown: answers on `listener`, owns its share of the cells, and follows the owners of the others.
+/// Runs billing until shutdown: answers on `listener`, and owns or stands by for its share of the cells.
 ///
-/// Ready once every cell has caught up: it is owned here and has priced everything that was there when its owner began, or this
+/// Ready once each of them has caught up: it is owned here and has priced everything that was there when its owner began, or this
 /// process has everything that another one has priced.
 pub fn run(
     config: BillingConfig,
@@ -82,52 +86,40 @@ pub fn run(
     Box::pin(async move {
         let platform = platform.for_service("billing");
         let fonts: print::Fonts = config.read_fonts().map_err(BillingError::Fonts)?.into();
-        let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
-        let cell_count = platform.log.cell_count();
-        let path = platform.data_dir.join(STORE_FILE);
-        let component = platform.health.component("billing");
-        let host = hosting::host(&platform, &shutdown, path.clone()).await;
-        let opened = path.clone();
-        let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&opened)).await??;
-        if is_rebuilding(&path) && !store.outdated() {
-            // An earlier process began a rebuild.
-            store.rebuild().request();
-        }
-        let view = SharedView::new(store, component, cell_count);
-        let ledger = HostedLedger::new(&platform, &view);
-        let admin = DatabaseAdmin::new::<LedgerSchema>(
-            &platform,
-            &path,
-            COPY_NAME,
-            HostedLedger::new(&platform, &view),
-        );
-        let placement =
-            Placement::join_for(&platform, "billing", [].into(), &address, config.lease_ttl(), &shutdown);
-        each_cell(&platform.log, &shutdown, {
-            let (platform, view, group) = (platform.clone(), view.clone(), shutdown.clone());
-            move |cell| {
-                let (platform, view, placement) = (platform.clone(), view.clone(), placement.clone());
-                group.spawn("billing/owner", async move {
-                    Box::pin(owner::run(&platform, cell, &placement, &view)).await;
-                });
-            }
-        });
-        let issuer = (platform.clone(), view.clone(), fonts.clone(), shutdown.clone());
-        let (component, ttl) = (platform.health.component("billing/documents"), config.lease_ttl());
-        shutdown.spawn("billing/issuer", async move {
-            let (platform, view, fonts, group) = issuer;
-            issuer::run(&platform, ttl, &address, &view, &fonts, &component, &group).await;
-        });
+        let address = listener.local_addr().map_err(ServeError::Listen)?;
+        let view = SharedView::new(platform.health.component("billing"), platform.log.cell_count());
+        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
+        let configured = addresses(&platform.endpoints.billing);
+        view.lock().peers = Some(OwnerClient::new(
+            Identity::Billing,
+            "billing",
+            configured,
+            Some(agent_state),
+            REQUEST_TIME_MAX,
+        ));
+        let cells = BillingCells {
+            platform: platform.clone(),
+            view: view.clone(),
+            fonts: fonts.clone(),
+            address: address.to_string(),
+            lease_ttl: config.lease_ttl(),
+            store_health: platform.health.component("billing/store"),
+            issuer_health: platform.health.component("billing/documents"),
+            shutdown: shutdown.clone(),
+        };
+        // Processes that listen on all interfaces cannot find each other by their leases.
+        shutdown.spawn("billing/cells", cells.start(address.ip().is_unspecified()));
+        let (admin, ledgers) = (hosting::admin(&platform, &view), CellLedgerApi(view.clone()));
         let bills =
             Arc::new(BillingApi::new(view, platform.clock.clone()).beside(&platform).with_fonts(fonts));
         let routes = Routes::new(BillingServiceServer::from_arc(bills.clone()))
             .add_service(ReconciliationServiceServer::new(service::ReconciliationApi::new(bills.clone())))
             .add_service(AgreementServiceServer::from_arc(bills))
+            .add_service(CellLedgerServiceServer::new(ledgers))
             .add_service(StoreServiceServer::new(admin.clone()))
             .add_service(LedgerServiceServer::new(RebuildApi(admin)));
         let routes = platform.audit_direct_calls("billing", routes, &shutdown);
-        host.run(ledger, platform.serve(listener, routes, &shutdown)).await??;
-        Ok(())
+        Ok(platform.serve(listener, routes, &shutdown).await?)
     })
 }
 

@@ -11,7 +11,7 @@ use trunkline_runtime_log::SharedLog;
 use crate::BillingError;
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::owner::own;
-use crate::store::{DatabaseError, Store};
+use crate::store::{DatabaseError, Store, summarise, unpriced_of};
 use crate::view::SharedView;
 
 /// The ledger's totals once all priceable work is priced.
@@ -25,7 +25,7 @@ pub struct Priced {
 pub async fn price_all(platform: &Platform, path: &Path, epoch: Epoch) -> Result<Priced, BillingError> {
     let path = path.to_owned();
     let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
-    let view = SharedView::new(store.clone(), platform.health.component("billing"), 1);
+    let view = SharedView::of_one_cell(store.clone(), platform.health.component("billing"));
     let session = store.session();
     let mut owner = std::pin::pin!(own(platform, Cell(0), epoch, &view, &session));
     loop {
@@ -42,7 +42,7 @@ pub async fn price_all(platform: &Platform, path: &Path, epoch: Epoch) -> Result
             }
         }
     }
-    let unpriced = store.run(|store| store.unpriced(None)).await?;
+    let unpriced = unpriced_of(store.run(|store| store.unpriced_rows(None)).await?);
     let item_count = store.run(Store::totals).await?.item_count;
     Ok(Priced { item_count, waiting_count: unpriced.all().map(|(.., count)| count.work_count).sum() })
 }
@@ -83,5 +83,5 @@ pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<Data
             Err(Stopped::Log(error)) => return Err(error.into()),
         }
     }
-    Ok(Some(store.run(move |store| store.summary(cell_count)).await?))
+    Ok(Some(store.run(move |store| summarise(std::slice::from_ref(store), cell_count)).await?))
 }

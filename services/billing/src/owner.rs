@@ -11,7 +11,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use tokio::sync::mpsc;
+use futures::TryFutureExt as _;
+use tokio::sync::{Notify, mpsc};
 use tokio::time::Instant;
 use trunkline_billing_rules::Work;
 use trunkline_model::facts::BillingFact;
@@ -28,7 +29,7 @@ use crate::ledger_log::{LedgerLog, Stopped};
 use crate::standby::LedgerStandby;
 use crate::store::{DatabaseError, Store};
 use crate::terms::CellTerms;
-use crate::view::SharedView;
+use crate::view::{LedgerRole, SharedView};
 
 /// How often the open work is saved. A killed process rereads this much of the logs.
 pub(crate) const KEPT_EVERY: Duration = Duration::from_secs(10);
@@ -42,9 +43,17 @@ pub(crate) fn lane_of(cell: Cell) -> String {
     format!("billing/{cell}")
 }
 
-/// Owns the billing of `cell` while it is assigned here, and follows its owner otherwise, until shutdown begins. After any failure
-/// the state is dropped, and the next round starts from the store.
-pub(crate) async fn run(platform: &Platform, cell: Cell, placement: &Placement, view: &SharedView) {
+/// Owns the billing of `cell` while it is assigned here, and follows its owner otherwise, until shutdown begins or the cell is
+/// left to other processes. After any failure the state is dropped, and the next round starts from the store. `warm` is notified when
+/// the store has caught up.
+pub(crate) async fn run(
+    platform: &Platform,
+    cell: Cell,
+    placement: &Placement,
+    view: &SharedView,
+    store: &Store,
+    warm: &Notify,
+) {
     let elsewhere = Arc::new(AtomicBool::new(false));
     let idle = |idle: IdleReason| {
         let standing_by = matches!(idle, IdleReason::OwnedElsewhere { .. });
@@ -53,12 +62,14 @@ pub(crate) async fn run(platform: &Platform, cell: Cell, placement: &Placement, 
             view.lock().fell_behind(cell, idle.to_string());
         }
     };
-    let stand_by = || LedgerStandby::begin(platform, cell, view, elsewhere.clone());
+    let stand_by = || {
+        LedgerStandby::begin(platform, cell, view, store, elsewhere.clone()).inspect_ok(|_| warm.notify_one())
+    };
     let tenure = |grant: Grant, standby: Box<LedgerStandby>| {
         drop(standby);
         let epoch = grant.epoch;
         Box::pin(async move {
-            let store = view.lock().store.session();
+            let store = store.session();
             reopen_after(&store, own(platform, cell, epoch, view, &store).await).await
         })
     };
@@ -96,11 +107,12 @@ pub(crate) async fn own(
     ledger.read_to(fence, tell).await?;
     // Nothing is left to fold: this checks that the fence holds.
     ledger.reader.catch_up(&writer, fence, |_| {}).await?;
+    view.lock().sessions.insert(cell, store.clone());
 
     let open_work = store.run(move |store| store.open_work(cell)).await?.unwrap_or_default();
     let terms = CellTerms::open(log, view, &open_work).await?;
     let mut inputs = Inputs::open(log, cell, open_work).await?;
-    let mut owner = Owner { platform, cell, store, writer, ledger, terms };
+    let mut owner = Owner { platform, view, cell, store, writer, ledger, terms };
     owner.look_back(&mut inputs).await?;
     tracing::info!(%cell, %epoch, "billing is owned");
 
@@ -116,43 +128,45 @@ pub(crate) async fn own(
     view.lock().releases.insert(cell, sender);
     let (sender, mut refreshes) = mpsc::unbounded_channel();
     view.lock().refreshes.insert(cell, sender);
-    view.lock().caught_up(cell);
+    view.lock().caught_up(cell, LedgerRole::Owner);
     inputs.unhurried();
     loop {
         owner.look_back(&mut inputs).await?;
         let keep = tokio::time::sleep_until(kept_at + KEPT_EVERY);
         // Unbiased, so that no branch starves the others.
         tokio::select! {
-            delivered = inputs.contacts.next() => {
-                let work = inputs.talked(delivered?)?;
-                owner.price(&mut inputs, work).await?;
-            }
-            delivered = inputs.agents.next() => {
-                let work = inputs.worked(delivered?)?;
-                owner.price(&mut inputs, work).await?;
-            }
-            delivered = inputs.campaigns.next() => {
-                let work = inputs.attempted(delivered?)?;
-                owner.price(&mut inputs, work).await?;
-            }
-            changed = owner.terms.changed() => changed?,
-            record = owner.ledger.follow() => owner.ledger.enter(vec![record?], Vec::new()).await?,
-            Some(asked) = releases.recv() => owner.release(&mut inputs, asked).await?,
-            Some(done) = refreshes.recv() => {
-                owner.price_to_ends(&mut inputs, &mut kept_at).await?;
-                _ = done.send(());
-            }
-            published = figures.next() => if let Some(published) = published {
-                figures.take(published).await;
-            },
-            () = keep => owner.keep_sometimes(&mut inputs, &mut kept_at).await?,
-        }
+                   delivered = inputs.contacts.next() => {
+                       let work = inputs.talked(delivered?)?;
+                       owner.price(&mut inputs, work).await?;
+                   }
+                   delivered = inputs.agents.next() => {
+                       let work = inputs.worked(delivered?)?;
+                       owner.price(&mut inputs, work).await?;
+                   }
+                   delivered = inputs.campaigns.next() => {
+                       let work = inputs.attempted(delivered?)?;
+                       owner.price(&mut inputs, work).await?;
+                   }
+                   changed = owner.terms.changed() => changed?,
+                   record = owner.ledger.follow() => owner.ledger.enter(vec![record?], Vec::new()).await?,
+                   Some(asked) = releases.recv() => owner.release(&mut inputs, asked).await?,
+                   Some(done) = refreshes.recv() => {
+        store.check_session().await?;
+                       owner.price_to_ends(&mut inputs, &mut kept_at).await?;
+                       _ = done.send(());
+                   }
+                   published = figures.next() => if let Some(published) = published {
+                       figures.take(published).await;
+                   },
+                   () = keep => owner.keep_sometimes(&mut inputs, &mut kept_at).await?,
+               }
         owner.reached(&inputs);
     }
 }
 
 pub(crate) struct Owner<'a> {
     pub platform: &'a Platform,
+    pub view: &'a SharedView,
     pub cell: Cell,
     pub store: &'a Store,
     pub writer: FactWriter<BillingFact>,

@@ -1,11 +1,13 @@
 //! Prices work that ended, and writes its items.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use trunkline_billing_rules::{Ledger, Terms, UnpricedPart, Work, item_ids, rate, unpriced_parts, unwritten};
 use trunkline_model::facts::{BillingFact, LogFact as _, Meta, Outcome, Recorded, UsageUnit};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, EventId, ItemId, LogName};
+use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::Span;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 use trunkline_runtime_log::LogError;
@@ -13,7 +15,11 @@ use trunkline_runtime_log::LogError;
 use crate::inputs::Inputs;
 use crate::ledger_log::Stopped;
 use crate::owner::Owner;
+use crate::query;
 use crate::store::{DatabaseError, Store, Waiting};
+use crate::view::SharedView;
+
+const SEQUENCE_BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(50), Duration::from_secs(1));
 
 /// The entries that a store has of some pieces of work.
 pub(crate) async fn written<'a>(
@@ -54,6 +60,21 @@ pub(crate) fn waiting_of(
     waiting
 }
 
+/// The last sequence of a company in the cell `other`. The cell `own` counts as behind while that takes more than one attempt.
+async fn await_sequence(view: &SharedView, own: Cell, other: Cell, company_id: &CompanyId) -> u64 {
+    let (role, mut backoff) = (view.lock().role(own), SEQUENCE_BACKOFF);
+    loop {
+        match query::sequence(view, other, company_id).await {
+            Ok(sequence) => {
+                role.into_iter().for_each(|it| view.lock().caught_up(own, it));
+                return sequence;
+            }
+            Err(status) => view.lock().fell_behind(own, status.message()),
+        }
+        backoff.wait(std::future::pending()).await;
+    }
+}
+
 impl Owner<'_> {
     /// Prices the work that records of an input ended.
     pub async fn price(&mut self, inputs: &mut Inputs, work: Vec<Work>) -> Result<(), Stopped> {
@@ -80,14 +101,8 @@ impl Owner<'_> {
         let mut sequences: BTreeMap<CompanyId, u64> = BTreeMap::new();
         for work in &work {
             for fact in unwritten(self.terms.get(), work, &written) {
-                let company_id = fact.company_id().clone();
-                if !sequences.contains_key(&company_id) {
-                    let whose = company_id.clone();
-                    sequences.extend(self.store.run(move |store| store.sequences([whose])).await?);
-                }
-                let sequence = sequences.entry(company_id).or_default();
-                *sequence += 1;
-                let (recorded, span) = self.record("b", work, fact, *sequence);
+                let sequence = self.next_sequence(&mut sequences, fact.company_id()).await?;
+                let (recorded, span) = self.record("b", work, fact, sequence);
                 // The batch may contain the same work twice.
                 written.fold(&recorded);
                 facts.push(recorded);
@@ -97,6 +112,30 @@ impl Owner<'_> {
         self.write(inputs, facts, waiting).await?;
         drop(spans);
         Ok(())
+    }
+
+    /// Numbers a fact of a company. `sequences` has the last numbers of this decision.
+    ///
+    /// The stream of a company that has moved goes on from its other cells, because an invoice names one sequence up to which it has
+    /// the items. Pricing waits while one of those cells does not answer.
+    pub async fn next_sequence(
+        &mut self,
+        sequences: &mut BTreeMap<CompanyId, u64>,
+        company_id: &CompanyId,
+    ) -> Result<u64, Stopped> {
+        if let Some(last) = sequences.get_mut(company_id) {
+            *last += 1;
+            return Ok(*last);
+        }
+        let (whose, cell_count) = (company_id.clone(), self.view.lock().cell_count);
+        let mut last = self.store.run(move |store| store.sequence(&whose)).await?.unwrap_or(0);
+        let mut others = self.terms.get().cells_of(company_id);
+        others.retain(|it| *it != self.cell && it.0 < cell_count);
+        for other in others {
+            last = last.max(Box::pin(await_sequence(self.view, self.cell, other, company_id)).await);
+        }
+        sequences.insert(company_id.clone(), last + 1);
+        Ok(last + 1)
     }
 
     /// Writes the facts of one decision, and applies them to the store once they are durable.

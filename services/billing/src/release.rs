@@ -1,5 +1,7 @@
 //! Decisions about suspended work. The owner of the cell writes them, because it numbers the company's facts.
 
+use std::collections::BTreeMap;
+
 use tokio::sync::oneshot;
 use trunkline_billing_rules::{Release, ReleaseRejection, release};
 use trunkline_model::facts::BillingFact;
@@ -37,28 +39,27 @@ impl Owner<'_> {
     pub async fn release(&mut self, inputs: &mut Inputs, asked: Releasing) -> Result<(), Stopped> {
         let Releasing { company_id, item_id, release: decision, answer } = asked;
         let (whose, item) = (company_id.clone(), item_id.clone());
-        let found = self.store.run(move |store| {
-            let sequences = store.sequences([whose.clone()])?;
-            Ok((store.released(&whose, &item)?, store.suspended(&whose, &item)?, sequences))
-        });
-        let (standing, suspended, mut sequences) = found.await?;
+        let found = self
+            .store
+            .run(move |store| Ok((store.released(&whose, &item)?, store.suspended(&whose, &item)?)));
+        let (standing, suspended) = found.await?;
         let settled = if let Some(standing) = standing.as_ref().and_then(Released::of) {
             Ok(standing)
-        } else if let Some(waiting) = suspended.filter(|it| it.cell == self.cell) {
+        } else if let Some(waiting) = suspended {
             self.terms.catch_up().await?;
             let now = self.platform.clock.now();
             match release(self.terms.get(), &waiting.work, &company_id, &decision, now) {
                 Err(refused) => Err(refused),
                 Ok(facts) => {
                     let released = facts.iter().find_map(Released::of).ok_or(ReleaseRejection::Unknown);
-                    let facts = facts.into_iter().map(|fact| {
+                    let (mut recorded, mut sequences) = (Vec::new(), BTreeMap::new());
+                    for fact in facts {
                         // A part of a session may belong to another company, and then has a sequence in that company's stream.
-                        let sequence = sequences.entry(fact.company_id().clone()).or_default();
-                        *sequence += 1;
+                        let sequence = self.next_sequence(&mut sequences, fact.company_id()).await?;
                         let kind = if Released::of(&fact).is_some() { "r" } else { "p" };
-                        self.record(kind, &waiting.work, fact, *sequence)
-                    });
-                    let (facts, spans): (Vec<_>, Vec<_>) = facts.unzip();
+                        recorded.push(self.record(kind, &waiting.work, fact, sequence));
+                    }
+                    let (facts, spans): (Vec<_>, Vec<_>) = recorded.into_iter().unzip();
                     self.write(inputs, facts, Vec::new()).await?;
                     drop(spans);
                     released

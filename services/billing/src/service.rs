@@ -18,7 +18,6 @@ mod workbook;
 
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures::stream::BoxStream;
 use parking_lot::Mutex;
@@ -38,30 +37,27 @@ use trunkline_billing_api::v1::{
     PreviewInvoiceRequest, PreviewInvoiceResponse, RecordCostsRequest, RecordCostsResponse,
     ReleaseWorkRequest, ReleaseWorkResponse, UnpricedWork, WithdrawDisputeRequest, WithdrawDisputeResponse,
 };
-use trunkline_billing_rules::{
-    Invoice, InvoiceError, Ledger, Month, Terms, invoice_of, month_at, running_month,
-};
+use trunkline_billing_rules::{Invoice, InvoiceError, Month, Terms, invoice_of, month_at, running_month};
 use trunkline_invoices::Language;
-use trunkline_model::vocabulary::{CompanyId, IdError};
+use trunkline_model::vocabulary::CompanyId;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime::{deadline, error_chain};
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
+use trunkline_runtime_host::owner_client::{OwnerClient, addresses, not_owned};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
+pub(crate) use self::issued::refused as refusal;
 pub(crate) use self::reconciliation::ReconciliationApi;
 use self::session_clock::SessionClock;
+use crate::issuer::PARTITION;
+use crate::query::{self, CompanyLedger, bad_id, not_caught_up, parse_month, unreadable};
 use crate::service::items::Pages;
 use crate::service::lines::{explained_lines, requested_language};
 use crate::store::{DatabaseError, Store};
 use crate::view::{SharedView, View};
-
-/// How long a standby may take to read to the ends of its logs. Then the gateway asks another process.
-const REFRESH_WITHIN: Duration = Duration::from_secs(3);
 
 /// Answers from the view and the store.
 pub(crate) struct BillingApi {
@@ -113,45 +109,40 @@ impl BillingApi {
         Self { fonts, ..self }
     }
 
-    /// Runs a store query on a blocking thread, with the current terms.
+    /// Runs a query of the store with the documents on a blocking thread, with the current terms.
     async fn ask<T: Send + 'static>(
         &self,
         answer: impl FnOnce(&Store, &Terms) -> Result<Result<T, Status>, DatabaseError> + Send + 'static,
     ) -> Result<T, Status> {
         let (store, terms) = {
             let view = self.view.lock();
-            (view.store.clone(), view.terms.clone())
+            (view.stores.get(&PARTITION).cloned().ok_or_else(issued::not_issuing)?, view.terms.clone())
         };
         store.run(move |store| answer(store, &terms)).await.map_err(|error| unreadable(&error))?
     }
 
-    /// The in-memory state needed to answer for a company's month, including its work in progress.
-    fn present(&self, company_id: &CompanyId, month: &str) -> Result<Present, Status> {
+    /// Runs a query of a company's ledger on a blocking thread, with the current terms.
+    async fn read<T: Send + 'static>(
+        &self,
+        company_id: &CompanyId,
+        answer: impl FnOnce(&CompanyLedger, &Terms) -> Result<T, Status> + Send + 'static,
+    ) -> Result<T, Status> {
+        let company = self.company_ledger(company_id).await?;
+        let terms = self.view.lock().terms.clone();
+        let done = tokio::task::spawn_blocking(move || answer(&company, &terms)).await;
+        done.map_err(|_| unreadable(&DatabaseError::Panicked))?
+    }
+
+    async fn company_ledger(&self, company_id: &CompanyId) -> Result<CompanyLedger, Status> {
+        let now = self.session_clock.lock().now(&self.clock);
+        CompanyLedger::open(&self.view, company_id, now).await
+    }
+
+    /// As [`BillingApi::charged_month`], once this process has caught up.
+    fn served_month(&self, company_id: &CompanyId, month: &str) -> Result<Month, Status> {
         let view = self.view.lock();
         caught_up(&view)?;
-        let month = self.charged_month(&view, company_id, month)?;
-        let going_on = self.going_on(&view, company_id);
-        Ok(Present { company_id: company_id.clone(), month, going_on })
-    }
-
-    /// Lets a standby read what the owner has written. The owner may have answered with more than its last batch has.
-    async fn refresh(&self, company_id: &CompanyId) -> Result<(), Status> {
-        if !self.view.lock().stands_by_for(company_id) {
-            return Ok(());
-        }
-        let Some(refreshed) = self.view.lock().refresh(company_id) else { return Ok(()) };
-        match deadline::timeout(REFRESH_WITHIN, refreshed).await {
-            Ok(Ok(())) => Ok(()),
-            _ => Err(status_of(
-                RejectionKind::Unavailable,
-                "NOT_CAUGHT_UP",
-                "this standby of billing has not caught up",
-            )),
-        }
-    }
-
-    fn going_on(&self, view: &View, company_id: &CompanyId) -> Ledger {
-        view.going_on(company_id, self.session_clock.lock().now(&self.clock))
+        self.charged_month(&view, company_id, month)
     }
 
     /// The month asked for, or the one to which a company's work is charged now.
@@ -167,41 +158,8 @@ impl BillingApi {
         if text.is_empty() {
             return month_at(&view.terms, self.clock.now()).map_err(|error| refused(&error));
         }
-        let message = || format!("`{text}` is not a month: expected YYYY-MM");
-        Month::parse(text)
-            .ok_or_else(|| status_of(RejectionKind::InvalidArgument, "MALFORMED_MONTH", message()))
+        parse_month(text)
     }
-}
-
-/// What an answer about a month needs besides the store.
-struct Present {
-    company_id: CompanyId,
-    month: Month,
-    going_on: Ledger,
-}
-
-impl Present {
-    /// The month's stored ledger.
-    fn past(&self, store: &Store, terms: &Terms) -> Result<Ledger, DatabaseError> {
-        match terms.reach(&self.company_id, self.month) {
-            Some(reach) => store.ledger(&self.company_id, self.month, reach),
-            // The zone is unknown, and the answer says so.
-            None => Ok(Ledger::default()),
-        }
-    }
-}
-
-fn unreadable(error: &DatabaseError) -> Status {
-    let reason = error_chain(error);
-    // These errors are expected while the store is replaced or the process stops.
-    if !matches!(error, DatabaseError::Closed | DatabaseError::Replaced) {
-        tracing::warn!(reason, "the ledger cannot be read");
-    }
-    status_of(RejectionKind::Unavailable, "LEDGER_UNREADABLE", reason)
-}
-
-fn bad_id(error: &IdError) -> Status {
-    status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", error.to_string())
 }
 
 fn refused(error: &InvoiceError) -> Status {
@@ -218,11 +176,9 @@ fn refused(error: &InvoiceError) -> Status {
 /// An incomplete sum is never served.
 fn caught_up(view: &View) -> Result<(), Status> {
     match view.behind() {
-        None => Ok(()),
-        Some((cell, reason)) => {
-            let message = format!("billing has not caught up in cell {cell}: {reason}");
-            Err(status_of(RejectionKind::Unavailable, "NOT_CAUGHT_UP", message))
-        }
+        Some((cell, reason)) => Err(not_caught_up(cell, reason)),
+        None if view.has_cells() => Ok(()),
+        None => Err(not_owned()),
     }
 }
 
@@ -235,12 +191,10 @@ impl BillingService for BillingApi {
         let request = request.into_inner();
         let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
         let language = requested_language(&request.language)?;
-        self.refresh(&company_id).await?;
-        let present = self.present(&company_id, &request.month)?;
-        let invoice = self.ask(move |store, terms| {
-            let past = present.past(store, terms)?;
-            let invoice = invoice_of(terms, &[&past, &present.going_on], &company_id, present.month);
-            Ok(invoice.map_err(|error| refused(&error)))
+        let month = self.served_month(&company_id, &request.month)?;
+        let invoice = self.read(&company_id, move |company, terms| {
+            let books = [&company.month(terms, month)?, &company.going_on];
+            invoice_of(terms, &books, &company.company_id, month).map_err(|error| refused(&error))
         });
         Ok(Response::new(invoice_answer(invoice.await?, language)))
     }
@@ -256,12 +210,7 @@ impl BillingService for BillingApi {
         &self,
         _: Request<GetBillingStateRequest>,
     ) -> Result<Response<GetBillingStateResponse>, Status> {
-        let (hash, totals) = self.ask(|store, _| Ok(Ok((store.state_hash()?, store.totals()?)))).await?;
-        Ok(Response::new(GetBillingStateResponse {
-            state_hash: hash.to_string(),
-            item_count: totals.item_count,
-            unrated_count: totals.unrated_count,
-        }))
+        query::state(&self.view).await.map(Response::new)
     }
 
     async fn list_unpriced_work(
@@ -270,7 +219,7 @@ impl BillingService for BillingApi {
     ) -> Result<Response<ListUnpricedWorkResponse>, Status> {
         let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
         caught_up(&self.view.lock())?;
-        let unpriced = self.ask(|store, _| store.unpriced(None).map(Ok)).await?;
+        let unpriced = query::unpriced(&self.view).await?;
         let work = unpriced.all().map(|(company_id, month, unit, count)| UnpricedWork {
             company_id: company_id.to_string(),
             month: month.to_string(),

@@ -26,7 +26,7 @@ use crate::owner::{KEPT_EVERY, WAITING_COUNT, reopen_after};
 use crate::price::{waiting_of, written};
 use crate::store::{Place, Store};
 use crate::terms::CellTerms;
-use crate::view::SharedView;
+use crate::view::{LedgerRole, SharedView};
 
 const BATCH_EVERY: Duration = Duration::from_secs(1);
 /// The most work that waits for the owner's items. At this limit the standby reads no further inputs.
@@ -75,9 +75,11 @@ impl LedgerStandby {
         platform: &Platform,
         cell: Cell,
         view: &SharedView,
+        store: &Store,
         owned_elsewhere: Arc<AtomicBool>,
     ) -> Result<Box<Self>, Stopped> {
-        let store = view.lock().store.session();
+        view.lock().stop_answering(cell);
+        let store = store.session();
         let (refresh, refreshes) = mpsc::unbounded_channel();
         let begun = Box::pin(async {
             let log = &platform.log;
@@ -110,6 +112,7 @@ impl LedgerStandby {
         standby.ledger.reader.pace(Pace::Background);
         view.lock().meters.insert(cell, standby.inputs.meter.clone());
         view.lock().refreshes.insert(cell, refresh);
+        view.lock().sessions.insert(cell, store);
         Ok(standby)
     }
 
@@ -238,7 +241,7 @@ impl LedgerStandby {
             complete &= !self.owner_lags();
         }
         match self.owned_elsewhere.load(Ordering::Relaxed) {
-            true if complete => self.view.lock().stands_by(self.cell),
+            true if complete => self.view.lock().caught_up(self.cell, LedgerRole::Standby),
             true => self.view.lock().fell_behind(self.cell, "waits for the owner's items"),
             false => {}
         }
@@ -262,6 +265,9 @@ impl Standby for Box<LedgerStandby> {
             Some(Some(published)) => self.figures.take(published).await,
             Some(None) => {}
             None => {
+                if !asking.is_empty() {
+                    self.store.check_session().await?;
+                }
                 let done = Box::pin(self.batch()).await;
                 reopen_after(&self.store, done).await?;
                 self.due_at = Instant::now() + BATCH_EVERY;

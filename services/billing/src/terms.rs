@@ -66,7 +66,7 @@ impl CellTerms {
         self.reader.mark()
     }
 
-    /// Goes on to the present end of the directory log, so that whatever was known when work ended is known here. Cancel-safe.
+    /// Goes on to the present end of the directory log, so that it has all terms that were known when work ended. Cancel-safe.
     pub async fn catch_up(&mut self) -> Result<(), LogError> {
         self.reader.catch_up().await.map(|()| self.learn())
     }

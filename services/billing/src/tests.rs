@@ -1,3 +1,4 @@
+mod cells;
 mod costs;
 mod explaining;
 mod issuing;
@@ -54,16 +55,18 @@ fn call(n: u32) -> Call {
 struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
+    cell: Cell,
 }
 
 impl<F: WireFact> LogWriter<F> {
     async fn open(log: &SharedLog, lane: &str) -> Self {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(1)).await.unwrap();
-        Self { writer, pen: FactRecorder::default() }
+        Self { writer, pen: FactRecorder::default(), cell: Cell(0) }
     }
 
     async fn write(&mut self, at: i64, facts: impl IntoIterator<Item = F>) {
-        let outcome = Outcome { epoch: self.writer.epoch(), ..self.pen.outcome(START + at, facts) };
+        let mut outcome = Outcome { epoch: self.writer.epoch(), ..self.pen.outcome(START + at, facts) };
+        outcome.facts.iter_mut().for_each(|it| it.meta.cell = self.cell);
         self.writer.append(&outcome).unwrap().await.unwrap();
     }
 }
@@ -91,7 +94,11 @@ fn contract(unit: UsageUnit, price: &str, per_secs: i64, increment_secs: i64, mi
 
 impl World {
     async fn new(dir: &Path) -> Self {
-        let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", 1)).unwrap();
+        Self::of_cells(dir, 1).await
+    }
+
+    async fn of_cells(dir: &Path, cell_count: u32) -> Self {
+        let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", cell_count)).unwrap();
         let log: SharedLog = Arc::new(log);
         let (clock, _) = Clock::manual(Timestamp(START + 3_600_000));
         let mint = IdGenerator::seeded(1);
@@ -161,7 +168,7 @@ impl World {
     }
 
     fn own_with(&self, epoch: u64, store: &Store) -> Owned {
-        let view = SharedView::new(store.clone(), self.platform.health.component("billing"), 1);
+        let view = SharedView::of_one_cell(store.clone(), self.platform.health.component("billing"));
         let (platform, shared, store) = (self.platform.clone(), view.clone(), store.session());
         let task =
             tokio::spawn(
@@ -211,11 +218,11 @@ impl Owned {
     }
 
     fn hash(&self) -> String {
-        self.view.lock().store.state_hash().unwrap().to_string()
+        self.view.lock().stores[&Cell(0)].state_hash().unwrap().to_string()
     }
 
     fn item_count(&self) -> usize {
-        usize::try_from(self.view.lock().store.totals().unwrap().item_count).unwrap()
+        usize::try_from(self.view.lock().stores[&Cell(0)].totals().unwrap().item_count).unwrap()
     }
 
     async fn kill(self) {
@@ -317,7 +324,7 @@ async fn what_cannot_be_answered_is_refused_with_its_reason() {
     let dir = tempfile::tempdir().unwrap();
     let mut world = World::new(dir.path()).await;
     world.define(-1_000).await;
-    let view = SharedView::new(world.store("early"), world.platform.health.component("billing"), 1);
+    let view = SharedView::of_one_cell(world.store("early"), world.platform.health.component("billing"));
     let early = BillingApi::new(view, world.platform.clock.clone());
     let talk = company(UsageUnit::TalkTime);
     assert_eq!(early.get_running_invoice(ask(&talk, "")).await.unwrap_err().code(), Code::Unavailable);

@@ -1,13 +1,14 @@
-//! The state that RPCs read: the store, the terms, the work in progress, and the cells that have not caught up.
+//! The state that RPCs read: the terms, and the cells that this process follows, with their stores and their work in progress.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{mpsc, oneshot};
-use trunkline_billing_rules::{Ledger, Terms, going_on};
-use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
+use trunkline_billing_rules::Terms;
+use trunkline_model::vocabulary::{Cell, CompanyId};
 use trunkline_runtime::health::Component;
+use trunkline_runtime_host::owner_client::OwnerClient;
 use trunkline_runtime_host::shared_directory::SharedDirectory;
 
 use crate::issued::IssuerRequest;
@@ -16,10 +17,21 @@ use crate::release::Releasing;
 use crate::store::Store;
 use crate::terms::FoldedTerms;
 
-/// The current state in memory, together with the store, which holds the history.
+/// This process's role in a cell that it has caught up with.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum LedgerRole {
+    Owner,
+    Standby,
+}
+
+/// The current state in memory, together with the stores, which hold the history.
 pub(crate) struct View {
-    /// The ledger and all documents.
-    pub store: Store,
+    /// The cells of the cluster.
+    pub cell_count: u32,
+    /// The ledger of each open cell.
+    pub stores: BTreeMap<Cell, Store>,
+    /// The processes of billing, for the other cells; `None` without a cluster.
+    pub peers: Option<OwnerClient>,
     /// The terms, from the cell that has read the directory furthest.
     pub terms: Arc<Terms>,
     pub directory: SharedDirectory<FoldedTerms>,
@@ -32,10 +44,13 @@ pub(crate) struct View {
     pub releases: BTreeMap<Cell, mpsc::Sender<Releasing>>,
     /// Channels that make the owner or the standby of a cell read to the ends of its logs, and then answer.
     pub refreshes: BTreeMap<Cell, mpsc::UnboundedSender<oneshot::Sender<()>>>,
-    /// Why a cell is not caught up; absent when it is.
+    /// The store sessions of the owners and standbys that have read their billing log. Queries use these: a store that was
+    /// replaced since may lack the newest items.
+    pub sessions: BTreeMap<Cell, Store>,
+    /// The cells that keep the process from being ready, each with the reason. A cell that comes to a running process is not
+    /// among them while it catches up.
     behind: BTreeMap<Cell, String>,
-    /// The cells that have caught up with an owner in another process.
-    standing_by: BTreeSet<Cell>,
+    roles: BTreeMap<Cell, LedgerRole>,
     component: Component,
 }
 
@@ -45,36 +60,40 @@ pub(crate) struct SharedView(Arc<Mutex<View>>);
 
 impl SharedView {
     /// A view of `cell_count` cells, all behind.
-    pub fn new(store: Store, component: Component, cell_count: u32) -> Self {
+    pub fn new(component: Component, cell_count: u32) -> Self {
         let behind = (0..cell_count).map(|cell| (Cell(cell), "starting".to_owned())).collect();
         let view = View {
-            store,
+            cell_count,
+            stores: BTreeMap::new(),
+            peers: None,
             terms: Arc::default(),
             directory: SharedDirectory::new(FoldedTerms::fold),
             meters: BTreeMap::new(),
             orders: None,
             issuer_elsewhere: false,
-            standing_by: BTreeSet::new(),
             releases: BTreeMap::new(),
             refreshes: BTreeMap::new(),
+            sessions: BTreeMap::new(),
             behind,
+            roles: BTreeMap::new(),
             component,
         };
         Self(Arc::new(Mutex::new(view)))
     }
 
-    /// Locks the view. Hold it briefly, and release it before querying the store.
+    pub fn of_one_cell(store: Store, component: Component) -> Self {
+        let view = Self::new(component, 1);
+        view.lock().stores.insert(Cell(0), store);
+        view
+    }
+
+    /// Locks the view. Hold it briefly, and release it before querying a store.
     pub fn lock(&self) -> MutexGuard<'_, View> {
         self.0.lock()
     }
 }
 
 impl View {
-    /// A company's work in progress at `now`, as a separate book that follows the ledger.
-    pub fn going_on(&self, company_id: &CompanyId, now: Timestamp) -> Ledger {
-        going_on(&self.terms, self.meters.values().flat_map(|it| it.sessions(now)), company_id)
-    }
-
     /// Takes a cell's terms, unless another cell has read further.
     pub fn learn(&mut self, terms: &Arc<Terms>) {
         if terms.newer_than(&self.terms) {
@@ -84,38 +103,55 @@ impl View {
 
     /// Marks a cell as not caught up, with the reason.
     pub fn fell_behind(&mut self, cell: Cell, reason: impl Into<String>) {
+        self.roles.remove(&cell);
         self.behind.insert(cell, reason.into());
         self.tell();
     }
 
-    /// Marks a cell as caught up: it has everything that existed when its owner started.
-    pub fn caught_up(&mut self, cell: Cell) {
-        self.standing_by.remove(&cell);
+    /// Marks a cell as caught up. An owner has everything that existed when it started, and a standby what the owner has priced.
+    pub fn caught_up(&mut self, cell: Cell, role: LedgerRole) {
+        self.roles.insert(cell, role);
         self.behind.remove(&cell);
         self.tell();
     }
 
-    /// Marks a cell as caught up with its owner in another process.
-    pub fn stands_by(&mut self, cell: Cell) {
-        self.standing_by.insert(cell);
+    /// Refuses queries about a cell whose store no longer follows the logs.
+    pub fn stop_answering(&mut self, cell: Cell) {
+        self.sessions.remove(&cell);
+        self.roles.remove(&cell);
+    }
+
+    /// Leaves a cell to other processes.
+    pub fn close(&mut self, cell: Cell) {
+        self.stores.remove(&cell);
+        self.meters.remove(&cell);
+        self.releases.remove(&cell);
+        self.refreshes.remove(&cell);
+        self.stop_answering(cell);
         self.behind.remove(&cell);
         self.tell();
     }
 
-    /// Whether another process owns a company's cell.
-    pub fn stands_by_for(&self, company_id: &CompanyId) -> bool {
-        self.cell_of(company_id).is_some_and(|it| self.standing_by.contains(&it))
+    /// `None` unless this process has caught up with the cell.
+    pub fn role(&self, cell: Cell) -> Option<LedgerRole> {
+        self.roles.get(&cell).copied()
     }
 
-    /// Asks the owner or the standby of a company's cell to read on. `None` if this process has been neither.
-    pub fn refresh(&self, company_id: &CompanyId) -> Option<oneshot::Receiver<()>> {
+    /// Without a cell, the process does not follow the terms either.
+    pub fn has_cells(&self) -> bool {
+        !self.roles.is_empty()
+    }
+
+    /// Asks the owner or the standby of a cell to read on. The receiver fails if this process is neither.
+    pub fn refresh(&self, cell: Cell) -> oneshot::Receiver<()> {
         let (done, refreshed) = oneshot::channel();
-        // A reader that has stopped drops `done`, which the receiver sees.
-        let _ = self.refreshes.get(&self.cell_of(company_id)?)?.send(done);
-        Some(refreshed)
+        if let Some(reader) = self.refreshes.get(&cell) {
+            let _ = reader.send(done);
+        }
+        refreshed
     }
 
-    fn cell_of(&self, company_id: &CompanyId) -> Option<Cell> {
+    pub fn cell_of(&self, company_id: &CompanyId) -> Option<Cell> {
         self.terms.companies().find(|(it, _)| *it == company_id).map(|(_, cell)| cell)
     }
 
@@ -125,13 +161,11 @@ impl View {
     }
 
     fn tell(&self) {
+        let standing_by = self.roles.iter().filter(|(_, role)| **role == LedgerRole::Standby);
+        let cells: Vec<String> = standing_by.map(|(cell, _)| format!("billing/{cell}")).collect();
         match self.behind() {
-            None if self.standing_by.is_empty() => self.component.ready(),
-            None => {
-                let cells: Vec<String> =
-                    self.standing_by.iter().map(|cell| format!("billing/{cell}")).collect();
-                self.component.ready_with(format!("stands by for {}", cells.join(", ")));
-            }
+            None if cells.is_empty() => self.component.ready(),
+            None => self.component.ready_with(format!("stands by for {}", cells.join(", "))),
             Some((cell, reason)) => self.component.not_ready(format!("cell {cell}: {reason}")),
         }
     }

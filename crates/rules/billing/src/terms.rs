@@ -2,7 +2,7 @@
 //! months.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::segments::with_margin;
 use crate::staff::Staff;
@@ -443,6 +443,11 @@ impl Terms {
             Some((company_id, *cell))
         };
         self.companies.iter().filter_map(last)
+    }
+
+    /// The cells that a company is in, has been in, or is scheduled to move to.
+    pub fn cells_of(&self, company_id: &CompanyId) -> BTreeSet<Cell> {
+        self.companies.get(company_id).into_iter().flatten().map(|(_, (_, cell))| *cell).collect()
     }
 
     /// The IANA zone of the operator's months; `UTC` until it is defined.

@@ -187,7 +187,7 @@ fn with_processes(cluster: &Cluster, count: usize) -> Result<Cluster, Failure> {
     Ok(grown)
 }
 
-/// Waits until the processes of each service own equal shares of all cells, and those of routing follow no more than they must.
+/// Waits until the processes of each service own equal shares of all cells, and those of routing and billing follow no more than they must.
 async fn spread(cluster: &Cluster, cell_count: usize, standby_count: usize) -> Result<(), Failure> {
     for (service, kind) in OWNERS {
         let even = async || {
@@ -197,7 +197,7 @@ async fn spread(cluster: &Cluster, cell_count: usize, standby_count: usize) -> R
                 followed_count += process.followed_cell_count(kind).await;
             }
             let even = counts.iter().all(|count| *count >= cell_count / counts.len());
-            let closed = service != "routing" || followed_count <= cell_count * (1 + standby_count);
+            let closed = service == "reporting" || followed_count <= cell_count * (1 + standby_count);
             match even && closed && counts.iter().sum::<usize>() == cell_count {
                 true => Ok(()),
                 false => Err(format!("the processes own {counts:?}, and follow {followed_count} in all")),

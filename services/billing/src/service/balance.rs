@@ -18,12 +18,11 @@ pub(super) async fn get(
     request: GetWorkBalanceRequest,
 ) -> Result<GetWorkBalanceResponse, Status> {
     let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
-    let present = bills.present(&company_id, &request.month)?;
-    let (whose, month) = (company_id.clone(), present.month);
-    let balance = bills.ask(move |store, terms| {
-        let (past, unpriced) = (present.past(store, terms)?, store.unpriced(Some(&whose))?);
-        let balance = work_balance(terms, &[&past, &present.going_on], [&unpriced], &whose, month);
-        Ok(balance.map_err(|error| refused(&error)))
+    let month = bills.served_month(&company_id, &request.month)?;
+    let balance = bills.read(&company_id, move |company, terms| {
+        let books = [&company.month(terms, month)?, &company.going_on];
+        work_balance(terms, &books, [&company.unpriced()?], &company.company_id, month)
+            .map_err(|error| refused(&error))
     });
     let balance = balance.await?;
     Ok(GetWorkBalanceResponse {
@@ -39,12 +38,10 @@ pub(super) async fn by_queue(
     request: GetQueueChargesRequest,
 ) -> Result<GetQueueChargesResponse, Status> {
     let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
-    let present = bills.present(&company_id, &request.month)?;
-    let month = present.month;
-    let charges = bills.ask(move |store, terms| {
-        let past = present.past(store, terms)?;
-        Ok(queue_charges(terms, &[&past, &present.going_on], &company_id, month)
-            .map_err(|error| refused(&error)))
+    let month = bills.served_month(&company_id, &request.month)?;
+    let charges = bills.read(&company_id, move |company, terms| {
+        let books = [&company.month(terms, month)?, &company.going_on];
+        queue_charges(terms, &books, &company.company_id, month).map_err(|error| refused(&error))
     });
     Ok(GetQueueChargesResponse { month: month.to_string(), charges: charges.await? })
 }

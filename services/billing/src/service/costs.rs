@@ -95,8 +95,7 @@ pub(super) async fn list(bills: &BillingApi, request: ListCostsRequest) -> Resul
         let (from, to) = bounds.ok_or_else(|| refused(&InvoiceError::UnknownZone(zone.to_owned())))?;
         (month, from, to)
     };
-    let whose = company_id.clone();
-    let ledger = bills.ask(move |store, _| store.ledger(&whose, month, (from, to)).map(Ok)).await?;
+    let ledger = bills.read(&company_id, move |company, _| company.within(month, (from, to))).await?;
     let work = ledger.measured_in(&company_id, from, to).filter(|it| it.began_at >= from);
     let costs =
         work.filter_map(|it| Some(recorded_cost(&it.item_id, &company_id, it.cost.as_ref()?, it.began_at)));

@@ -161,6 +161,7 @@ async fn running(
     let month = {
         let view = bills.view.lock();
         super::caught_up(&view)?;
+        view.role(crate::issuer::PARTITION).ok_or_else(super::issued::not_issuing)?;
         bills.charged_month(&view, company_id, month)?
     };
     let draft = bills.draft(company_id, month).await?;

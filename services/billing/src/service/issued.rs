@@ -18,8 +18,10 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::lines::{explained_lines, requested_language};
-use super::{BillingApi, Present, bad_id, caught_up, refused as not_billable};
+use super::{BillingApi, bad_id, caught_up, parse_month, refused as not_billable};
 use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
+use crate::issuer::PARTITION;
+use crate::query::LedgerReadError;
 use crate::store::CompanyDocuments;
 use crate::view::View;
 
@@ -43,7 +45,7 @@ impl BillingApi {
         let asked = IssuerRequest { company_id: company_id.clone(), order, answer };
         orders.try_send(asked).map_err(|_| unavailable("too many requests wait to be issued"))?;
         let interrupted = |_| unavailable("the issuer was interrupted: send the same request again");
-        answered.await.map_err(interrupted)?.map_err(|it| refused(&it))
+        answered.await.map_err(interrupted)?
     }
 
     /// Asks the issuer for a document, and returns it.
@@ -66,7 +68,7 @@ impl BillingApi {
 }
 
 /// The one map from refusals to statuses.
-pub(super) fn refused(refusal: &Refused) -> Status {
+pub(crate) fn refused(refusal: &Refused) -> Status {
     use RejectionKind::{AlreadyExists, FailedPrecondition, InvalidArgument, NotFound, ResourceExhausted};
     let (kind, reason) = match refusal {
         Refused::Invoice(error) => return not_billable(error),
@@ -107,10 +109,11 @@ pub(super) fn invoice(text: &str) -> Result<InvoiceId, Status> {
 
 /// Leaves a request to the issuer's process, if that is another one: only there a client is sure to read what it has just written.
 pub(super) fn at_issuer(view: &View) -> Result<(), Status> {
-    match view.issuer_elsewhere {
-        true => Err(status_of(RejectionKind::Unavailable, "NOT_ISSUING", "another process issues documents")),
-        false => Ok(()),
-    }
+    if view.issuer_elsewhere { Err(not_issuing()) } else { Ok(()) }
+}
+
+pub(super) fn not_issuing() -> Status {
+    status_of(RejectionKind::Unavailable, "NOT_ISSUING", "another process issues documents")
 }
 
 /// Documents are served once all of them are read back.
@@ -178,11 +181,14 @@ fn with_items(docs: &CompanyDocuments, document: &Document, language: Language, 
 impl BillingApi {
     /// The invoice of a month as it would be now.
     pub(super) async fn draft(&self, company_id: &CompanyId, month: Month) -> Result<Draft, Status> {
-        let (company_id, now) = (company_id.clone(), self.clock.now());
+        let (company, now) = (self.company_ledger(company_id).await?, self.clock.now());
         let draft = self.ask(move |store, terms| {
-            let folio = InvoiceMonth::read(store, terms, &company_id, month, Purpose::Show)?;
-            let draft = draft(&folio.books(terms, false), &company_id, month, now);
-            Ok(draft.map_err(|error| not_billable(&error)))
+            let folio =
+                LedgerReadError::nested(InvoiceMonth::read(store, terms, &company, month, Purpose::Show))?;
+            Ok(folio.and_then(|it| {
+                draft(&it.books(terms, false), &company.company_id, month, now)
+                    .map_err(|error| not_billable(&error))
+            }))
         });
         draft.await
     }
@@ -227,31 +233,22 @@ pub(super) async fn preview(
             text => bills.month(&view, text)?,
         };
         at_issuer(&view)?;
-        let missing = caught_up(&view).and_then(|()| read_back(&view)).err();
-        if view.terms.company_name(&company_id).is_none()
-            && let Some(missing) = missing
-        {
-            // The company may be defined in records that are not read yet.
-            return Err(missing);
-        }
-        (month, missing)
+        caught_up(&view)?;
+        view.role(PARTITION).ok_or_else(not_issuing)?;
+        (month, read_back(&view).err())
     };
     let draft = bills.draft(&company_id, month).await?;
     let missing = missing.map(|it| it.message().to_owned());
     let problems = missing.into_iter().chain(draft.problems.iter().map(Problem::to_string)).collect();
-    let going_on = bills.going_on(&bills.view.lock(), &company_id);
-    let present = Present { company_id, month, going_on };
-    let open_sessions_micros = bills
-        .ask(move |store, terms| {
-            if present.going_on.item_count() == 0 {
-                return Ok(Ok(0));
-            }
-            // A month that cannot be added up is among the problems.
-            let past = present.past(store, terms)?;
-            Ok(Ok(going_on_micros(terms, &past, &present.going_on, &present.company_id, month)
-                .unwrap_or_default()))
-        })
-        .await?;
+    let open_sessions = bills.read(&company_id, move |company, terms| {
+        if company.going_on.item_count() == 0 {
+            return Ok(0);
+        }
+        // A month that cannot be added up is among the problems.
+        let past = company.month(terms, month)?;
+        Ok(going_on_micros(terms, &past, &company.going_on, &company.company_id, month).unwrap_or_default())
+    });
+    let open_sessions_micros = open_sessions.await?;
     Ok(PreviewInvoiceResponse { invoice: Some(preview_of(draft, language)), problems, open_sessions_micros })
 }
 
@@ -260,10 +257,7 @@ pub(super) async fn issue(
     request: IssueInvoiceRequest,
 ) -> Result<IssueInvoiceResponse, Status> {
     let company_id = company(&request.company_id)?;
-    let month = Month::parse(&request.month).ok_or_else(|| {
-        let message = format!("`{}` is not a month: expected YYYY-MM", request.month);
-        status_of(RejectionKind::InvalidArgument, "MALFORMED_MONTH", message)
-    })?;
+    let month = parse_month(&request.month)?;
     let order = IssuerCommand::Issue { month, without_figures: request.without_figures };
     let invoice = bills.document(&company_id, order).await?;
     Ok(IssueInvoiceResponse { invoice: Some(invoice) })

@@ -20,7 +20,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::{BillingApi, bad_id, refused};
-use crate::store::{DatabaseError, Store};
+use crate::query::CompanyLedger;
 
 const PAGE_SIZE_MAX: usize = 10_000;
 /// How long a list is cached for its next page.
@@ -87,19 +87,19 @@ pub(super) async fn list(
     let items = match bills.pages.find(&of, &source).filter(|_| pager.after().is_some()) {
         Some(items) => items,
         None => {
-            let (present, filter) = (bills.present(&company_id, &request.month)?, of.clone());
+            let (month, filter) = (bills.served_month(&company_id, &request.month)?, of.clone());
             let source = source.clone();
-            let items = bills.ask(move |store, terms| {
-                let docs = store.company_documents(&company_id)?;
+            let items = bills.read(&company_id, move |company, terms| {
+                let (company_id, docs) = (&company.company_id, company.documents()?);
                 let invoice = match &source {
-                    ItemSource::Month => docs.documents.invoice_of(&company_id, &present.month.to_string()),
+                    ItemSource::Month => docs.documents.invoice_of(company_id, &month.to_string()),
                     ItemSource::Preview => None,
-                    ItemSource::Invoice(invoice_id) => docs.documents.get(&company_id, invoice_id),
+                    ItemSource::Invoice(invoice_id) => docs.documents.get(company_id, invoice_id),
                 };
                 let issued = invoice.map_or(Cow::Borrowed(terms), |it| issued_terms(terms, it));
-                let past = present.past(store, &issued)?;
+                let past = company.month(&issued, month)?;
                 if let Some(status) = invoice.and_then(|it| unreproducible(&issued, &past, it, &filter)) {
-                    return Ok(Err(status));
+                    return Err(status);
                 }
                 let document = invoice.filter(|_| source != ItemSource::Month);
                 let ledger = match (document, invoice) {
@@ -107,16 +107,14 @@ pub(super) async fn list(
                     (None, Some(it)) => ledger_with_late_work(&past, it),
                     (None, None) => Cow::Borrowed(&past),
                 };
-                let books = [&*ledger, &present.going_on];
+                let books = [&*ledger, &company.going_on];
                 let books = if document.is_some() { &books[..1] } else { &books };
-                let items = all(&issued, books, &company_id, present.month, &filter, contact_id.as_ref());
-                let late =
-                    document.map_or(Ok(Ok(Vec::new())), |it| corrected(store, terms, &docs.documents, it))?;
-                Ok(items.and_then(|mut items| {
-                    items.extend(late?);
-                    items.sort_by(|left, right| key(left).cmp(&key(right)));
-                    Ok(items)
-                }))
+                let mut items = all(&issued, books, company_id, month, &filter, contact_id.as_ref())?;
+                if let Some(document) = document {
+                    items.extend(corrected(company, terms, &docs.documents, document)?);
+                }
+                items.sort_by(|left, right| key(left).cmp(&key(right)));
+                Ok(items)
             });
             Arc::new(items.await?)
         }
@@ -129,23 +127,20 @@ pub(super) async fn list(
 
 /// The items behind the corrections on an invoice.
 fn corrected(
-    store: &Store,
+    company: &CompanyLedger,
     terms: &Terms,
     documents: &Documents,
     invoice: &Document,
-) -> Result<Result<Vec<RatedItem>, Status>, DatabaseError> {
+) -> Result<Vec<RatedItem>, Status> {
     let months: BTreeSet<Month> =
         invoice.says.lines.iter().filter_map(|it| Month::parse(&it.corrected_month)).collect();
     let mut items = Vec::new();
     for month in months {
         let reach = issued_terms(terms, invoice).reach(&invoice.company_id, month).unwrap_or_default();
-        match late_items(terms, &store.ledger(&invoice.company_id, month, reach)?, documents, invoice, month)
-        {
-            Ok(late) => items.extend(rated_items(&late)),
-            Err(error) => return Ok(Err(refused(&error))),
-        }
+        let late = late_items(terms, &company.within(month, reach)?, documents, invoice, month);
+        items.extend(rated_items(&late.map_err(|error| refused(&error))?));
     }
-    Ok(Ok(items))
+    Ok(items)
 }
 
 /// The refusal of a request for whole lines of an invoice to which the items would not add up.

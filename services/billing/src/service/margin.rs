@@ -33,12 +33,11 @@ pub(super) async fn get(bills: &BillingApi, request: GetMarginRequest) -> Result
         (month, bounds.0, bounds.1.min(bills.clock.now().floor_to(QUARTER) + QUARTER))
     };
     let time = Box::pin(time(bills.reporting.as_ref(), from, to)).await?;
-    let present = bills.present(&company_id, &month.to_string())?;
-    let whose = company_id.clone();
-    let margin = bills.ask(move |store, terms| {
-        let past = present.past(store, terms)?;
-        let margin = margin(terms, &[&past, &present.going_on], &whose, month, &time);
-        Ok(margin.map(|it| (it, terms.time_zone().to_owned())).map_err(|error| not_known(&error)))
+    caught_up(&bills.view.lock())?;
+    let margin = bills.read(&company_id, move |company, terms| {
+        let books = [&company.month(terms, month)?, &company.going_on];
+        let margin = margin(terms, &books, &company.company_id, month, &time);
+        margin.map(|it| (it, terms.time_zone().to_owned())).map_err(|error| not_known(&error))
     });
     let (margin, time_zone) = margin.await?;
     let bonus_micros = Box::pin(bonuses(bills, &company_id, month.to_string())).await?;

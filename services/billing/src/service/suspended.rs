@@ -7,14 +7,13 @@ use trunkline_billing_api::v1::{
     SuspendedWork,
 };
 use trunkline_billing_rules::{Release, ReleaseRejection};
-use trunkline_model::facts::UsageUnit;
 use trunkline_model::vocabulary::{CompanyId, ItemId, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::{BillingApi, bad_id, caught_up, refused as not_billable};
 use crate::release::Releasing;
-use crate::store::{Place, Waiting};
+use crate::store::Place;
 
 const PAGE_SIZES: PageSizes = PageSizes::new(100, 1_000);
 
@@ -55,30 +54,10 @@ pub(super) async fn list(
         (pager.after().cloned().unwrap_or((from, String::new())), to)
     };
     let count = pager.read_count();
-    let found = bills.ask(move |store, _| store.waiting(&company_id, &after, false, count).map(Ok)).await?;
-    let (found, next_page_token) =
-        pager.cut(found.into_iter().filter(|it| it.work.ended_at < to), Waiting::place);
-    Ok(ListSuspendedWorkResponse { work: found.iter().map(shown).collect(), next_page_token })
-}
-
-fn shown(it: &Waiting) -> SuspendedWork {
-    let work = &it.work;
-    let reason = match &work.measured {
-        Ok(_) => "no contract is for it".to_owned(),
-        Err(contradiction) => contradiction.to_string(),
-    };
-    SuspendedWork {
-        item_id: work.item_id.to_string(),
-        reason,
-        unit: work.unit.map_or("", UsageUnit::as_str).to_owned(),
-        contact_id: work.contact_id.as_ref().map(ToString::to_string).unwrap_or_default(),
-        agent_id: work.agent_id.as_ref().map(ToString::to_string).unwrap_or_default(),
-        session_id: work.session_id.as_ref().map(ToString::to_string).unwrap_or_default(),
-        ended_at_ms: work.ended_at.0,
-        measured_ms: work.measured.map_or(0, |it| it.0),
-        cause_event_ids: work.causes.iter().map(ToString::to_string).collect(),
-        contradictory: work.measured.is_err(),
-    }
+    let found = bills.read(&company_id, move |company, _| company.suspended(after, count)).await?;
+    let place = |it: &SuspendedWork| (Timestamp(it.ended_at_ms), it.item_id.clone());
+    let (work, next_page_token) = pager.cut(found.into_iter().filter(|it| it.ended_at_ms < to.0), place);
+    Ok(ListSuspendedWorkResponse { work, next_page_token })
 }
 
 pub(super) async fn release(
@@ -94,17 +73,11 @@ pub(super) async fn release(
     }
     let worked = timed.then_some((Timestamp(request.began_at_ms), Timestamp(request.ended_at_ms)));
     caught_up(&bills.view.lock())?;
-    let (whose, item) = (company_id.clone(), item_id.clone());
-    let cell = bills.ask(move |store, _| Ok(Ok(store.suspended(&whose, &item)?.map(|it| it.cell))));
-    let cell = cell.await?;
+    let item = item_id.clone();
+    let cell = bills.read(&company_id, move |company, _| company.cell_of_suspended(&item)).await?;
+    let cell = cell.ok_or_else(|| refused(&ReleaseRejection::Unknown))?;
     let unavailable = |message: &str| status_of(RejectionKind::Unavailable, "NOT_RELEASING", message);
-    let owner = {
-        let view = bills.view.lock();
-        // Any owner can answer for work that is already released.
-        let cell =
-            cell.or_else(|| view.releases.iter().find(|(_, it)| !it.is_closed()).map(|(cell, _)| *cell));
-        cell.and_then(|it| view.releases.get(&it).cloned())
-    };
+    let owner = bills.view.lock().releases.get(&cell).cloned();
     let owner = owner
         .filter(|it| !it.is_closed())
         .ok_or_else(|| unavailable("the owner of the company's cell is not at work"))?;

@@ -110,16 +110,27 @@ impl Store {
                 docs.documents.reach(&seller_id, last.value());
             }
         }
+        self.document_facts(company_id, |it| docs.fold(it))?;
+        Ok(docs)
+    }
+
+    /// Visits the facts of a company's documents and disputes, in the order of the log.
+    pub fn document_facts(
+        &self,
+        company_id: &CompanyId,
+        mut visit: impl FnMut(&Recorded<BillingFact>),
+    ) -> Result<(), DatabaseError> {
+        let read = self.reading()?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
-        let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else { return Ok(docs) };
+        let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else { return Ok(()) };
         let (number, _, _, _) = row.value();
         let documents = read.open_table(DOCUMENTS).map_err(failed("read"))?;
         for row in documents.range((number, 0, 0)..(number + 1, 0, 0)).map_err(failed("read"))? {
             let (_, row) = row.map_err(failed("read"))?;
             let recorded = fact_of(row.value()).map_err(bad_row("an issued document"))?;
-            docs.fold(&recorded);
+            visit(&recorded);
         }
-        Ok(docs)
+        Ok(())
     }
 
     pub fn files(&self, invoice_id: &InvoiceId) -> Result<DocumentFiles, DatabaseError> {

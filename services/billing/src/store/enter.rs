@@ -136,6 +136,22 @@ impl Store {
         })
     }
 
+    /// Writes entries and unpriced work that come from another store.
+    pub(super) fn enter_rows(
+        &self,
+        facts: &[Recorded<BillingFact>],
+        waiting: &[Waiting],
+    ) -> Result<(), DatabaseError> {
+        self.write(|write| {
+            let mut entering = LedgerTransaction::open(write)?;
+            facts.iter().try_for_each(|it| entering.enter(it))?;
+            waiting
+                .iter()
+                .try_for_each(|it| entering.waits.put(&mut entering.companies, &entering.items, it))?;
+            entering.save(write)
+        })
+    }
+
     /// Stores the published figures that credits can depend on.
     pub fn learn(
         &self,

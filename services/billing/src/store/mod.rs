@@ -1,4 +1,5 @@
-//! The ledger on disk: all of billing's history in one file. It is disposable: it is rebuilt from the logs when it is lost,
+//! The ledger on disk: billing's history of one cell in one file. That of cell 0 also has the documents and the recorded costs of
+//! all companies. It is disposable: it is rebuilt from the logs when it is lost,
 //! damaged, or of another version or cluster.
 //!
 //! The store keeps **facts**, by company and time, and an answer folds those that it needs: a month of a company is a small
@@ -14,6 +15,7 @@ mod open_work;
 mod read;
 mod rows;
 mod settled;
+mod split;
 mod summary;
 mod tables;
 #[cfg(test)]
@@ -21,16 +23,22 @@ mod tests;
 mod waiting;
 
 use std::ops::Deref;
-use std::path::Path;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
 
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime_host::database::{DatabaseFile, RowError};
 
 pub(crate) use self::documents::CompanyDocuments;
 pub(crate) use self::enter::ReadPosition;
 pub(crate) use self::open_work::OpenWork;
+pub(crate) use self::read::LedgerRow;
+pub(crate) use self::rows::{decode_fact, encode_fact};
 pub(crate) use self::settled::Settling;
+pub(crate) use self::split::split;
+pub(crate) use self::summary::summarise;
 pub use self::tables::LedgerSchema;
-pub(crate) use self::waiting::{Place, Waiting};
+pub(crate) use self::waiting::{Place, Waiting, unpriced_of};
 
 pub type DatabaseError = trunkline_runtime_host::database::DatabaseError<LedgerSchema>;
 
@@ -41,6 +49,21 @@ fn failed<E: Into<redb::Error>>(action: &'static str) -> impl FnOnce(E) -> Datab
 
 fn bad_row(what: impl ToString) -> impl FnOnce(RowError) -> DatabaseError {
     move |source| DatabaseError::Row { what: what.to_string(), source }
+}
+
+/// The ledger of a cell, in a data directory.
+pub fn ledger_path(data_dir: &Path, cell: Cell) -> PathBuf {
+    data_dir.join(if cell == Cell(0) {
+        "billing/ledger.redb".to_owned()
+    } else {
+        format!("billing/ledger-{cell}.redb")
+    })
+}
+
+/// Where the ledger at `path` waits while other processes have its cell. Under its own name, a recovery would trust its last
+/// invoice numbers.
+pub(crate) fn closed_path(path: &Path) -> PathBuf {
+    path.with_extension("closed")
 }
 
 /// The store, shared by its writers and readers. Its methods block; [`Store::run`] calls them from a task.
@@ -70,6 +93,20 @@ impl Store {
 
     pub fn session(&self) -> Self {
         Self(self.0.session())
+    }
+
+    /// Fails if the file was reopened or replaced since this session began.
+    pub async fn check_session(&self) -> Result<(), DatabaseError> {
+        self.run(|store| store.db().map(drop)).await
+    }
+
+    /// Runs `work` on this thread. Damage or a panic triggers a rebuild.
+    pub fn guarded<T>(
+        &self,
+        work: impl FnOnce(&Self) -> Result<T, DatabaseError>,
+    ) -> Result<T, DatabaseError> {
+        let done = catch_unwind(AssertUnwindSafe(|| work(self)));
+        self.rebuild().watch(done.unwrap_or(Err(DatabaseError::Panicked)))
     }
 
     /// Runs `work` on a blocking thread. Damage or a panic triggers a rebuild.

@@ -3,33 +3,38 @@
 use std::collections::BTreeMap;
 
 use redb::ReadableTable;
-use trunkline_billing_rules::{EntryKind, Ledger, MeasuredWork, Month, state_hash_of};
-use trunkline_model::facts::{BillingFact, ReportFact};
-use trunkline_model::kernel::{Projection, StateHash};
+use trunkline_billing_rules::{EntryKind, Ledger, MeasuredWork, Month};
+use trunkline_model::facts::BillingFact;
+use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, EventId, ItemId, LogName, Position, Timestamp};
 use trunkline_runtime_host::sources::{Mark, Marks};
 
 use super::enter::{CompanyState, Totals, mark_name, totals_of};
-use super::rows::{RowError, fact_of, state_of};
+use super::rows::{RowError, body_of, fact_of, state_of};
 use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, number_of, table_of};
 use super::{DatabaseError, ReadPosition, Store, bad_row, failed};
 
+/// An encoded fact.
+#[derive(Clone, Copy)]
+pub(crate) enum LedgerRow<'a> {
+    Billing(&'a [u8]),
+    Figures(&'a [u8]),
+}
+
 impl Store {
-    /// The ledger of a company with everything that happened within `reach` and all that was published of `month` and its quarter.
-    pub fn ledger(
+    /// Visits everything of a company that happened within `reach`, and all that was published of `month` and its quarter.
+    /// Returns the last sequence of the company's stream.
+    pub fn month_rows(
         &self,
         company_id: &CompanyId,
         month: Month,
         reach: (Timestamp, Timestamp),
-    ) -> Result<Ledger, DatabaseError> {
+        mut visit: impl FnMut(LedgerRow<'_>),
+    ) -> Result<u64, DatabaseError> {
         let read = self.reading()?;
-        let mut ledger = Ledger::default();
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
-        let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else {
-            return Ok(ledger);
-        };
+        let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else { return Ok(0) };
         let known = CompanyState::of(row.value());
-        ledger.reach(company_id.as_str(), known.sequence);
         let (from, to) = (reach.0.0, reach.1.0);
         for kind in KINDS {
             // Measured work is indexed by its start, and may extend into the range from before it.
@@ -39,7 +44,7 @@ impl Store {
                 entries.range((known.number, from, "")..(known.number, to, "")).map_err(failed("read"))?
             {
                 let (key, row) = row.map_err(failed("read"))?;
-                ledger.fold(&fact_of::<BillingFact>(row.value()).map_err(bad_row(key.value().2))?);
+                visit(LedgerRow::Billing(body_of(row.value()).map_err(bad_row(key.value().2))?));
             }
         }
         let (first, last) = (month.quarter().0.to_string(), format!("{month}~"));
@@ -47,9 +52,9 @@ impl Store {
         let of_quarter = (known.number, first.as_str())..=(known.number, last.as_str());
         for row in figures.range(of_quarter).map_err(failed("read"))? {
             let (_, row) = row.map_err(failed("read"))?;
-            ledger.learn(&fact_of::<ReportFact>(row.value()).map_err(bad_row("published figures"))?.fact);
+            visit(LedgerRow::Figures(body_of(row.value()).map_err(bad_row("published figures"))?));
         }
-        Ok(ledger)
+        Ok(known.sequence)
     }
 
     /// A ledger with the entries of these items.
@@ -116,19 +121,10 @@ impl Store {
         Ok(None)
     }
 
-    /// The last sequence in the stream of each of these companies.
-    pub fn sequences(
-        &self,
-        company_ids: impl IntoIterator<Item = CompanyId>,
-    ) -> Result<BTreeMap<CompanyId, u64>, DatabaseError> {
-        let read = self.reading()?;
-        let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
-        let mut found = BTreeMap::new();
-        for company_id in company_ids {
-            let row = companies.get(company_id.as_str()).map_err(failed("read"))?;
-            found.insert(company_id, row.map_or(0, |row| row.value().1));
-        }
-        Ok(found)
+    /// The last sequence of a company's stream in this cell; `None` if the store has nothing of the company.
+    pub fn sequence(&self, company_id: &CompanyId) -> Result<Option<u64>, DatabaseError> {
+        let companies = self.reading()?.open_table(COMPANIES).map_err(failed("read"))?;
+        Ok(companies.get(company_id.as_str()).map_err(failed("read"))?.map(|row| row.value().1))
     }
 
     /// The totals of the whole ledger.
@@ -136,8 +132,8 @@ impl Store {
         totals_of(&self.reading()?.open_table(META).map_err(failed("read"))?)
     }
 
-    /// The digest of the whole ledger, as [`Ledger::state_hash`] computes it.
-    pub fn state_hash(&self) -> Result<StateHash, DatabaseError> {
+    /// The totals and the last sequence of each company, as of one moment.
+    pub fn totals_and_sequences(&self) -> Result<(Totals, BTreeMap<String, u64>), DatabaseError> {
         let read = self.reading()?;
         let totals = totals_of(&read.open_table(META).map_err(failed("read"))?)?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
@@ -148,7 +144,7 @@ impl Store {
                 sequences.insert(name.value().to_owned(), row.value().1);
             }
         }
-        Ok(state_hash_of(&totals.entries, &sequences))
+        Ok((totals, sequences))
     }
 
     /// How far a fold has read a partition; `None` before its first record.

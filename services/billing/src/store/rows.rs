@@ -9,8 +9,12 @@ use trunkline_runtime_host::database::Schema;
 
 use super::LedgerSchema;
 
-/// A fact as a row. Of its meta only what folds read is kept.
 pub fn fact_row<F: WireFact + Clone>(recorded: &Recorded<F>) -> Vec<u8> {
+    LedgerSchema::seal(&encode_fact(recorded))
+}
+
+/// The body of a fact's row. Of its meta only what folds read is kept.
+pub fn encode_fact<F: WireFact + Clone>(recorded: &Recorded<F>) -> Vec<u8> {
     let meta = Meta {
         correlation_id: None,
         causation_id: None,
@@ -18,11 +22,19 @@ pub fn fact_row<F: WireFact + Clone>(recorded: &Recorded<F>) -> Vec<u8> {
         ..recorded.meta.clone()
     };
     let facts = vec![Recorded { meta, fact: recorded.fact.clone() }];
-    LedgerSchema::seal(&F::encode_outcome(&Outcome { epoch: Epoch(1), consumed: Vec::new(), facts }))
+    F::encode_outcome(&Outcome { epoch: Epoch(1), consumed: Vec::new(), facts }).into()
 }
 
 pub fn fact_of<F: WireFact>(row: &[u8]) -> Result<Recorded<F>, RowError> {
-    F::decode_outcome(LedgerSchema::unseal(row)?)?.facts.pop().ok_or(RowError::Damaged)
+    decode_fact(body_of(row)?)
+}
+
+pub fn body_of(row: &[u8]) -> Result<&[u8], RowError> {
+    LedgerSchema::unseal(row)
+}
+
+pub fn decode_fact<F: WireFact>(body: &[u8]) -> Result<Recorded<F>, RowError> {
+    F::decode_outcome(body)?.facts.pop().ok_or(RowError::Damaged)
 }
 
 pub fn state_row(state: &impl Saved) -> Vec<u8> {

@@ -2,16 +2,19 @@
 //!
 //! A month is settled in two steps, so that a concurrent fact is not missed. First a placeholder is written, then the work is
 //! read and added up. The result is stored only if no fact in the month's range has removed the placeholder meanwhile.
+//!
+//! The lines are cached in the store of cell 0. Other cells cache a digest of their part of the month in the same way, and those
+//! digests are among the definitions under which the lines hold.
 
 use redb::{ReadableTable, WriteTransaction};
 use trunkline_model::facts::InvoiceLine;
-use trunkline_model::kernel::StateHash;
-use trunkline_model::vocabulary::{CompanyId, Timestamp};
+use trunkline_model::kernel::{StateHash, StateHasher};
+use trunkline_model::vocabulary::{CompanyId, Month, Timestamp};
 
 use super::enter::{Companies, CompanyState};
 use super::rows::{state_of, state_row};
 use super::tables::{COMPANIES, META, SETTLED, SETTLINGS_KEY};
-use super::{DatabaseError, Store, bad_row, failed};
+use super::{DatabaseError, LedgerRow, Store, bad_row, failed};
 
 /// Number, from and to; the digest of the definitions, and the lines once they are there.
 type Row = ((u64, Timestamp, Timestamp), (String, Option<Vec<InvoiceLine>>));
@@ -34,13 +37,40 @@ impl Store {
         month: &str,
         definitions: &StateHash,
     ) -> Result<Option<Vec<InvoiceLine>>, DatabaseError> {
+        let row = self.settled_row(company_id, month)?;
+        Ok(row.and_then(|(_, (known, lines))| lines.filter(|_| known == definitions.to_string())))
+    }
+
+    /// The digest of [`Store::month_rows`].
+    pub fn month_digest(
+        &self,
+        company_id: &CompanyId,
+        month: Month,
+        reach: (Timestamp, Timestamp),
+    ) -> Result<String, DatabaseError> {
+        let name = format!("{month}/digest");
+        if let Some(((_, from, to), (digest, Some(_)))) = self.settled_row(company_id, &name)?
+            && (from, to) == reach
+        {
+            return Ok(digest);
+        }
+        let mut settling = self.begin_settling(company_id, &name, reach, &StateHash([0; 32]))?;
+        let mut hasher = StateHasher::new();
+        self.month_rows(company_id, month, reach, |(LedgerRow::Billing(it) | LedgerRow::Figures(it))| {
+            _ = hasher.bytes(it)
+        })?;
+        settling.definitions = hasher.finish().to_string();
+        self.settle(&settling, Vec::new())?;
+        Ok(settling.definitions)
+    }
+
+    fn settled_row(&self, company_id: &CompanyId, month: &str) -> Result<Option<Row>, DatabaseError> {
         let read = self.reading()?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
         let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else { return Ok(None) };
         let table = read.open_table(SETTLED).map_err(failed("read"))?;
         let Some(row) = table.get((row.value().0, month)).map_err(failed("read"))? else { return Ok(None) };
-        let (_, (known, lines)): Row = state_of(row.value()).map_err(bad_row(month))?;
-        Ok(lines.filter(|_| known == definitions.to_string()))
+        state_of(row.value()).map(Some).map_err(bad_row(month))
     }
 
     /// Writes the placeholder for a month whose lines depend on facts within `reach`. Read those facts afterwards.

@@ -1,18 +1,21 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use trunkline_billing_rules::{Ledger, Month};
+use trunkline_billing_rules::{Ledger, Month, Unpriced, state_hash_of};
 use trunkline_invariants::{History, Scratch, recount};
 use trunkline_model::facts::{Activity, BillingFact, Delivered, Outcome, Recorded, UsageUnit, WorkSpan};
-use trunkline_model::kernel::{Projection, StateHasher};
+use trunkline_model::kernel::{Projection, StateHash, StateHasher};
 use trunkline_model::samples::{FactRecorder, euros, id};
 use trunkline_model::vocabulary::{Cell, Channel, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
+use trunkline_runtime::health::Health;
 use trunkline_runtime_host::database::admin::{DatabaseSummary, DayDifference};
 use trunkline_runtime_host::sources::Mark;
 use trunkline_runtime_log::FenceState;
 
 use super::enter::Totals;
 use super::*;
+use crate::query::CompanyLedger;
+use crate::view::{LedgerRole, SharedView};
 
 /// 2026-03-01T00:00Z.
 const MARCH: i64 = 1_772_323_200_000;
@@ -84,6 +87,28 @@ fn read(position: u64) -> ReadPosition {
     ReadPosition { mark: Mark { position: Position(position), fence: FenceState::new() }, proof: None }
 }
 
+impl Store {
+    pub fn state_hash(&self) -> Result<StateHash, DatabaseError> {
+        self.totals_and_sequences().map(|(totals, sequences)| state_hash_of(&totals.entries, &sequences))
+    }
+
+    pub fn unpriced(&self, only: Option<&CompanyId>) -> Result<Unpriced, DatabaseError> {
+        self.unpriced_rows(only).map(unpriced_of)
+    }
+
+    fn summary(&self, cell_count: u32) -> Result<DatabaseSummary, DatabaseError> {
+        summarise(std::slice::from_ref(self), cell_count)
+    }
+
+    fn company_ledger(&self, company_id: &CompanyId) -> CompanyLedger {
+        let view = SharedView::of_one_cell(self.clone(), Health::new().component("billing"));
+        view.lock().sessions.insert(Cell(0), self.clone());
+        view.lock().caught_up(Cell(0), LedgerRole::Owner);
+        let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+        runtime.block_on(CompanyLedger::open(&view, company_id, Timestamp(0))).unwrap()
+    }
+}
+
 fn differences(store: &Store, history: &History) -> Vec<DayDifference> {
     let (stored, mut logged) = (store.summary(1).unwrap(), DatabaseSummary::default());
     recount::ledger(history.logs(), &stored.read, &Scratch::default(), |company, at, sums| {
@@ -123,7 +148,7 @@ proptest! {
         for (month, company_id) in ["2026-03", "2026-04"].into_iter().flat_map(|it| (0..3).map(move |n| (it, company(n)))) {
             let month = Month::parse(month).unwrap();
             let (from, to) = month.bounds("UTC").unwrap();
-            let part = store.ledger(&company_id, month, (from, to)).unwrap();
+            let part = store.company_ledger(&company_id).within(month, (from, to)).unwrap();
             let shown = |ledger: &Ledger| {
                 let items: Vec<_> = ledger.items_of(&company_id, from, to).cloned().collect();
                 let measured: Vec<_> = ledger.measured_in(&company_id, from, to).cloned().collect();

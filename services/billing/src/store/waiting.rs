@@ -2,6 +2,7 @@
 //! later, so the work is stored in full.
 
 use redb::{ReadableTable, Table, WriteTransaction};
+use trunkline_billing_api::v1::UnpricedWork;
 use trunkline_billing_rules::{Count, EntryKind, Month, Unpriced, UnpricedPart, Work};
 use trunkline_model::facts::UsageUnit;
 use trunkline_model::vocabulary::{Cell, CompanyId, ItemId, Millis, Timestamp};
@@ -109,25 +110,42 @@ fn count_of((work_count, measured_ms): (u64, i64)) -> Count {
     Count { work_count, measured_ms: Millis(measured_ms) }
 }
 
+/// Adds up rows of [`Store::unpriced_rows`].
+pub fn unpriced_of(rows: impl IntoIterator<Item = UnpricedWork>) -> Unpriced {
+    let mut unpriced = Unpriced::default();
+    for row in rows {
+        let (Ok(company_id), Some(month)) = (CompanyId::parse(&row.company_id), Month::parse(&row.month))
+        else {
+            continue;
+        };
+        let count = count_of((row.work_count, row.measured_ms));
+        match row.unit.as_str() {
+            OUTAGE_UNIT => unpriced.put_outage(company_id, month, count),
+            unit => unpriced.put(
+                company_id,
+                month,
+                UsageUnit::ALL.into_iter().find(|it| it.as_str() == unit),
+                count,
+            ),
+        }
+    }
+    unpriced
+}
+
 impl Store {
     /// The time without a price: of all companies, or of one.
-    pub fn unpriced(&self, only: Option<&CompanyId>) -> Result<Unpriced, DatabaseError> {
+    pub fn unpriced_rows(&self, only: Option<&CompanyId>) -> Result<Vec<UnpricedWork>, DatabaseError> {
         let read = self.reading()?;
         let counts = read.open_table(UNPRICED).map_err(failed("read"))?;
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
-        let mut unpriced = Unpriced::default();
+        let mut unpriced = Vec::new();
         let mut add = |name: &str, number: u32| {
-            let Ok(company_id) = CompanyId::parse(name) else { return Ok(()) };
             for row in counts.range((number, "", "")..(number + 1, "", "")).map_err(failed("read"))? {
                 let (key, count) = row.map_err(failed("read"))?;
                 let (_, month, unit) = key.value();
-                let Some(month) = Month::parse(month) else { continue };
-                if unit == OUTAGE_UNIT {
-                    unpriced.put_outage(company_id.clone(), month, count_of(count.value()));
-                    continue;
-                }
-                let unit = UsageUnit::ALL.into_iter().find(|it| it.as_str() == unit);
-                unpriced.put(company_id.clone(), month, unit, count_of(count.value()));
+                let (work_count, measured_ms) = count.value();
+                let (company_id, month, unit) = (name.to_owned(), month.to_owned(), unit.to_owned());
+                unpriced.push(UnpricedWork { company_id, month, unit, work_count, measured_ms });
             }
             Ok::<_, DatabaseError>(())
         };

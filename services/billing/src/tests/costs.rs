@@ -80,7 +80,7 @@ async fn a_cost_is_charged_once_however_often_its_file_is_recorded_and_stands_in
     let company_id = world.define_carrier().await;
     let owned = world.own(1);
     let (platform, view) = (world.platform.clone(), owned.view.clone());
-    let store = view.lock().store.session();
+    let store = view.lock().stores[&Cell(0)].session();
     let issuer = tokio::spawn(async move {
         issuer::own(&platform, Epoch(1), &view, &store, &Default::default(), || {}).await.unwrap_err()
     });
@@ -136,7 +136,7 @@ async fn the_amounts_of_contacts_wait_for_an_owner_that_lags() {
     world.define(-1_000).await;
     let (platform, store) = (world.platform.clone(), world.store("lagging"));
     let (view, session) =
-        (SharedView::new(store.clone(), platform.health.component("billing"), 1), store.session());
+        (SharedView::of_one_cell(store.clone(), platform.health.component("billing")), store.session());
     // The owner runs only while this test polls it.
     let mut owner = Box::pin(own(&platform, Cell(0), Epoch(1), &view, &session));
     while view.lock().behind().is_some() {

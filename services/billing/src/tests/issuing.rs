@@ -21,9 +21,13 @@ const FEBRUARY: i64 = START + 32 * 86_400_000;
 const JANUARY: &str = "2026-01";
 
 impl World {
-    /// Two companies with one call each in January, and all that an invoice needs. It is February.
     async fn to_invoice(dir: &Path) -> Self {
-        let mut world = World::new(dir).await;
+        Self::in_february(dir, 1).await.0
+    }
+
+    /// Two companies with one call each in January, and all that an invoice needs. Also returns their invoicing settings.
+    pub(super) async fn in_february(dir: &Path, cell_count: u32) -> (Self, Invoicing) {
+        let mut world = World::of_cells(dir, cell_count).await;
         world.platform.clock = Clock::manual(Timestamp(FEBRUARY)).0;
         world.define(-2_000).await;
         let party = LegalParty {
@@ -62,7 +66,7 @@ impl World {
         world.directory.write(-1_000, facts.into_iter().chain(companies)).await;
         world.call(1, 0, UsageUnit::TalkTime).await;
         world.call(2, 100_000, UsageUnit::WorkTime).await;
-        world
+        (world, invoicing)
     }
 
     /// A process that prices and issues under an epoch.
@@ -71,7 +75,7 @@ impl World {
         owned.until_items(2).await;
         let (platform, view) = (self.platform.clone(), owned.view.clone());
         let issuer = tokio::spawn(async move {
-            let store = view.lock().store.session();
+            let store = view.lock().stores[&Cell(0)].session();
             issuer::own(&platform, Epoch(epoch), &view, &store, &Default::default(), || {}).await.unwrap_err()
         });
         Issuing { bills: BillingApi::new(owned.view.clone(), self.platform.clock.clone()), owned, issuer }

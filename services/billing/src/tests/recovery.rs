@@ -95,7 +95,7 @@ async fn a_store_of_other_logs_is_built_anew() {
     let owned = elsewhere.own(1);
     elsewhere.call(7, 0, UsageUnit::TalkTime).await;
     owned.until_items(1).await;
-    let store = owned.view.lock().store.clone();
+    let store = owned.view.lock().stores[&Cell(0)].clone();
     owned.kill().await;
 
     let mut world = World::new(dir.path()).await;
@@ -140,22 +140,28 @@ async fn a_store_with_a_flaw_answers_until_a_new_one_is_there() {
     let before = suspended();
 
     let shutdown = Shutdown::new();
-    let host = hosting::host(&world.platform, &shutdown, store.path().to_owned()).await;
-    let ledger = HostedLedger::new(&world.platform, &owned.view);
+    let health = world.platform.health.component("billing/store");
+    let host = hosting::host(&world.platform, &shutdown, Cell(0), store.path().to_owned(), health).await;
+    let ledger = HostedLedger::new(&world.platform, &owned.view, Cell(0), &store);
     let stop = shutdown.clone();
     let hosted = tokio::spawn(async move { host.run(ledger, stop.begun()).await });
+    let old = store.session();
     store.rebuild().request();
-    // It answers and prices all the time. The owner ends when its store was replaced.
+    // It answers and prices until its store is replaced. The new one lacks the newest calls, and waits for the next owner.
     let mut call_count = 1;
     let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     while !owned.task.is_finished() {
         let answer = bills.get_running_invoice(ask(&company(UsageUnit::TalkTime), "")).await;
-        assert_eq!(answer.unwrap().into_inner().lines.len(), 1);
+        if old.check_session().await.is_ok() {
+            assert_eq!(answer.unwrap().into_inner().lines.len(), 1);
+        }
         call_count += 1;
         world.call(10 + call_count, i64::from(call_count) * 100_000, UsageUnit::TalkTime).await;
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     assert!(matches!(owned.task.await.unwrap(), Stopped::Store(DatabaseError::Replaced)));
+    let refused = bills.get_running_invoice(ask(&company(UsageUnit::TalkTime), "")).await.unwrap_err();
+    assert_eq!(trunkline_runtime::grpc::reason_of(&refused), Some("NOT_CAUGHT_UP"));
     let again = world.own_with(2, &store);
     again.until_items(call_count as usize).await;
     assert_eq!(suspended(), before);

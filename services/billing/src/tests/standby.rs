@@ -2,6 +2,7 @@
 
 use std::sync::atomic::AtomicBool;
 
+use trunkline_billing_rules::{Ledger, going_on};
 use trunkline_runtime_host::owner::Standby;
 
 use super::*;
@@ -16,7 +17,7 @@ async fn follow(
 ) {
     loop {
         standby.step().await.unwrap();
-        let items = view.lock().store.totals().unwrap().item_count;
+        let items = view.lock().stores[&Cell(0)].totals().unwrap().item_count;
         let unpriced = bills.list_unpriced_work(Request::new(ListUnpricedWorkRequest::default())).await;
         if items == item_count && unpriced.is_ok_and(|it| it.get_ref().work.len() == unpriced_count) {
             return;
@@ -35,10 +36,10 @@ async fn a_standby_has_the_owners_ledger_and_bills_a_call_that_spans_the_hand_ov
     world.call(1, 0, UsageUnit::TalkTime).await;
 
     let store = world.store("standby");
-    let view = SharedView::new(store.clone(), world.platform.health.component("standby"), 1);
+    let view = SharedView::of_one_cell(store.clone(), world.platform.health.component("standby"));
     let bills = BillingApi::new(view.clone(), world.platform.clock.clone());
     let elsewhere = Arc::new(AtomicBool::new(true));
-    let mut standby = LedgerStandby::begin(&world.platform, Cell(0), &view, elsewhere).await.unwrap();
+    let mut standby = LedgerStandby::begin(&world.platform, Cell(0), &view, &store, elsewhere).await.unwrap();
     // Without a contract, the talk time and the work time have no price.
     follow(&mut standby, (&view, &bills), 0, 2).await;
 
@@ -72,10 +73,10 @@ async fn a_running_invoice_does_not_fall_while_a_standby_waits_for_a_lost_owner(
     let owner = world.own(1);
     owner.until_items(0).await;
     let store = world.store("standby");
-    let view = SharedView::new(store.clone(), world.platform.health.component("standby"), 1);
+    let view = SharedView::of_one_cell(store.clone(), world.platform.health.component("standby"));
     let bills = BillingApi::new(view.clone(), world.platform.clock.clone());
     let elsewhere = Arc::new(AtomicBool::new(true));
-    let mut standby = LedgerStandby::begin(&world.platform, Cell(0), &view, elsewhere).await.unwrap();
+    let mut standby = LedgerStandby::begin(&world.platform, Cell(0), &view, &store, elsewhere).await.unwrap();
     follow(&mut standby, (&view, &bills), 0, 0).await;
 
     // The owner prices a call after the standby's last batch, and is lost before the session ends.
@@ -97,13 +98,18 @@ async fn a_running_invoice_does_not_fall_while_a_standby_waits_for_a_lost_owner(
     successor.until_items(2).await;
     successor.kill().await;
     let asked = ask(&company(UsageUnit::SignedInTime), "");
-    let open = view.lock().going_on(&company(UsageUnit::SignedInTime), world.platform.clock.now());
+    let going_on = || {
+        let view = view.lock();
+        let sessions = view.meters[&Cell(0)].sessions(world.platform.clock.now()).into_iter();
+        Ledger::from_iter(going_on(&view.terms, sessions, &company(UsageUnit::SignedInTime)))
+    };
+    let open = going_on();
     let (invoice, _) = tokio::join!(biased; bills.get_running_invoice(asked), standby.step());
     assert_eq!(invoice.unwrap().into_inner().total_micros, 21_500_000);
     let (company_id, terms) = (company(UsageUnit::SignedInTime), view.lock().terms.clone());
     let month = trunkline_billing_rules::Month::parse("2026-01").unwrap();
-    let ledger = store.ledger(&company_id, month, terms.reach(&company_id, month).unwrap()).unwrap();
+    let ledger = store.entries(open.items().map(|it| it.item_id.clone())).unwrap();
     let both = trunkline_billing_rules::invoice_of(&terms, &[&ledger, &open], &company_id, month).unwrap();
-    assert_eq!((open.item_count(), both.total_micros), (1, 21_500_000));
-    assert_eq!(view.lock().going_on(&company_id, world.platform.clock.now()).item_count(), 0);
+    assert_eq!((open.item_count(), ledger.item_count(), both.total_micros), (1, 1, 21_500_000));
+    assert_eq!(going_on().item_count(), 0);
 }

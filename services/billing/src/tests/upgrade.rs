@@ -87,9 +87,10 @@ async fn a_store_that_is_rebuilt_before_the_first_tenure_skips_no_item() {
     let dir = tempfile::tempdir().unwrap();
     let world = World::of_an_earlier_release(dir.path()).await;
     let health = world.platform.health.component("billing");
-    let view = SharedView::new(world.store("old"), health.clone(), 1);
+    let old = world.store("old");
+    let view = SharedView::of_one_cell(old.clone(), health.clone());
     let path = dir.path().join("rebuilt.redb");
-    HostedLedger::new(&world.platform, &view).rebuild(&path, &health).await.unwrap();
+    HostedLedger::new(&world.platform, &view, Cell(0), &old).rebuild(&path, &health).await.unwrap();
     world.assert_only_the_missed_call_is_added(world.own_with(2, &Store::open(&path).unwrap())).await;
 }
 

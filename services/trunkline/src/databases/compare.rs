@@ -50,14 +50,17 @@ impl Comparison {
 pub(crate) async fn read(source: &Source, log: &SharedLog) -> Vec<DatabaseReading> {
     let mut readings = Vec::new();
     for kind in [DatabaseKind::Reporting, DatabaseKind::Billing] {
-        let (store, path) = (kind.store_name(), source.data.join(kind.file()));
-        let stopped = is_stopped(&path).await;
-        let mut stale = None;
-        if stopped {
+        let (store, files) = (kind.store_name(), kind.files(&source.data, log.cell_count()));
+        let mut stopped = !files.is_empty();
+        for path in files {
+            if !is_stopped(&path).await {
+                stopped = false;
+                continue;
+            }
             let summary = read_file(kind, log, &path).await;
             readings.push(DatabaseReading { kind, name: format!("the {store} {}", path.display()), summary });
-            stale = stale_address(kind.service(), source);
         }
+        let stale = stale_address(kind.service(), source).filter(|_| stopped);
         // An exported copy of the logs names no process.
         let processes = find(kind.service(), &[], source, stale.as_deref()).await.unwrap_or_default();
         if processes.is_empty() && !stopped {

@@ -1,11 +1,13 @@
 //! Finds the processes that have a database. Each has its own.
 
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::ValueEnum;
 use futures::future::join_all;
 use tonic::Status;
 use tonic::transport::Channel;
+use trunkline_model::vocabulary::Cell;
 use trunkline_proto::stores::v1::store_service_client::StoreServiceClient;
 use trunkline_proto::stores::v1::{GetStoreRequest, GetStoreResponse};
 use trunkline_runtime::tls::Identity;
@@ -43,12 +45,16 @@ impl DatabaseKind {
         }
     }
 
-    /// Its file, in a data directory.
-    pub(super) fn file(self) -> &'static str {
-        match self {
-            Self::Reporting => trunkline_reporting::STORE_FILE,
-            Self::Billing => trunkline_billing::STORE_FILE,
-        }
+    /// Its files in a data directory.
+    pub(super) fn files(self, data: &Path, cell_count: u32) -> Vec<PathBuf> {
+        let mut files = match self {
+            Self::Reporting => vec![data.join(trunkline_reporting::STORE_FILE)],
+            Self::Billing => {
+                (0..cell_count).map(|it| trunkline_billing::ledger_path(data, Cell(it))).collect()
+            }
+        };
+        files.retain(|it| it.exists());
+        files
     }
 }
 

@@ -176,7 +176,7 @@ fn a_session_that_goes_on_counts_until_now_and_once() {
     let midnight = 31 * DAY - HOUR;
     logs.agents(midnight - 9 * HOUR, [signed_in(&call(1).agent_id)]);
     let totals = |logs: &Logs, ledger: &Ledger, now| {
-        let open = going_on(&terms, logs.meter.sessions(Timestamp(now)), &company());
+        let open = Ledger::from_iter(going_on(&terms, logs.meter.sessions(Timestamp(now)), &company()));
         ["1970-01", "1970-02"].map(|month| {
             let month = Month::parse(month).unwrap();
             let invoice = invoice_of(&terms, &[ledger, &open], &company(), month).unwrap();

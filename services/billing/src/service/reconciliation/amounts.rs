@@ -14,9 +14,10 @@ use trunkline_billing_rules::{
 use trunkline_model::vocabulary::CompanyId;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use crate::service::{BillingApi, Present, caught_up, refused};
+use crate::query::CompanyLedger;
+use crate::service::{BillingApi, caught_up, refused};
 use crate::standby::OWNER_LAG_MAX;
-use crate::store::{DatabaseError, Store};
+use crate::view::LedgerRole;
 
 const KEPT_MAX: Duration = Duration::from_secs(300);
 /// About 100 MB. Beyond it the cache starts again.
@@ -34,14 +35,14 @@ pub(super) struct MonthAmounts {
 
 impl MonthAmounts {
     pub fn compute(
-        store: &Store,
+        company: &CompanyLedger,
         terms: &Terms,
-        present: &Present,
+        month: Month,
         rated_until: Instant,
-    ) -> Result<Result<Self, Status>, DatabaseError> {
-        let company_id = &present.company_id;
-        let docs = store.company_documents(company_id)?;
-        let invoice = docs.documents.invoice_of(company_id, &present.month.to_string());
+    ) -> Result<Self, Status> {
+        let company_id = &company.company_id;
+        let docs = company.documents()?;
+        let invoice = docs.documents.invoice_of(company_id, &month.to_string());
         // Each later invoice corrects the month, under the present rules, for the work that was recorded by then.
         let last = invoice.and(docs.documents.standing(company_id).next_back());
         let terms = match invoice.zip(last) {
@@ -49,20 +50,19 @@ impl MonthAmounts {
             Some((own, last)) if own.invoice_id == last.invoice_id => issued_terms(terms, own),
             Some((own, _)) => pinned_terms(terms, own),
         };
-        let past = present.past(store, &terms)?;
+        let past = company.month(&terms, month)?;
         let ledger = last.map_or(Cow::Borrowed(&past), |it| issued_ledger(&past, it));
-        let month =
-            contact_amounts(&terms, &[&ledger], company_id, present.month).and_then(|(currency, sums)| {
-                let amounts = sums.iter().map(|(id, sum)| Some((id.to_string(), sum.round_half_up(1)?)));
-                let amounts = amounts.collect::<Option<_>>().ok_or(InvoiceError::OutOfRange)?;
-                Ok(Self {
-                    currency: currency.map(|it| it.to_string()).unwrap_or_default(),
-                    ready_at: Instant::now(),
-                    rated_until,
-                    amounts,
-                })
-            });
-        Ok(month.map_err(|error| refused(&error)))
+        let month = contact_amounts(&terms, &[&ledger], company_id, month).and_then(|(currency, sums)| {
+            let amounts = sums.iter().map(|(id, sum)| Some((id.to_string(), sum.round_half_up(1)?)));
+            let amounts = amounts.collect::<Option<_>>().ok_or(InvoiceError::OutOfRange)?;
+            Ok(Self {
+                currency: currency.map(|it| it.to_string()).unwrap_or_default(),
+                ready_at: Instant::now(),
+                rated_until,
+                amounts,
+            })
+        });
+        month.map_err(|error| refused(&error))
     }
 
     /// The amounts of these contacts, or of all if none is named.
@@ -84,14 +84,16 @@ impl MonthAmounts {
 /// Waits until billing has read a company's logs to their ends, because a contact without items counts as free.
 /// Returns the time up to which all work is rated.
 pub(super) async fn await_rating(bills: &BillingApi, company_id: &CompanyId) -> Result<Instant, Status> {
-    let (asked_at, refreshed) = (Instant::now(), bills.view.lock().refresh(company_id));
-    if let Some(refreshed) = refreshed {
-        let stopped = |_| status_of(RejectionKind::Unavailable, "NOT_CAUGHT_UP", "billing has not caught up");
-        refreshed.await.map_err(stopped)?;
-    }
+    let asked_at = Instant::now();
+    let Some(cell) = bills.view.lock().cell_of(company_id) else { return Ok(asked_at) };
+    let refreshed = bills.view.lock().refresh(cell);
+    // A process that does not follow the cell leaves the request to one that does.
+    refreshed
+        .await
+        .map_err(|_| status_of(RejectionKind::Unavailable, "NOT_CAUGHT_UP", "billing has not caught up"))?;
     let view = bills.view.lock();
     caught_up(&view)?;
-    let lag_ms = if view.stands_by_for(company_id) { OWNER_LAG_MAX.0.unsigned_abs() } else { 0 };
+    let lag_ms = if view.role(cell) == Some(LedgerRole::Owner) { 0 } else { OWNER_LAG_MAX.0.unsigned_abs() };
     Ok(asked_at.checked_sub(Duration::from_millis(lag_ms)).unwrap_or(asked_at))
 }
 
@@ -106,20 +108,25 @@ pub(super) struct AmountCache {
 }
 
 impl AmountCache {
-    pub async fn month(&self, bills: &BillingApi, present: Present) -> Result<Arc<MonthAmounts>, Status> {
-        let key = (present.company_id.clone(), present.month);
+    pub async fn month(
+        &self,
+        bills: &BillingApi,
+        company_id: &CompanyId,
+        month: Month,
+    ) -> Result<Arc<MonthAmounts>, Status> {
+        let key = (company_id.clone(), month);
         if let Some(month) = self.get(&key, Instant::now()) {
             return Ok(month);
         }
         let (computing, cache) = (self.computing.clone().lock_owned().await, self.clone());
         let rated_until = await_rating(bills, &key.0).await?;
         // The blocking task fills the cache, so the work of a request that timed out serves the next one.
-        let month = bills.ask(move |store, terms| {
+        let month = bills.read(company_id, move |company, terms| {
             let _computing = computing;
             if let Some(month) = cache.get(&key, Instant::now()) {
-                return Ok(Ok(month));
+                return Ok(month);
             }
-            Ok(MonthAmounts::compute(store, terms, &present, rated_until)?.map(|it| cache.insert(key, it)))
+            MonthAmounts::compute(company, terms, month, rated_until).map(|it| cache.insert(key, it))
         });
         month.await
     }

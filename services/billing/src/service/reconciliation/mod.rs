@@ -94,16 +94,16 @@ impl ReconciliationApi {
             agent_ids: agents.iter().map(ToString::to_string).collect(),
         };
         let (report, mut contacts) = Box::pin(reported::open(reporting, request)).await?;
-        let present = bills.present(company_id, &month.to_string())?;
-        let answer = bills.ask(move |store, terms| {
-            let (_permit, company_id) = (permit, &present.company_id);
-            let docs = store.company_documents(company_id)?;
+        caught_up(&bills.view.lock())?;
+        let answer = bills.read(company_id, move |company, terms| {
+            let (_permit, company_id) = (permit, &company.company_id);
+            let docs = company.documents()?;
             let invoice = docs.documents.invoice_of(company_id, &month.to_string());
             let pinned = invoice.map_or(Cow::Borrowed(terms), |it| pinned_terms(terms, it));
-            let past = present.past(store, &pinned)?;
+            let past = company.month(&pinned, month)?;
             let inputs = StatementInputs {
                 terms,
-                books: &[&past, &present.going_on],
+                books: &[&past, &company.going_on],
                 company_id,
                 month,
                 documents: &docs.documents,
@@ -112,7 +112,7 @@ impl ReconciliationApi {
                 opened: &opened,
             };
             let made = statement(&inputs, &mut contacts).map_err(|error| refused(&error));
-            Ok(contacts.finish().and(made).map(|it| (it, month, invoice.map(|it| it.invoice_id.clone()))))
+            contacts.finish().and(made).map(|it| (it, month, invoice.map(|it| it.invoice_id.clone())))
         });
         answer.await
     }
@@ -184,15 +184,15 @@ impl ReconciliationService for ReconciliationApi {
     ) -> Result<Response<Self::ListContactAmountsStream>, Status> {
         let request = request.into_inner();
         let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
-        let present = self.bills.present(&company_id, &request.month)?;
+        let month = self.bills.served_month(&company_id, &request.month)?;
         let month = if request.contact_ids.is_empty() {
             let rated_until = await_rating(&self.bills, &company_id).await?;
-            let month = self
-                .bills
-                .ask(move |store, terms| MonthAmounts::compute(store, terms, &present, rated_until));
+            let month = self.bills.read(&company_id, move |company, terms| {
+                MonthAmounts::compute(company, terms, month, rated_until)
+            });
             Arc::new(month.await?)
         } else {
-            self.amounts.month(&self.bills, present).await?
+            self.amounts.month(&self.bills, &company_id, month).await?
         };
         let amounts = month.of(&request.contact_ids);
         let age_ms = i64::try_from(month.rated_until.elapsed().as_millis()).unwrap_or_default();
