@@ -130,9 +130,9 @@ impl Cluster {
         Ok(std::fs::write(self.dir.join(FILE), serde_json::to_string_pretty(self).map_err(Failure::new)?)?)
     }
 
-    /// Adds a second process of a service that is found by its lease. It is not started.
+    /// Adds another process of a service that is found by its lease. It is not started.
     pub fn add_standby(&mut self, service: &str) -> Result<(), Failure> {
-        let name = format!("{service}-2");
+        let name = format!("{service}-{}", self.of(service).count() + 1);
         let mut process = Process::new(&name, service, &self.dir.join(&name), "127.0.0.1")?;
         process.config = Some(self.dir.join("trunkline.toml"));
         self.processes.push(process);

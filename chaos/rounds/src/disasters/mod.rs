@@ -1,9 +1,10 @@
 //! The disaster rounds. Each follows a runbook in `docs/runbooks` with the commands that stand there, and ends with a call that
-//! must be billed and with `trunkline verify`. The rounds of [`owners`] need no runbook: the services recover by themselves.
+//! must be billed and with `trunkline verify`. The rounds of [`owners`] and [`cells`] need no runbook: the services recover by themselves.
 //!
 //! The rounds on Kafka share a cluster, so that a later one begins with what an earlier one recovered. Those that need a key
 //! store share another.
 
+mod cells;
 mod kafka;
 mod key_store;
 mod one_process;
@@ -42,6 +43,7 @@ enum Disaster {
     Workforce,
     Dialler,
     Channels,
+    Cells,
 }
 
 impl Disaster {
@@ -67,13 +69,14 @@ impl Disaster {
                 let leads = Leads::start(stage).await?;
                 Box::pin(owners::play(stage, leads)).await
             }
+            Self::Cells => Box::pin(cells::kill_each_process(stage)).await,
             Self::Channels => Box::pin(owners::play(stage, Messages::default())).await,
         }
     }
 }
 
 /// `break-channels` is the last, because it leaves a contact open.
-pub const ROUNDS: [Round; 11] = [
+pub const ROUNDS: [Round; 12] = [
     Round {
         name: "restore-backup",
         what: "back up during a call, lose the data directory, recover",
@@ -85,6 +88,12 @@ pub const ROUNDS: [Round; 11] = [
         what: "fill the disk of an all-in-one process during two calls",
         length: Length::Long,
         disaster: Disaster::FullDisk,
+    },
+    Round {
+        name: "kill-each-of-four",
+        what: "kill -9 each of four processes of routing, billing and reporting while eight cells take calls",
+        length: Length::Long,
+        disaster: Disaster::Cells,
     },
     Round {
         name: "lose-voters",
@@ -159,10 +168,13 @@ pub async fn play(names: &[String], dir: &Path, program: &Path) -> Result<Vec<Ou
     for round in ROUNDS.iter().filter(|it| it.chosen(names)) {
         eprintln!("chaos: {}: {}", round.name, round.what);
         let (began, disaster) = (Instant::now(), round.disaster);
-        let alone = matches!(disaster, Disaster::DataDirectory | Disaster::FullDisk);
+        let alone = matches!(disaster, Disaster::DataDirectory | Disaster::FullDisk | Disaster::Cells);
         let mut stage = match on_kafka.take().filter(|it| it.carrier.is_some() == disaster.needs_key_store())
         {
             Some(stage) if !alone => stage,
+            _ if disaster == Disaster::Cells => {
+                Box::pin(Stage::with_processes(&dir.join(round.name), program, cells::PROCESS_COUNT)).await?
+            }
             _ if alone => {
                 Stage::one_process(&dir.join(round.name), program, disaster == Disaster::FullDisk).await?
             }

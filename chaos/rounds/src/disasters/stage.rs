@@ -11,7 +11,8 @@ use trunkline_loadtest::plan::OPERATOR_KEY;
 use trunkline_rig::http::{int, list};
 use trunkline_rig::sipp::{Phone, Sipp};
 use trunkline_rig::{
-    Cluster, ClusterGuard, Failure, Process, Shape, State, Trunkline, caught_up, clear, unix_ms, until,
+    CELL_OWNERS, Cluster, ClusterGuard, Failure, Process, Shape, State, Trunkline, caught_up, clear, unix_ms,
+    until,
 };
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::reason_of;
@@ -21,7 +22,7 @@ use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use super::owners::SERVICES;
 use crate::taking_over::party::Party;
 
-const DOCUMENT: &str = r#"
+pub const DOCUMENT: &str = r#"
 operator:
   id: opr_rescue
   name: Rescue
@@ -81,7 +82,8 @@ pub struct Stage {
     pub caller: &'static str,
     /// Answers the calls of the campaign. Only a stage [with stores](Stage::with_stores) has one.
     pub carrier: Option<Sipp>,
-    phones: [Party; 2],
+    /// Of the agents `agt_1`, `agt_2` and so on.
+    pub phones: Vec<Party>,
 }
 
 /// [`DOCUMENT`] with a campaign through the carrier, an inbox, an evaluation form and a staff group.
@@ -144,6 +146,19 @@ impl Stage {
         Self::open(cluster, data, Some(carrier)).await
     }
 
+    /// One voter, one broker, and so many processes of each of [`CELL_OWNERS`]. Only the first of each runs.
+    pub async fn with_processes(dir: &Path, program: &Path, count: usize) -> Result<Self, Failure> {
+        clear(dir)?;
+        let shape = Shape { voters: 1, media: 1, routing: 1, ..Shape::default() };
+        let first = Cluster::make(&dir.join("data"), program, shape).await?.hold();
+        first.up().await?;
+        let mut cluster = Cluster::clone(&first);
+        CELL_OWNERS.repeat(count - 1).iter().try_for_each(|(service, _)| cluster.add_standby(service))?;
+        first.leave();
+        let data = cluster.dir.clone();
+        Self::open(cluster.hold(), data, None).await
+    }
+
     /// All services in one process, whose data directory holds nothing of the round's own.
     pub async fn one_process(dir: &Path, program: &Path, small_disk: bool) -> Result<Self, Failure> {
         clear(dir)?;
@@ -175,7 +190,7 @@ impl Stage {
             carrier.as_ref().map_or_else(|| DOCUMENT.to_owned(), document_with_back_office),
         )?;
         trunkline.demand(&["apply", "-f", &document.display().to_string(), "--author", "chaos"]).await?;
-        let phones = [Party::open(2_000).await?, Party::open(2_100).await?];
+        let phones = vec![Party::open(2_000).await?, Party::open(2_100).await?];
         let caller = "+4917139200077";
         let mut stage =
             Self { cluster, trunkline, call_count: 0, silence_ms_max: 0, caller, carrier, phones };
@@ -184,7 +199,7 @@ impl Stage {
         Ok(stage)
     }
 
-    /// Makes both agents ready. Their phones register only at first: a recovery keeps the registrations.
+    /// Makes all agents ready. Their phones register only at first: a recovery keeps the registrations.
     pub async fn sign_in(&self, registers: bool) -> Result<(), Failure> {
         let voters = self
             .cluster
@@ -234,7 +249,7 @@ impl Stage {
         Ok(caller)
     }
 
-    async fn hears(&self, caller: &Party, after_ms: i64) -> Result<Vec<i64>, Failure> {
+    pub async fn hears(&self, caller: &Party, after_ms: i64) -> Result<Vec<i64>, Failure> {
         until("the agent's voice", async || {
             let heard = self
                 .phones

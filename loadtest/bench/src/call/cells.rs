@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 use trunkline_directory_api::v1::EndPassRequest;
 use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
-use trunkline_rig::{Bar, BenchVerdict, Cluster, Failure, Process, Shape, clear, within};
+use trunkline_rig::{Bar, BenchVerdict, CELL_OWNERS, Cluster, Failure, Process, Shape, clear, spread};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
 
@@ -20,12 +20,8 @@ use super::usage::Cpu;
 use super::{Case, PAUSE, Stage, say};
 use crate::Paths;
 
-/// The services that divide the cells, and the kinds of their leases.
-const OWNERS: [(&str, &str); 3] = [("routing", "routing"), ("billing", "billing"), ("reporting", "reports")];
 /// The most agents that one revision adds: its record must fit into `log.record_bytes_max`.
 const REVISION_AGENT_COUNT: usize = 2_000;
-/// How long a joining process may take to catch up and get its cells.
-const SPREAD_WITHIN: Duration = Duration::from_secs(300);
 /// The target for the cost of a call, relative to one cell.
 const COST_RATIO_MAX: f64 = 1.2;
 /// The target for the work of the busiest process, relative to a single one, is its share of the cells, at most a half,
@@ -132,10 +128,11 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
             process.start(&cluster.program)?;
         }
         spread(&cluster, cell_count, standby_count).await?;
+        cluster.ready().await?;
         let spread_ms = begun.elapsed().as_millis();
         let ours = cost(&cluster, &stage, case, &format!("{process_count}-")).await?;
         let work =
-            OWNERS.map(|(service, _)| (service, ratio(ours.busiest(service), single.busiest(service))));
+            CELL_OWNERS.map(|(service, _)| (service, ratio(ours.busiest(service), single.busiest(service))));
         let share = process_count.min(1 + standby_count) as f64 / process_count as f64;
         let bars = work.map(|(service, it)| {
             Bar::at_most(&format!("work_ratio.{service}"), it, share.min(0.5) + WORK_ALLOWANCE)
@@ -174,7 +171,7 @@ async fn start(dir: &Path, program: &Path, shape: Shape, standby_count: usize) -
 
 fn with_processes(cluster: &Cluster, count: usize) -> Result<Cluster, Failure> {
     let mut grown = cluster.clone();
-    for (service, _) in OWNERS {
+    for (service, _) in CELL_OWNERS {
         for number in cluster.of(service).count() + 1..=count {
             let name = format!("{service}-{number}");
             let mut process = Process::new(&name, service, &cluster.dir.join(&name), "127.0.0.1")?;
@@ -185,27 +182,6 @@ fn with_processes(cluster: &Cluster, count: usize) -> Result<Cluster, Failure> {
         }
     }
     Ok(grown)
-}
-
-/// Waits until the processes of each service own equal shares of all cells, and those of routing and billing follow no more than they must.
-async fn spread(cluster: &Cluster, cell_count: usize, standby_count: usize) -> Result<(), Failure> {
-    for (service, kind) in OWNERS {
-        let even = async || {
-            let (mut counts, mut followed_count) = (Vec::new(), 0);
-            for process in cluster.of(service) {
-                counts.push(process.owned_cell_count(kind).await);
-                followed_count += process.followed_cell_count(kind).await;
-            }
-            let even = counts.iter().all(|count| *count >= cell_count / counts.len());
-            let closed = service == "reporting" || followed_count <= cell_count * (1 + standby_count);
-            match even && closed && counts.iter().sum::<usize>() == cell_count {
-                true => Ok(()),
-                false => Err(format!("the processes own {counts:?}, and follow {followed_count} in all")),
-            }
-        };
-        within(SPREAD_WITHIN, &format!("an even spread of {service}"), even).await?;
-    }
-    cluster.ready().await
 }
 
 /// Defines the companies and their agents, and makes the agents ready. `counts` are those of companies and of cells.
