@@ -105,7 +105,8 @@ pub(crate) async fn run(args: ImportArgs) -> Result<(), Failure> {
     keys.load(import.company_id(), Timestamp(0)..=Timestamp(i64::MAX))
         .await
         .map_err(|error| Failure::world(error.to_string()))?;
-    let importer = Importer { cell: company.cell, import, keys };
+    let cells = directory.cells_of(import.company_id(), now);
+    let importer = Importer { cell: company.cell, cells, import, keys };
     let before = importer.before(&log).await.map_err(stopped)?;
     if let Some(agent_id) = &before.lives {
         let why = "an agent of this name works here, so its time cannot be told from that of the log";
@@ -189,6 +190,8 @@ async fn directory(log: &SharedLog) -> Result<Directory, LogError> {
 struct Importer {
     keys: KeyStore,
     cell: Cell,
+    /// Every cell that the company has been in. An earlier import may be in any of them.
+    cells: BTreeSet<Cell>,
     import: Import,
 }
 
@@ -212,7 +215,6 @@ struct EarlierImports {
 impl Importer {
     async fn before(&self, log: &SharedLog) -> Result<EarlierImports, LogError> {
         let mut imported = ImportedCalls::new(&self.import);
-        let mut reader = FactReader::<ContactFact>::open(log, self.cell, ReadFrom::Start).await?;
         let opened = |mut fact: Recorded<ContactFact>| {
             // A source's id that contains the caller's number is sealed.
             if let ContactFact::ContactArrived { sip_call_id, .. } = &mut fact.fact {
@@ -220,9 +222,12 @@ impl Importer {
             }
             fact
         };
-        reader
-            .fold_to_end(|it| it.outcome.facts.into_iter().for_each(|fact| imported.fold(&opened(fact))))
-            .await?;
+        for cell in &self.cells {
+            let mut reader = FactReader::<ContactFact>::open(log, *cell, ReadFrom::Start).await?;
+            reader
+                .fold_to_end(|it| it.outcome.facts.into_iter().for_each(|fact| imported.fold(&opened(fact))))
+                .await?;
+        }
         let duplicates = imported.duplicates();
         let missing =
             (0..self.import.calls.len()).filter(|nth| !duplicates.contains(nth) && !imported.written(*nth));
@@ -235,7 +240,6 @@ impl Importer {
     async fn work_before(&self, log: &SharedLog, before: &mut EarlierImports) -> Result<(), LogError> {
         let ours = format!("{IMPORTED}{}-", self.import.name);
         let mut began: BTreeMap<AgentId, Timestamp> = BTreeMap::new();
-        let mut reader = FactReader::<AgentFact>::open(log, self.cell, ReadFrom::Start).await?;
         let mut take = |fact: &Recorded<AgentFact>| {
             let Some(agent_id) = fact.fact.agent_id().filter(|it| self.import.agents.contains_key(*it))
             else {
@@ -258,7 +262,10 @@ impl Importer {
                 _ => {}
             }
         };
-        reader.fold_to_end(|it| it.outcome.facts.iter().for_each(&mut take)).await?;
+        for cell in &self.cells {
+            let mut reader = FactReader::<AgentFact>::open(log, *cell, ReadFrom::Start).await?;
+            reader.fold_to_end(|it| it.outcome.facts.iter().for_each(&mut take)).await?;
+        }
         before.sessions.values_mut().for_each(|it| it.sort_unstable());
         Ok(())
     }
@@ -387,7 +394,7 @@ mod tests {
         let file = Text::of("calls", format!("start,agent,talk\n{rows}").as_bytes(), None).unwrap();
         let records = CallRecords::read(&[file], &Options::in_zone(TimeZone::UTC)).unwrap();
         let import = Import::new(company.parse().unwrap(), &Definitions::default(), TimeZone::UTC, records);
-        Importer { cell: Cell(0), import, keys: KeyStore::default() }
+        Importer { cell: Cell(0), cells: [Cell(0)].into(), import, keys: KeyStore::default() }
     }
 
     async fn import(importer: &Importer, log: &SharedLog) -> (usize, usize) {

@@ -165,6 +165,26 @@ fn a_month_of_another_product_is_reported_as_its_own_log_tells_it() {
     cluster.stop();
 }
 
+#[test]
+fn a_file_is_not_imported_again_after_its_company_has_moved() {
+    let dir = TempDir::new().unwrap();
+    let (at, few) = (dir.path().join("data"), dir.path().join("queue_log"));
+    std::fs::write(&few, FEW).unwrap();
+    let run = |args: &[&str]| told(&trunkline(&[args, &["--data", at.to_str().unwrap()]].concat()));
+    let import = || run(&["import", few.to_str().unwrap(), "--company", "cmp_twice"]);
+    let cluster = Cluster::start(&at, &[]);
+    cluster.apply_text(dir.path(), DOCUMENT);
+    cluster.stop();
+    assert_eq!((import().0, run(&["topics", "create", "--cells", "2"]).0), (Some(0), Some(0)));
+
+    let cluster = Cluster::start(&at, &[]);
+    cluster.apply_text(dir.path(), &format!("{DOCUMENT}    cell: 1\n"));
+    assert_eq!(until_charged(&cluster), [("calls".to_owned(), 1, 60_000, 600_000)]);
+    cluster.stop();
+    let (code, _, reason) = import();
+    assert!(code == Some(64) && reason.contains("imported before"), "{reason}");
+}
+
 /// A caller who gives up, a blind transfer, and a warm transfer after an overflow.
 const TABLE: &str = "\
 call_id,start,queue,agent,wait,talk,hold,wrap_up,outcome,result
