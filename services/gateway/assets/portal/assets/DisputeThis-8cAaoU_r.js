@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-DB9PLOu0.js";

@@ -1,1 +1,0 @@
-export{t as Timeline}from"./Timeline-Pq2lX1BQ.js";
