@@ -570,7 +570,13 @@ fn not_here(status: &Status) -> bool {
 
 /// How much a refusal tells: the owner's says more than a standby's, and that more than a failed connection.
 fn weight(status: &Status) -> u8 {
-    u8::from(reason_of(status).is_some()) * 2 - u8::from(not_here(status))
+    match reason_of(status) {
+        None => 0,
+        // It may come from the holder of the lease, which waits for another cell.
+        Some("NOT_CAUGHT_UP") => 2,
+        Some(_) if not_here(status) => 1,
+        Some(_) => 3,
+    }
 }
 
 /// A process that listens on all interfaces names no address that another machine could use.

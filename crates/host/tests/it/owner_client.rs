@@ -9,7 +9,7 @@ use tonic::{Response, Status};
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 use trunkline_runtime::deadline::Deadline;
-use trunkline_runtime::grpc::{channel_to, probe};
+use trunkline_runtime::grpc::{RejectionKind, channel_to, probe, reason_of, status_of};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owner_client::{OwnerClient, away_service, ever_owned, not_installed};
@@ -173,4 +173,17 @@ async fn the_only_process_is_asked_once_and_waited_for_while_it_hangs() {
     };
     owners.ask(None, TIME_MAX, attempt).await.unwrap();
     assert_eq!(attempt_count.get(), 1);
+}
+
+#[tokio::test]
+async fn the_client_gets_the_refusal_of_the_process_that_waits_for_a_cell() {
+    let listeners = [(); 3].map(|()| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
+    let addresses = listeners.iter().map(|it| it.local_addr().unwrap().to_string()).collect();
+    let owners = OwnerClient::new(Identity::Billing, "billing", addresses, None, TIME_MAX);
+    let reasons = std::cell::RefCell::new(["NOT_ISSUING", "NOT_CAUGHT_UP", "NOT_OWNED"].into_iter().cycle());
+    let attempt = async |_, _| {
+        let reason = reasons.borrow_mut().next().unwrap();
+        Err::<Response<()>, _>(status_of(RejectionKind::Unavailable, reason, ""))
+    };
+    assert_eq!(reason_of(&owners.ask(None, TIME_MAX, attempt).await.unwrap_err()), Some("NOT_CAUGHT_UP"));
 }
