@@ -142,7 +142,7 @@ impl BillingCells {
         };
         let host = hosting::host(platform, tasks, cell, path.clone(), self.store_health.clone()).await;
         let store = tokio::task::spawn_blocking(move || open(&path, cell)).await??;
-        view.lock().stores.insert(cell, store.clone());
+        view.lock().open(cell, store.clone());
         if is_rebuilding(store.path()) && !store.outdated() {
             // An earlier process began a rebuild.
             store.rebuild().request();

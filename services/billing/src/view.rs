@@ -13,6 +13,7 @@ use trunkline_runtime_host::shared_directory::SharedDirectory;
 
 use crate::issued::IssuerRequest;
 use crate::meter::SharedMeter;
+use crate::owner::lane_of;
 use crate::release::Releasing;
 use crate::store::Store;
 use crate::terms::FoldedTerms;
@@ -101,6 +102,11 @@ impl View {
         }
     }
 
+    pub fn open(&mut self, cell: Cell, store: Store) {
+        self.stores.insert(cell, store);
+        self.tell();
+    }
+
     /// Marks a cell as not caught up, with the reason.
     pub fn fell_behind(&mut self, cell: Cell, reason: impl Into<String>) {
         self.roles.remove(&cell);
@@ -162,11 +168,13 @@ impl View {
 
     fn tell(&self) {
         let standing_by = self.roles.iter().filter(|(_, role)| **role == LedgerRole::Standby);
-        let cells: Vec<String> = standing_by.map(|(cell, _)| format!("billing/{cell}")).collect();
-        match self.behind() {
-            None if cells.is_empty() => self.component.ready(),
-            None => self.component.ready_with(format!("stands by for {}", cells.join(", "))),
-            Some((cell, reason)) => self.component.not_ready(format!("cell {cell}: {reason}")),
+        let cells: Vec<String> = standing_by.map(|(cell, _)| lane_of(*cell)).collect();
+        let opening = self.stores.keys().find(|it| !self.roles.contains_key(it));
+        match (self.behind(), opening) {
+            (None, Some(cell)) => self.component.ready_with(format!("folds the logs of {}", lane_of(*cell))),
+            (None, None) if cells.is_empty() => self.component.ready(),
+            (None, None) => self.component.ready_with(format!("stands by for {}", cells.join(", "))),
+            (Some((cell, reason)), _) => self.component.not_ready(format!("cell {cell}: {reason}")),
         }
     }
 }

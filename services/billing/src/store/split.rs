@@ -35,6 +35,7 @@ pub fn split(data_dir: &Path, cell_count: u32, progress: Progress<'_>) -> Result
     if !whole.has_other_cells(Cell(0))? {
         return Ok(());
     }
+    tracing::info!(cell_count, "splits the ledger by cell");
     let cells = || (0..cell_count).map(Cell);
     let unfinished = |cell: Cell| ledger_path(data_dir, cell).with_extension("split");
     let remove_unfinished = || cells().for_each(|cell| drop(std::fs::remove_file(unfinished(cell))));
