@@ -118,10 +118,11 @@ impl HostedLedger {
         Self { platform, view, cell, store, replaced_count: AtomicU64::new(0) }
     }
 
-    /// Counts the records of the input logs: one record of billing's own log can price thousands of calls.
+    /// Counts the records of the input logs, and the items: one record of an import has hundreds of calls.
     fn input_count(&self) -> Option<u64> {
         let marks = self.store.open_work(self.cell).ok()?.unwrap_or_default().marks.0;
-        Some(marks.iter().filter(|((_, of), _)| *of == self.cell).map(|(_, it)| it.position.0 + 1).sum())
+        let records = marks.iter().filter(|((_, of), _)| *of == self.cell).map(|(_, it)| it.position.0 + 1);
+        Some(self.store.totals().ok()?.item_count + records.sum::<u64>())
     }
 }
 
