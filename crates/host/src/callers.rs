@@ -273,6 +273,7 @@ const TABLE: &[(&str, &[Row])] = &[
             "GetCalendarFeed", "ListShiftRequests", "DecideShiftRequest", "RecordAbsence",
         ]),
     ]),
+    ("trunkline.reporting.v1.CellReportService", &[(&[Reporting], &["ReadCellReports"])]),
     ("trunkline.reporting.v1.ContactCostService", &[(&[Gateway], &["GetContactCosts"])]),
     ("trunkline.reporting.v1.ExportService", &[
         (&[Gateway], &[
