@@ -42,8 +42,6 @@ const READ_TIME_MAX: Duration = Duration::from_millis(750);
 const FIRST_READ_WITHIN: Duration = Duration::from_secs(10);
 /// The least time for which a free cell is left to its assignee.
 const GRACE_MIN: Millis = Millis::from_secs(2);
-/// How long the database of a cell stays on disk after it has gone to other processes. In a rolling upgrade it may come back.
-const CLOSED_KEPT: Duration = Duration::from_secs(3_600);
 
 /// One process's part in the placement of a service's cells. Cheap to clone.
 #[derive(Clone)]
@@ -87,8 +85,8 @@ impl Placement {
         Self::start(platform, kind, (BTreeSet::new(), Some(platform.standby_count)), address, ttl, shutdown)
     }
 
-    /// As [`Placement::join`], for a process with one store for `only` these cells, or for all if none is named. It follows each of
-    /// them, and shares their leases with the processes that name the same ones.
+    /// As [`Placement::join`], for a process that follows `only` these cells, or all if none is named. It
+    /// shares their leases with the processes that name the same ones.
     pub fn join_for(
         platform: &Platform,
         kind: &'static str,
@@ -152,16 +150,6 @@ impl Placement {
             biased;
             () = self.0.shutdown.begun() => false,
             followed = followed => followed.is_ok(),
-        }
-    }
-
-    /// As [`Placement::assigned`], for a service with a database for each cell. `discard` deletes it after an hour of waiting.
-    pub async fn assigned_or_discard(&self, cell: Cell, elsewhere: impl Fn(), discard: impl Fn()) -> bool {
-        loop {
-            match tokio::time::timeout(CLOSED_KEPT, self.assigned(cell, &elsewhere)).await {
-                Ok(assigned) => return assigned,
-                Err(_) => discard(),
-            }
         }
     }
 

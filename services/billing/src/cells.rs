@@ -8,9 +8,8 @@ use tokio::sync::Notify;
 use trunkline_model::vocabulary::{Cell, Millis};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::cells::each_cell;
+use trunkline_runtime_host::cells::{CellClosed, each_cell, keep_open};
 use trunkline_runtime_host::database::admin::is_rebuilding;
 use trunkline_runtime_host::database::{discard_unfinished, rebuild_path};
 use trunkline_runtime_host::placement::Placement;
@@ -22,7 +21,6 @@ use crate::store::{DatabaseError, Store, closed_path, ledger_path, split};
 use crate::view::SharedView;
 use crate::{BillingError, issuer, owner};
 
-const REOPEN_AFTER: Duration = Duration::from_secs(2);
 /// How long the issuer and the copier of a closed cell may take to give their leases back.
 const CLOSED_WITHIN: Duration = Duration::from_secs(5);
 
@@ -84,23 +82,23 @@ impl BillingCells {
 
     async fn follow(self: Arc<Self>, cell: Cell, placement: Placement) {
         let path = ledger_path(&self.platform.data_dir, cell);
-        let discard = || {
-            [&path, &closed_path(&path), &rebuild_path(&path)]
+        let closed = |why| match why {
+            CellClosed::Unassigned => self.leave(cell, &path),
+            CellClosed::Expired => [&path, &closed_path(&path), &rebuild_path(&path)]
                 .into_iter()
-                .for_each(|it| drop(std::fs::remove_file(it)))
+                .for_each(|it| drop(std::fs::remove_file(it))),
+            CellClosed::Failed(reason) => {
+                self.view.lock().stop_answering(cell);
+                self.view.lock().fell_behind(cell, reason);
+            }
         };
-        while placement.assigned_or_discard(cell, || self.leave(cell, &path), discard).await {
+        let open = || async {
             let tasks = Shutdown::new();
             let hosted = Box::pin(self.host(cell, &placement, &tasks)).await;
             tasks.drained(CLOSED_WITHIN).await;
-            if let Err(error) = hosted {
-                let reason = error_chain(&error);
-                tracing::error!(%cell, reason, "cell is opened again");
-                self.view.lock().stop_answering(cell);
-                self.view.lock().fell_behind(cell, reason);
-                Backoff::fixed(REOPEN_AFTER).wait(self.shutdown.begun()).await;
-            }
-        }
+            hosted
+        };
+        keep_open("billing", cell, Some(&placement), &self.shutdown, closed, open).await;
     }
 
     fn leave(&self, cell: Cell, path: &Path) {

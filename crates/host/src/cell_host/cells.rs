@@ -11,24 +11,20 @@ use tonic::Status;
 use tonic::service::Routes;
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, LogName};
 use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
-use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, ServeError, status_of};
 use trunkline_runtime::health::Component;
-use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 
 use super::check::RowCheck;
 use super::follower::Follower;
 use super::rows::{RowDatabase, RowSchema};
 use super::{CellError, CellService, HostSettings, ServiceSpec, owner};
-use crate::cells::each_cell;
+use crate::cells::{CellClosed, each_cell, keep_open};
 use crate::database::host::{DatabaseHost, DatabaseSpec};
 use crate::owner::{IdleReason, OwnerSpec, hold};
 use crate::owner_client::not_owned;
 use crate::placement::Placement;
 use crate::projection::ProjectionHost;
-
-const REOPEN_AFTER: Duration = Duration::from_secs(2);
 
 /// The role of a process in each cell of a service. Cheap to clone.
 pub struct Cells<S: CellService>(Arc<CellRoles<S>>);
@@ -191,35 +187,26 @@ impl<S: CellService> Cells<S> {
         self.set(cell, CellState::NotReady("starting".to_owned()));
         let (cells, group) = (self.clone(), shutdown.clone());
         shutdown.spawn(S::SPEC.name, async move {
-            while cells.assigned(cell, &lease).await {
-                let error = match Box::pin(cells.host(cell, &lease, &group)).await {
-                    Ok(()) if matches!(lease, LeaseSource::Placement(_)) => continue,
-                    Ok(()) => return,
-                    Err(error) => error,
-                };
-                let reason = error_chain(&error);
-                tracing::error!(service = S::SPEC.name, %cell, reason, "cell is opened again");
-                cells.set(cell, CellState::NotReady(reason));
-                if !Backoff::fixed(REOPEN_AFTER).wait(group.begun()).await {
-                    return;
-                }
-            }
+            let placement = if let LeaseSource::Placement(it) = &lease { Some(it) } else { None };
+            let open = || cells.host(cell, &lease, &group);
+            keep_open(S::SPEC.name, cell, placement, &group, |why| cells.closed(cell, why), open).await;
         });
     }
 
-    /// As [`Placement::assigned`].
-    async fn assigned(&self, cell: Cell, lease: &LeaseSource) -> bool {
-        let LeaseSource::Placement(placement) = lease else { return true };
-        let elsewhere = || {
-            self.set(cell, CellState::Unassigned);
-            if self.0.check.remove(cell) {
-                // Another cell whose rows cannot be written says so again at its next checkpoint.
-                self.0.store_health.ready();
+    fn closed(&self, cell: Cell, why: CellClosed) {
+        match why {
+            CellClosed::Unassigned => {
+                self.set(cell, CellState::Unassigned);
+                if self.0.check.remove(cell) {
+                    // Another cell whose rows cannot be written says so again at its next checkpoint.
+                    self.0.store_health.ready();
+                }
             }
-        };
-        let discard =
-            || (1..=S::SPEC.version).for_each(|it| drop(std::fs::remove_file(self.rows_path(cell, it))));
-        placement.assigned_or_discard(cell, elsewhere, discard).await
+            CellClosed::Expired => {
+                (1..=S::SPEC.version).for_each(|it| drop(std::fs::remove_file(self.rows_path(cell, it))));
+            }
+            CellClosed::Failed(reason) => self.set(cell, CellState::NotReady(reason)),
+        }
     }
 
     fn rows_path(&self, cell: Cell, version: u32) -> PathBuf {
@@ -286,7 +273,7 @@ impl<S: CellService> Cells<S> {
                     tokio::select! {
                         biased;
                         () = shutdown.begun() => {}
-                        Err(error) = once => idle(IdleReason::NotReady(error_chain(&error))),
+                        Err(error) = once => idle(IdleReason::NotReady(trunkline_runtime::error_chain(&error))),
                     }
                 }
             }
