@@ -17,6 +17,7 @@ use self::timesheet::Booking;
 pub use self::timesheet::{Account, ActivitySpan, Quarter, Quarters, SpanActivity, Timesheet};
 pub use self::totals::WorkTotals;
 use crate::contacts::ContactRecord;
+use crate::moves::arrivals;
 use trunkline_model::facts::{AgentFact, ContactFact, Outcome, Recorded};
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::{AgentId, ContactId, Timestamp};
@@ -38,6 +39,10 @@ pub struct Agents {
 impl Agents {
     /// Applies a record of the agents log. A fact whose sequence is not higher than its agent's last one changes nothing.
     pub fn fold_agents(&mut self, outcome: &Outcome<AgentFact>) -> Vec<Finished> {
+        for agent_id in arrivals(outcome, |it| self.sequence(it)).collect::<Vec<_>>() {
+            // A phone may have gone while the agent was in another cell. The sign-in registers the others again.
+            self.sheets.entry(agent_id.clone()).or_default().devices.clear();
+        }
         for Recorded { meta, fact } in &outcome.facts {
             self.newest_at = self.newest_at.max(Some(meta.occurred_at));
             let new = |it: &&AgentId| self.fold.agents().get(*it).is_none_or(|it| it.is_new(meta));
