@@ -1,7 +1,7 @@
 //! What the stores of reporting and billing must hold: a fold of the records that a store has read, without checkpoints,
 //! evictions or rows.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
 
@@ -51,11 +51,28 @@ pub fn reports(
     scratch: &Scratch,
     mut add: impl FnMut(&str, Timestamp, &[(&'static str, u64)]),
 ) -> io::Result<()> {
-    let mut reader =
-        WorkReader::new(until(logs.contacts, read, |it| it.end), until(logs.agents, read, |it| it.start));
+    let (mut contacts, mut agents) =
+        (until(logs.contacts, read, |it| it.end), until(logs.agents, read, |it| it.start));
+    // Each cell by itself: one store may have a moved agent's sign-in before another has the sign-out.
+    for cell in read.keys().map(|(_, cell)| *cell).collect::<BTreeSet<_>>() {
+        let reader = WorkReader::new(
+            contacts.remove_entry(&cell).into_iter().collect(),
+            agents.remove_entry(&cell).into_iter().collect(),
+        );
+        reports_of_cell(reader, read, scratch, &mut add)?;
+    }
+    Ok(())
+}
+
+fn reports_of_cell(
+    mut reader: WorkReader<'_>,
+    read: &ReadRanges,
+    scratch: &Scratch,
+    mut add: impl FnMut(&str, Timestamp, &[(&'static str, u64)]),
+) -> io::Result<()> {
     let mut contacts = ContactRows::new(scratch);
     while let Some((place, record, finished)) = reader.next(|_| true)? {
-        // Otherwise another process reports this cell, and the store has only its agents' time.
+        // Otherwise the store is of an earlier release, and has only the agents' time of this cell.
         if let WorkRecord::Contacts(record) = &record
             && is_whole(read, place.cell, record)
         {
