@@ -10,8 +10,7 @@ pub const CELL_OWNERS: [(&str, &str); 3] =
 /// How long a joining process may take to catch up and get its cells.
 const SPREAD_WITHIN: Duration = Duration::from_secs(300);
 
-/// Waits until the running processes of each service are ready and own equal shares of all cells, and until those of routing and
-/// billing follow as many as they must.
+/// Waits until the running processes of each service are ready and own equal shares of all cells, and follow as many as they must.
 pub async fn spread(cluster: &Cluster, cell_count: usize, standby_count: usize) -> Result<(), Failure> {
     for (service, kind) in CELL_OWNERS {
         let running: Vec<_> = cluster.of(service).filter(|it| it.pid().is_some()).collect();
@@ -22,8 +21,7 @@ pub async fn spread(cluster: &Cluster, cell_count: usize, standby_count: usize) 
                 followed_count += process.followed_cell_count(kind).await;
             }
             let even = counts.iter().all(|count| *count >= cell_count / counts.len());
-            let closed =
-                service == "reporting" || followed_count == cell_count * counts.len().min(1 + standby_count);
+            let closed = followed_count == cell_count * counts.len().min(1 + standby_count);
             match even && closed && counts.iter().sum::<usize>() == cell_count {
                 true => Ok(()),
                 false => Err(format!("the processes own {counts:?}, and follow {followed_count} in all")),

@@ -1,4 +1,4 @@
-//! The book: reporting's in-memory state. It holds the folds of everything in progress, the position reached in each partition,
+//! The book: the in-memory state of a cell's reports. It holds the folds of everything in progress, the position reached in each partition,
 //! and the log positions of these contacts' facts. Finished contacts are in the store.
 
 mod folded;
@@ -7,11 +7,8 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use trunkline_directory_rules::{AgentNumbers, Directory};
-use trunkline_model::facts::{Company, Delivered};
-use trunkline_model::vocabulary::{
-    AgentId, Cell, CompanyId, ContactId, LogName, Millis, Position, Timestamp,
-};
+use trunkline_model::facts::Delivered;
+use trunkline_model::vocabulary::{AgentId, Cell, ContactId, LogName, Millis, Position, Timestamp};
 use trunkline_reporting_rules::{AudioPeer, AudioTotals, ContactRecord, ContactWork, Quarter, Reporting};
 use trunkline_runtime::error_chain;
 use trunkline_runtime_log::FenceState;
@@ -20,9 +17,7 @@ use trunkline_work::AgentState;
 pub use self::folded::Folded;
 use crate::desks::Desks;
 use crate::rows::{RecordRef, SheetRow, StoredContact, Story, WatermarkRow};
-use crate::store::{
-    Applied, AudioQuarters, Checkpoint, DatabaseError, Recalled, RetentionDays, Store, StoreSnapshot, day_of,
-};
+use crate::store::{Applied, AudioQuarters, Checkpoint, DatabaseError, Recalled, Store, StoreSnapshot};
 
 pub type Partition = (LogName, Cell);
 
@@ -49,19 +44,17 @@ pub struct Watermark {
     /// When the newest fact happened; `None` when no record had one.
     pub newest_at: Option<Timestamp>,
     pub fact_count: u64,
-    /// Whether another process reports its contacts, so that it was read only for timesheets.
+    /// Whether an earlier release read it only for timesheets, under `reporting.cells`.
     pub foreign: bool,
 }
 
 /// Everything in memory. Folds, watermarks and stories change together, under one lock, and are stored together.
 #[derive(Default)]
 pub struct ReportState {
+    /// Without definitions, which all cells share.
     pub reporting: Reporting,
     /// The present contacts of each agent.
     pub desks: Desks,
-    /// Every definition. It is folded from the start of its log each time, because that log is short.
-    pub directory: Directory,
-    agent_numbers: AgentNumbers,
     pub watermarks: BTreeMap<Partition, Watermark>,
     /// Of each contact in memory: its records, each with the one before it in its partition that counts.
     pub stories: BTreeMap<ContactId, Story>,
@@ -77,8 +70,10 @@ pub struct ReportState {
     strangers: BTreeSet<ContactId>,
     /// Partitions that have not reached the end that they had at the start.
     behind: BTreeSet<Partition>,
-    /// The cells whose contacts it reports; all of them when empty.
-    cells: Vec<u32>,
+    /// Whether its store began empty, and the logs with figures have never been read to their ends.
+    pub incomplete: bool,
+    /// Those of them that this process has yet to read so far. Unlike `behind`, it keeps one that cannot be read.
+    unread: BTreeSet<Partition>,
     /// The audio quality of the legs since the last checkpoint.
     audio: AudioQuarters,
     /// The checkpoint that is being written. A failed write may have reached the disk, so it is repeated unchanged.
@@ -126,11 +121,10 @@ impl ReportState {
         }
         let mut newest_at = watermark.and_then(|it| it.newest_at);
         let mut fact_count = watermark.map_or(0, |it| it.fact_count);
-        let foreign = self.is_foreign(partition);
         for event in &delivered.outcome.facts {
             newest_at = newest_at.max(Some(event.meta.occurred_at));
             fact_count += 1;
-            if let Some(contact_id) = event.fact.contact().filter(|_| !foreign) {
+            if let Some(contact_id) = event.fact.contact() {
                 // The first fact of a stream cannot concern an evicted contact.
                 if F::RECALLS && event.meta.sequence > 1 {
                     self.recall(contact_id);
@@ -140,20 +134,13 @@ impl ReportState {
                 self.changed.contacts.insert(contact_id.clone());
             }
         }
-        if foreign {
-            F::fold_foreign(self, &delivered.outcome);
-        } else {
-            F::fold(self, &delivered.outcome);
-        }
+        F::fold(self, &delivered.outcome);
         let position = delivered.position;
-        self.watermarks
-            .insert(partition, Watermark { position, fence: fence.clone(), newest_at, fact_count, foreign });
+        self.watermarks.insert(
+            partition,
+            Watermark { position, fence: fence.clone(), newest_at, fact_count, foreign: false },
+        );
         self.changed.partitions.insert(partition);
-    }
-
-    /// Whether another process reports the contacts of a partition, so that only timesheets read it.
-    fn is_foreign(&self, (log, cell): Partition) -> bool {
-        log == LogName::Contacts && !self.cells.is_empty() && !self.cells.contains(&cell.0)
     }
 
     /// Whether a log has more than [`trunkline_work::BACKLOG_MAX`] halves of work whose other halves the cell's other log has yet to read.
@@ -194,16 +181,21 @@ impl ReportState {
     /// Marks these partitions as not caught up yet.
     pub fn follow(&mut self, partitions: impl IntoIterator<Item = Partition>) {
         self.behind = partitions.into_iter().collect();
+        self.unread = self
+            .behind
+            .iter()
+            .copied()
+            .filter(|it| matches!(it.0, LogName::Contacts | LogName::Agents))
+            .collect();
+        self.incomplete |= self.watermarks.is_empty();
     }
 
-    /// Sets the cells whose contacts it reports; all of them when empty.
-    pub fn report_cells(&mut self, cells: &[u32]) {
-        self.cells = cells.to_vec();
-    }
-
-    /// Whether it has read contacts only for timesheets that it must report now.
-    pub fn lacks_contacts(&self) -> bool {
-        self.watermarks.iter().any(|(partition, mark)| mark.foreign && !self.is_foreign(*partition))
+    pub fn read_to_end(&mut self, partition: Partition) {
+        self.caught_up(partition);
+        self.unread.remove(&partition);
+        if self.unread.is_empty() && std::mem::take(&mut self.incomplete) {
+            self.changed.partitions.extend(self.watermarks.keys());
+        }
     }
 
     /// Marks a partition as caught up, or as unreadable for now.
@@ -216,32 +208,11 @@ impl ReportState {
         !self.behind.is_empty()
     }
 
-    /// Whether the directory log may define companies and queues that this book does not know yet, as after a restart.
-    pub fn lacks_definitions(&self) -> bool {
-        self.behind.iter().any(|(log, _)| *log == LogName::Directory)
-    }
-
-    /// Takes over another book's directory state, which would otherwise be folded from the start of its log.
-    pub fn take_definitions(&mut self, other: &mut ReportState) {
-        self.directory = std::mem::take(&mut other.directory);
-        self.agent_numbers = std::mem::take(&mut other.agent_numbers);
-        self.reporting.definitions = std::mem::take(&mut other.reporting.definitions);
-        let marks = other.watermarks.iter().filter(|((log, _), _)| *log == LogName::Directory);
-        self.watermarks.extend(marks.map(|(partition, mark)| (*partition, mark.clone())));
-    }
-
-    /// The numbers that companies see instead of agents' names; `None` when the operator shows the names.
-    pub fn agent_numbers(&self, now: Timestamp) -> Option<&AgentNumbers> {
-        let unnamed = self.directory.operator(now).is_some_and(|it| it.agents_unnamed);
-        unnamed.then_some(&self.agent_numbers)
-    }
-
     /// The event time that the logs with facts about contacts have reached. A log that has caught up does not hold it back.
     fn heard_to(&self) -> Timestamp {
         let newest_at = self.reporting.contacts.newest_at().unwrap_or_default();
         let at = |it: &Partition| self.watermarks.get(it).and_then(|mark| mark.newest_at);
-        let behind = self.behind.iter().filter(|(log, _)| *log != LogName::Directory);
-        behind.map(|it| at(it).unwrap_or(Timestamp(i64::MIN))).fold(newest_at, Timestamp::min)
+        self.behind.iter().map(|it| at(it).unwrap_or(Timestamp(i64::MIN))).fold(newest_at, Timestamp::min)
     }
 
     /// Restores a stored contact that belongs in memory.
@@ -265,7 +236,7 @@ impl ReportState {
         let mut clocks = agents.fold.clocks(partition.1);
         match partition.0 {
             LogName::Contacts => {
-                contacts.restore_newest_at(mark.newest_at.filter(|_| !mark.foreign));
+                contacts.restore_newest_at(mark.newest_at);
                 clocks.contacts = clock.unwrap_or_default();
             }
             LogName::Agents => {
@@ -285,27 +256,6 @@ impl ReportState {
             LogName::Agents => Some(clocks.agents),
             _ => None,
         }
-    }
-
-    /// Each company's retention limits. A removed company keeps its last limits.
-    pub fn kept(&self, now: Timestamp) -> Vec<(CompanyId, RetentionDays)> {
-        let since = |days: u32| (days > 0).then(|| day_of(now) - i32::try_from(days).unwrap_or(i32::MAX));
-        let kept = |company: &Company| {
-            let (callers_since, contacts_since) =
-                (company.personal_data_kept_from(now).map(day_of), since(company.contact_day_count));
-            (company.company_id.clone(), RetentionDays { callers_since, contacts_since })
-        };
-        self.directory
-            .last_companies(now)
-            .filter(|company| !company.recordings_held)
-            .map(kept)
-            .filter(|(_, kept)| *kept != RetentionDays::default())
-            .collect()
-    }
-
-    /// Facts folded, of all logs.
-    pub fn fact_count(&self) -> u64 {
-        self.watermarks.values().map(|it| it.fact_count).sum()
     }
 
     /// What agents did for a contact in memory, as reports count it.
@@ -363,7 +313,7 @@ impl ReportState {
         if partitions.is_empty() && contacts.is_empty() && !self.crowded {
             return None;
         }
-        let mut checkpoint = Checkpoint::default();
+        let mut checkpoint = Checkpoint { incomplete: self.incomplete, ..Checkpoint::default() };
         let over = {
             let finished = self.reporting.agents.finished();
             checkpoint.orphans = self.orphans(&finished);
@@ -400,8 +350,7 @@ impl ReportState {
         checkpoint.quarters = self.reporting.agents.take_quarters();
         checkpoint.audio = std::mem::take(&mut self.audio);
         for partition in partitions {
-            // The directory is folded again at each start.
-            if let Some(it) = self.watermarks.get(&partition).filter(|_| partition.0 != LogName::Directory) {
+            if let Some(it) = self.watermarks.get(&partition) {
                 checkpoint.marks.push((partition, WatermarkRow::new(it, self.clock(partition))));
             }
         }
@@ -440,15 +389,12 @@ impl ReportState {
         self.store.is_some() && !self.refused && self.reporting.agents.quarters().len() >= QUARTER_COUNT_MAX
     }
 
-    /// Work that ended an hour ago for contacts that never appeared here: another process reports them.
+    /// Work that ended an hour ago for contacts that never appeared.
     fn orphans(&self, finished: impl Fn(&ContactId) -> bool) -> Vec<(ContactId, StoredContact)> {
         let Reporting { contacts, agents, .. } = &self.reporting;
         let newest_at = agents.newest_at().unwrap_or_default();
         // Imported work is old when it is read, and its contact may be in the part of the log that is not read yet.
-        let awaited = |(_, cell, _): &RecordRef| {
-            let partition = (LogName::Contacts, *cell);
-            self.behind.contains(&partition) && !self.is_foreign(partition)
-        };
+        let awaited = |(_, cell, _): &RecordRef| self.behind.contains(&(LogName::Contacts, *cell));
         let orphan = |(contact_id, work): &(&ContactId, &ContactWork)| {
             contacts.get(contact_id).is_none()
                 && work

@@ -22,6 +22,7 @@ pub struct CatchUp(Arc<CatchUpInner>);
 
 struct CatchUpInner {
     component: Component,
+    partitions: Vec<Partition>,
     /// Whether reports are answered from another book meanwhile, or from this one as it was a moment ago.
     beside: bool,
     behind: Mutex<CatchUpProgress>,
@@ -70,9 +71,9 @@ impl CatchUp {
     }
 
     fn begun(component: Component, partitions: impl IntoIterator<Item = Partition>, beside: bool) -> Self {
-        let now = Instant::now();
+        let (now, partitions) = (Instant::now(), Vec::from_iter(partitions));
         let behind = CatchUpProgress {
-            partitions: partitions.into_iter().map(|it| (it, Timestamp(i64::MIN))).collect(),
+            partitions: partitions.iter().map(|it| (*it, Timestamp(i64::MIN))).collect(),
             stopped: BTreeSet::new(),
             hurried: BTreeSet::new(),
             ways: BTreeMap::new(),
@@ -80,11 +81,30 @@ impl CatchUp {
             fact_count: 0,
             told: now,
         };
-        Self(Arc::new(CatchUpInner { component, beside, behind: Mutex::new(behind), moved: Notify::new() }))
+        Self(Arc::new(CatchUpInner {
+            component,
+            partitions,
+            beside,
+            behind: Mutex::new(behind),
+            moved: Notify::new(),
+        }))
     }
 
     fn behind(&self) -> MutexGuard<'_, CatchUpProgress> {
         self.0.behind.lock()
+    }
+
+    /// All that are folded, behind or not.
+    pub fn partitions(&self) -> &[Partition] {
+        &self.0.partitions
+    }
+
+    pub fn has_several_cells(&self) -> bool {
+        self.0.partitions.windows(2).any(|pair| pair[0].1 != pair[1].1)
+    }
+
+    pub fn is_beside(&self) -> bool {
+        self.0.beside
     }
 
     /// A description of the progress, while any partition is behind.
@@ -130,7 +150,7 @@ impl CatchUp {
                 *now = position.0.clamp(*now, *to);
             }
             behind.fact_count += fact_count as u64;
-            // The partitions of a cell that was added later are read without the process becoming unready.
+            // A partition that is read again after a failure is no longer among them.
             if !behind.partitions.is_empty() && behind.told.elapsed() >= Duration::from_secs(1) {
                 behind.told = Instant::now();
                 let slowest = behind.partitions.values().min().copied().unwrap_or(at);
@@ -166,7 +186,8 @@ impl CatchUp {
         let was_stopped = behind.stopped.remove(&partition);
         if (was_behind || was_stopped) && behind.partitions.is_empty() && behind.stopped.is_empty() {
             let (fact_count, secs) = (behind.fact_count, behind.began.elapsed().as_secs_f64());
-            tracing::info!(fact_count, secs, "reports have caught up with the logs");
+            let cell = Some(partition.1.0).filter(|_| !self.has_several_cells());
+            tracing::info!(cell, fact_count, secs, "reports have caught up with the logs");
             self.0.component.ready();
         }
         drop(behind);
@@ -182,25 +203,5 @@ impl CatchUp {
         self.0.component.not_ready(format!("{log}/{cell} cannot be read: {error}"));
         drop(behind);
         self.0.moved.notify_waiters();
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use trunkline_model::vocabulary::{Cell, LogName};
-    use trunkline_runtime::health::Health;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn a_cell_that_is_added_leaves_the_process_ready() {
-        let (health, first, added) = (Health::new(), (LogName::Agents, Cell(0)), (LogName::Agents, Cell(1)));
-        let catch_up = CatchUp::new(health.component("reporting"), [first]);
-        catch_up.caught_up(first);
-        catch_up.behind().told -= Duration::from_secs(2);
-        catch_up.sets_out(added, None, Position(4));
-        catch_up.advanced(added, Position(3), Timestamp(1), 1).await;
-        catch_up.caught_up(added);
-        assert!(health.ready(), "{:?}", health.reasons());
     }
 }

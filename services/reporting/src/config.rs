@@ -1,8 +1,9 @@
 //! The settings of reporting.
 
+use std::time::Duration;
+
 use serde::Deserialize;
-use trunkline_directory_rules::Directory;
-use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::config::within;
 
 use crate::exports::ExportsConfig;
@@ -11,11 +12,10 @@ use crate::exports::ExportsConfig;
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct ReportingConfig {
-    /// How often what was folded is stored, in milliseconds: 50 to 60,000. After a crash at most this much is folded
-    /// again from the logs.
+    /// How often what was folded is stored, in milliseconds: 50 to 60,000. It is multiplied by the number of cells, up to 8. After a
+    /// crash at most this much is folded again from the logs.
     pub checkpoint_every_ms: u64,
-    /// The cells whose companies this process reports; all of them when empty. It keeps no contacts of other cells. For a company that
-    /// has moved, it must name the former cells too.
+    /// The cells that this process follows. When empty, it gets its share of all cells.
     pub cells: Vec<u32>,
     /// The report store is copied to the archive after so many new records, 1 to 1,000,000,000. A process on an empty disk begins with
     /// the copy.
@@ -36,14 +36,13 @@ impl Default for ReportingConfig {
 }
 
 impl ReportingConfig {
-    /// Whether this process reports the companies of a cell.
+    /// Whether this process may follow a cell.
     pub(crate) fn serves(&self, cell: Cell) -> bool {
         self.cells.is_empty() || self.cells.contains(&cell.0)
     }
 
-    /// Whether this process has a company's whole history, which is in every cell that the company has been in.
-    pub(crate) fn reports(&self, directory: &Directory, company_id: &CompanyId, now: Timestamp) -> bool {
-        self.cells.is_empty() || directory.cells_of(company_id, now).into_iter().all(|cell| self.serves(cell))
+    pub(crate) fn checkpoint_every(&self) -> Duration {
+        Duration::from_millis(self.checkpoint_every_ms)
     }
 
     /// Checks everything that can be checked before a socket opens.

@@ -5,16 +5,13 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
-use trunkline_model::facts::{
-    AgentFact, BillingFact, ContactFact, DirectoryFact, LogFact, Outcome, Recorded, RoutingFact,
-};
-use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, LogFact, Outcome, Recorded, RoutingFact};
+use trunkline_model::vocabulary::{Cell, Position};
 use trunkline_reporting_rules::INTERVAL;
 use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
-use trunkline_runtime_host::snapshots::begin_directory;
 use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime_log::{FenceState, LogError, Pace, ReadFrom, SharedLog};
+use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
 
 use crate::book::{Folded, Partition, ReportState};
 use crate::catch_up::CatchUp;
@@ -36,10 +33,21 @@ struct FollowedState {
     book: Mutex<ReportState>,
     /// Locked before the book.
     writer: Mutex<()>,
+    /// The progress of its folds.
+    folds: Mutex<Option<CatchUp>>,
     /// A fold waits for a checkpoint.
     wanted: Notify,
     /// A checkpoint was written, or could not be.
     written: Notify,
+}
+
+/// How well a book can answer.
+pub enum Freshness {
+    Current,
+    /// It is catching up, or cannot read a log, and answers as of an earlier moment.
+    Stale,
+    /// Its store has never caught up. With its progress, if the process waits for it to become ready.
+    Incomplete(Option<String>),
 }
 
 impl SharedBook {
@@ -50,6 +58,29 @@ impl SharedBook {
     /// Locks the book. A panic under the lock has already stopped the process's task group.
     pub fn lock(&self) -> MutexGuard<'_, ReportState> {
         self.0.book.lock()
+    }
+
+    /// Notes that folds begin.
+    pub fn follow(&self, catch_up: &CatchUp) {
+        self.lock().follow(catch_up.partitions().iter().copied());
+        *self.0.folds.lock() = Some(catch_up.clone());
+    }
+
+    pub fn freshness(&self) -> Freshness {
+        if self.is_current() {
+            Freshness::Current
+        } else if self.lock().incomplete {
+            Freshness::Incomplete(
+                self.0.folds.lock().as_ref().filter(|it| !it.is_beside()).and_then(CatchUp::progress),
+            )
+        } else {
+            Freshness::Stale
+        }
+    }
+
+    /// Does not wait for the book's lock.
+    pub fn is_current(&self) -> bool {
+        self.0.folds.lock().as_ref().is_some_and(|it| it.progress().is_none() && !it.any_stopped())
     }
 
     /// Excludes checkpoints and the switch to another store. Taken on the blocking thread that does the work, because that thread
@@ -111,9 +142,6 @@ async fn read<F: Folded + Traced>(
     telemetry: &Telemetry,
 ) -> Result<(), LogError> {
     let partition = (F::LOG, cell);
-    if F::LOG == LogName::Directory && !book.lock().watermarks.contains_key(&partition) {
-        Box::pin(begin_with_snapshot(log, partition, book)).await?;
-    }
     let saved = book.lock().watermarks.get(&partition).map(|it| (it.position, it.fence.clone()));
     let mut reader = match saved {
         Some((position, fence)) => FactReader::<F>::open_at(log, cell, position, fence).await?,
@@ -130,7 +158,7 @@ async fn read<F: Folded + Traced>(
     if let Some(end) = log.end(F::LOG, cell).await? {
         catch_up.sets_out(partition, reader.position(), end);
         while let Some(delivered) = reader.next_to(end).await? {
-            if log.cell_count() > 1 && F::is_early(&book.lock(), &delivered.outcome) {
+            if catch_up.has_several_cells() && F::is_early(&book.lock(), &delivered.outcome) {
                 // The other partitions wait for the slowest one, so this one tells them how far to read.
                 let at = delivered.outcome.facts.iter().map(|event| event.meta.occurred_at).max();
                 catch_up.advanced(partition, delivered.position, at.unwrap_or_default(), 0).await;
@@ -148,13 +176,13 @@ async fn read<F: Folded + Traced>(
             await_other_half(book, catch_up, partition).await;
         }
     }
-    book.lock().caught_up(partition);
+    book.lock().read_to_end(partition);
     catch_up.caught_up(partition);
     // Reports can tolerate half a second of lag.
     reader.pace(Pace::Background);
     loop {
         let delivered = reader.next().await?;
-        if log.cell_count() > 1 && F::is_early(&book.lock(), &delivered.outcome) {
+        if catch_up.has_several_cells() && F::is_early(&book.lock(), &delivered.outcome) {
             catch_up.done().await;
             await_former_cell(book, catch_up, &delivered.outcome).await;
         }
@@ -168,28 +196,7 @@ async fn read<F: Folded + Traced>(
     }
 }
 
-/// Folds the directory's snapshot into a book of its own, so that `book` never holds a part of it.
-async fn begin_with_snapshot(
-    log: &SharedLog,
-    partition: Partition,
-    book: &SharedBook,
-) -> Result<(), LogError> {
-    let (mut begun, mut fact_count) = (ReportState::default(), 0);
-    let marks = begin_directory(log, &mut |record| {
-        // The directory is one stream, so a fact's number also counts the expired facts before it.
-        fact_count = record.outcome.facts.last().map_or(fact_count, |it| it.meta.sequence);
-        begun.take(partition.1, &record, &FenceState::new());
-    })
-    .await?;
-    if let (Some(mark), Some(watermark)) = (marks.0.get(&partition), begun.watermarks.get_mut(&partition)) {
-        (watermark.position, watermark.fence) = (mark.position, mark.fence.clone());
-        watermark.fact_count = fact_count;
-        book.lock().take_definitions(&mut begun);
-    }
-    Ok(())
-}
-
-/// Waits until the facts that precede a moved agent's sign-in are folded from the former cell: a timesheet drops facts that come
+/// For a store of several cells. Waits until the facts that precede a moved agent's sign-in are folded from the former cell: a timesheet drops facts that come
 /// out of order. If every partition can be read and they do not come, the log has lost them.
 async fn await_former_cell<F: Folded>(book: &SharedBook, catch_up: &CatchUp, outcome: &Outcome<F>) {
     let began = Instant::now();
@@ -220,7 +227,6 @@ pub trait Traced: LogFact {
 }
 
 impl Traced for AgentFact {}
-impl Traced for DirectoryFact {}
 impl Traced for RoutingFact {}
 impl Traced for BillingFact {}
 
@@ -298,6 +304,31 @@ mod tests {
         [first, second].iter().for_each(tokio::task::JoinHandle::abort);
         let work = &book.lock().reporting.agents;
         assert_eq!((work.work.contacts().count(), work.fold.contacts().len()), (CALL_COUNT, 0));
+    }
+
+    #[tokio::test]
+    async fn a_store_that_has_never_caught_up_answers_neither_in_an_outage_nor_after_a_restart() {
+        let (dir, all) = (tempfile::tempdir().unwrap(), crate::folds::partitions(Cell(0)));
+        let outcome = samples::record(0, 0, [signed_in(&id("agt_a"))]);
+        let record =
+            trunkline_model::facts::Delivered { position: Position(0), lane: String::new(), outcome };
+        for (readable, incomplete) in [(false, true), (false, true), (true, false), (false, false)] {
+            let (store, book) = Store::open(&dir.path().join("store.redb")).unwrap();
+            let (book, catch_up) =
+                (SharedBook::new(book), CatchUp::new(Health::new().component("reporting"), all));
+            book.follow(&catch_up);
+            book.lock().take(Cell(0), &record, &trunkline_runtime_log::FenceState::new());
+            for (log, cell) in all {
+                if readable {
+                    book.lock().read_to_end((log, cell));
+                }
+                book.lock().caught_up((log, cell));
+                catch_up.stopped((log, cell), &LogError::Closed { log, cell });
+            }
+            assert_eq!(matches!(book.freshness(), Freshness::Incomplete(_)), incomplete);
+            store_now(&book).await.unwrap();
+            store.file.close();
+        }
     }
 
     /// Agents of a year ago have booked 90,000 quarter-hours, which are read within a moment.

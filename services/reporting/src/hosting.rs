@@ -1,59 +1,128 @@
-//! Reporting's part in the hosting of its store ([`DatabaseHost`]).
+//! Reporting's part in the hosting of a cell's store ([`DatabaseHost`]).
 //!
 //! If the store cannot be written, for example on a full disk, reports still come from the book and from what was stored before.
 //! The book keeps the changes until the store takes them.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use trunkline_model::vocabulary::Timestamp;
+use trunkline_model::vocabulary::{Cell, Timestamp};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::files::rename_into_place;
-use trunkline_runtime::health::Component;
+use trunkline_runtime::health::{Component, Health};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::database::DatabaseFile;
 use trunkline_runtime_host::database::admin::is_rebuilding;
 use trunkline_runtime_host::database::host::{DatabaseHost, DatabaseService, DatabaseSpec};
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::history::recoveries;
+use trunkline_runtime_log::{LogError, SharedLog};
 
+use crate::book::ReportState;
 use crate::catch_up::CatchUp;
+use crate::configuration::SharedConfiguration;
 use crate::folds::{Folds, partitions};
 use crate::follow::SharedBook;
 use crate::store::{DatabaseError, ReportSchema, RetentionDays, Store, day_of};
-use crate::{ReportingConfig, ReportingError, rebuild};
+use crate::{ReportingConfig, ReportingError, rebuild, store_path};
 
 /// How often the companies' retention is applied.
 const RETENTION_EVERY: Duration = Duration::from_secs(600);
 
-/// The name of the store's copies. A process that reports only some cells has them in the name, as `reporting-1-3`.
-pub(crate) fn copy_name(config: &ReportingConfig) -> String {
-    let cells: String = config.cells.iter().map(|cell| format!("-{cell}")).collect();
-    format!("reporting{cells}")
+/// A checkpoint has a fixed cost, so the stores of up to this many cells share one rate of checkpoints.
+const CHECKPOINT_SHARES_MAX: u32 = 8;
+
+/// In a cluster of several cells, the copies `reporting` and `reporting-1` may be those of an earlier release, with all cells.
+pub(crate) fn copy_name(cell: Cell, cell_count: u32) -> String {
+    if cell_count == 1 { "reporting".to_owned() } else { format!("reporting-cell-{cell}") }
+}
+
+/// The health components of one cell.
+pub(crate) struct CellHealth {
+    pub folds: Component,
+    store: Component,
+    rebuild: Component,
+}
+
+impl CellHealth {
+    /// Called once for each cell.
+    pub fn new(health: &Health, cell: Cell) -> Self {
+        let prefix = if cell == Cell(0) { "reporting".to_owned() } else { format!("reporting/{cell}") };
+        let [folds, store, rebuild] =
+            ["", "/store", "/rebuild"].map(|part| health.component(format!("{prefix}{part}").leak()));
+        [&store, &rebuild].into_iter().for_each(Component::ready);
+        Self { folds, store, rebuild }
+    }
+
+    pub fn clear(&self) {
+        [&self.folds, &self.store, &self.rebuild].into_iter().for_each(Component::ready);
+    }
 }
 
 pub(crate) async fn host(
     platform: &Platform,
     config: &ReportingConfig,
-    shutdown: &Shutdown,
-    path: PathBuf,
+    tasks: &Shutdown,
+    cell: Cell,
+    health: &CellHealth,
 ) -> DatabaseHost {
+    let cell_count = platform.log.cell_count();
     let spec = DatabaseSpec {
-        path,
-        cell: None,
-        copy_name: copy_name(config),
+        path: store_path(&platform.data_dir, cell),
+        cell: Some(cell),
+        copy_name: copy_name(cell, cell_count),
         copy_every_count: config.copy_every_count,
-        checkpoint_every: Duration::from_millis(config.checkpoint_every_ms),
-        health: platform.health.component("reporting/store"),
-        rebuild_health: platform.health.component("reporting/rebuild"),
+        checkpoint_every: config.checkpoint_every() * cell_count.min(CHECKPOINT_SHARES_MAX),
+        health: health.store.clone(),
+        rebuild_health: health.rebuild.clone(),
     };
-    DatabaseHost::prepare::<ReportSchema>(platform, shutdown, spec).await
+    DatabaseHost::prepare::<ReportSchema>(platform, tasks, spec).await
+}
+
+/// Opens a cell's store. One with records that the cell's logs lack is replaced by an empty one.
+pub(crate) async fn open(
+    log: &SharedLog,
+    cell: Cell,
+    path: &Path,
+) -> Result<(Store, ReportState), ReportingError> {
+    let path = path.to_owned();
+    let (store, book) = blocking(move || Store::open_or_quarantine(&path)).await?;
+    if book.watermarks.iter().any(|((_, of), mark)| *of != cell || mark.foreign) {
+        tracing::warn!(%cell, "report store is not of this cell alone; it is set aside and rebuilt");
+    } else if is_ahead(log, &book).await? {
+        tracing::warn!(%cell, "report store is ahead of the log; it is set aside and rebuilt");
+    } else {
+        return Ok((store, book));
+    }
+    drop(book);
+    Ok(blocking(move || store.begin_anew()).await?)
+}
+
+/// Whether a book was folded from records that the logs lack.
+pub(crate) async fn is_ahead(log: &SharedLog, book: &ReportState) -> Result<bool, LogError> {
+    let recoveries = if book.watermarks.is_empty() { Vec::new() } else { recoveries(log).await? };
+    for ((name, cell), watermark) in &book.watermarks {
+        let known = cell.0 < log.cell_count();
+        let end = if known { log.end(*name, *cell).await? } else { None };
+        let lost =
+            recoveries.iter().any(|it| it.outdates(*name, *cell, watermark.position, &watermark.fence));
+        if lost || end < Some(watermark.position) {
+            tracing::info!(log = %name, %cell, stored = %watermark.position, "the log lacks a record of the report store");
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 pub(crate) struct HostedReports {
     pub platform: Platform,
-    pub config: ReportingConfig,
-    pub shutdown: Shutdown,
+    pub cell: Cell,
+    pub configuration: SharedConfiguration,
+    /// The time between checkpoints while it catches up. Only a checkpoint frees the memory of ended contacts.
+    pub catch_up_checkpoint_every: Duration,
+    /// Ends when the cell is closed.
+    pub tasks: Shutdown,
     pub component: Component,
     /// Shared with all request handlers. Its content is replaced together with the store.
     pub book: SharedBook,
@@ -88,8 +157,7 @@ impl HostedReports {
     }
 
     async fn apply_retention(&self) -> Result<(), DatabaseError> {
-        let (book, now) = (self.book.clone(), self.platform.clock.now());
-        let mut companies = blocking(move || Ok(book.lock().kept(now))).await?;
+        let mut companies = self.configuration.get().kept(self.platform.clock.now());
         for erasure in self.platform.keys.erasures() {
             if let Some(company_id) = erasure.company_id.parse().ok().filter(|_| erasure.everyone) {
                 let callers_since = Some(day_of(Timestamp(erasure.erased_at_ms)));
@@ -131,12 +199,16 @@ impl DatabaseService for HostedReports {
     }
 
     async fn checkpoint_wanted(&self) {
-        self.book.checkpoint_wanted().await;
+        if self.book.is_current() {
+            self.book.checkpoint_wanted().await;
+        } else {
+            let _ = tokio::time::timeout(self.catch_up_checkpoint_every, self.book.checkpoint_wanted()).await;
+        }
     }
 
     async fn maintain(&self) {
         // The limits are in the directory, which is folded again at each start.
-        if self.catch_up().progress().is_some() {
+        if !self.configuration.is_current() || self.catch_up().progress().is_some() {
             return;
         }
         let erasure_count = self.platform.keys.erasures().len();
@@ -157,7 +229,7 @@ impl DatabaseService for HostedReports {
     async fn rebuild(&self, path: &Path, progress: &Component) -> Result<(), ReportingError> {
         self.catch_up().done().await;
         progress.ready_with("begins");
-        rebuild::build(&self.platform, &self.config, &self.shutdown, path, progress).await
+        rebuild::build(&self.platform, self.cell, &self.tasks, path, progress).await
     }
 
     async fn switch(&self, rebuilt: &Path) -> Result<(), DatabaseError> {
@@ -167,24 +239,20 @@ impl DatabaseService for HostedReports {
         }
         // The old store answers from its open file until the new one is loaded.
         let (rebuilt, path) = (rebuilt.to_owned(), self.file().path().to_owned());
-        let partitions = partitions(&self.platform.log, &self.config);
         let old_count = self.book.lock().record_count();
-        let (shared, followed, cells) = (self.book.clone(), partitions.clone(), self.config.cells.clone());
+        let (shared, partitions) = (self.book.clone(), partitions(self.cell));
         let store = blocking(move || {
             let _writer = shared.writer();
             rename_into_place(&rebuilt, &path).map_err(|error| DatabaseError::file(&path, error))?;
             let (store, mut book) = Store::open_or_quarantine(&path)?;
-            book.follow(followed);
-            book.report_cells(&cells);
-            let mut old = shared.lock();
-            book.take_definitions(&mut old);
-            *old = book;
+            book.follow(partitions);
+            *shared.lock() = book;
             Ok(store)
         })
         .await?;
         self.file().close();
         let catch_up = CatchUp::beside(self.component.clone(), partitions);
-        let folds = Folds::begin(&self.platform, &self.config, &self.shutdown, &self.book, &catch_up);
+        let folds = Folds::begin(&self.platform, &self.tasks, &self.book, &catch_up);
         let mut active = self.active.lock();
         let replaced_count = active.replaced_count + old_count;
         *active = ActiveStore { replaced_count, ..ActiveStore::new(store, catch_up, folds) };

@@ -6,16 +6,16 @@
 use std::path::Path;
 use std::time::Duration;
 
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::platform::Platform;
 
+use crate::ReportingError;
 use crate::catch_up::CatchUp;
 use crate::folds::{Folds, partitions};
 use crate::follow::SharedBook;
-use crate::hosting::{blocking, store_now};
-use crate::store::Store;
-use crate::{ReportingConfig, ReportingError, up_to_date};
+use crate::hosting::{blocking, open, store_now};
 
 /// How often what was folded is stored.
 const STORE_EVERY: Duration = Duration::from_millis(500);
@@ -26,19 +26,15 @@ const STORE_EVERY: Duration = Duration::from_millis(500);
 /// When the new store cannot be made or written. What it has is kept for the next attempt.
 pub(crate) async fn build(
     platform: &Platform,
-    config: &ReportingConfig,
-    process: &Shutdown,
+    cell: Cell,
+    tasks: &Shutdown,
     path: &Path,
     component: &Component,
 ) -> Result<(), ReportingError> {
-    let path = path.to_owned();
-    let (store, book) = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
-    let (store, mut book) = up_to_date(&platform.log, config, store, book).await?;
-    let partitions = partitions(&platform.log, config);
-    book.follow(partitions.iter().copied());
+    let (store, book) = open(&platform.log, cell, path).await?;
     let book = SharedBook::new(book);
-    let catch_up = CatchUp::beside(component.clone(), partitions);
-    let folds = Folds::begin(platform, config, process, &book, &catch_up);
+    let catch_up = CatchUp::beside(component.clone(), partitions(cell));
+    let folds = Folds::begin(platform, tasks, &book, &catch_up);
     let built = async {
         // Without a partition that cannot be read now, the new store would be worse than the old one.
         while catch_up.progress().is_some() || catch_up.any_stopped() {

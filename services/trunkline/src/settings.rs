@@ -96,7 +96,7 @@ pub(crate) struct ProcessSection {
     pub grpc_ip: IpAddr,
     /// How long the drain may take, in ms. On an overloaded machine it may take up to ten times as long.
     pub drain_ms_max: u64,
-    /// How many processes of routing, billing, channels, dialler or quality follow a cell beside its owner, in a cluster of several cells.
+    /// How many processes of routing, billing, reporting, channels, dialler or quality follow a cell beside its owner, in a cluster of several cells.
     /// Give all processes of a service the same value.
     pub standby_count: usize,
     /// The networks from which people need no operator's key for what changes something over gRPC, as `10.1.0.0/16`. This

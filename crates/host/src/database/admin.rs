@@ -139,18 +139,7 @@ pub struct DatabaseAdmin {
 }
 
 impl DatabaseAdmin {
-    /// `path` and `copy_name` are those of the database's [`DatabaseSpec`](crate::database::host::DatabaseSpec).
-    pub fn new<S: Schema>(
-        platform: &Platform,
-        path: &Path,
-        copy_name: &str,
-        store: impl ServedDatabase,
-    ) -> Self {
-        let file = (path.to_owned(), copy_name.to_owned());
-        Self::of_cells::<S>(platform, move || vec![file.clone()], store)
-    }
-
-    /// For a service with a file for each cell. `files` lists the open ones.
+    /// `files` lists the open ones, as in their [`DatabaseSpec`](crate::database::host::DatabaseSpec).
     pub fn of_cells<S: Schema>(
         platform: &Platform,
         files: impl Fn() -> DatabaseFiles + Send + Sync + 'static,

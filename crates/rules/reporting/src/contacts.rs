@@ -268,15 +268,6 @@ impl Contacts {
         self.live.iter().filter_map(|contact_id| self.records.get(contact_id))
     }
 
-    /// One company's contacts with their pending callbacks, earliest due first.
-    pub fn callbacks(&self, company_id: &CompanyId) -> Vec<(&ContactRecord, &PromisedCallback)> {
-        let ours = self.live().filter(|record| record.company_id.as_ref() == Some(company_id));
-        let mut callbacks: Vec<_> =
-            ours.filter_map(|record| Some((record, record.promised.as_ref()?))).collect();
-        callbacks.sort_by_key(|(record, promised)| (promised.due_at, &record.contact_id));
-        callbacks
-    }
-
     pub fn newest_at(&self) -> Option<Timestamp> {
         self.newest_at
     }

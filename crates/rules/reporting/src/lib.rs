@@ -65,7 +65,7 @@ use trunkline_model::kernel::{Projection as _, StateHash, StateHasher};
 use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 use trunkline_work::Finished;
 
-/// Everything that is counted in one process.
+/// Everything that is counted of one or several cells.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Reporting {
     pub contacts: Contacts,
@@ -81,14 +81,6 @@ impl Reporting {
         let duplicate = self.contacts.has_folded(event);
         self.contacts.fold(event);
         if duplicate || ended { Vec::new() } else { self.agents.fold_contact(event) }
-    }
-
-    /// Applies a fact of a cell that another process reports. Timesheets need it; the contact gets no record.
-    pub fn fold_foreign_contact(&mut self, event: &Recorded<ContactFact>) -> Vec<Finished> {
-        // No record tells the sequence. A later fact of a contact that the fold has dropped is a duplicate.
-        let duplicate =
-            event.meta.sequence > 1 && !self.agents.fold.contacts().contains_key(event.fact.contact_id());
-        if duplicate { Vec::new() } else { self.agents.fold_contact(event) }
     }
 
     /// Applies a record of the agents log, without its duplicates. Returns what it has finished.
@@ -113,10 +105,24 @@ impl Reporting {
 
     /// The digest of the state: equal for equal facts, however they were interleaved or repeated.
     pub fn state_hash(&self) -> StateHash {
+        self.state_hash_with(&self.definitions)
+    }
+
+    /// The same for a cell that shares its definitions with the others.
+    pub fn state_hash_with(&self, definitions: &Definitions) -> StateHash {
         let mut hasher = StateHasher::new();
         self.contacts.hash_into(&mut hasher);
         self.agents.hash_into(&mut hasher);
-        self.definitions.hash_into(&mut hasher);
+        definitions.hash_into(&mut hasher);
         hasher.finish()
     }
+}
+
+/// The digest of a cluster, from those of its cells in their order. That of a single cell is its own.
+pub fn hash_of_cells(hashes: impl IntoIterator<Item = StateHash>) -> Option<StateHash> {
+    hashes.into_iter().reduce(|earlier, next| {
+        let mut hasher = StateHasher::new();
+        hasher.bytes(&earlier.0).bytes(&next.0);
+        hasher.finish()
+    })
 }

@@ -1,9 +1,6 @@
 //! What the records of each log change in the book.
 
-use trunkline_model::facts::{
-    AgentFact, BillingFact, ContactFact, DirectoryFact, LogFact as _, Outcome, RoutingFact,
-};
-use trunkline_model::kernel::Projection;
+use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, LogFact as _, Outcome, RoutingFact};
 use trunkline_proto::convert::WireFact;
 use trunkline_reporting_rules::{AudioTotals, INTERVAL, signs_in_early};
 use trunkline_work::Finished;
@@ -15,8 +12,6 @@ pub trait Folded: WireFact {
     /// Whether a fact may concern an evicted contact, which must then be reloaded.
     const RECALLS: bool = false;
     fn fold(_: &mut ReportState, _: &Outcome<Self>) {}
-    /// Applies a record about contacts that another process reports.
-    fn fold_foreign(_: &mut ReportState, _: &Outcome<Self>) {}
     /// Whether a record continues a stream of another partition, which has not been folded that far.
     fn is_early(_: &ReportState, _: &Outcome<Self>) -> bool {
         false
@@ -41,13 +36,6 @@ impl Folded for ContactFact {
             }
         }
     }
-
-    fn fold_foreign(book: &mut ReportState, outcome: &Outcome<Self>) {
-        for event in &outcome.facts {
-            book.changed.open_work.insert(event.fact.contact_id().clone());
-            book.changed.note(book.reporting.fold_foreign_contact(event));
-        }
-    }
 }
 
 impl Folded for AgentFact {
@@ -68,16 +56,6 @@ impl Folded for AgentFact {
             book.desks.fold(&event.fact, event.meta.occurred_at);
         }
         book.changed.note(book.reporting.fold_agents(outcome));
-    }
-}
-
-impl Folded for DirectoryFact {
-    fn fold(book: &mut ReportState, outcome: &Outcome<Self>) {
-        for event in &outcome.facts {
-            book.reporting.definitions.fold(event);
-            book.directory.fold(event);
-            book.agent_numbers.take(&event.fact);
-        }
     }
 }
 

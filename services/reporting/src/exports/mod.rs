@@ -31,7 +31,6 @@ use std::sync::Arc;
 
 use trunkline_exports::MailServer;
 use trunkline_reporting_api::v1::export_service_server::ExportServiceServer;
-use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_keys::Erasure;
@@ -47,13 +46,11 @@ use targets::Targets;
 
 const TRANSLATIONS: &str = include_str!("translations.tsv");
 
-/// Resumes the exports that an earlier process left, and returns their service. Files are written only while `caught_up` is
-/// ready: before that, reports are incomplete.
+/// Resumes the exports that an earlier process left, and returns their service.
 pub(crate) async fn start(
     config: &ExportsConfig,
     source: Arc<dyn Source>,
     platform: &Platform,
-    caught_up: Component,
     shutdown: &Shutdown,
 ) -> Result<(ExportServiceServer<ExportApi>, ExportFiles, Option<MailServer>), ExportStoreError> {
     let targets = Arc::new(Targets::new(config).map_err(ExportStoreError::Settings)?);
@@ -66,7 +63,6 @@ pub(crate) async fn start(
         source.clone(),
         BillingClient::new(platform, shutdown),
         targets.clone(),
-        caught_up,
         shutdown.clone(),
     );
     shutdown.spawn("reporting/exports", run);

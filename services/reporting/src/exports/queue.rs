@@ -59,6 +59,8 @@ pub(super) struct Progress {
     pub(super) row_count: AtomicU64,
     pub(super) day_count: AtomicU32,
     pub(super) cancelled: AtomicBool,
+    /// It waits for a cell, and lets other exports pass.
+    pub(super) paused: AtomicBool,
 }
 
 /// What is to be done now.
@@ -299,7 +301,9 @@ impl ExportQueue {
         let State { exports, schedules, running, delivering } = &mut *state;
         // Ids are in the order of time.
         for record in exports.values().filter(|it| it.outcome == Outcome::None) {
-            if running.len() >= self.limits.running_count {
+            if running.values().filter(|it| !it.paused.load(Ordering::Relaxed)).count()
+                >= self.limits.running_count
+            {
                 break;
             }
             if !running.contains_key(&record.export_id) {
@@ -374,7 +378,7 @@ impl ExportQueue {
         Ok(())
     }
 
-    /// Records the outcome of writing a file. `None` means that the process is stopping; the next one restarts the file.
+    /// Records the outcome of writing a file. After `None` the file is begun again, by this process or the next.
     pub(super) fn written(
         &self,
         export_id: &str,
@@ -382,6 +386,7 @@ impl ExportQueue {
     ) -> Result<(), ExportStoreError> {
         let mut state = self.state();
         state.running.remove(export_id);
+        self.changed.notify_one();
         let Some(mut record) = state.exports.get(export_id).cloned() else {
             // Deleted meanwhile.
             return self.store.remove_file(export_id);
@@ -394,7 +399,6 @@ impl ExportQueue {
         };
         self.store.put(&record)?;
         state.exports.insert(export_id.to_owned(), record);
-        self.changed.notify_one();
         Ok(())
     }
 

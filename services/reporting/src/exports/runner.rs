@@ -12,19 +12,21 @@ use trunkline_model::vocabulary::CompanyId;
 use trunkline_reporting_rules::StepSpan;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::files::rename_into_place;
-use trunkline_runtime::health::Component;
+use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 
 use super::amounts::{BillingClient, ContactAmounts};
 use super::layout::Layout;
 use super::queue::{Due, ExportQueue, Progress};
 use super::record::{ExportRecord, ExportRequest, ExportTable};
-use super::source::Source;
+use super::source::{ExportFailure, Source};
 use super::tables;
 use super::targets::Targets;
 
 /// The interval for checking whether reports have caught up, and for retrying after a disk error.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
+/// The pause of an export that could not read a cell.
+const CELL_PAUSE: Duration = Duration::from_secs(5);
 
 /// Runs until shutdown. Files that are incomplete by then are restarted at the next start.
 pub(super) async fn run(
@@ -32,14 +34,13 @@ pub(super) async fn run(
     source: Arc<dyn Source>,
     billing: BillingClient,
     targets: Arc<Targets>,
-    caught_up: Component,
     shutdown: Shutdown,
 ) {
     let (mut writers, mut couriers) = (JoinSet::new(), JoinSet::new());
     let mut under_way: Vec<Arc<Progress>> = Vec::new();
     let clock = desk.clock();
     while !shutdown.is_begun() {
-        let due = if caught_up.is_ready() { due(&desk).await } else { None };
+        let due = if source.has_caught_up() { due(&desk).await } else { None };
         let looked = due.is_some();
         let Due { write, deliver, next_at } = due.unwrap_or_default();
         under_way.retain(|it| Arc::strong_count(it) > 1);
@@ -96,21 +97,32 @@ async fn write_one(
     shutdown: Shutdown,
 ) {
     let export_id = record.export_id.clone();
-    let (path, partial) = desk.places(&export_id);
-    let bytes_max = desk.bytes_max();
+    let ((path, partial), bytes_max) = (desk.places(&export_id), desk.bytes_max());
+    let counts = progress.clone();
     let written = tokio::task::spawn_blocking(move || {
-        let written = write(&*source, &billing, &record.order, &partial, &progress, bytes_max);
-        let written = written
-            .and_then(|it| rename_into_place(&partial, &path).map(|()| it).map_err(|it| it.to_string()));
+        let written = write(&*source, &billing, &record.order, &partial, &counts, bytes_max);
+        let written = written.and_then(|it| {
+            rename_into_place(&partial, &path).map(|()| it).map_err(|it| it.to_string().into())
+        });
         let _ = std::fs::remove_file(&partial);
-        // During shutdown, the store may be closed first.
-        let complete = !progress.cancelled.load(Ordering::Relaxed) && !shutdown.is_begun();
-        complete.then_some(written)
+        written
     });
     let written = written.await.unwrap_or_else(|error| {
         tracing::error!(export_id, %error, "export ended by a panic");
-        Some(Err("the export failed by an error of this program".to_owned()))
+        Err("the export failed by an error of this program".to_owned().into())
     });
+    let written = match written {
+        // During shutdown, the store may be closed first.
+        _ if progress.cancelled.load(Ordering::Relaxed) || shutdown.is_begun() => None,
+        Err(ExportFailure { reason, transient: true }) => {
+            tracing::warn!(export_id, reason, "export waits for a cell, and then begins again");
+            progress.paused.store(true, Ordering::Relaxed);
+            desk.changed.notify_one();
+            Backoff::fixed(CELL_PAUSE).wait(shutdown.begun()).await;
+            None
+        }
+        written => Some(written.map_err(|it| it.reason)),
+    };
     match &written {
         Some(Ok(Written { row_count, byte_count })) => {
             tracing::info!(export_id, row_count, byte_count, "export is ready");
@@ -160,7 +172,7 @@ fn write(
     path: &Path,
     progress: &Progress,
     bytes_max: u64,
-) -> Result<Written, String> {
+) -> Result<Written, ExportFailure> {
     let company_id = CompanyId::parse(&order.company_id).map_err(|error| error.to_string())?;
     let zone = jiff::tz::TimeZone::get(&order.time_zone).map_err(|error| error.to_string())?;
     let days = order.days().map_err(|error| error.to_string())?;
@@ -171,17 +183,17 @@ fn write(
     for day in &days {
         write_day(source, &mut amounts, &company_id, order, day, (&layout, &mut file), progress)?;
         if progress.cancelled.load(Ordering::Relaxed) {
-            return Err("the export was cancelled".to_owned());
+            return Err("the export was cancelled".to_owned().into());
         }
         let length = std::fs::metadata(path).map_or(0, |it| it.len());
         if length > bytes_max {
-            return Err(format!("the file is larger than {bytes_max} bytes: ask for a shorter period"));
+            return Err(format!("the file is larger than {bytes_max} bytes: ask for a shorter period").into());
         }
         progress.day_count.fetch_add(1, Ordering::Relaxed);
     }
     let written = file.finish().map_err(|error| in_words(&error))?;
     if written.byte_count > bytes_max {
-        return Err(format!("the file is larger than {bytes_max} bytes: ask for a shorter period"));
+        return Err(format!("the file is larger than {bytes_max} bytes: ask for a shorter period").into());
     }
     Ok(written)
 }
@@ -202,7 +214,7 @@ fn write_day(
     day: &StepSpan,
     (layout, file): (&Layout, &mut TableFile),
     progress: &Progress,
-) -> Result<(), String> {
+) -> Result<(), ExportFailure> {
     let mut failed = None;
     let mut put = |row: Vec<Value>| {
         if progress.cancelled.load(Ordering::Relaxed) {
@@ -239,6 +251,6 @@ fn write_day(
         }
         ExportTable::Terms => source.terms(company_id, range, &mut |it| put(tables::term(&day.label, it))),
     };
-    walked.map_err(|error| error_chain(&*error))?;
-    failed.map_or(Ok(()), Err)
+    walked?;
+    failed.map_or(Ok(()), |reason| Err(reason.into()))
 }

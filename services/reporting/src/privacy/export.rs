@@ -95,7 +95,7 @@ impl PrivacyApi {
             let (mut contacts, mut story) = (BTreeMap::new(), Story::new());
             for contact_id in wanted {
                 let Some(contact) = it.contact_of(&company_id, &contact_id)? else { continue };
-                let folder = it.folder(&contact_id)?;
+                let folder = it.folder(&company_id, &contact_id)?;
                 let voicemail_left = folder.record.is_some_and(|it| it.voicemail.is_some());
                 story.extend(folder.story);
                 let exported =

@@ -143,9 +143,8 @@ impl PrivacyApi {
     /// The last definition of a company, which may have been removed.
     async fn company(&self, company_id: String) -> Result<Company, Status> {
         let company = self.reports.blocking(move |it| {
-            let book = it.book.lock();
-            let company_id = it.known_company(&book, &company_id)?;
-            let company = book.directory.last_company(&company_id, it.clock.now()).cloned();
+            let company_id = it.known_company(&company_id)?;
+            let company = it.configuration()?.directory.last_company(&company_id, it.clock.now()).cloned();
             company.ok_or_else(|| status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", "no such company"))
         });
         Ok(company.await?.into_inner())
@@ -230,12 +229,8 @@ impl PrivacyApi {
     async fn erase_everyone(&self, company: &Company, erasure: &mut Erasure) -> Result<(), Status> {
         let (company_id, to_ms) = (company.company_id.clone(), erasure.erased_at_ms + 1);
         let counted = self.reports.blocking(move |it| {
-            let open: Vec<String> = {
-                let book = it.book.lock();
-                let open =
-                    book.reporting.contacts.live().filter(|it| it.company_id.as_ref() == Some(&company_id));
-                open.map(|it| it.contact_id.to_string()).collect()
-            };
+            let open = it.live_contacts(&it.cells_of(company_id.as_str())?, &company_id)?;
+            let open: Vec<String> = open.iter().map(|it| it.contact_id.to_string()).collect();
             refuse_open(&open)?;
             let all = api::ListContactsRequest {
                 company_id: company_id.to_string(),
@@ -284,12 +279,12 @@ impl PrivacyService for PrivacyApi {
         };
         let (company_id, addresses) = (company.company_id, person.addresses);
         let counted = self.reports.blocking(move |it| {
-            let blocked =
-                |number| it.book.lock().directory.blocked(number, Some(&company_id), it.clock.now());
+            let directory = it.configuration()?.directory;
+            let blocked = |number| directory.blocked(number, Some(&company_id), it.clock.now());
             found.blocklisted = addresses.iter().filter_map(Address::number).any(blocked);
             for contact_id in &contact_ids {
                 let Some(record) = it.contact_of(&company_id, contact_id)? else { continue };
-                let voicemail = it.folder(contact_id)?.record.and_then(|it| it.voicemail);
+                let voicemail = it.folder(&company_id, contact_id)?.record.and_then(|it| it.voicemail);
                 found.voicemail_count += u32::from(voicemail.is_some());
                 found.note_count += record.notes.len() as u32;
                 found.open_contact_ids.extend((record.ended_at_ms == 0).then(|| record.contact_id.clone()));

@@ -40,14 +40,11 @@ use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
 
 use self::revisions::Mark;
 pub(crate) use self::revisions::Revisions;
-pub(crate) use self::source::FigureSource;
+pub(crate) use self::source::{CellFigures, OtherCells};
 use self::source::{INPUTS, Reached};
 use self::tail::TailReader;
-use crate::ReportingConfig;
 use crate::store::DatabaseError;
 
-/// How long the lease lasts without renewal. No request waits for a publication.
-const LEASE_TTL: Millis = Millis::from_secs(15);
 /// How often an owner checks whether something is due.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// The retry delay of a failed reader, and of an owner whose topic is missing.
@@ -70,63 +67,51 @@ pub(crate) enum Stopped {
     Store(#[from] DatabaseError),
 }
 
-/// Folds the publications of every cell, and publishes wherever this process gets the lease. `address` is where it answers.
-/// Reporting's readiness does not depend on it. `folded` signals when the source has caught up after startup.
-pub(crate) fn begin(
-    platform: &Platform,
-    config: &ReportingConfig,
-    shutdown: &Shutdown,
-    address: &str,
-    source: Arc<dyn FigureSource>,
-    folded: &Component,
-    published: &Revisions,
-) {
-    let component = platform.health.component("reporting/publisher");
-    component.ready_with("has not begun to publish");
-    let only = config.cells.iter().copied().map(Cell).collect();
-    let has_voters = !platform.endpoints.agent_state.is_empty();
-    let placement =
-        has_voters.then(|| Placement::join_for(platform, "reports", only, address, LEASE_TTL, shutdown));
-    let template = Publisher {
-        platform: platform.clone(),
-        config: config.clone(),
-        cell: Cell(0),
-        source,
-        published: published.clone(),
-        folded: folded.clone(),
-        component,
-    };
-    let (rebuilds, ended) =
-        (rebuild::when_requested(platform.log.clone(), config.clone(), published.clone()), shutdown.clone());
-    shutdown.spawn_thread("reporting/published", async move {
-        tokio::select! {
-            biased;
-            () = ended.begun() => {}
-            never = Box::pin(rebuilds) => match never {},
-        }
-    });
-    let group = shutdown.clone();
-    each_cell(&platform.log, shutdown, move |cell| {
-        if !template.config.serves(cell) {
-            return;
-        }
-        let (log, all, ended) = (template.platform.log.clone(), template.published.clone(), group.clone());
-        all.begin(cell);
-        group.spawn_thread("reporting/published", async move {
+/// What the publishers of a process share. Reporting's readiness does not depend on them.
+#[derive(Clone)]
+pub(crate) struct Publishing {
+    platform: Platform,
+    published: Revisions,
+    component: Component,
+}
+
+impl Publishing {
+    /// Folds the publications of every cell. They are few, and a moved company's are in several logs.
+    pub fn begin(platform: &Platform, shutdown: &Shutdown, published: &Revisions) -> Self {
+        let component = platform.health.component("reporting/publisher");
+        component.ready_with(match platform.endpoints.agent_state.is_empty() {
+            true => "publishes no figures: endpoints.agent_state names no voter",
+            false => "has not begun to publish",
+        });
+        let (rebuilds, ended) =
+            (rebuild::when_requested(platform.log.clone(), published.clone()), shutdown.clone());
+        shutdown.spawn_thread("reporting/published", async move {
             tokio::select! {
                 biased;
                 () = ended.begun() => {}
-                () = read_on(&log, cell, &all) => {}
+                never = Box::pin(rebuilds) => match never {},
             }
         });
-        let Some(placement) = placement.clone() else {
-            return template
-                .component
-                .ready_with("publishes no figures: endpoints.agent_state names no voter");
-        };
-        let publisher = Publisher { cell, ..template.clone() };
-        group.spawn_thread("reporting/publisher", async move { Box::pin(publisher.run(&placement)).await });
-    });
+        let (log, all, group) = (platform.log.clone(), published.clone(), shutdown.clone());
+        each_cell(&platform.log, shutdown, move |cell| {
+            let (log, all, ended) = (log.clone(), all.clone(), group.clone());
+            all.begin(cell);
+            group.spawn_thread("reporting/published", async move {
+                tokio::select! {
+                    biased;
+                    () = ended.begun() => {}
+                    () = read_on(&log, cell, &all) => {}
+                }
+            });
+        });
+        Self { platform: platform.clone(), published: published.clone(), component }
+    }
+
+    /// Publishes whenever this process has the cell's lease, until shutdown begins or the cell is left to other processes.
+    pub async fn hold(self, cell: Cell, figures: CellFigures, placement: &Placement) {
+        let Self { platform, published, component } = self;
+        Publisher { platform, cell, source: Arc::new(figures), published, component }.run(placement).await;
+    }
 }
 
 /// Folds the reports log of a cell until it is cancelled.
@@ -181,12 +166,8 @@ async fn reader_at(log: &SharedLog, cell: Cell, mark: &Mark) -> Result<FactReade
 
 /// The stored figures, if the logs contain everything that they were read from. Otherwise they are different logs, and
 /// everything is read again.
-pub(crate) async fn up_to_date(
-    log: &SharedLog,
-    config: &ReportingConfig,
-    published: Revisions,
-) -> Result<Revisions, DatabaseError> {
-    for cell in (0..log.cell_count()).map(Cell).filter(|cell| config.serves(*cell)) {
+pub(crate) async fn up_to_date(log: &SharedLog, published: Revisions) -> Result<Revisions, DatabaseError> {
+    for cell in (0..log.cell_count()).map(Cell) {
         let Some((position, fence)) = published.mark(cell)?.read else { continue };
         // A missing topic is reported where it is needed.
         let end = log.end(LogName::Reports, cell).await.unwrap_or(Some(position));
@@ -208,14 +189,11 @@ fn lane_of(cell: Cell) -> String {
     format!("reports/{cell}")
 }
 
-#[derive(Clone)]
 struct Publisher {
     platform: Platform,
-    config: ReportingConfig,
     cell: Cell,
-    source: Arc<dyn FigureSource>,
+    source: Arc<CellFigures>,
     published: Revisions,
-    folded: Component,
     component: Component,
 }
 
@@ -224,7 +202,7 @@ impl Publisher {
         let idle = |idle: IdleReason| self.component.ready_with(format!("publishes no figures: {idle}"));
         // A process gets no cell, and so no requests, before it has caught up.
         let stand_by = || async {
-            while !self.folded.is_ready() {
+            while !self.source.is_current() {
                 tokio::time::sleep(LOOK_EVERY / 10).await;
             }
             ColdStandby::begin().await
@@ -240,11 +218,11 @@ impl Publisher {
         self.learn(&mut ledger, fence).await?;
         check_still_owner(&ledger, &writer, self.cell)?;
         // A company that has moved here has publications in the log of its former cell.
-        while !self.folded.is_ready() || self.source.outdated() || !self.published.complete() {
+        while !self.source.is_current() || self.source.outdated() || !self.published.complete() {
             tokio::time::sleep(LOOK_EVERY).await;
         }
         // Where nothing was published yet, nothing can have changed.
-        let now = self.source.reached(self.cell).consumed;
+        let now = self.source.reached().consumed;
         let rounds = self.published.mark(self.cell)?.rounds;
         let mut news = Vec::new();
         for name in INPUTS {
@@ -294,7 +272,7 @@ struct Owner<'a> {
     /// Positioned after the last folded outcome of the owner's own log.
     ledger: FactReader<ReportFact>,
     /// As of the last search.
-    definitions: Directory,
+    definitions: Arc<Directory>,
     news: Vec<TailReader>,
     /// Published periods affected by new facts, each with the last such fact and its contact.
     touched: BTreeMap<Span, (EventId, ContactId)>,
@@ -312,6 +290,8 @@ struct Search {
     at: [Timestamp; 2],
     /// The periods that no round has measured since.
     found: Vec<Span>,
+    /// Earlier periods that could not be read, as when a company's former cell is away. They wait for the next search.
+    postponed: Vec<Span>,
 }
 
 impl Owner<'_> {
@@ -321,7 +301,7 @@ impl Owner<'_> {
             self.earlier.extend(self.of.published.published().begun_before(at));
             self.rebuilt_at = Some(at);
         }
-        let reached = self.of.source.reached(self.of.cell);
+        let reached = self.of.source.reached();
         self.hear(&reached).await?;
         let Some(heard_to) = self.heard_to(&reached) else { return Ok(false) };
         let mut spans = self.awaited(heard_to).await;
@@ -334,14 +314,18 @@ impl Owner<'_> {
             if spans.is_empty() {
                 return Ok(false);
             }
-            let (source, cell, asked) = (self.of.source.clone(), self.of.cell, Vec::from_iter(spans.clone()));
-            let measured = tokio::task::spawn_blocking(move || source.measure(cell, &asked)).await;
+            let (source, asked) = (self.of.source.clone(), Vec::from_iter(spans.clone()));
+            let measured = tokio::task::spawn_blocking(move || source.measure(&asked)).await;
             let Ok(Some((reached, measurements))) = measured else { return Ok(false) };
             self.hear(&reached).await?;
             // Publish only if every affected period was measured; otherwise recording this position would hide a change after a
             // restart.
             if self.touched.keys().all(|it| spans.contains(it)) {
-                self.publish(spans.into_iter().zip(measurements), &reached).await?;
+                let measured: Vec<_> = spans.into_iter().zip(measurements).collect();
+                if measured.iter().any(|(span, it)| it.is_none() && self.touched.contains_key(span)) {
+                    return Ok(false);
+                }
+                self.publish(measured, &reached).await?;
                 return Ok(!self.search.found.is_empty());
             }
         }
@@ -380,10 +364,11 @@ impl Owner<'_> {
     async fn awaited(&mut self, heard_to: Timestamp) -> BTreeSet<Span> {
         let at = [heard_to, self.of.platform.clock.now()].map(|it| it.floor_to(SEARCH_EVERY));
         // The source may fold a company's first contacts before its definition.
-        let redefined = self.definitions.revision() != self.of.source.directory_revision();
+        let redefined = self.definitions.revision() != self.of.source.directory().revision();
         // A search is worked off before the next, so that periods that are held up cannot take every round.
         if (self.search.at != at || redefined) && self.search.found.is_empty() {
-            self.search = Search { at, found: self.unpublished(heard_to).await };
+            self.earlier.extend(self.search.postponed.drain(..));
+            (self.search.at, self.search.found) = (at, self.unpublished(heard_to).await);
         }
         let count = self.search.found.len().min(SPAN_COUNT_MAX);
         self.search.found.drain(..count).collect()
@@ -392,39 +377,37 @@ impl Owner<'_> {
     /// All periods of the cell's companies that are over and not published.
     async fn unpublished(&mut self, heard_to: Timestamp) -> Vec<Span> {
         self.definitions = self.of.source.directory();
-        let Publisher { cell, source, published, config, .. } = self.of;
+        let Publisher { cell, source, published, .. } = self.of;
         let now = self.defined_at(heard_to);
         let zone = self.definitions.operator(now).map_or("UTC", |it| it.time_zone.as_str());
         let defined = self.definitions.companies(now).map(|company| &company.company_id);
         // A removed company may still have an unpublished month.
         let mut companies: BTreeSet<_> = published.published().companies(*cell).cloned().collect();
         companies.extend(defined.cloned());
-        companies.retain(|it| {
-            self.definitions.is_in_cell(it, *cell, now) && config.reports(&self.definitions, it, now)
-        });
-        let (source, asked) = (source.clone(), Vec::from_iter(companies.clone()));
-        let first = tokio::task::spawn_blocking(move || source.first_arrivals(&asked)).await;
-        let Ok(Some(first)) = first else { return Vec::new() };
-        let awaited = companies.iter().flat_map(|company_id| {
-            let first_at = first.get(company_id).copied();
+        companies.retain(|it| self.definitions.is_in_cell(it, *cell, now));
+        let (source, asked) = (source.clone(), Vec::from_iter(companies));
+        let first = tokio::task::spawn_blocking(move || source.first_arrivals(asked)).await;
+        let Ok(first) = first else { return Vec::new() };
+        let awaited = first.into_iter().flat_map(|(company_id, first_at)| {
             // The directory accepts only valid zones.
-            published.published().awaited(company_id, zone, first_at, heard_to).unwrap_or_default()
+            published.published().awaited(&company_id, zone, first_at, heard_to).unwrap_or_default()
         });
         awaited.collect()
     }
 
     async fn publish(
         &mut self,
-        measured: impl Iterator<Item = (Span, Measurement)>,
+        measured: Vec<(Span, Option<Measurement>)>,
         reached: &Reached,
     ) -> Result<(), Stopped> {
         let heard_to = self.heard_to(reached).unwrap_or_default();
         for (span, measurement) in measured {
-            self.earlier.remove(&span);
-            let cause = self.touched.remove(&span);
-            if !self.of.config.reports(&self.definitions, &span.company_id, self.defined_at(heard_to)) {
+            let earlier = self.earlier.take(&span);
+            let Some(measurement) = measurement else {
+                self.search.postponed.extend(earlier);
                 continue;
-            }
+            };
+            let cause = self.touched.remove(&span);
             let because = cause.as_ref().map(|(event_id, _)| event_id);
             let before = self.of.published.newest_figures(&span.company_id, &span.period)?;
             let decided = span.decide(before.as_ref(), measurement, heard_to, because);

@@ -9,17 +9,12 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime_log::SharedLog;
 
 use super::{AGAIN_AFTER, DURABLE_EVERY, Revisions, Stopped, reader_at};
-use crate::ReportingConfig;
 
 /// Blocks its thread during a rebuild.
-pub(super) async fn when_requested(
-    log: SharedLog,
-    config: ReportingConfig,
-    published: Revisions,
-) -> Infallible {
+pub(super) async fn when_requested(log: SharedLog, published: Revisions) -> Infallible {
     loop {
         published.rebuild().requested().await;
-        while let Err(error) = rebuild(&log, &config, &published).await {
+        while let Err(error) = rebuild(&log, &published).await {
             tracing::warn!(
                 reason = error_chain(&error),
                 "published figures could not be built anew; it is tried again"
@@ -30,10 +25,10 @@ pub(super) async fn when_requested(
     }
 }
 
-async fn rebuild(log: &SharedLog, config: &ReportingConfig, published: &Revisions) -> Result<(), Stopped> {
+async fn rebuild(log: &SharedLog, published: &Revisions) -> Result<(), Stopped> {
     let (successor, mut count) = (published.successor()?, 0_usize);
     loop {
-        for cell in (0..log.cell_count()).map(Cell).filter(|cell| config.serves(*cell)) {
+        for cell in (0..log.cell_count()).map(Cell) {
             let Some(end) = log.end(LogName::Reports, cell).await? else { continue };
             let mut reader = reader_at(log, cell, &successor.mark(cell)?).await?;
             while let Some(delivered) = reader.next_to(end).await? {

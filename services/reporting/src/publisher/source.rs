@@ -1,7 +1,11 @@
 //! Where the publisher gets figures from, and how the book gives them.
 
 use std::collections::BTreeMap;
+use std::error::Error;
+use std::sync::Arc;
 
+use parking_lot::Mutex;
+use tonic::Status;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::Figure;
 use trunkline_model::vocabulary::{
@@ -16,8 +20,9 @@ use trunkline_runtime::error_chain;
 
 use super::terms;
 use crate::book::ReportState;
+use crate::configuration::Configuration;
 use crate::follow::SharedBook;
-use crate::store::{DatabaseError, StoreSnapshot};
+use crate::open_books::OpenBooks;
 
 /// The logs that figures of a cell are made of, besides the directory.
 pub(crate) const INPUTS: [LogName; 2] = [LogName::Contacts, LogName::Agents];
@@ -31,78 +36,82 @@ pub(crate) struct Reached {
     pub heard_to: Option<Timestamp>,
 }
 
-/// A source of figures. Its methods may block.
-pub(crate) trait FigureSource: Send + Sync + 'static {
-    /// How far it has folded a cell's logs.
-    fn reached(&self, cell: Cell) -> Reached;
-    /// The definitions that it has folded.
-    fn directory(&self) -> Directory;
-    fn directory_revision(&self) -> u64;
-    /// Whether it is catching up or answers from a store of an earlier version, so that its figures must not be published.
-    fn outdated(&self) -> bool;
-    /// When its store replaced one whose figures may have been wrong. `None` until it has caught up.
-    fn rebuilt_at(&self) -> Option<Timestamp>;
-    /// When the first contact of each of these companies arrived. `None` when it cannot answer now.
-    fn first_arrivals(&self, companies: &[CompanyId]) -> Option<BTreeMap<CompanyId, Timestamp>>;
-    /// The company and the begin of each visit of a contact.
-    fn visits(&self, contact_id: &ContactId) -> Vec<(CompanyId, Timestamp)>;
-    /// The figures of every span, in order, all as of the returned position. `None` when it cannot answer now; the caller
-    /// retries.
-    fn measure(&self, cell: Cell, spans: &[Span]) -> Option<(Reached, Vec<Measurement>)>;
+/// Takes all visits of one contact.
+pub(super) type VisitSink<'a> = &'a mut dyn FnMut(&mut [CountedVisit]);
+/// Gives a company's contacts with a visit in a range, except those in the publisher's book. `None` when it cannot answer now.
+pub(super) type PastVisits<'a> = &'a dyn Fn((Timestamp, Timestamp), VisitSink<'_>) -> Option<()>;
+
+/// What a moved company has in cells other than `own`. Its methods block.
+pub(crate) trait OtherCells: Send + Sync {
+    fn visits(
+        &self,
+        own: Cell,
+        company_id: &CompanyId,
+        range: (Timestamp, Timestamp),
+        each: VisitSink<'_>,
+    ) -> Result<(), Status>;
+    fn live(&self, own: Cell, company_id: &CompanyId) -> Result<Vec<ContactRecord>, Status>;
+    /// When the first contact arrived, and when a store was rebuilt last, in any cell.
+    fn history(&self, company_id: &CompanyId) -> Result<[Option<Timestamp>; 2], Status>;
 }
 
-impl FigureSource for SharedBook {
-    fn reached(&self, cell: Cell) -> Reached {
-        reached(&self.lock(), cell)
+/// The figures of one cell's companies. Its methods may block.
+pub(crate) struct CellFigures {
+    cell: Cell,
+    book: SharedBook,
+    books: OpenBooks,
+    others: Arc<dyn OtherCells>,
+    /// Of the stores that have its companies, as of the last [`CellFigures::first_arrivals`].
+    any_rebuilt_at: Mutex<Option<Timestamp>>,
+}
+
+impl CellFigures {
+    pub fn new(cell: Cell, book: SharedBook, books: OpenBooks, others: Arc<dyn OtherCells>) -> Self {
+        Self { cell, book, books, others, any_rebuilt_at: Mutex::default() }
     }
 
-    fn directory(&self) -> Directory {
-        self.lock().directory.clone()
+    pub(super) fn reached(&self) -> Reached {
+        reached(&self.book.lock(), self.cell, &self.books.configuration.get())
     }
 
-    fn directory_revision(&self) -> u64 {
-        self.lock().directory.revision()
+    pub(super) fn directory(&self) -> Arc<Directory> {
+        self.books.configuration.get().directory
     }
 
-    fn outdated(&self) -> bool {
-        let book = self.lock();
-        book.outdated() || book.is_behind()
+    pub(super) fn is_current(&self) -> bool {
+        self.books.configuration.is_current() && self.book.is_current()
     }
 
-    fn rebuilt_at(&self) -> Option<Timestamp> {
-        let book = self.lock();
-        book.rebuilt_at.filter(|_| !book.is_behind())
+    /// Whether it is catching up or answers from a store of an earlier release, so that its figures must not be published.
+    pub(super) fn outdated(&self) -> bool {
+        let book = self.book.lock();
+        book.outdated() || book.is_behind() || self.books.unsplit().is_some()
     }
 
-    fn first_arrivals(&self, companies: &[CompanyId]) -> Option<BTreeMap<CompanyId, Timestamp>> {
-        let mut first = BTreeMap::<CompanyId, Timestamp>::new();
-        let mut note = |company_id: &CompanyId, at: Timestamp| {
-            if first.get(company_id).is_none_or(|known| at < *known) {
-                first.insert(company_id.clone(), at);
-            }
+    /// When a store replaced one whose figures may have been wrong. `None` until it has caught up.
+    pub(super) fn rebuilt_at(&self) -> Option<Timestamp> {
+        let book = self.book.lock();
+        book.rebuilt_at.max(*self.any_rebuilt_at.lock()).filter(|_| !book.is_behind())
+    }
+
+    /// When the first contact of each of these companies arrived. It leaves out a company whose cells cannot answer now.
+    pub(super) fn first_arrivals(&self, companies: Vec<CompanyId>) -> Vec<(CompanyId, Option<Timestamp>)> {
+        let first = |company_id| {
+            let [arrived_at, rebuilt_at] = readable(self.others.history(&company_id))?;
+            let mut known = self.any_rebuilt_at.lock();
+            *known = rebuilt_at.max(*known);
+            Some((company_id, arrived_at))
         };
-        let past = {
-            let book = self.lock();
-            let (past, records) = readable(book.whole())?;
-            for record in records {
-                record.company_id.iter().for_each(|it| note(it, record.arrived_at));
-            }
-            past
-        };
-        if let Some(past) = past {
-            for company_id in companies {
-                readable(past.first_arrival(company_id))?.into_iter().for_each(|at| note(company_id, at));
-            }
-        }
-        Some(first)
+        companies.into_iter().filter_map(first).collect()
     }
 
-    fn visits(&self, contact_id: &ContactId) -> Vec<(CompanyId, Timestamp)> {
+    /// The company and the begin of each visit of a contact.
+    pub(super) fn visits(&self, contact_id: &ContactId) -> Vec<(CompanyId, Timestamp)> {
         let of = |record: &ContactRecord| {
             record.history.queues.iter().map(|visit| (visit.company_id.clone(), visit.entered_at)).collect()
         };
         let past = {
-            let book = self.lock();
+            let book = self.book.lock();
             if let Some(record) = book.reporting.contacts.get(contact_id) {
                 return of(record);
             }
@@ -112,9 +121,11 @@ impl FigureSource for SharedBook {
         folder.and_then(|folder| folder.record).map_or_else(Vec::new, |record| of(&record))
     }
 
-    fn measure(&self, cell: Cell, spans: &[Span]) -> Option<(Reached, Vec<Measurement>)> {
-        let (reached, definitions, past, here, open) = {
-            let book = self.lock();
+    /// The figures of every span, in order, all as of the returned position. `None` for what cannot be read now.
+    pub(super) fn measure(&self, spans: &[Span]) -> Option<(Reached, Vec<Option<Measurement>>)> {
+        let configuration = self.books.configuration.get();
+        let (reached, past, here, open) = {
+            let book = self.book.lock();
             let (past, records) = readable(book.whole())?;
             // Terms may count a contact by its end, so those that came before the span are wanted too.
             let wanted = |company_id: &CompanyId, at: Timestamp| {
@@ -122,30 +133,39 @@ impl FigureSource for SharedBook {
                     within(it, company_id, at) || within(it, company_id, at + TermMeter::BEGAN_BEFORE_MAX)
                 })
             };
-            let reached = reached(&book, cell);
+            let reached = reached(&book, self.cell, &configuration);
             let (agents, now) = (&book.reporting.agents, reached.heard_to.unwrap_or_default());
             let here = records.map(|record| stays(record, agents, now));
             let here = here.filter(|it| it.iter().any(|it| wanted(&it.company_id, it.measured.entered_at)));
             let here = here.collect::<Vec<_>>();
             let open = book.reporting.contacts.live().flat_map(|record| &record.history.queues);
             let open: Vec<_> = open.map(|visit| (visit.company_id.clone(), visit.entered_at)).collect();
-            (reached, book.reporting.definitions.clone(), past, here, open)
+            (reached, past, here, open)
         };
         let measure = |span: &Span| {
-            let open = open.iter().filter(|(company_id, at)| within(span, company_id, *at));
-            let figures = figures(span, &definitions, past.as_ref(), &here)?;
-            let terms = terms::figures(span, &definitions, past.as_ref(), &here)?;
-            let figures = figures.into_iter().chain(terms).collect();
-            Some(Measurement { figures, open_since: open.map(|(_, at)| *at).max() })
+            let company_id = &span.company_id;
+            // Before the visits, so that a contact that ends meanwhile holds the period up.
+            let live = readable(self.others.live(self.cell, company_id))?;
+            let elsewhere =
+                live.iter().flat_map(|it| &it.history.queues).map(|it| (&it.company_id, it.entered_at));
+            let open = open.iter().map(|(company_id, at)| (company_id, *at)).chain(elsewhere);
+            let open_since =
+                open.filter(|(company_id, at)| within(span, company_id, *at)).map(|(_, at)| at).max();
+            let past: PastVisits<'_> = &|range, each| {
+                readable(self.others.visits(self.cell, company_id, range, each))?;
+                past.as_ref().map_or(Some(()), |it| readable(it.stays(company_id, range, each)))
+            };
+            let figures = figures(span, &configuration.definitions, past, &here)?;
+            let terms = terms::figures(span, &configuration.definitions, past, &here)?;
+            Some(Measurement { figures: figures.into_iter().chain(terms).collect(), open_since })
         };
-        let measured = spans.iter().map(measure).collect::<Option<Vec<_>>>()?;
-        Some((reached, measured))
+        Some((reached, spans.iter().map(measure).collect()))
     }
 }
 
 /// The store's result; an error is logged here.
-pub(super) fn readable<T>(read: Result<T, DatabaseError>) -> Option<T> {
-    let told = |error: &DatabaseError| {
+fn readable<T, E: Error>(read: Result<T, E>) -> Option<T> {
+    let told = |error: &E| {
         tracing::warn!(error = error_chain(error), "figures wait for the report store");
     };
     read.inspect_err(told).ok()
@@ -155,15 +175,15 @@ fn within(span: &Span, company_id: &CompanyId, at: Timestamp) -> bool {
     span.company_id == *company_id && (span.from..span.to).contains(&at)
 }
 
-fn reached(book: &ReportState, cell: Cell) -> Reached {
+fn reached(book: &ReportState, cell: Cell, configuration: &Configuration) -> Reached {
     let mut reached = Reached::default();
-    for (log, cell) in INPUTS.map(|log| (log, cell)).into_iter().chain([(LogName::Directory, Cell(0))]) {
+    for log in INPUTS {
         let Some(watermark) = book.watermarks.get(&(log, cell)) else { continue };
         reached.consumed.push(InputPosition { log, cell, position: watermark.position });
-        if log != LogName::Directory {
-            reached.heard_to = reached.heard_to.max(watermark.newest_at);
-        }
+        reached.heard_to = reached.heard_to.max(watermark.newest_at);
     }
+    let (log, cell) = (LogName::Directory, Cell(0));
+    reached.consumed.extend(configuration.position.map(|position| InputPosition { log, cell, position }));
     reached
 }
 
@@ -178,7 +198,7 @@ fn version(definitions: &Definitions, span: &Span) -> u32 {
 fn figures(
     span: &Span,
     definitions: &Definitions,
-    past: Option<&StoreSnapshot>,
+    past: PastVisits<'_>,
     here: &[Vec<CountedVisit>],
 ) -> Option<Vec<Figure>> {
     let mut thresholds = definitions.thresholds_of(&span.company_id);
@@ -194,9 +214,7 @@ fn figures(
         Scope::COMPANY.count_by_queue(stays, |it| count(Some(it.wait.queue_id.clone()), &it));
     };
     terms::of_company(here, span).for_each(|mut stays| add(&mut stays));
-    if let Some(past) = past {
-        readable(past.stays(&span.company_id, (span.from, span.to), add))?;
-    }
+    past((span.from, span.to), &mut add)?;
     let definition_version = version(definitions, span);
     let of_each = sums.into_iter().flat_map(|(queue_id, sums)| {
         named(&sums).into_iter().map(move |(name, numerator, denominator)| Figure {

@@ -4,8 +4,7 @@ use trunkline_model::facts::Figure;
 use trunkline_model::vocabulary::Millis;
 use trunkline_reporting_rules::{CountedVisit, Definitions, Share, Span, TermMeter};
 
-use super::source::readable;
-use crate::store::StoreSnapshot;
+use super::source::PastVisits;
 
 /// Copies of the visits of those contacts that belong to the company of a span.
 pub(super) fn of_company(
@@ -20,7 +19,7 @@ pub(super) fn of_company(
 pub(super) fn figures(
     span: &Span,
     definitions: &Definitions,
-    past: Option<&StoreSnapshot>,
+    past: PastVisits<'_>,
     here: &[Vec<CountedVisit>],
 ) -> Option<Vec<Figure>> {
     // A day is written with two hyphens.
@@ -41,9 +40,7 @@ pub(super) fn figures(
         meters.iter_mut().for_each(|meter| meter.add_contact(stays));
     };
     of_company(here, span).for_each(|mut stays| add(&mut stays));
-    if let Some(past) = past {
-        readable(past.stays(&span.company_id, (span.from - TermMeter::BEGAN_BEFORE_MAX, span.to), &mut add))?;
-    }
+    past((span.from - TermMeter::BEGAN_BEFORE_MAX, span.to), &mut add)?;
     let figure = |meter: &TermMeter| {
         let (version, Share { numerator, denominator }) =
             (meter.version(), meter.measured(span.from, span.to));
@@ -108,7 +105,7 @@ mod tests {
                 from: at(from),
                 to: at(to),
             };
-            let figures = figures(&span, &definitions, None, &here).unwrap();
+            let figures = figures(&span, &definitions, &|_, _| Some(()), &here).unwrap();
             let value = |it: &Figure| (it.term().unwrap().to_owned(), it.numerator, it.denominator);
             figures.iter().map(value).collect::<Vec<_>>()
         };

@@ -2,7 +2,7 @@ use std::path::{Path, PathBuf};
 
 use tokio::task::JoinHandle;
 use trunkline_model::facts::{
-    AgentFact, ContactFact, Delivered, DirectoryFact, Figure, FlowOutReason, LogFact, ReleaseOutcome,
+    Company, ContactFact, Delivered, DirectoryFact, Figure, FlowOutReason, LogFact, ReleaseOutcome,
 };
 use trunkline_model::samples::{self, FactRecorder, id, revision};
 use trunkline_model::vocabulary::ContactEndCause;
@@ -11,16 +11,17 @@ use trunkline_reporting_rules::RULES_VERSION;
 use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::database::admin::ServedDatabase as _;
 use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
 use trunkline_schemas::DESCRIPTOR;
 
 use super::*;
-use crate::book::ReportState;
 use crate::catch_up::CatchUp;
+use crate::configuration::SharedConfiguration;
 use crate::folds::{Folds, partitions};
-use crate::follow::{SharedBook, follow};
-use crate::hosting::{self, ActiveStore, HostedReports};
+use crate::follow::SharedBook;
+use crate::hosting::{self, ActiveStore, CellHealth, HostedReports};
+use crate::open_books::OpenBooks;
+use crate::service::ReportingApi;
 use crate::store::Store;
 use crate::store::tests::store_twice;
 
@@ -54,51 +55,53 @@ struct World {
     clock: ManualClock,
     contacts: LogWriter<ContactFact>,
     book: SharedBook,
-    folded: Component,
-    folds: Vec<JoinHandle<()>>,
+    books: OpenBooks,
+    tasks: Shutdown,
 }
 
 impl World {
     async fn new(dir: &Path) -> Self {
-        let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", 1)).unwrap();
+        Self::with_cells(dir, 1).await
+    }
+
+    /// The company has moved from the last cell to cell 0, which is the publisher's.
+    async fn with_cells(dir: &Path, cell_count: u32) -> Self {
+        let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", cell_count)).unwrap();
         let log: SharedLog = Arc::new(log);
         let (clock, manual) = Clock::manual(Timestamp(START));
         let mint = IdGenerator::seeded(1);
         let mut directory = LogWriter::open(&log, "directory/0").await;
-        let company = DirectoryFact::CompanyDefined(samples::company("aurora"));
+        let company =
+            |cell| DirectoryFact::CompanyDefined(Company { cell: Cell(cell), ..samples::company("aurora") });
         let operator = DirectoryFact::OperatorDefined(samples::operator());
-        directory.write(-HOUR, [revision(1, START - HOUR), operator, company]).await;
+        directory.write(-HOUR, [revision(1, START - HOUR), operator, company(cell_count - 1)]).await;
+        if cell_count > 1 {
+            directory.write(HOUR, [revision(2, START + HOUR), company(0)]).await;
+        }
         let contacts = LogWriter::open(&log, "media/nod_n").await;
-        let health = Health::new();
-        let (folded, book) = (health.component("reporting"), SharedBook::new(ReportState::default()));
-        let platform = Platform { health, ..Platform::new(log, clock, mint, dir, DESCRIPTOR) };
-        let inputs = INPUTS.into_iter().chain([LogName::Directory]).map(|log| (log, Cell(0)));
-        let catch_up = CatchUp::new(folded.clone(), inputs);
-        let (log, telemetry) = (&platform.log, &platform.telemetry);
-        let folds = vec![
-            tokio::spawn(follow::<ContactFact>(
-                log.clone(),
-                Cell(0),
-                book.clone(),
-                catch_up.clone(),
-                telemetry.clone(),
-            )),
-            tokio::spawn(follow::<AgentFact>(
-                log.clone(),
-                Cell(0),
-                book.clone(),
-                catch_up.clone(),
-                telemetry.clone(),
-            )),
-            tokio::spawn(follow::<DirectoryFact>(
-                log.clone(),
-                Cell(0),
-                book.clone(),
-                catch_up,
-                telemetry.clone(),
-            )),
-        ];
-        Self { dir: dir.to_owned(), platform, clock: manual, contacts, book, folded, folds }
+        let (platform, tasks) = (Platform::new(log, clock, mint, dir, DESCRIPTOR), Shutdown::new());
+        let (books, book) =
+            (OpenBooks::new(SharedConfiguration::follow(&platform, &tasks)), SharedBook::default());
+        Folds::begin(
+            &platform,
+            &tasks,
+            &book,
+            &CatchUp::new(platform.health.component("reporting"), partitions(Cell(0))),
+        );
+        platform.health.became_ready().await;
+        Self { dir: dir.to_owned(), platform, clock: manual, contacts, book, books, tasks }
+    }
+
+    fn figures(&self, published: &Revisions) -> CellFigures {
+        self.books.cells().insert(Cell(0), Some(self.book.clone()));
+        let address = "127.0.0.1:0".parse().unwrap();
+        let reports =
+            ReportingApi::new(self.books.clone(), &self.platform, address, published.clone(), &self.tasks);
+        CellFigures::new(Cell(0), self.book.clone(), self.books.clone(), Arc::new(reports.never_stale()))
+    }
+
+    async fn stop(self) {
+        assert_eq!(self.tasks.drained(Duration::from_secs(60)).await, [""; 0]);
     }
 
     /// The store of published figures in an owner's process.
@@ -108,16 +111,14 @@ impl World {
 
     /// A running owner, and its publications.
     fn own(&self, epoch: u64) -> (Revisions, JoinHandle<Stopped>) {
+        let published = self.kept(epoch);
         let publisher = Publisher {
             platform: self.platform.clone(),
-            config: crate::ReportingConfig::default(),
             cell: Cell(0),
-            source: Arc::new(self.book.clone()),
-            published: self.kept(epoch),
-            folded: self.folded.clone(),
+            source: Arc::new(self.figures(&published)),
+            published: published.clone(),
             component: self.platform.health.component("reporting/publisher"),
         };
-        let published = publisher.published.clone();
         (published, tokio::spawn(async move { publisher.own(Epoch(epoch)).await.unwrap_err() }))
     }
 
@@ -209,7 +210,7 @@ async fn a_complete_day_is_published_and_a_late_fact_restates_it_also_when_no_ow
     assert_eq!(written[1].meta.causation_id, Some(cause));
     assert!(written.iter().all(|it| it.fact.stream() == "cmp_aurora"));
     owner.abort();
-    world.folds.iter().for_each(JoinHandle::abort);
+    world.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -254,7 +255,7 @@ async fn a_day_that_was_published_under_earlier_rules_changes_only_by_a_dated_co
     assert_eq!(as_of(19).map(|(_, it)| it), convert::figures_published(&old));
     assert_eq!(as_of(20).map(|(at, it)| (at, it.revision)), Some((Timestamp(START + 20 * HOUR), 2)));
     owner.abort();
-    world.folds.iter().for_each(JoinHandle::abort);
+    world.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -278,7 +279,7 @@ async fn months_that_are_imported_into_an_idle_cluster_are_published_whatever_th
     assert_eq!(value(&revision_of(&published, "2025-11", 1).await, "answered"), (0, 1));
     assert_eq!(published.newest_figures(&id("cmp_aurora"), "2022-01-02").unwrap(), None);
     owner.abort();
-    world.folds.iter().for_each(JoinHandle::abort);
+    world.stop().await;
 }
 
 /// Opens the store at `path`, and folds the logs into its book without a checkpoint.
@@ -287,10 +288,10 @@ async fn folded(
     shutdown: &Shutdown,
     path: &Path,
 ) -> (Store, SharedBook, CatchUp, Folds) {
-    let (config, (store, book)) = (ReportingConfig::default(), Store::open(path).unwrap());
+    let (store, book) = Store::open(path).unwrap();
     let book = SharedBook::new(book);
-    let catch_up = CatchUp::new(Health::new().component("reporting"), partitions(&platform.log, &config));
-    let folds = Folds::begin(platform, &config, shutdown, &book, &catch_up);
+    let catch_up = CatchUp::new(Health::new().component("reporting"), partitions(Cell(0)));
+    let folds = Folds::begin(platform, shutdown, &book, &catch_up);
     catch_up.done().await;
     (store, book, catch_up, folds)
 }
@@ -303,7 +304,7 @@ async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrad
         let dir = tempfile::tempdir().unwrap();
         let mut world = World::new(dir.path()).await;
         let (platform, shutdown, path) =
-            (world.platform.clone(), Shutdown::new(), dir.path().join("store.redb"));
+            (world.platform.clone(), world.tasks.clone(), dir.path().join(crate::STORE_FILE));
         let call = samples::call("c1");
         world.contacts.write(0, [call.arrived(), call.requested(), call.connected()]).await;
         world.contacts.write(60_000, [call.disconnected(), call.ended(ContactEndCause::Completed)]).await;
@@ -324,7 +325,9 @@ async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrad
             from: Timestamp(START - 10 * HOUR),
             to: Timestamp(START + 14 * HOUR),
         };
-        let measured = book.measure(Cell(0), std::slice::from_ref(&day)).unwrap().1.remove(0);
+        world.book = book.clone();
+        let measured =
+            world.figures(&world.kept(1)).measure(std::slice::from_ref(&day)).unwrap().1.remove(0).unwrap();
         let doubled = day.decide(None, measured, Timestamp(START + 15 * HOUR), None).unwrap();
         let doubled = FiguresPublished { rules_version, ..doubled };
         assert_eq!(value(&doubled, "answered"), (2, 1), "the old store answers");
@@ -332,15 +335,22 @@ async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrad
         reports.write(15 * HOUR, [ReportFact::FiguresPublished(doubled.clone())]).await;
 
         world.clock.advance(Millis(20 * HOUR));
-        world.book = book.clone();
         let (published, owner) = world.own(2);
         if !store.file.outdated() {
             book.request_rebuild().unwrap();
         }
-        let (config, component) = (ReportingConfig::default(), Health::new().component("reporting"));
-        let host = hosting::host(&platform, &config, &shutdown, path).await;
-        let active = parking_lot::Mutex::new(ActiveStore::new(store, catch_up, folds));
-        let hosted = HostedReports { platform, config, shutdown: shutdown.clone(), component, book, active };
+        let (config, health) = (crate::ReportingConfig::default(), CellHealth::new(&Health::new(), Cell(0)));
+        let host = hosting::host(&platform, &config, &shutdown, Cell(0), &health).await;
+        let hosted = HostedReports {
+            platform,
+            cell: Cell(0),
+            configuration: world.books.configuration.clone(),
+            catch_up_checkpoint_every: config.checkpoint_every(),
+            tasks: shutdown,
+            component: health.folds,
+            book,
+            active: parking_lot::Mutex::new(ActiveStore::new(store, catch_up, folds)),
+        };
         let corrected = host.run(hosted, revision_of(&published, DAY, 2)).await.unwrap();
 
         let answered = corrected.corrections.iter().find(|it| it.queue_id.is_none() && it.name == "answered");
@@ -352,8 +362,7 @@ async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrad
         assert_eq!(as_of(19).map(|(_, it)| it), convert::figures_published(&doubled));
         assert_eq!(as_of(20).map(|(at, it)| (at, it.revision)), Some((Timestamp(START + 20 * HOUR), 2)));
         owner.abort();
-        shutdown.begin();
-        world.folds.iter().for_each(JoinHandle::abort);
+        world.stop().await;
     }
 }
 
@@ -381,9 +390,53 @@ async fn damaged_published_figures_are_read_from_their_log_again_at_a_start_and_
 
     let in_use = Revisions::read(&path).unwrap();
     assert!(in_use.newest_figures(&call.company_id, DAY).unwrap_err().is_damage());
-    tokio::spawn(rebuild::when_requested(world.platform.log.clone(), Default::default(), in_use.clone()));
+    tokio::spawn(rebuild::when_requested(world.platform.log.clone(), in_use.clone()));
     while in_use.newest_figures(&call.company_id, DAY).is_err() {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     assert_eq!(in_use.newest_figures(&call.company_id, DAY).unwrap(), Some(day));
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_moved_company_s_day_has_the_contacts_of_its_former_cell_and_waits_for_them() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::with_cells(dir.path(), 2).await;
+    let (writer, _) = FactWriter::open(&world.platform.log, Cell(1), "media/nod_n", Epoch(1)).await.unwrap();
+    let mut former = LogWriter { writer, pen: FactRecorder::default() };
+    let [before, after] = ["c1", "c2"].map(samples::call);
+    former.write(0, [before.arrived(), before.requested()]).await;
+    world
+        .contacts
+        .write(2 * HOUR, [after.arrived(), after.requested(), after.ended(ContactEndCause::Completed)])
+        .await;
+    world.contacts.write(24 * HOUR, [samples::call("c3").arrived()]).await;
+    let (company_id, period, time_zone) =
+        (before.company_id.clone(), DAY.to_owned(), "Europe/Berlin".to_owned());
+    let day = [Span {
+        company_id,
+        period,
+        time_zone,
+        from: Timestamp(START - 10 * HOUR),
+        to: Timestamp(START + 14 * HOUR),
+    }];
+    let figures = world.figures(&world.kept(1));
+    let open_since = || tokio::task::block_in_place(|| Some(figures.measure(&day)?.1.remove(0)?.open_since));
+    assert_eq!(open_since(), None, "no process has the former cell");
+
+    let follow_former = async || {
+        let (book, catch_up) =
+            (SharedBook::default(), CatchUp::new(Health::new().component("former"), partitions(Cell(1))));
+        Folds::begin(&world.platform, &world.tasks, &book, &catch_up);
+        catch_up.done().await;
+        world.books.cells().insert(Cell(1), Some(book));
+    };
+    follow_former().await;
+    assert_eq!(open_since(), Some(Some(Timestamp(START))));
+    former.write(1_000, [before.ended(ContactEndCause::Completed)]).await;
+    follow_former().await;
+    let (published, owner) = world.own(2);
+    assert_eq!(value(&revision_of(&published, DAY, 1).await, "entered"), (2, 1));
+    owner.abort();
+    world.stop().await;
 }

@@ -6,6 +6,7 @@ mod agent;
 mod contact;
 mod contact_v6;
 mod folder;
+mod visit;
 mod work;
 mod work_v9;
 
@@ -19,6 +20,7 @@ pub use self::agent::{QuarterRow, SheetRow};
 pub use self::contact::{ContactRow, party_word};
 pub use self::contact_v6::entry_v6;
 pub use self::folder::{FolderRow, PlaceRow, RecordRef, StoredContact, Story};
+pub use self::visit::{LEAVINGS, VisitsRow};
 pub use self::work_v9::talk_only;
 use crate::book::Watermark;
 
@@ -52,7 +54,7 @@ pub struct WatermarkRow {
     /// The clock of this log in the fold of work; absent up to store version 9.
     #[prost(int64, optional, tag = "5")]
     pub clock: Option<i64>,
-    /// Whether another process reports the contacts of this partition.
+    /// Whether an earlier release read this partition only for timesheets.
     #[prost(bool, tag = "6")]
     pub foreign: bool,
 }

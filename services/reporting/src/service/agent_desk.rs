@@ -11,19 +11,17 @@ use trunkline_model::facts::{Agent, Queue};
 use trunkline_model::text::search_key;
 use trunkline_model::vocabulary::{AgentId, Channel, ContactId, Millis, QueueId, TermPeriod, Timestamp};
 use trunkline_reporting_api::v1::{self as api, ColleaguePresence};
-use trunkline_reporting_rules::{Period, Quarter};
+use trunkline_reporting_rules::Period;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::paging::Pager;
 use trunkline_work::WorkActivity;
 
-use super::answers::record_answer;
+use super::cells::{BookQuery, Emit, QueryArgs, QueryContext, message_rows, only};
 use super::desk::{not_at_desk, place};
 use super::live::serves;
 use super::report::{bad_period, optional};
 use super::timesheets::lines;
-use super::{CALLBACK_PAGE_SIZES, ReportingApi, bad_id, unreadable};
+use super::{ReportingApi, bad_id};
 use crate::book::ReportState;
-use crate::store::ContactFilter;
 
 const COLLEAGUE_COUNT_MAX: usize = 50;
 const SEARCH_BYTES_MAX: usize = 200;
@@ -33,8 +31,14 @@ const BACKLOGS_CACHED_FOR: Millis = Millis(1_000);
 /// The number of waiting contacts of each queue that has some, and the start of the longest wait.
 type Backlogs = BTreeMap<QueueId, (u32, Timestamp)>;
 
-/// The last [`Backlogs`], and when they were counted.
-pub(super) type BacklogCache = Arc<Mutex<Option<(Timestamp, Arc<Backlogs>)>>>;
+/// The last [`Backlogs`] of each cell, and when they were counted.
+pub(super) type BacklogCache = Arc<Mutex<BTreeMap<u32, Option<(Timestamp, Arc<Backlogs>)>>>>;
+
+pub(super) const TRANSFER_TARGETS: BookQuery<api::ListTransferTargetsResponse> =
+    BookQuery(api::CellQuery::TransferTargets, transfer_targets);
+pub(super) const AGENT_QUEUES: BookQuery<api::QueueBacklog> =
+    BookQuery(api::CellQuery::AgentQueues, agent_queues);
+message_rows!(api::ListTransferTargetsResponse, api::QueueBacklog);
 
 impl ReportingApi {
     pub(super) fn transfer_targets(
@@ -45,66 +49,28 @@ impl ReportingApi {
             let message = format!("search is longer than {SEARCH_BYTES_MAX} bytes");
             return Err(status_of(RejectionKind::InvalidArgument, "MALFORMED_FILTER", message));
         }
-        let search = search_key(&request.search);
-        let matches = |text: &str| search.split_whitespace().all(|word| text.contains(word));
         let contact_id: Option<ContactId> = optional(&request.contact_id)?;
-        let (book, now) = (self.book.lock(), self.clock.now());
-        let (asker, directory) = (self.known_agent(&book, &request.agent_id)?, &book.directory);
-        let others =
-            directory.agents(now).filter(|it| it.cell == asker.cell && it.agent_id != asker.agent_id);
-        let at_desk =
-            contact_id.map(|it| place(&book, &asker.agent_id, &it).ok_or_else(not_at_desk)).transpose()?;
-        let queue = at_desk.as_ref().and_then(|(_, queue_id)| directory.queue(queue_id, now));
-        let channel = queue.map_or(Channel::Voice, |it| it.plan.channel);
-        // A digital contact can go only to a colleague that serves its channel and its company.
-        let takes = |it: &Agent| {
-            it.channels.iter().any(|rule| rule.channel == channel)
-                && queue.is_none_or(|queue| directory.works_for(&it.agent_id, &queue.company_id, now))
+        let agent = self.known_agent(&request.agent_id)?;
+        // A moved agent may still serve a contact of the former cell.
+        let cells = if contact_id.is_some() {
+            self.cells_of(&request.agent_id)?
+        } else {
+            self.cells(|it| it == agent.cell)
         };
-        let others = others.filter(|it| channel == Channel::Voice || takes(it));
-        let others = others
-            .filter(|it| queue.is_none_or(|queue| directory.certified(&it.agent_id, &queue.company_id, now)));
-        let mut others: Vec<_> = others.map(|it| (presence(&book, &it.agent_id, channel), it)).collect();
-
-        let mut queues = Vec::new();
-        if let Some((company_id, _)) = at_desk {
-            let mut found: Vec<&Queue> = directory
-                .queues(now)
-                .filter(|it| it.company_id == company_id && it.plan.channel == channel)
-                .filter(|it| matches(&search_key(&it.name)))
-                .collect();
-            found.sort_by_cached_key(|it| search_key(&it.name));
-            let backlogs = self.backlogs(&book, now);
-            for queue in found {
-                let backlog = Some(backlog(&backlogs, &queue.queue_id));
-                let mut target = api::TransferQueue { backlog, ..api::TransferQueue::default() };
-                for (presence, agent) in &others {
-                    if *presence != ColleaguePresence::SignedOut && serves(agent, queue, directory, now) {
-                        target.signed_in_agent_count += 1;
-                        target.available_agent_count += u32::from(*presence == ColleaguePresence::Available);
-                    }
-                }
-                queues.push(target);
-            }
-        }
-
-        others.retain(|(_, agent)| search.is_empty() || matches(&searchable(agent, directory, now)));
-        others.sort_by_cached_key(|(presence, agent)| (*presence, search_key(&agent.name)));
-        let first = others.iter().take(COLLEAGUE_COUNT_MAX);
-        Ok(api::ListTransferTargetsResponse {
-            colleagues: first.map(|(presence, agent)| colleague(&book, agent, *presence)).collect(),
-            colleague_count: u32::try_from(others.len()).unwrap_or(u32::MAX),
-            queues,
-        })
+        let args = QueryArgs {
+            agent_ids: vec![request.agent_id.clone()],
+            contact_ids: contact_id.iter().map(ToString::to_string).collect(),
+            text: request.search.clone(),
+            ..QueryArgs::default()
+        };
+        self.find_row(&cells, &TRANSFER_TARGETS, &args)?.ok_or_else(not_at_desk)
     }
 
     pub(super) fn agent_queues(&self, agent_id: &str) -> Result<api::ListAgentQueuesResponse, Status> {
-        let (book, now) = (self.book.lock(), self.clock.now());
-        let agent = self.known_agent(&book, agent_id)?;
-        let backlogs = self.backlogs(&book, now);
-        let served = book.directory.queues(now).filter(|it| serves(agent, it, &book.directory, now));
+        let cell = self.known_agent(agent_id)?.cell;
+        let args = QueryArgs { agent_ids: vec![agent_id.to_owned()], ..QueryArgs::default() };
         Ok(api::ListAgentQueuesResponse {
-            queues: served.map(|it| backlog(&backlogs, &it.queue_id)).collect(),
+            queues: self.rows(&self.cells(|it| it == cell), &AGENT_QUEUES, &args)?,
         })
     }
 
@@ -112,45 +78,35 @@ impl ReportingApi {
         &self,
         request: &api::ListAgentCallbacksRequest,
     ) -> Result<api::ListAgentCallbacksResponse, Status> {
-        let pager = Pager::new(request.page_size, &request.page_token, CALLBACK_PAGE_SIZES)?;
-        let book = self.book.lock();
-        let agent_id = &self.known_agent(&book, &request.agent_id)?.agent_id;
-        let promised = book.reporting.contacts.live().filter_map(|it| Some((it, it.promised.as_ref()?)));
-        let own = promised.filter(|(_, it)| it.agent_id.as_ref() == Some(agent_id));
-        let (page, next_page_token) = pager.sort(own, |(record, it)| (it.due_at, record.contact_id.clone()));
-        let mut callbacks: Vec<api::Callback> = page
-            .into_iter()
-            .map(|(record, it)| api::Callback {
-                contact: Some(record_answer(record, &book.work_of(record))),
-                due_at_ms: it.due_at.0,
-                agent_id: agent_id.to_string(),
-                attempt_count: it.attempt_count,
-            })
-            .collect();
-        drop(book);
-        self.show_callbacks(&mut callbacks);
+        let api::ListAgentCallbacksRequest { agent_id, page_size, page_token } = request.clone();
+        let cells = self.cells_of(self.known_agent(&agent_id)?.agent_id.as_str())?;
+        let request =
+            api::ListCallbacksRequest { company_id: String::new(), agent_id, page_size, page_token };
+        let api::ListCallbacksResponse { callbacks, next_page_token } =
+            self.callbacks_in(&cells, &request)?;
         Ok(api::ListAgentCallbacksResponse { callbacks, next_page_token })
     }
 
     pub(super) fn agent_day(&self, agent_id: &str) -> Result<api::GetAgentDayResponse, Status> {
-        let agent_id = self.known_agent(&self.book.lock(), agent_id)?.agent_id.clone();
+        let agent_id = self.known_agent(agent_id)?.agent_id;
         let now = self.clock.now();
         let day = Period::holding(TermPeriod::Day, now, &self.time_zone()).map_err(|it| bad_period(&it))?;
-        let time = self.booked_since(&agent_id, day.from, now)?;
+        let time = self.time_of(&[agent_id.clone()].into(), (day.from, now))?;
+        let time = time.into_values().next().unwrap_or_default();
         // The timesheet names every company that the agent worked for, also after a transfer from outside its queues.
         let accounts = time.booked.keys().chain(time.contact_time.keys());
         let companies: BTreeSet<_> = accounts.filter_map(|it| it.company_id.as_ref()).collect();
-        let wanted = ContactFilter {
-            from: Some(day.from),
-            agent_id: Some(agent_id.clone()),
-            ..ContactFilter::default()
-        };
         let mut contacts = Vec::new();
         for company_id in companies {
-            let may_read = self.book.lock().directory.works_for(&agent_id, company_id, now);
-            let (company_id, page_size) = (company_id.to_string(), u32::MAX);
-            let request = api::ListContactsRequest { company_id, page_size, ..Default::default() };
-            let mut found = self.contacts_of(&request, &wanted)?.contacts;
+            let may_read = self.configuration()?.directory.works_for(&agent_id, company_id, now);
+            let request = api::ListContactsRequest {
+                company_id: company_id.to_string(),
+                agent_id: agent_id.to_string(),
+                from_ms: day.from.0,
+                page_size: u32::MAX,
+                ..Default::default()
+            };
+            let mut found = self.contacts(&request)?.contacts;
             found.iter_mut().filter(|_| !may_read).for_each(|it| self.hide_record(it));
             contacts.extend(found);
         }
@@ -166,58 +122,97 @@ impl ReportingApi {
         Ok(api::GetAgentDayResponse { lines: lines(&agent_id, time), contacts, ..answer })
     }
 
-    /// One agent's time since the start of a quarter-hour.
-    fn booked_since(&self, agent_id: &AgentId, from: Timestamp, now: Timestamp) -> Result<Quarter, Status> {
-        let mut sum = Quarter::default();
-        let book = self.book.lock();
-        let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
-        for ((at, id), quarter) in book.unstored(past.as_ref()) {
-            if from <= *at && id == agent_id {
-                sum.merge(quarter);
-            }
-        }
-        book.reporting
-            .agents
-            .open_quarters(from..now, |it| it == agent_id)
-            .values()
-            .for_each(|it| sum.merge(it));
-        drop(book);
-        if let Some(past) = past {
-            sum.merge(&past.agent_quarters(agent_id, from, now).map_err(|error| unreadable(&error))?);
-        }
-        Ok(sum)
-    }
-
-    /// The agent of a request. If another process reports the agent, the error makes the gateway ask that process.
-    fn known_agent<'a>(&self, book: &'a ReportState, text: &str) -> Result<&'a Agent, Status> {
+    fn known_agent(&self, text: &str) -> Result<Agent, Status> {
         let agent_id = AgentId::parse(text).map_err(|error| bad_id(&error))?;
-        self.complete()?;
-        let agent = book.directory.last_agent(&agent_id, self.clock.now());
-        let agent =
-            agent.ok_or_else(|| status_of(RejectionKind::NotFound, "UNKNOWN_AGENT", "no such agent"))?;
-        if !self.config.serves(agent.cell) {
-            let message = "another process reports this agent";
-            return Err(status_of(RejectionKind::Unavailable, "REPORTED_ELSEWHERE", message));
+        let agent = self.configuration()?.directory.last_agent(&agent_id, self.clock.now()).cloned();
+        agent.ok_or_else(|| status_of(RejectionKind::NotFound, "UNKNOWN_AGENT", "no such agent"))
+    }
+}
+
+fn transfer_targets(
+    cell: QueryContext<'_>,
+    emit: Emit<'_, api::ListTransferTargetsResponse>,
+) -> Result<(), Status> {
+    let search = search_key(&cell.args.text);
+    let matches = |text: &str| search.split_whitespace().all(|word| text.contains(word));
+    let contact_id: Option<ContactId> = optional(only(&cell.args.contact_ids))?;
+    let (asker, directory) =
+        (cell.reports.known_agent(only(&cell.args.agent_ids))?, &cell.reports.configuration()?.directory);
+    let (book, now) = (cell.book.lock(), cell.reports.clock.now());
+    let others = directory.agents(now).filter(|it| it.cell == asker.cell && it.agent_id != asker.agent_id);
+    let at_desk = contact_id.as_ref().and_then(|it| place(&book, &asker.agent_id, it));
+    if contact_id.is_some() && at_desk.is_none() {
+        return Ok(());
+    }
+    let queue = at_desk.as_ref().and_then(|(_, queue_id)| directory.queue(queue_id, now));
+    let channel = queue.map_or(Channel::Voice, |it| it.plan.channel);
+    // A digital contact can go only to a colleague that serves its channel and its company.
+    let takes = |it: &Agent| {
+        it.channels.iter().any(|rule| rule.channel == channel)
+            && queue.is_none_or(|queue| directory.works_for(&it.agent_id, &queue.company_id, now))
+    };
+    let others = others.filter(|it| channel == Channel::Voice || takes(it));
+    let others = others
+        .filter(|it| queue.is_none_or(|queue| directory.certified(&it.agent_id, &queue.company_id, now)));
+    let mut others: Vec<_> = others.map(|it| (presence(&book, &it.agent_id, channel), it)).collect();
+
+    let mut queues = Vec::new();
+    if let Some((company_id, _)) = at_desk {
+        let mut found: Vec<&Queue> = directory
+            .queues(now)
+            .filter(|it| it.company_id == company_id && it.plan.channel == channel)
+            .filter(|it| matches(&search_key(&it.name)))
+            .collect();
+        found.sort_by_cached_key(|it| search_key(&it.name));
+        let backlogs = backlogs(cell, &book, now);
+        for queue in found {
+            let backlog = Some(backlog(&backlogs, &queue.queue_id));
+            let mut target = api::TransferQueue { backlog, ..api::TransferQueue::default() };
+            for (presence, agent) in &others {
+                if *presence != ColleaguePresence::SignedOut && serves(agent, queue, directory, now) {
+                    target.signed_in_agent_count += 1;
+                    target.available_agent_count += u32::from(*presence == ColleaguePresence::Available);
+                }
+            }
+            queues.push(target);
         }
-        Ok(agent)
     }
 
-    fn backlogs(&self, book: &ReportState, now: Timestamp) -> Arc<Backlogs> {
-        let mut cache = self.backlogs.lock();
-        if let Some((_, cached)) =
-            cache.as_ref().filter(|(at, _)| *at <= now && now < *at + BACKLOGS_CACHED_FOR)
-        {
-            return cached.clone();
-        }
-        let mut backlogs = Backlogs::new();
-        for visit in book.reporting.contacts.live().filter_map(|it| it.history.waiting()) {
-            if !matches!(visit.entry, QueueEntry::Callback | QueueEntry::Outbound) {
-                let (count, since) = backlogs.entry(visit.queue_id.clone()).or_insert((0, visit.entered_at));
-                (*count, *since) = (*count + 1, visit.entered_at.min(*since));
-            }
-        }
-        cache.insert((now, Arc::new(backlogs))).1.clone()
+    others.retain(|(_, agent)| search.is_empty() || matches(&searchable(agent, directory, now)));
+    others.sort_by_cached_key(|(presence, agent)| (*presence, search_key(&agent.name)));
+    let first = others.iter().take(COLLEAGUE_COUNT_MAX);
+    let answer = api::ListTransferTargetsResponse {
+        colleagues: first.map(|(presence, agent)| colleague(&book, agent, *presence)).collect(),
+        colleague_count: u32::try_from(others.len()).unwrap_or(u32::MAX),
+        queues,
+    };
+    drop(book);
+    emit(answer)
+}
+
+fn agent_queues(cell: QueryContext<'_>, emit: Emit<'_, api::QueueBacklog>) -> Result<(), Status> {
+    let (agent, now) = (cell.reports.known_agent(only(&cell.args.agent_ids))?, cell.reports.clock.now());
+    let (directory, backlogs) =
+        (cell.reports.configuration()?.directory, backlogs(cell, &cell.book.lock(), now));
+    let served = directory.queues(now).filter(|it| serves(&agent, it, &directory, now));
+    served.map(|it| backlog(&backlogs, &it.queue_id)).try_for_each(emit)
+}
+
+fn backlogs(cell: QueryContext<'_>, book: &ReportState, now: Timestamp) -> Arc<Backlogs> {
+    let mut cache = cell.reports.backlogs.lock();
+    let cache = cache.entry(cell.args.cell).or_default();
+    if let Some((_, cached)) = cache.as_ref().filter(|(at, _)| *at <= now && now < *at + BACKLOGS_CACHED_FOR)
+    {
+        return cached.clone();
     }
+    let mut backlogs = Backlogs::new();
+    for visit in book.reporting.contacts.live().filter_map(|it| it.history.waiting()) {
+        if !matches!(visit.entry, QueueEntry::Callback | QueueEntry::Outbound) {
+            let (count, since) = backlogs.entry(visit.queue_id.clone()).or_insert((0, visit.entered_at));
+            (*count, *since) = (*count + 1, visit.entered_at.min(*since));
+        }
+    }
+    cache.insert((now, Arc::new(backlogs))).1.clone()
 }
 
 fn backlog(backlogs: &Backlogs, queue_id: &QueueId) -> api::QueueBacklog {

@@ -4,16 +4,18 @@ use std::collections::BTreeMap;
 
 use tonic::Status;
 use trunkline_model::facts::ContactFact;
-use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_reporting_api::v1::{
     self as api, AudioQualityRow, GetAudioQualityRequest, GetAudioQualityResponse, MeasuredLeg,
 };
 use trunkline_reporting_rules::{AudioPeer, AudioRating, AudioTotals, INTERVAL, Mos};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
+use super::cells::{BookQuery, Emit, QueryContext, QueryRow, period_args};
 use super::report::EVER;
 use super::{ReportingApi, unreadable};
-use crate::rows::party_word;
+use crate::rows::{RowError, party_word};
+use crate::store::AudioRow;
 
 /// The longest period: a quarter of a year.
 const PERIOD_MAX: Millis = Millis(93 * 86_400_000);
@@ -23,7 +25,6 @@ impl ReportingApi {
         &self,
         request: &GetAudioQualityRequest,
     ) -> Result<GetAudioQualityResponse, Status> {
-        self.complete()?;
         let to_ms = if request.to_ms == 0 { self.clock.now().0 + 1 } else { request.to_ms };
         let ordered = 0 < request.from_ms && request.from_ms < to_ms && to_ms < EVER;
         if !ordered || to_ms - request.from_ms > PERIOD_MAX.0 {
@@ -32,22 +33,18 @@ impl ReportingApi {
         }
         let (from, to) = (Timestamp(request.from_ms).floor_to(INTERVAL), Timestamp(to_ms));
         let mut sums: BTreeMap<AudioPeer, AudioTotals> = BTreeMap::new();
-        let past = {
-            let book = self.book.lock();
-            let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
-            for ((at, peer), totals) in book.unstored_audio(past.as_ref()) {
-                if (from..to).contains(at) {
-                    sums.entry(peer.clone()).or_default().merge(totals);
-                }
-            }
-            past
-        };
-        if let Some(past) = past {
-            past.add_audio_quality((from, to), &mut sums).map_err(|error| unreadable(&error))?;
+        let (cells, args) = (self.all_cells(), period_args((from, to)));
+        let read: Vec<_> = cells.chunks(1).map(|it| self.rows(it, &AUDIO_QUALITY, &args)).collect();
+        if let Some(Err(status)) = read.first().filter(|_| read.iter().all(Result::is_err)) {
+            return Err(status.clone());
         }
+        let partial = read.iter().any(Result::is_err);
+        read.into_iter()
+            .flatten()
+            .flatten()
+            .for_each(|(peer, totals)| sums.entry(peer).or_default().merge(&totals));
         let mut sums: Vec<_> = sums.into_iter().collect();
         sums.sort_by_key(|(_, totals)| totals.mean_mos().unwrap_or(Mos(u32::MAX)));
-        let partial = !(0..self.log.cell_count()).all(|cell| self.config.serves(Cell(cell)));
         let mut answer = GetAudioQualityResponse { partial, ..GetAudioQualityResponse::default() };
         for (peer, totals) in sums {
             let row = row(&totals);
@@ -61,6 +58,37 @@ impl ReportingApi {
             }
         }
         Ok(answer)
+    }
+}
+
+pub(super) const AUDIO_QUALITY: BookQuery<(AudioPeer, AudioTotals)> =
+    BookQuery(api::CellQuery::AudioQuality, totals);
+
+fn totals(cell: QueryContext<'_>, emit: Emit<'_, (AudioPeer, AudioTotals)>) -> Result<(), Status> {
+    let ((from, to), book) = (cell.period(), cell.book.lock());
+    let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
+    let mut sums: BTreeMap<AudioPeer, AudioTotals> = BTreeMap::new();
+    for ((_, peer), totals) in
+        book.unstored_audio(past.as_ref()).filter(|((at, _), _)| (from..to).contains(at))
+    {
+        sums.entry(peer.clone()).or_default().merge(totals);
+    }
+    drop(book);
+    if let Some(past) = past {
+        past.add_audio_quality((from, to), &mut sums).map_err(|error| unreadable(&error))?;
+    }
+    sums.into_iter().try_for_each(emit)
+}
+
+impl QueryRow for (AudioPeer, AudioTotals) {
+    type Wire = AudioRow;
+
+    fn into_wire(self) -> AudioRow {
+        AudioRow::new(&self.0, &self.1)
+    }
+
+    fn from_wire(row: AudioRow) -> Result<Self, RowError> {
+        row.into_totals()
     }
 }
 

@@ -1,20 +1,21 @@
 //! A contact at an agent's desk: the customer's last contacts, and what the client wants agents to say and to record.
 
-use tonic::{Response, Status};
+use prost::Message;
+use tonic::{Code, Response, Status};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId};
 use trunkline_proto::convert::{recording_rule, wrap_up_code};
 use trunkline_reporting_api::v1::{
-    GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
+    CellQuery, GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
 };
-use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
+use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_log::LogError;
 
 use super::answers::record_answer;
+use super::cells::{BookQuery, Emit, QueryArgs, QueryContext, QueryRow, only};
 use super::scripts::{desk_script, scripts_of};
 use super::{ReportingApi, bad_id, final_result};
 use crate::book::ReportState;
-use crate::rows::Story;
-use crate::store::ContactFilter;
+use crate::rows::{FolderRow, RowError, StoredContact, Story};
 use crate::story::{self, ContactStory};
 
 /// Earlier contacts of the same customer that are shown, at most.
@@ -94,17 +95,15 @@ impl ReportingApi {
 
     fn desk(&self, agent_id: &AgentId, contact_id: &ContactId) -> Result<Desk, Status> {
         let (story, mut answer, scripts, company_id, screen_pop) = {
-            let book = self.book.lock();
-            let (company_id, queue_id) = place(&book, agent_id, contact_id).ok_or_else(not_at_desk)?;
-            self.known_company(&book, company_id.as_str())?;
-            let record = book.reporting.contacts.get(contact_id).cloned().ok_or_else(not_at_desk)?;
-            let story = book.stories.get(contact_id).cloned().unwrap_or_default();
-            let (directory, now) = (&book.directory, self.clock.now());
+            let contact = self.at_desk(agent_id, contact_id)?;
+            let (directory, now) = (self.configuration()?.directory, self.clock.now());
+            let scripts = scripts_of(&directory, &contact, now);
+            let DeskContact { company_id, queue_id, folder: StoredContact { record, work, story } } = contact;
+            let record = record.ok_or_else(not_at_desk)?;
             let company = directory.last_company(&company_id, now);
             let queue = directory.last_queue(&queue_id, now);
-            let scripts = scripts_of(&book, &company_id, &queue_id, contact_id, now);
             let answer = GetDeskContactResponse {
-                contact: Some(record_answer(&record, &book.work_of(&record))),
+                contact: Some(record_answer(&record, &work)),
                 agent_public_name: directory
                     .last_agent(agent_id, now)
                     .map(|it| it.public_name.clone())
@@ -126,16 +125,16 @@ impl ReportingApi {
         let saved = answer.contact.as_ref().map(|it| it.script_answers.as_slice()).unwrap_or_default();
         answer.scripts = scripts.iter().map(|it| desk_script(it, saved)).collect();
         if let Some(caller) = answer.contact.as_ref().and_then(|it| PhoneNumber::kept(&it.caller).ok()) {
-            // While the key store is away, the agent still sees the contact.
+            // While the key store or a former cell is away, the agent still sees the contact.
             let earlier = match self.of_caller(&company_id, &caller) {
-                Err(status) if reason_of(&status) == Some("KEY_STORE_UNAVAILABLE") => Vec::new(),
+                Err(status) if status.code() == Code::Unavailable => Vec::new(),
                 earlier => earlier?,
             };
             for it in earlier {
                 let Some(id) = ContactId::parse(&it.contact_id).ok().filter(|id| id != contact_id) else {
                     continue;
                 };
-                past.push((id.clone(), self.folder(&id)?.story));
+                past.push((id.clone(), self.folder(&company_id, &id)?.story));
                 answer.past_contacts.push(PastContact { contact: Some(it), ..PastContact::default() });
             }
         }
@@ -155,11 +154,61 @@ impl ReportingApi {
             page_size: PAST_MAX + 1,
             ..ListContactsRequest::default()
         };
-        let wanted = ContactFilter {
-            caller: caller.reveal().to_owned(),
-            whole_caller: true,
-            ..ContactFilter::default()
-        };
-        Ok(self.contacts_of(&request, &wanted)?.contacts)
+        Ok(self.contacts_from(&request, caller.reveal())?.contacts)
+    }
+
+    pub(super) fn at_desk(&self, agent_id: &AgentId, contact_id: &ContactId) -> Result<DeskContact, Status> {
+        let (agent_ids, contact_ids) = (vec![agent_id.to_string()], vec![contact_id.to_string()]);
+        let args = QueryArgs { agent_ids, contact_ids, ..QueryArgs::default() };
+        let found = self
+            .find_row(&self.cells_of(agent_id.as_str())?, &DESK_CONTACT, &args)?
+            .ok_or_else(not_at_desk)?;
+        self.known_company(found.company_id.as_str()).map(|_| found)
+    }
+}
+
+/// A contact with the company and the queue for which an agent has it.
+pub(crate) struct DeskContact {
+    pub company_id: CompanyId,
+    pub queue_id: QueueId,
+    pub folder: StoredContact,
+}
+
+pub(super) const DESK_CONTACT: BookQuery<DeskContact> = BookQuery(CellQuery::DeskContact, desk_contact);
+
+fn desk_contact(cell: QueryContext<'_>, emit: Emit<'_, DeskContact>) -> Result<(), Status> {
+    let agent_id = AgentId::parse(only(&cell.args.agent_ids)).map_err(|error| bad_id(&error))?;
+    let contact_id = ContactId::parse(only(&cell.args.contact_ids)).map_err(|error| bad_id(&error))?;
+    let book = cell.book.lock();
+    let Some((company_id, queue_id)) = place(&book, &agent_id, &contact_id) else { return Ok(()) };
+    let folder = book.folder(&contact_id);
+    drop(book);
+    emit(DeskContact { company_id, queue_id, folder })
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub(crate) struct DeskRow {
+    #[prost(string, tag = "1")]
+    company_id: String,
+    #[prost(string, tag = "2")]
+    queue_id: String,
+    #[prost(message, required, tag = "3")]
+    folder: FolderRow,
+}
+
+impl QueryRow for DeskContact {
+    type Wire = DeskRow;
+
+    fn into_wire(self) -> DeskRow {
+        let (company_id, queue_id) = (self.company_id.to_string(), self.queue_id.to_string());
+        DeskRow { company_id, queue_id, folder: self.folder.into_wire() }
+    }
+
+    fn from_wire(row: DeskRow) -> Result<Self, RowError> {
+        Ok(Self {
+            company_id: row.company_id.parse()?,
+            queue_id: row.queue_id.parse()?,
+            folder: row.folder.try_into()?,
+        })
     }
 }

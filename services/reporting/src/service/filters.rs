@@ -17,14 +17,8 @@ use crate::store::ContactFilter;
 impl ReportingApi {
     pub(crate) fn wanted(&self, request: &ListContactsRequest) -> Result<ContactFilter, Status> {
         let mut wanted = plain_filters(request)?;
-        let book = self.book.lock();
-        let company_id = self.known_company(&book, &request.company_id)?;
-        if book.outdated() && (wanted.channel.is_some() || wanted.origin.is_some() || wanted.result.is_some())
-        {
-            let message = "channels, origins and results are being read from the logs after an upgrade";
-            return Err(status_of(RejectionKind::Unavailable, "REPORTS_INCOMPLETE", message));
-        }
-        let definitions = &book.reporting.definitions;
+        let company_id = self.known_company(&request.company_id)?;
+        let definitions: &Definitions = &self.configuration()?.definitions;
         let bound = |at: Option<Timestamp>, ever| Timestamp(at.map_or(ever, |at| at.0.clamp(-EVER, EVER)));
         let period = bound(wanted.from, -EVER)..bound(wanted.to, EVER);
         let at = self.clock.now().min(period.end - Millis(1));

@@ -3,6 +3,7 @@
 mod agent_desk;
 mod answers;
 mod audio_quality;
+mod cells;
 mod contacts;
 mod desk;
 mod filters;
@@ -20,9 +21,12 @@ mod staffing;
 mod terms;
 mod timesheets;
 
+use std::net::SocketAddr;
 use std::pin::Pin;
 
-use futures::Stream;
+use futures::stream::{self, BoxStream};
+use futures::{Stream, StreamExt as _};
+use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
 use trunkline_model::vocabulary::{CompanyId, ContactId, IdError, QueueId};
 use trunkline_reporting_api::v1::reporting_service_server::ReportingService;
@@ -35,79 +39,78 @@ use trunkline_reporting_api::v1::{
     ListTimesheetsResponse, ListVoicemailsRequest, ListVoicemailsResponse, WatchLiveRequest,
     WatchLiveResponse,
 };
-use trunkline_reporting_rules::{ContactRecord, INTERVAL, PromisedCallback};
+use trunkline_reporting_rules::INTERVAL;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::paging::{PageSizes, Pager};
+use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::SharedLog;
 
 pub use self::answers::record_answer;
 pub use self::audio_quality::measured_leg;
+use self::cells::{Emit, ReportingPeers};
 use self::quality::QualityClient;
 pub use self::scripts::ScriptApi;
-use crate::ReportingConfig;
-use crate::book::ReportState;
-use crate::catch_up::CatchUp;
-use crate::follow::SharedBook;
+use crate::configuration::Configuration;
+use crate::open_books::OpenBooks;
 use crate::publisher::Revisions;
-use crate::rows::StoredContact;
 use crate::store::DatabaseError;
 use crate::story::{self, ContactStory};
 
-const PAGE_SIZE_MAX: usize = 1_000;
-const CALLBACK_PAGE_SIZES: PageSizes = PageSizes::new(PAGE_SIZE_MAX, PAGE_SIZE_MAX);
+/// The parts of an answer that wait for a slow reader.
+const BUFFERED_PART_COUNT: usize = 8;
 
-/// Answers from the book, and from the store for finished contacts.
+/// Answers from the cells' books, and from their stores for finished contacts.
 #[derive(Clone)]
 pub struct ReportingApi {
-    pub(crate) book: SharedBook,
+    pub(crate) books: OpenBooks,
     pub(crate) log: SharedLog,
     pub(crate) keys: KeyStore,
     pub(crate) clock: Clock,
     pub(crate) quality: QualityClient,
+    peers: ReportingPeers,
+    stale_ok: bool,
     boards: live::Boards,
     backlogs: agent_desk::BacklogCache,
     forecast_sources: intraday::demand::ForecastSources,
-    config: ReportingConfig,
     published: Revisions,
-    /// Set when the book started empty: it answers nothing until it has caught up.
-    awaited: Option<CatchUp>,
-}
-
-/// NOT_FOUND, unless the definition may be in the part of the directory log that is not read yet.
-fn undefined(book: &ReportState, reason: &'static str, message: String) -> Status {
-    match book.lacks_definitions() {
-        true => status_of(
-            RejectionKind::Unavailable,
-            "NOT_CAUGHT_UP",
-            "reporting is still reading the configuration",
-        ),
-        false => status_of(RejectionKind::NotFound, reason, message),
-    }
 }
 
 impl ReportingApi {
-    /// Fails while reports are being rebuilt and no earlier ones exist.
-    fn complete(&self) -> Result<(), Status> {
-        let Some(progress) = self.awaited.as_ref().and_then(CatchUp::progress) else { return Ok(()) };
-        let message = format!("reports are computed anew: {progress}");
-        Err(status_of(RejectionKind::Unavailable, "REPORTS_INCOMPLETE", message))
+    /// `address` is where this process answers.
+    pub fn new(
+        books: OpenBooks,
+        platform: &Platform,
+        address: SocketAddr,
+        published: Revisions,
+        shutdown: &Shutdown,
+    ) -> Self {
+        Self {
+            books,
+            log: platform.log.clone(),
+            keys: platform.keys.clone(),
+            clock: platform.clock.clone(),
+            quality: QualityClient::new(platform),
+            peers: ReportingPeers::new(platform, address, shutdown),
+            stale_ok: true,
+            boards: live::Boards::default(),
+            backlogs: agent_desk::BacklogCache::default(),
+            forecast_sources: Default::default(),
+            published,
+        }
     }
 
-    /// The company of a request. An undefined company and another operator's are both not found. If another process reports the
-    /// company, the error makes the gateway ask that process.
-    pub(crate) fn known_company(&self, book: &ReportState, text: &str) -> Result<CompanyId, Status> {
+    pub(crate) fn configuration(&self) -> Result<Configuration, Status> {
+        self.books.configuration.complete()
+    }
+
+    /// The company of a request. An undefined company and another operator's are both not found.
+    pub(crate) fn known_company(&self, text: &str) -> Result<CompanyId, Status> {
         let company_id = company_of(text)?;
-        self.complete()?;
-        if !book.reporting.definitions.thresholds.contains_key(&company_id) {
-            return Err(undefined(book, "UNKNOWN_COMPANY", "no such company".to_owned()));
-        }
-        if !self.config.reports(&book.directory, &company_id, self.clock.now()) {
-            let message = "another process reports this company: one whose reporting.cells has every cell that it has been in";
-            return Err(status_of(RejectionKind::Unavailable, "REPORTED_ELSEWHERE", message));
+        if !self.configuration()?.definitions.thresholds.contains_key(&company_id) {
+            return Err(status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", "no such company"));
         }
         Ok(company_id)
     }
@@ -115,40 +118,36 @@ impl ReportingApi {
     /// Rejects a queue that the company does not have. Called only when no data was found, since imported contacts may have been
     /// in queues that were never defined.
     fn known_queue(&self, company_id: &CompanyId, queue_id: &QueueId) -> Result<(), Status> {
-        let now = self.clock.now();
-        let book = self.book.lock();
-        let known = book.directory.last_queue(queue_id, now);
-        if known.is_some_and(|it| it.company_id == *company_id) {
+        let directory = self.configuration()?.directory;
+        if directory.last_queue(queue_id, self.clock.now()).is_some_and(|it| it.company_id == *company_id) {
             return Ok(());
         }
-        Err(undefined(&book, "UNKNOWN_QUEUE", format!("{company_id} has no queue {queue_id}")))
+        Err(status_of(
+            RejectionKind::NotFound,
+            "UNKNOWN_QUEUE",
+            format!("{company_id} has no queue {queue_id}"),
+        ))
     }
 
-    /// Answers from `book`, and from `log` for the stories.
-    pub fn new(
-        book: SharedBook,
-        log: SharedLog,
-        platform: &Platform,
-        clock: Clock,
-        config: ReportingConfig,
-        published: Revisions,
-        awaited: Option<CatchUp>,
-    ) -> Self {
-        let backlogs = agent_desk::BacklogCache::default();
-        let (keys, quality) = (platform.keys.clone(), QualityClient::new(platform));
-        Self {
-            forecast_sources: Default::default(),
-            book,
-            log,
-            keys,
-            clock,
-            quality,
-            boards: live::Boards::default(),
-            backlogs,
-            config,
-            published,
-            awaited,
-        }
+    /// As [`ReportingApi::blocking`], for an answer in parts. A failure before the first part is that of the request, so that a
+    /// client can ask another process.
+    async fn streaming<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Self, Emit<'_, T>) -> Result<(), Status> + Send + 'static,
+    ) -> Result<Response<BoxStream<'static, Result<T, Status>>>, Status> {
+        let (reports, (sender, mut parts)) = (self.clone(), mpsc::channel(BUFFERED_PART_COUNT));
+        tokio::spawn(async move {
+            let failure = sender.clone();
+            let mut send = move |part| sender.blocking_send(Ok(part)).map_err(|_| Status::cancelled(""));
+            // A stream that just ends would pass for a complete one.
+            if let Err(status) = reports.blocking(move |it| work(it, &mut send)).await {
+                let _ = failure.send(Err(status)).await;
+            }
+        });
+        let first = parts.recv().await.transpose()?;
+        Ok(Response::new(
+            stream::iter(first.map(Ok)).chain(stream::poll_fn(move |cx| parts.poll_recv(cx))).boxed(),
+        ))
     }
 
     /// Runs work that reads the disk or waits for the book on a blocking thread.
@@ -320,7 +319,7 @@ impl ReportingService for ReportingApi {
         &self,
         request: Request<ListTimesheetsRequest>,
     ) -> Result<Response<ListTimesheetsResponse>, Status> {
-        self.blocking(|it| it.timesheets(&request.into_inner())).await
+        self.blocking(|it| it.timesheets(&it.all_cells(), &request.into_inner())).await
     }
 
     async fn get_audio_quality(
@@ -335,12 +334,7 @@ impl ReportingService for ReportingApi {
         request: Request<GetLiveBoardRequest>,
     ) -> Result<Response<GetLiveBoardResponse>, Status> {
         let company_id = request.into_inner().company_id;
-        let board = move |it: &Self| {
-            let book = it.book.lock();
-            let company_id = it.known_company(&book, &company_id)?;
-            Ok(live::board(&book, &company_id, it.clock.now()))
-        };
-        self.blocking(board).await
+        self.blocking(move |it| it.board(&it.known_company(&company_id)?)).await
     }
 
     async fn watch_live(
@@ -348,8 +342,9 @@ impl ReportingService for ReportingApi {
         request: Request<WatchLiveRequest>,
     ) -> Result<Response<Self::WatchLiveStream>, Status> {
         let company_id = request.into_inner().company_id;
-        let known = self.blocking(move |it| it.known_company(&it.book.lock(), &company_id)).await?;
-        Ok(Response::new(Box::pin(live::watch(self.clone(), known.into_inner()))))
+        let mut counts = Box::pin(live::watch(self.clone(), self.known_company(&company_id)?));
+        let first = counts.next().await.transpose()?;
+        Ok(Response::new(stream::iter(first.map(Ok)).chain(counts).boxed()))
     }
 
     async fn get_staffing(
@@ -363,93 +358,6 @@ impl ReportingService for ReportingApi {
         &self,
         _: Request<GetReportingStateRequest>,
     ) -> Result<Response<GetReportingStateResponse>, Status> {
-        let state = |it: &Self| {
-            let book = it.book.lock();
-            Ok(GetReportingStateResponse {
-                state_hash: book.reporting.state_hash().to_string(),
-                watermarks: watermarks(&book).collect(),
-                fact_count: book.fact_count(),
-            })
-        };
-        self.blocking(state).await
-    }
-}
-
-impl ReportingApi {
-    fn callbacks(&self, request: &ListCallbacksRequest) -> Result<ListCallbacksResponse, Status> {
-        let pager = Pager::new(request.page_size, &request.page_token, CALLBACK_PAGE_SIZES)?;
-        let agent_id = &request.agent_id;
-        let book = self.book.lock();
-        let company_id = self.known_company(&book, &request.company_id)?;
-        let promised_by =
-            |it: &PromisedCallback| it.agent_id.as_ref().map(ToString::to_string).unwrap_or_default();
-        let callbacks = book.reporting.contacts.callbacks(&company_id).into_iter();
-        let callbacks = callbacks.filter(|(_, it)| agent_id.is_empty() || promised_by(it) == *agent_id);
-        let callback = |(record, it): (&ContactRecord, &PromisedCallback)| api::Callback {
-            contact: Some(record_answer(record, &book.work_of(record))),
-            due_at_ms: it.due_at.0,
-            agent_id: promised_by(it),
-            attempt_count: it.attempt_count,
-        };
-        let (page, next_page_token) =
-            pager.page(callbacks, |(record, it)| (it.due_at, record.contact_id.clone()));
-        let mut callbacks: Vec<_> = page.into_iter().map(callback).collect();
-        drop(book);
-        self.show_callbacks(&mut callbacks);
-        Ok(ListCallbacksResponse { callbacks, next_page_token })
-    }
-
-    /// A contact's stored data, and the requested company. A company that was never defined may have contacts.
-    pub(crate) fn folder_of(
-        &self,
-        company_id: &str,
-        contact_id: &ContactId,
-    ) -> Result<(CompanyId, StoredContact), Status> {
-        let known = self.known_company(&self.book.lock(), company_id);
-        let company_id = known.or_else(|status| match status.code() {
-            tonic::Code::NotFound => company_of(company_id),
-            _ => Err(status),
-        })?;
-        Ok((company_id, self.folder(contact_id)?))
-    }
-
-    pub(crate) fn folder(&self, contact_id: &ContactId) -> Result<StoredContact, Status> {
-        let book = self.book.lock();
-        if book.reporting.contacts.get(contact_id).is_some() {
-            return Ok(book.folder(contact_id));
-        }
-        let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
-        let late = book.stories.get(contact_id).cloned().unwrap_or_default();
-        drop(book);
-        let folder = past.map(|it| it.folder(contact_id)).transpose().map_err(|error| unreadable(&error))?;
-        let mut folder = folder.flatten().ok_or_else(no_such_contact)?;
-        folder.story.extend(late);
-        Ok(folder)
-    }
-}
-
-fn watermarks(book: &ReportState) -> impl Iterator<Item = api::Watermark> {
-    book.watermarks.iter().filter(|(_, it)| !it.foreign).map(|((log, cell), it)| api::Watermark {
-        log: log.as_str().to_owned(),
-        cell: cell.0,
-        position: it.position.0,
-        occurred_at_ms: it.newest_at.map_or(0, |at| at.0),
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use tonic::Code;
-    use trunkline_model::vocabulary::{Cell, LogName};
-
-    use super::*;
-
-    #[test]
-    fn nothing_is_called_unknown_before_the_directory_log_is_read() {
-        let (mut book, directory) = (ReportState::default(), (LogName::Directory, Cell(0)));
-        book.follow([directory, (LogName::Contacts, Cell(0))]);
-        assert_eq!(undefined(&book, "UNKNOWN_COMPANY", String::new()).code(), Code::Unavailable);
-        book.caught_up(directory);
-        assert_eq!(undefined(&book, "UNKNOWN_COMPANY", String::new()).code(), Code::NotFound);
+        self.blocking(Self::state).await
     }
 }

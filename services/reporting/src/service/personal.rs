@@ -6,8 +6,28 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, PhoneNumber, Timestamp};
 use trunkline_reporting_api::v1 as api;
 use trunkline_runtime_keys::KeyStoreError;
 
+use super::cells::{BookQuery, Emit, QueryArgs, QueryContext, company_args, parse_ids};
 use super::{ReportingApi, record_answer, unreadable};
-use crate::store::ContactFilter;
+use crate::store::{ContactFilter, day_of};
+
+pub(super) const RETAINED_CONTACTS: BookQuery<String> = BookQuery(api::CellQuery::RetainedContacts, retained);
+
+fn retained(cell: QueryContext<'_>, emit: Emit<'_, String>) -> Result<(), Status> {
+    let (company_id, (first_kept, _), book) = (cell.company_id()?, cell.period(), cell.book.lock());
+    let (past, records) = book.whole().map_err(|error| unreadable(&error))?;
+    let kept = records.filter(|it| {
+        it.company_id.as_ref() == Some(&company_id)
+            && it.arrived_at < first_kept
+            && it.end.is_none_or(|end| end.at >= first_kept)
+    });
+    let mut contacts: Vec<ContactId> = kept.map(|it| it.contact_id.clone()).collect();
+    drop(book);
+    if let Some(past) = past {
+        contacts
+            .extend(past.ended_since(&company_id, day_of(first_kept)).map_err(|error| unreadable(&error))?);
+    }
+    contacts.iter().map(ToString::to_string).try_for_each(emit)
+}
 
 impl ReportingApi {
     /// Opens a contact's values; those of an erased contact become empty, also if an earlier release stored them in the clear.
@@ -73,10 +93,6 @@ impl ReportingApi {
         drop(self.open_record(it));
     }
 
-    pub(super) fn show_callbacks(&self, callbacks: &mut [api::Callback]) {
-        callbacks.iter_mut().filter_map(|it| it.contact.as_mut()).for_each(|it| self.show_record(it));
-    }
-
     /// Opens the caller of a voicemail; `None` when the contact is erased, and its voicemail with it.
     pub(super) fn show_voicemail(
         &self,
@@ -92,7 +108,7 @@ impl ReportingApi {
     }
 
     /// Gives a filter by number the keys that it needs.
-    pub(crate) fn with_keys(
+    pub(super) fn with_keys(
         &self,
         company_id: &CompanyId,
         mut wanted: ContactFilter,
@@ -116,25 +132,19 @@ impl ReportingApi {
         number: &PhoneNumber,
     ) -> Result<Vec<(Timestamp, ContactId)>, Status> {
         let caller = number.reveal().to_owned();
-        let wanted = ContactFilter {
-            caller,
-            whole_caller: true,
-            or_callback_number: true,
-            ..ContactFilter::default()
-        };
-        let wanted = self.with_keys(company_id, wanted)?;
-        let (past, mut found) = {
-            let (book, now) = (self.book.lock(), self.clock.now());
-            let (past, records) = book.whole().map_err(|error| unreadable(&error))?;
-            let ours = records.filter(|it| it.company_id.as_ref() == Some(company_id));
-            let ours = ours.filter(|it| wanted.matches(it, &book.work_of(it), now));
-            (past, ours.map(|it| (it.arrived_at, it.contact_id.clone())).collect::<Vec<_>>())
-        };
-        if let Some(past) = past {
-            let page = past.contacts(company_id, &wanted, None, usize::MAX);
-            found.extend(page.map_err(|error| unreadable(&error))?.contacts);
-        }
-        Ok(found)
+        let search =
+            api::ContactSearch { caller, or_callback_number: true, unpaged: true, ..Default::default() };
+        Ok(self.search(company_id, search)?.contacts)
+    }
+
+    /// A company's contacts that arrived before a day's first instant, and are open or ended later.
+    pub(crate) fn retained(
+        &self,
+        company_id: &CompanyId,
+        first_kept: Timestamp,
+    ) -> Result<Vec<ContactId>, Status> {
+        let args = QueryArgs { from_ms: first_kept.0, ..company_args(company_id) };
+        parse_ids(&self.rows(&self.cells_of(company_id.as_str())?, &RETAINED_CONTACTS, &args)?)
     }
 
     /// One contact of a company; `None` when it has no such contact.
@@ -143,7 +153,7 @@ impl ReportingApi {
         company_id: &CompanyId,
         contact_id: &ContactId,
     ) -> Result<Option<api::ContactRecord>, Status> {
-        let folder = match self.folder(contact_id) {
+        let folder = match self.folder(company_id, contact_id) {
             Err(status) if status.code() == tonic::Code::NotFound => return Ok(None),
             folder => folder?,
         };

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use tonic::Status;
-use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, LogName, QueueId, Timestamp};
 use trunkline_reporting_api::v1::{
     self as api, GetReportRequest, GetReportResponse, ListIntervalsRequest, ListIntervalsResponse, ReportRow,
 };
@@ -33,7 +33,7 @@ pub(super) fn bad_period(error: &PeriodError) -> Status {
 }
 
 impl ReportingApi {
-    pub(super) fn intervals(&self, request: &ListIntervalsRequest) -> Result<ListIntervalsResponse, Status> {
+    pub(crate) fn intervals(&self, request: &ListIntervalsRequest) -> Result<ListIntervalsResponse, Status> {
         let from = if request.from_ms == 0 { -EVER } else { request.from_ms.clamp(-EVER, EVER) };
         let to = if request.to_ms == 0 { EVER } else { request.to_ms.clamp(-EVER, EVER) };
         if to < from {
@@ -43,6 +43,7 @@ impl ReportingApi {
         let begin = Timestamp(from).floor_to(INTERVAL);
         let first = if begin.0 == from { begin } else { begin + INTERVAL };
         let last = Timestamp(to - 1).floor_to(INTERVAL) + INTERVAL;
+        let watermarks = self.contact_watermarks(&request.company_id)?;
         let snapshot = self.snapshot(&request.company_id, (first, last))?;
         let mut cells: BTreeMap<(Timestamp, QueueId), Figures> = BTreeMap::new();
         snapshot.each_by_queue(|it| {
@@ -57,7 +58,7 @@ impl ReportingApi {
             cell_answer(&IntervalCell::of(snapshot.company_id.clone(), from, queue_id, &figures))
         };
         let cells = cells.into_iter().map(cell).collect();
-        Ok(ListIntervalsResponse { cells, watermarks: snapshot.watermarks })
+        Ok(ListIntervalsResponse { cells, watermarks })
     }
 
     /// The quarter-hours of a range as the report counts them for the whole company: cells without a queue. Blocks.
@@ -101,7 +102,7 @@ impl ReportingApi {
         };
         let period = Period::parse(&request.period, &time_zone, self.clock.now())
             .map_err(|error| bad_period(&error))?;
-        let company_id = self.known_company(&self.book.lock(), &request.company_id)?;
+        let company_id = self.known_company(&request.company_id)?;
         if request.as_of_ms != 0 {
             return self.as_of(&company_id, &period.name, Timestamp(request.as_of_ms));
         }
@@ -109,6 +110,7 @@ impl ReportingApi {
         let (published_at, published) = published.map_err(|error| unreadable(&error))?.unzip();
         let step = Step::parse(&request.step).map_err(|error| bad_period(&error))?;
         let steps = period.steps(step).map_err(|error| bad_period(&error))?;
+        let watermarks = self.contact_watermarks(&request.company_id)?;
         let snapshot = self.snapshot(&request.company_id, (period.from, period.to))?;
         let bounds = steps.iter().map(|it| it.from).chain([period.to]).collect();
         let query = ReportQuery { queue_id, agent_id, channel, by, bounds };
@@ -140,7 +142,7 @@ impl ReportingApi {
             to_ms: period.to.0,
             rows,
             total: Some(figures_answer(&total)),
-            watermarks: snapshot.watermarks,
+            watermarks,
             published,
             published_at_ms: published_at.map_or(0, |at| at.0),
         })
@@ -173,9 +175,19 @@ impl ReportingApi {
         })
     }
 
-    pub(super) fn time_zone(&self) -> String {
+    /// Read before the visits, so that these have at least as much.
+    fn contact_watermarks(&self, company_id: &str) -> Result<Vec<api::Watermark>, Status> {
+        self.watermarks(&self.cells_of(self.known_company(company_id)?.as_str())?, LogName::Contacts)
+    }
+
+    pub(crate) fn time_zone(&self) -> String {
         let now = self.clock.now();
-        self.book.lock().directory.operator(now).map_or_else(|| "UTC".to_owned(), |it| it.time_zone.clone())
+        self.books
+            .configuration
+            .get()
+            .directory
+            .operator(now)
+            .map_or_else(|| "UTC".to_owned(), |it| it.time_zone.clone())
     }
 }
 

@@ -3,70 +3,47 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use futures::StreamExt;
 use futures::stream::BoxStream;
-use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
-use trunkline_model::vocabulary::{AgentId, ContactId, Month, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Month, Timestamp};
 use trunkline_reporting_api::v1::reported_work_service_server::ReportedWorkService;
 use trunkline_reporting_api::v1::{self as api, ListReportedWorkRequest, ListReportedWorkResponse};
 use trunkline_reporting_rules::{
-    ContactRecord, Figures, REPORTED_MARGIN, Scope, handled_totals, reported_agent, reported_contact,
+    ContactRecord, Figures, REPORTED_MARGIN, Scope, WorkTotals, handled_totals, reported_agent,
+    reported_contact,
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_work::{HandledTotals, ReportedContact, WorkSlice};
 
-use super::snapshot::Snapshot;
-use super::{ReportingApi, bad_id, unreadable};
-use crate::store::StoreSnapshot;
+use super::cells::{
+    BookQuery, CellSource, Emit, QueryArgs, QueryContext, message_rows, parse_ids, period_args,
+};
+use super::snapshot::{BookVisits, within};
+use super::{ReportingApi, unreadable};
 
-/// Contacts in one message, and messages that wait for a slow reader.
+/// Contacts in one message.
 const PART_CONTACT_COUNT: usize = 500;
-const PART_COUNT_MAX: usize = 8;
 
-type Part = Result<ListReportedWorkResponse, Status>;
+type Part = ListReportedWorkResponse;
+message_rows!(Part);
 
-/// A company's month as of one moment, so that its contacts add up to its totals while calls go on.
-struct MonthSnapshot {
-    period: (Timestamp, Timestamp),
-    now: Timestamp,
-    agents: BTreeSet<AgentId>,
-    report: Snapshot,
-    past: Option<StoreSnapshot>,
-    /// The contacts in memory. The store may have an earlier state of them.
-    held: BTreeSet<ContactId>,
-    here: Vec<ReportedContact>,
-}
+pub(super) const REPORTED_WORK: BookQuery<Part> = BookQuery(api::CellQuery::ReportedWork, reported_work);
 
 #[tonic::async_trait]
 impl ReportedWorkService for ReportingApi {
-    type ListReportedWorkStream = BoxStream<'static, Part>;
+    type ListReportedWorkStream = BoxStream<'static, Result<Part, Status>>;
 
     async fn list_reported_work(
         &self,
         request: Request<ListReportedWorkRequest>,
     ) -> Result<Response<Self::ListReportedWorkStream>, Status> {
-        let month = self.blocking(move |it| it.month_snapshot(request.get_ref())).await?.into_inner();
-        let (reports, (sender, receiver)) = (self.clone(), mpsc::channel(PART_COUNT_MAX));
-        let failure = sender.clone();
-        let sent = tokio::task::spawn_blocking(move || month.send(&reports, &sender));
-        // A stream that just ends would pass for a complete one.
-        tokio::spawn(async move {
-            if let Err(status) =
-                sent.await.unwrap_or_else(|_| Err(Status::internal("the report could not be made")))
-            {
-                let _ = failure.send(Err(status)).await;
-            }
-        });
-        let parts = futures::stream::unfold(receiver, |mut receiver| async move {
-            receiver.recv().await.map(|part| (part, receiver))
-        });
-        Ok(Response::new(parts.boxed()))
+        self.streaming(move |it, send| it.send_month(request.get_ref(), send)).await
     }
 }
 
 impl ReportingApi {
-    fn month_snapshot(&self, request: &ListReportedWorkRequest) -> Result<MonthSnapshot, Status> {
+    fn send_month(&self, request: &ListReportedWorkRequest, send: Emit<'_, Part>) -> Result<(), Status> {
+        let company_id = self.known_company(&request.company_id)?;
         let period =
             Month::parse(&request.month).and_then(|it| it.bounds(&self.time_zone())).ok_or_else(|| {
                 status_of(
@@ -75,10 +52,56 @@ impl ReportingApi {
                     "month: expected YYYY-MM, before 9999-12",
                 )
             })?;
-        let agents = request.agent_ids.iter().map(|it| AgentId::parse(it).map_err(|error| bad_id(&error)));
-        let agents = agents.collect::<Result<_, _>>()?;
-        let (book, now) = (self.book.lock(), self.clock.now());
-        let company_id = self.known_company(&book, &request.company_id)?;
+        let agents = parse_ids(&request.agent_ids)?;
+        let args = QueryArgs { company_id: company_id.to_string(), ..period_args(period) };
+        let month = api::ReportedMonth { from_ms: period.0.0, to_ms: period.1.0, ..Default::default() };
+        self.send_cells(&self.cells_of(company_id.as_str())?, &args, month, &mut |part| {
+            if part.month.is_none() {
+                return send(part);
+            }
+            send(part)?;
+            let (from, to) = with_margin(period);
+            self.spans_of(&agents, from, to)?.into_iter().try_for_each(|(agent_id, spans)| {
+                let slices = slices_answer(&reported_agent(agent_id.clone(), &spans).slices);
+                send(Part {
+                    agents: vec![api::ReportedAgent { agent_id: agent_id.to_string(), slices }],
+                    ..Default::default()
+                })
+            })
+        })
+    }
+
+    /// The totals of all cells come before any contact, and each cell's must be of the same snapshot as its contacts. So a cell's
+    /// answer waits after its totals while the remaining cells are read.
+    fn send_cells(
+        &self,
+        cells: &[CellSource],
+        args: &QueryArgs,
+        sum: api::ReportedMonth,
+        send: Emit<'_, Part>,
+    ) -> Result<(), Status> {
+        let Some((cell, rest)) = cells.split_first() else {
+            return send(Part { month: Some(sum), ..Default::default() });
+        };
+        self.read(cell, &REPORTED_WORK, args, &mut |part| {
+            let Some(month) = part.month else { return send(part) };
+            let (total, removed) = (added(sum.total, month.total), added(sum.removed, month.removed));
+            let removed_until_ms = sum.removed_until_ms.max(month.removed_until_ms);
+            self.send_cells(rest, args, api::ReportedMonth { total, removed, removed_until_ms, ..sum }, send)
+        })
+    }
+}
+
+fn with_margin((from, to): (Timestamp, Timestamp)) -> (Timestamp, Timestamp) {
+    (from - REPORTED_MARGIN, to + REPORTED_MARGIN)
+}
+
+/// A company's month as of one moment, so that its contacts add up to its totals while calls go on.
+fn reported_work(cell: QueryContext<'_>, emit: Emit<'_, Part>) -> Result<(), Status> {
+    let (company_id, period, now) = (cell.company_id()?, cell.period(), cell.reports.clock.now());
+    // The store may have an earlier state of the contacts that are `held` in memory.
+    let (here, held, past, visits) = {
+        let book = cell.book.lock();
         let (past, records) = book.whole().map_err(|error| unreadable(&error))?;
         let records: Vec<&ContactRecord> =
             records.filter(|it| it.company_id.as_ref() == Some(&company_id)).collect();
@@ -87,77 +110,68 @@ impl ReportingApi {
         let reported = |it: &&ContactRecord| {
             reported_contact(it, (&work.work_of(it), finished(&it.contact_id)), period, now)
         };
-        let here = records.iter().filter_map(reported).collect();
-        let held = records.iter().map(|it| it.contact_id.clone()).collect();
-        let report = Snapshot::of(&book, company_id, period, now)?;
-        Ok(MonthSnapshot { period, now, agents, report, past, held, here })
+        let here: Vec<_> = records.iter().filter_map(reported).collect();
+        let held: BTreeSet<ContactId> = records.iter().map(|it| it.contact_id.clone()).collect();
+        (here, held, past, BookVisits::of(&book, company_id.clone(), period, now)?)
+    };
+    emit(Part { month: Some(totals(&visits, &company_id, period)?), ..Default::default() })?;
+    let (mut contacts, mut sent) = (Vec::new(), Ok(()));
+    let mut add = |contact: &ReportedContact| {
+        contacts.push(contact_answer(contact));
+        if sent.is_ok() && contacts.len() == PART_CONTACT_COUNT {
+            sent = emit(Part { contacts: std::mem::take(&mut contacts), ..Default::default() });
+        }
+        if sent.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    };
+    let _ = here.iter().try_for_each(&mut add);
+    if let Some(past) = past {
+        let read = past.contacts_during(&company_id, with_margin(period), |stored| {
+            let record = stored.record.as_ref().filter(|it| !held.contains(&it.contact_id));
+            let contact = record.and_then(|it| reported_contact(it, (&stored.work, true), period, now));
+            contact.as_ref().map_or(ControlFlow::Continue(()), &mut add)
+        });
+        read.map_err(|error| unreadable(&error))?;
     }
+    sent.and_then(|()| emit(Part { contacts, ..Default::default() }))
 }
 
-impl MonthSnapshot {
-    /// Blocks until the reader has taken everything, or has gone.
-    fn send(self, reports: &ReportingApi, sender: &mpsc::Sender<Part>) -> Result<(), Status> {
-        let send = |part| match sender.blocking_send(Ok(part)) {
-            Ok(()) => ControlFlow::Continue(()),
-            Err(_) => ControlFlow::Break(()),
-        };
-        let near = (self.period.0 - REPORTED_MARGIN, self.period.1 + REPORTED_MARGIN);
-        let _ = send(ListReportedWorkResponse { month: Some(self.totals(near)?), ..Default::default() });
-        for (agent_id, spans) in reports.spans_of(&self.agents, near.0, near.1)? {
-            let slices = slices_answer(&reported_agent(agent_id.clone(), &spans).slices);
-            let agents = vec![api::ReportedAgent { agent_id: agent_id.to_string(), slices }];
-            let _ = send(ListReportedWorkResponse { agents, ..Default::default() });
-        }
-        let mut contacts = Vec::new();
-        let mut add = |contact: &ReportedContact| {
-            contacts.push(contact_answer(contact));
-            if contacts.len() < PART_CONTACT_COUNT {
-                return ControlFlow::Continue(());
-            }
-            send(ListReportedWorkResponse { contacts: std::mem::take(&mut contacts), ..Default::default() })
-        };
-        let _ = self.here.iter().try_for_each(&mut add);
-        if let Some(past) = &self.past {
-            let read = past.contacts_during(&self.report.company_id, near, |stored| {
-                let record = stored.record.as_ref().filter(|it| !self.held.contains(&it.contact_id));
-                let contact =
-                    record.and_then(|it| reported_contact(it, (&stored.work, true), self.period, self.now));
-                contact.as_ref().map_or(ControlFlow::Continue(()), &mut add)
-            });
-            read.map_err(|error| unreadable(&error))?;
-        }
-        let _ = send(ListReportedWorkResponse { contacts, ..Default::default() });
-        Ok(())
-    }
-
-    /// The totals as a report makes them: from the columns of visits, and not from the contacts.
-    fn totals(&self, near: (Timestamp, Timestamp)) -> Result<api::ReportedMonth, Status> {
-        let (mut figures, mut removed) = (Figures::default(), HandledTotals::default());
-        self.report.each(|stays| {
-            Scope::COMPANY.count(stays).filter(|it| self.report.covers(it)).for_each(|it| figures.add(&it));
-        })?;
-        let removed_until = self.past.as_ref().map(|past| {
-            past.removed_during(&self.report.company_id, near, |stays| {
-                removed.merge(&handled_totals(stays, self.period).0)
-            })
-        });
-        let removed_until = removed_until.transpose().map_err(|error| unreadable(&error))?.flatten();
-        let work = figures.work;
-        let total = HandledTotals {
-            handled_count: work.handled_count,
-            talk_ms: work.talk_ms,
-            hold_ms: work.hold_ms,
-            wrap_up_ms: work.wrap_up_ms,
-            outage_ms: work.outage_ms,
-        };
-        Ok(api::ReportedMonth {
-            from_ms: self.period.0.0,
-            to_ms: self.period.1.0,
-            total: totals_answer(&total),
-            removed: totals_answer(&removed),
-            removed_until_ms: removed_until.map_or(0, |at| at.0),
+/// The totals as a report makes them: from the columns of visits, and not from the contacts.
+fn totals(
+    visits: &BookVisits,
+    company_id: &CompanyId,
+    period: (Timestamp, Timestamp),
+) -> Result<api::ReportedMonth, Status> {
+    let (mut figures, mut removed) = (Figures::default(), HandledTotals::default());
+    visits.each(|stays| {
+        Scope::COMPANY
+            .count(stays)
+            .filter(|it| within(period, it.wait.entered_at))
+            .for_each(|it| figures.add(&it));
+    })?;
+    let removed_until = visits.past.as_ref().map(|past| {
+        past.removed_during(company_id, with_margin(period), |stays| {
+            removed.merge(&handled_totals(stays, period).0)
         })
-    }
+    });
+    let removed_until = removed_until.transpose().map_err(|error| unreadable(&error))?.flatten();
+    let WorkTotals { handled_count, talk_ms, hold_ms, wrap_up_ms, outage_ms, .. } = figures.work;
+    Ok(api::ReportedMonth {
+        from_ms: period.0.0,
+        to_ms: period.1.0,
+        total: totals_answer(&HandledTotals { handled_count, talk_ms, hold_ms, wrap_up_ms, outage_ms }),
+        removed: totals_answer(&removed),
+        removed_until_ms: removed_until.map_or(0, |at| at.0),
+    })
+}
+
+fn added(one: Option<api::HandledTotals>, other: Option<api::HandledTotals>) -> Option<api::HandledTotals> {
+    one.into_iter().chain(other).reduce(|one, other| api::HandledTotals {
+        handled_count: one.handled_count + other.handled_count,
+        talk_ms: one.talk_ms + other.talk_ms,
+        hold_ms: one.hold_ms + other.hold_ms,
+        wrap_up_ms: one.wrap_up_ms + other.wrap_up_ms,
+        outage_ms: one.outage_ms + other.outage_ms,
+    })
 }
 
 fn contact_answer(it: &ReportedContact) -> api::ReportedContact {

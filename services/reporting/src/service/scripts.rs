@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use tonic::{Request, Response, Status};
 use trunkline_agent_state_api::v1::RecordScriptAnswersRequest;
-use trunkline_directory_rules::{AnswerProblem, AnswersRejection, follow_script};
+use trunkline_directory_rules::{AnswerProblem, AnswersRejection, Directory, follow_script};
 use trunkline_model::facts::{Script, decode_answers, encode_answers};
-use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
 use trunkline_proto::convert::script_page;
 use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_api::v1::script_service_server::ScriptService;
@@ -17,9 +17,8 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::platform::Platform;
 
-use super::desk::{not_at_desk, place};
+use super::desk::DeskContact;
 use super::{ReportingApi, bad_id};
-use crate::book::ReportState;
 
 /// How long answers wait for each of their two steps with the key store. They are sealed regardless.
 const KEY_STORE_TIME_MAX: Duration = Duration::from_millis(300);
@@ -59,10 +58,8 @@ impl ScriptService for ScriptApi {
         let contact_id = ContactId::parse(&contact_id).map_err(|error| bad_id(&error))?;
         let wanted = (agent_id.clone(), contact_id.clone());
         let found = self.reports.blocking(move |it| {
-            let book = it.book.lock();
-            let (company_id, queue_id) = place(&book, &wanted.0, &wanted.1).ok_or_else(not_at_desk)?;
-            it.known_company(&book, company_id.as_str())?;
-            let scripts = scripts_of(&book, &company_id, &queue_id, &wanted.1, it.clock.now());
+            let contact = it.at_desk(&wanted.0, &wanted.1)?;
+            let scripts = scripts_of(&it.configuration()?.directory, &contact, it.clock.now());
             let script =
                 scripts.into_iter().find(|it| it.script_id.as_str() == script_id && !it.pages.is_empty());
             script.ok_or_else(|| {
@@ -111,19 +108,12 @@ impl ScriptService for ScriptApi {
 
 /// The scripts of a contact in a queue, as they were when it was first connected. A script with answers follows the contact
 /// into other queues.
-pub(super) fn scripts_of(
-    book: &ReportState,
-    company_id: &CompanyId,
-    queue_id: &QueueId,
-    contact_id: &ContactId,
-    now: Timestamp,
-) -> Vec<Script> {
-    let connected_at =
-        book.reporting.contacts.get(contact_id).and_then(|it| Some(it.history.handlers().next()?.began_at));
-    let work = &book.reporting.agents.work.of_contact(contact_id).annotations;
+pub(super) fn scripts_of(directory: &Directory, contact: &DeskContact, now: Timestamp) -> Vec<Script> {
+    let DeskContact { company_id, queue_id, folder } = contact;
+    let connected_at = folder.record.as_ref().and_then(|it| Some(it.history.handlers().next()?.began_at));
+    let work = &folder.work.annotations;
     let answered = |script: &Script| work.values().any(|it| it.answers.contains_key(&script.script_id));
-    let scripts =
-        book.directory.scripts(connected_at.unwrap_or(now)).filter(|it| it.company_id == *company_id);
+    let scripts = directory.scripts(connected_at.unwrap_or(now)).filter(|it| it.company_id == *company_id);
     scripts
         .filter(|it| it.queues.is_empty() || it.queues.contains(queue_id) || answered(it))
         .cloned()

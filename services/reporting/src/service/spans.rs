@@ -6,12 +6,16 @@ use tonic::{Request, Response, Status};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 use trunkline_reporting_api::v1::activity_span_service_server::ActivitySpanService;
 use trunkline_reporting_api::v1::{self as api, ListActivitySpansRequest, ListActivitySpansResponse};
-use trunkline_reporting_rules::{ActivitySpan, INTERVAL, SpanActivity};
+use trunkline_reporting_rules::{ActivitySpan, INTERVAL, Quarter, SpanActivity};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
+use super::cells::{BookQuery, Emit, QueryArgs, QueryContext, parse_ids, period_args};
+use super::timesheets::BookedTime;
 use super::{ReportingApi, unreadable};
 
 const PERIOD_MAX: Millis = Millis::from_secs(3 * 86_400);
+
+pub(super) const SPANS: BookQuery<BookedTime> = BookQuery(api::CellQuery::Spans, spans);
 
 #[tonic::async_trait]
 impl ActivitySpanService for ReportingApi {
@@ -38,7 +42,6 @@ impl ReportingApi {
                 "from_ms and to_ms are at most three days apart".to_owned(),
             ));
         }
-        self.complete()?;
         let agents = request.agent_ids.iter().map(|it| AgentId::parse(it)).collect::<Result<_, _>>();
         let agents = agents.map_err(|error| invalid("MALFORMED_ID", error.to_string()))?;
         let answer = |(agent_id, spans): (AgentId, Vec<ActivitySpan>)| api::AgentSpans {
@@ -50,7 +53,7 @@ impl ReportingApi {
         })
     }
 
-    /// The spans within `from..to`, up to now, of those agents that have any. Takes the book's lock.
+    /// The spans within `from..to`, up to now, of those agents that have any.
     pub(super) fn spans_of(
         &self,
         agents: &BTreeSet<AgentId>,
@@ -58,31 +61,53 @@ impl ReportingApi {
         to: Timestamp,
     ) -> Result<BTreeMap<AgentId, Vec<ActivitySpan>>, Status> {
         let to = to.min(self.clock.now());
-        let mut parts: BTreeMap<AgentId, Vec<ActivitySpan>> = BTreeMap::new();
-        let past = {
-            let book = self.book.lock();
-            let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
-            let open = book.reporting.agents.open_quarters(from..to, |it| agents.contains(it));
-            for ((at, agent_id), quarter) in book.unstored(past.as_ref()).chain(&open) {
-                if agents.contains(agent_id) && from < *at + INTERVAL && *at < to {
-                    parts.entry(agent_id.clone()).or_default().extend_from_slice(&quarter.spans);
-                }
-            }
-            past
-        };
         let mut all = BTreeMap::new();
-        for agent_id in agents {
-            let stored = past.as_ref().map(|it| it.agent_quarters(agent_id, from, to)).transpose();
-            let mut spans = stored.map_err(|error| unreadable(&error))?.unwrap_or_default().spans;
-            parts.remove(agent_id).into_iter().flatten().for_each(|it| it.add_to(&mut spans));
+        for (agent_id, Quarter { mut spans, .. }) in self.time_of(agents, (from, to))? {
             spans.iter_mut().for_each(|it| (it.from, it.to) = (it.from.max(from), it.to.min(to)));
             spans.retain(|it| it.from < it.to);
             if !spans.is_empty() {
-                all.insert(agent_id.clone(), spans);
+                all.insert(agent_id, spans);
             }
         }
         Ok(all)
     }
+
+    /// The agents' time and spans in the quarter-hours that a period touches.
+    pub(super) fn time_of(
+        &self,
+        agents: &BTreeSet<AgentId>,
+        period: (Timestamp, Timestamp),
+    ) -> Result<BTreeMap<AgentId, Quarter>, Status> {
+        let args =
+            QueryArgs { agent_ids: agents.iter().map(ToString::to_string).collect(), ..period_args(period) };
+        let mut sums = BTreeMap::<AgentId, Quarter>::new();
+        let configuration = self.configuration()?;
+        let cells = self.cells(|cell| agents.iter().any(|it| configuration.has_been_in(it.as_str(), cell)));
+        self.each_row(&cells, &SPANS, &args, |((_, agent_id), it)| {
+            sums.entry(agent_id).or_default().merge_with_spans(&it)
+        })?;
+        Ok(sums)
+    }
+}
+
+fn spans(cell: QueryContext<'_>, emit: Emit<'_, BookedTime>) -> Result<(), Status> {
+    let ((from, to), mut agents): (_, BTreeSet<AgentId>) = (cell.period(), parse_ids(&cell.args.agent_ids)?);
+    let book = cell.book.lock();
+    agents.retain(|it| book.reporting.agents.sheets().contains_key(it));
+    let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
+    let open = book.reporting.agents.open_quarters(from..to, |it| agents.contains(it));
+    let held = book.unstored(past.as_ref()).chain(&open);
+    let held =
+        held.filter(|((at, agent_id), _)| agents.contains(agent_id) && from < *at + INTERVAL && *at <= to);
+    let held: Vec<BookedTime> = held.map(|(key, quarter)| (key.clone(), quarter.clone())).collect();
+    drop(book);
+    if let Some(past) = past {
+        for agent_id in agents {
+            let stored = past.agent_quarters(&agent_id, from, to).map_err(|error| unreadable(&error))?;
+            emit(((Timestamp(0), agent_id), stored))?;
+        }
+    }
+    held.into_iter().try_for_each(emit)
 }
 
 fn span_answer(it: ActivitySpan) -> api::ActivitySpan {

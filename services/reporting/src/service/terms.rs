@@ -9,12 +9,12 @@ use super::ReportingApi;
 use super::report::bad_period;
 
 impl ReportingApi {
-    pub(super) fn terms(&self, request: &ListTermsRequest) -> Result<ListTermsResponse, Status> {
+    pub(crate) fn terms(&self, request: &ListTermsRequest) -> Result<ListTermsResponse, Status> {
         let now = if request.at_ms == 0 { self.clock.now() } else { Timestamp(request.at_ms) };
         let (mut meters, at, company_id, cell) = {
-            let book = self.book.lock();
-            let company_id = self.known_company(&book, &request.company_id)?;
-            let definitions = &book.reporting.definitions;
+            let configuration = self.configuration()?;
+            let company_id = self.known_company(&request.company_id)?;
+            let definitions = &configuration.definitions;
             let zone = definitions.agreements.time_zone(now);
             let judged = match request.period.as_str() {
                 "" => Period::holding(TermPeriod::Month, now, zone),
@@ -27,7 +27,7 @@ impl ReportingApi {
                     .map_err(|error| bad_period(&error))?,
                 at,
                 company_id.clone(),
-                book.directory.last_company(&company_id, self.clock.now()).map(|it| it.cell),
+                configuration.directory.last_company(&company_id, self.clock.now()).map(|it| it.cell),
             )
         };
         let from = meters.iter().map(TermMeter::needed_from).min().unwrap_or(at);

@@ -19,7 +19,7 @@ pub type AudioQuarters = BTreeMap<(Timestamp, AudioPeer), AudioTotals>;
 pub(super) const AUDIO_QUALITY: TableDefinition<(i64, &str), &[u8]> = TableDefinition::new("audio_quality");
 
 #[derive(Clone, PartialEq, Message)]
-struct TotalsRow {
+pub struct AudioRow {
     #[prost(uint64, tag = "1")]
     leg_count: u64,
     #[prost(uint64, tag = "2")]
@@ -37,12 +37,25 @@ struct TotalsRow {
     worst_contact_id: Option<String>,
     #[prost(string, optional, tag = "8")]
     worst_company_id: Option<String>,
+    /// Only between processes; the store has it in the key.
+    #[prost(string, tag = "9")]
+    peer: String,
 }
 
-fn encode(it: &AudioTotals) -> Vec<u8> {
+impl AudioRow {
+    pub fn new(peer: &AudioPeer, totals: &AudioTotals) -> Self {
+        Self { peer: key_of(peer).to_owned(), ..encode(totals) }
+    }
+
+    pub fn into_totals(self) -> Result<(AudioPeer, AudioTotals), RowError> {
+        Ok((peer_of(&self.peer), decode(self)?))
+    }
+}
+
+fn encode(it: &AudioTotals) -> AudioRow {
     let quotients = [it.mos, it.inbound_loss, it.outbound_loss, it.jitter, it.round_trip];
     let worst = it.worst.as_ref();
-    seal(&TotalsRow {
+    AudioRow {
         leg_count: it.leg_count,
         poor_leg_count: it.poor_leg_count,
         duration_ms: it.duration_ms.0,
@@ -51,11 +64,11 @@ fn encode(it: &AudioTotals) -> Vec<u8> {
         worst_mos: worst.map_or(0, |it| it.mos.0),
         worst_contact_id: worst.map(|it| it.contact_id.to_string()),
         worst_company_id: worst.and_then(|it| it.company_id.as_ref()).map(ToString::to_string),
-    })
+        peer: String::new(),
+    }
 }
 
-fn decode(row: &[u8]) -> Result<AudioTotals, RowError> {
-    let row: TotalsRow = unseal(row)?;
+fn decode(row: AudioRow) -> Result<AudioTotals, RowError> {
     let numbers: [u64; 10] = row.quotients.try_into().map_err(|_| RowError::Field("quotients"))?;
     let [mos, inbound_loss, outbound_loss, jitter, round_trip] =
         [0, 2, 4, 6, 8].map(|at| Quotient { numerator: numbers[at], denominator: numbers[at + 1] });
@@ -90,10 +103,10 @@ pub(super) fn add(write: &WriteTransaction, quarters: &AudioQuarters) -> Result<
     let mut table = write.open_table(AUDIO_QUALITY).map_err(failed("write"))?;
     for ((at, peer), added) in quarters {
         let key = (at.0, key_of(peer));
-        let stored = table.get(key).map_err(failed("read"))?.map(|it| decode(it.value()));
+        let stored = table.get(key).map_err(failed("read"))?.map(|it| unseal(it.value()).and_then(decode));
         let mut totals = stored.transpose().map_err(bad_row("audio quality"))?.unwrap_or_default();
         totals.merge(added);
-        table.insert(key, encode(&totals).as_slice()).map_err(failed("write"))?;
+        table.insert(key, seal(&encode(&totals)).as_slice()).map_err(failed("write"))?;
     }
     Ok(())
 }
@@ -111,7 +124,8 @@ impl StoreSnapshot {
         };
         for entry in table.range((from.0, "")..(to.0, "")).map_err(failed("read"))? {
             let (key, row) = entry.map_err(failed("read"))?;
-            let totals = self.noted(decode(row.value()).map_err(bad_row("audio quality")))?;
+            let totals =
+                self.noted(unseal(row.value()).and_then(decode).map_err(bad_row("audio quality")))?;
             sums.entry(peer_of(key.value().1)).or_default().merge(&totals);
         }
         Ok(())

@@ -27,12 +27,12 @@ use std::sync::Arc;
 
 use trunkline_runtime_host::database::{DatabaseFile, RowError};
 
-pub use self::audio_quality::AudioQuarters;
+pub use self::audio_quality::{AudioQuarters, AudioRow};
 pub use self::chunks::day_of;
 use self::day_totals::DayCache;
 use self::names::Names;
 use self::numbers::NumberCache;
-pub use self::pages::ContactFilter;
+pub use self::pages::{ContactFilter, Page};
 pub use self::read::StoreSnapshot;
 pub use self::retention::RetentionDays;
 pub use self::tables::ReportSchema;

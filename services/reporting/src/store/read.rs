@@ -16,8 +16,8 @@ use super::names::Names;
 use super::numbers::NumberCache;
 use super::stays::{self, StayDecoder};
 use super::tables::{
-    CLOSED, ChunkKey, HEADS, LINES, MARKS, META, OPEN, OPEN_WORK, QUARTERS, REBUILT_KEY, SHEETS, STAYS,
-    TAKEN_OUT_KEY, VOICEMAILS,
+    CLOSED, ChunkKey, HEADS, INCOMPLETE_KEY, LINES, MARKS, META, OPEN, OPEN_WORK, QUARTERS, REBUILT_KEY,
+    SHEETS, STAYS, TAKEN_OUT_KEY, VOICEMAILS,
 };
 use super::write::{Recalled, TakenOutRow, set_hash, stored_number};
 use super::{DatabaseError, ReportSchema, Store, bad_row, failed};
@@ -104,6 +104,7 @@ impl Store {
             book.restore_mark(partition, mark, row.clock.map(Timestamp).or(newest_at));
         }
         let meta = past.read.open_table(META).map_err(failed("read"))?;
+        book.incomplete = meta.get(INCOMPLETE_KEY).map_err(failed("read"))?.is_some();
         let rebuilt_at = meta.get(REBUILT_KEY).map_err(failed("read"))?;
         book.rebuilt_at =
             rebuilt_at.and_then(|it| it.value().try_into().ok()).map(i64::from_le_bytes).map(Timestamp);

@@ -193,12 +193,11 @@ fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Resu
 #[cfg(test)]
 mod tests {
     use trunkline_model::facts::{Company, DefinitionKind, DirectoryFact};
-    use trunkline_model::kernel::Projection;
     use trunkline_model::samples;
     use trunkline_model::vocabulary::Timestamp;
 
     use super::*;
-    use crate::book::ReportState;
+    use crate::configuration::Configuration;
 
     #[test]
     fn the_callers_of_a_removed_company_are_forgotten() {
@@ -211,18 +210,18 @@ mod tests {
             samples::revision(2, 1),
             retired,
         ];
-        let mut book = ReportState::default();
-        samples::record(0, 0, facts).facts.iter().for_each(|it| book.directory.fold(it));
+        let mut configuration = Configuration::default();
+        samples::record(0, 0, facts).facts.iter().for_each(|it| configuration.define(it));
         let kept = RetentionDays { callers_since: Some(7), contacts_since: None };
-        assert_eq!(book.kept(Timestamp(9 * 86_400_000)), [(samples::id("cmp_aurora"), kept)]);
+        assert_eq!(configuration.kept(Timestamp(9 * 86_400_000)), [(samples::id("cmp_aurora"), kept)]);
     }
 
     #[test]
     fn legal_hold_suspends_retention() {
         let company = Company { personal_day_count: 2, recordings_held: true, ..samples::company("aurora") };
         let facts = [samples::revision(1, 0), DirectoryFact::CompanyDefined(company)];
-        let mut book = ReportState::default();
-        samples::record(0, 0, facts).facts.iter().for_each(|it| book.directory.fold(it));
-        assert!(book.kept(Timestamp(9 * 86_400_000)).is_empty());
+        let mut configuration = Configuration::default();
+        samples::record(0, 0, facts).facts.iter().for_each(|it| configuration.define(it));
+        assert!(configuration.kept(Timestamp(9 * 86_400_000)).is_empty());
     }
 }

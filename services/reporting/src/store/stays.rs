@@ -17,17 +17,9 @@ use super::chunks::short;
 use super::columns::{GONE, RESPONSE, ResponseLine, Row as _, StayLine, WORK, WorkLine};
 use super::names::Names;
 use super::{DatabaseError, bad_row};
-use crate::rows::RowError;
+use crate::rows::{LEAVINGS, RowError};
 
-/// The ways to leave a queue, by their numbers in the low three bits of [`StayLine::leaving`].
-const LEAVINGS: [VisitExit; 5] = [
-    VisitExit::Waiting,
-    VisitExit::Answered,
-    VisitExit::Abandoned,
-    VisitExit::CalledBack,
-    VisitExit::FlowedOut,
-];
-/// The next three bits hold the position in [`QueueEntry::ALL`], from 1.
+/// The low three bits of [`StayLine::leaving`] hold the position in [`LEAVINGS`], and the next three that in [`QueueEntry::ALL`], from 1.
 const ENTRY_SHIFT: u8 = 3;
 /// Version 6 set this bit in the visits of callbacks and outbound calls.
 const CALLED_BACK_V6: u8 = 0x80;

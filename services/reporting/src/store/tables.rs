@@ -9,6 +9,8 @@ pub use crate::rows::ReportSchema;
 pub const NUMBER_KEY: &str = "checkpoint";
 /// When the store was built beside another one, in milliseconds.
 pub const REBUILT_KEY: &str = "rebuilt_at";
+/// Present until the store has caught up for the first time.
+pub const INCOMPLETE_KEY: &str = "incomplete";
 /// The digests of the evicted contacts and work.
 pub const TAKEN_OUT_KEY: &str = "taken_out";
 
@@ -18,7 +20,7 @@ pub const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
 pub const OPEN: TableDefinition<&str, &[u8]> = TableDefinition::new("open");
 /// The stored data of finished contacts, by contact.
 pub const CLOSED: TableDefinition<&str, &[u8]> = TableDefinition::new("closed");
-/// What the fold of work holds of each contact, also of other cells: a saved `ContactState`.
+/// What the fold of work holds of each contact: a saved `ContactState`.
 pub const OPEN_WORK: TableDefinition<&str, &[u8]> = TableDefinition::new("open_work");
 /// Timesheets, by agent.
 pub const SHEETS: TableDefinition<&str, &[u8]> = TableDefinition::new("sheets");

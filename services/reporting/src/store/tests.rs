@@ -68,8 +68,7 @@ impl StoreAndModel {
         let Self { store, book, whole, pen, positions, history, now } = self;
         let path = store.file.path().to_owned();
         drop((store, book));
-        let (store, mut book) = Store::open(&path).unwrap();
-        book.reporting.definitions = whole.definitions.clone();
+        let (store, book) = Store::open(&path).unwrap();
         Self { store, book, whole, pen, positions, history, now }
     }
 
@@ -102,7 +101,7 @@ impl StoreAndModel {
     }
 
     fn directory(&mut self, at: i64, facts: impl IntoIterator<Item = DirectoryFact>) {
-        self.say(at, facts, |whole, it| it.facts.iter().for_each(|it| whole.definitions.fold(it)));
+        self.pen.outcome(at, facts).facts.iter().for_each(|it| self.whole.definitions.fold(it));
     }
 
     fn checkpoint(&mut self) {
@@ -113,7 +112,8 @@ impl StoreAndModel {
 
     /// Compares the totals as `trunkline verify` does.
     fn agree_on_totals(&self) {
-        let (mut stored, past) = crate::summary::in_memory(&self.book).unwrap();
+        let mut stored = DatabaseSummary::default();
+        let past = crate::summary::in_memory(&self.book, &mut stored).unwrap();
         past.unwrap().summarise(&mut stored).unwrap();
         let mut logged = DatabaseSummary::default();
         recount::reports(self.history.logs(), &stored.read, &Scratch::default(), |company, at, sums| {
@@ -128,7 +128,7 @@ impl StoreAndModel {
     fn agree(&self, company_id: &CompanyId, now: i64) {
         self.agree_on_totals();
         self.agree_on_reports(company_id);
-        assert_eq!(self.book.reporting.state_hash(), self.whole.state_hash());
+        assert_eq!(self.book.reporting.state_hash_with(&self.whole.definitions), self.whole.state_hash());
         let (past, records) = self.book.whole().unwrap();
         let past = past.unwrap();
         let mut cells: BTreeMap<(Timestamp, QueueId), Figures> = BTreeMap::new();

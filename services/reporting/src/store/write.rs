@@ -13,8 +13,8 @@ use trunkline_work::ContactState;
 use super::audio_quality::{self, AudioQuarters};
 use super::chunks::{Chunks, forget_lines};
 use super::tables::{
-    CLOSED, ChunkKey, MARKS, META, NAMES, NUMBER_KEY, OPEN, OPEN_WORK, QUARTERS, REBUILT_KEY, SHEETS,
-    TAKEN_OUT_KEY, VOICEMAILS,
+    CLOSED, ChunkKey, INCOMPLETE_KEY, MARKS, META, NAMES, NUMBER_KEY, OPEN, OPEN_WORK, QUARTERS, REBUILT_KEY,
+    SHEETS, TAKEN_OUT_KEY, VOICEMAILS,
 };
 use super::{DatabaseError, ReportSchema, Store, bad_row, failed};
 use crate::book::Partition;
@@ -26,13 +26,14 @@ use crate::rows::{
 #[derive(Default)]
 pub struct Checkpoint {
     pub number: u64,
+    pub incomplete: bool,
     /// Contacts that stay in memory.
     pub open: Vec<(ContactId, StoredContact)>,
     /// Finished contacts that are evicted. Each has a record.
     pub closed: Vec<(ContactId, StoredContact)>,
     /// Contacts that came back into memory and are still among the closed ones of the store.
     pub recalled: BTreeMap<ContactId, Recalled>,
-    /// Work for contacts that another process reports.
+    /// Work for contacts that never appeared.
     pub orphans: Vec<(ContactId, StoredContact)>,
     /// Records from other logs about contacts that were already evicted.
     pub late: Vec<(ContactId, Story)>,
@@ -219,6 +220,8 @@ impl Store {
         }
         let mut meta = write.open_table(META).map_err(failed("write"))?;
         meta.insert(NUMBER_KEY, it.number.to_le_bytes().as_slice()).map_err(failed("write"))?;
+        if it.incomplete { meta.insert(INCOMPLETE_KEY, [].as_slice()) } else { meta.remove(INCOMPLETE_KEY) }
+            .map_err(failed("write"))?;
         let mut names = write.open_table(NAMES).map_err(failed("write"))?;
         self.names.save(&mut names)
     }

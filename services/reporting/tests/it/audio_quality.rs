@@ -11,7 +11,7 @@ use crate::support::*;
 const HOUR: i64 = 3_600_000;
 
 /// A leg of 1,000 packets with a round trip of 120 ms. `peer` is an agent, a trunk, or empty.
-fn measured(n: u32, peer: &str, lost: u64) -> ContactFact {
+pub fn measured(n: u32, peer: &str, lost: u64) -> ContactFact {
     let Call { contact_id, company_id, .. } = call(n);
     let agent_id = peer.parse().ok();
     ContactFact::LegMeasured {

@@ -7,6 +7,7 @@ mod support;
 
 mod amounts;
 mod audio_quality;
+mod cells;
 mod deliveries;
 mod desk;
 mod exports;

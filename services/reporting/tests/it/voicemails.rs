@@ -9,7 +9,7 @@ use trunkline_model::samples::Call;
 use trunkline_model::vocabulary::{ContactEndCause, Millis};
 use trunkline_reporting_api::v1::{ListVoicemailsRequest, Voicemail};
 
-fn left(n: u32) -> ContactFact {
+pub fn left(n: u32) -> ContactFact {
     let Call { contact_id, company_id, queue_id, node_id, .. } = call(n);
     ContactFact::VoicemailLeft {
         contact_id,
@@ -24,7 +24,7 @@ fn left(n: u32) -> ContactFact {
 }
 
 /// The pages of two that a company's list has.
-async fn pages(running: &mut Running) -> Vec<Vec<Voicemail>> {
+pub async fn pages(running: &mut Running) -> Vec<Vec<Voicemail>> {
     let (mut page_token, mut found) = (String::new(), Vec::new());
     loop {
         let request = ListVoicemailsRequest { company_id: company().to_string(), page_size: 2, page_token };

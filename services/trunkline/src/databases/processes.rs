@@ -47,14 +47,11 @@ impl DatabaseKind {
 
     /// Its files in a data directory.
     pub(super) fn files(self, data: &Path, cell_count: u32) -> Vec<PathBuf> {
-        let mut files = match self {
-            Self::Reporting => vec![data.join(trunkline_reporting::STORE_FILE)],
-            Self::Billing => {
-                (0..cell_count).map(|it| trunkline_billing::ledger_path(data, Cell(it))).collect()
-            }
+        let path_of = match self {
+            Self::Reporting => trunkline_reporting::store_path,
+            Self::Billing => trunkline_billing::ledger_path,
         };
-        files.retain(|it| it.exists());
-        files
+        (0..cell_count).map(|it| path_of(data, Cell(it))).filter(|it| it.exists()).collect()
     }
 }
 

@@ -4,7 +4,7 @@ use clap::Args;
 use trunkline_billing_rules::Ledger;
 use trunkline_directory_rules::Directory;
 use trunkline_model::kernel::Projection;
-use trunkline_reporting_rules::Reporting;
+use trunkline_reporting_rules::{Definitions, Reporting, hash_of_cells};
 
 use crate::{Failure, history, table};
 
@@ -21,25 +21,26 @@ pub(crate) async fn run(args: ReplayArgs) -> Result<(), Failure> {
     let log = args.source.open().await?;
     let logs = history::read(&log).await?;
     let mut directory = Directory::default();
-    let mut reporting = Reporting::default();
+    let mut definitions = Definitions::default();
+    let mut cells = vec![Reporting::default(); log.cell_count() as usize];
     let mut ledger = Ledger::default();
     let (mut directory_count, mut reporting_count, mut billing_count) = (0_u64, 0_u64, 0_u64);
     for (_, record) in &logs.directory {
         for fact in &record.outcome.facts {
             directory.fold(fact);
-            reporting.definitions.fold(fact);
+            definitions.fold(fact);
             directory_count += 1;
             reporting_count += 1;
         }
     }
-    for (_, record) in &logs.contacts {
+    for (cell, record) in &logs.contacts {
         for fact in &record.outcome.facts {
-            reporting.fold_contact(fact);
+            cells[cell.0 as usize].fold_contact(fact);
             reporting_count += 1;
         }
     }
-    for (_, record) in &logs.agents {
-        reporting.fold_agents(&record.outcome);
+    for (cell, record) in &logs.agents {
+        cells[cell.0 as usize].fold_agents(&record.outcome);
         reporting_count += record.outcome.facts.len() as u64;
     }
     for (_, record) in &logs.billing {
@@ -48,9 +49,10 @@ pub(crate) async fn run(args: ReplayArgs) -> Result<(), Failure> {
             billing_count += 1;
         }
     }
+    let reporting = hash_of_cells(cells.iter().map(|it| it.state_hash_with(&definitions)));
     let folds = [
         ("directory", directory_count, directory.state_hash().to_string()),
-        ("reporting", reporting_count, reporting.state_hash().to_string()),
+        ("reporting", reporting_count, reporting.map(|it| it.to_string()).unwrap_or_default()),
         ("billing", billing_count, ledger.state_hash().to_string()),
     ];
     if args.json {

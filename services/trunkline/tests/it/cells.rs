@@ -106,8 +106,10 @@ fn a_company_moves_to_an_added_cell_and_back_with_its_agent_and_its_history() {
     }
     // A replay reads the cells in another order than the services did.
     cluster.equals_replay();
-    let rebuilt = trunkline(&["rebuild", "billing", "--data", &cluster.data()]);
-    assert_eq!(rebuilt.status.code(), Some(0), "{:?}", told(&rebuilt));
+    for service in ["billing", "reporting"] {
+        let rebuilt = trunkline(&["rebuild", service, "--data", &cluster.data()]);
+        assert_eq!(rebuilt.status.code(), Some(0), "{:?}", told(&rebuilt));
+    }
     has_calls(&cluster, 3);
     cluster.stop();
     verify(&data);
@@ -208,8 +210,9 @@ fn three_processes_keep_one_standby_for_each_cell_also_after_a_kill() {
     move_beta(&cluster, dir.path(), 2);
     let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
     let voter = cluster.addresses["grpc"]["agent-state"].as_str().unwrap();
-    let others =
-        [2, 3].into_iter().flat_map(|number| ["routing", "quality", "billing"].map(|it| (it, number)));
+    let others = [2, 3]
+        .into_iter()
+        .flat_map(|number| ["routing", "quality", "billing", "reporting"].map(|it| (it, number)));
     let others = others.map(|(service, number)| {
         let name = format!("{service}-{number}");
         let mut process = Process::new(&name, service, &dir.path().join(&name), "127.0.0.1").unwrap();
@@ -221,9 +224,9 @@ fn three_processes_keep_one_standby_for_each_cell_also_after_a_kill() {
     let settle = |processes: &[Process], owned: &[usize], followed| {
         until("each process has its share", || {
             processes.iter().try_for_each(|it| {
-                let counts = now(async || {
-                    (it.owned_cell_count(&it.service).await, it.followed_cell_count(&it.service).await)
-                });
+                let kind = if it.service == "reporting" { "reports" } else { &it.service };
+                let counts =
+                    now(async || (it.owned_cell_count(kind).await, it.followed_cell_count(kind).await));
                 hold(owned.contains(&counts.0) && counts.1 == followed, (&it.name, counts))
             })
         });
@@ -234,7 +237,7 @@ fn three_processes_keep_one_standby_for_each_cell_also_after_a_kill() {
     call_beta(&cluster, dir.path(), 1);
     verify(&data);
 
-    let (killed, left) = others.0.split_at(3);
+    let (killed, left) = others.0.split_at(4);
     killed.iter().for_each(Process::kill_now);
     settle(left, &[1, 2], 3);
     call_beta(&cluster, dir.path(), 2);

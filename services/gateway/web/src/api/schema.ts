@@ -1641,8 +1641,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Begins to rebuild the ledger of the process that answers, and deletes its copies in the archive.
-         * @description Begins to rebuild the ledger of the process that answers, and deletes its copies in the archive.
+         * Begins to rebuild the ledger of each cell that the answering process has, and deletes its copies in the archive.
+         * @description Begins to rebuild the ledger of each cell that the answering process has, and deletes its copies in the archive.
          *     The old one answers until the new one has read the logs. Issued invoices do not change.
          *     Each process has its own; `trunkline rebuild billing` asks all of them.
          */
@@ -6101,8 +6101,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Begins to rebuild the report store of the process that answers, and deletes its copies in the archive.
-         * @description Begins to rebuild the report store of the process that answers, and deletes its copies in the archive.
+         * Begins to rebuild the report store of each cell that the answering process has, and deletes its copies in the archive.
+         * @description Begins to rebuild the report store of each cell that the answering process has, and deletes its copies in the archive.
          *     The old one answers until the new one has read the logs. Published figures that differ then get a dated correction.
          *     Each process has its own; `trunkline rebuild reporting` asks all of them.
          */

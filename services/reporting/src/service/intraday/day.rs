@@ -7,15 +7,18 @@ use trunkline_model::facts::Queue;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp};
 use trunkline_reporting_api::v1::{GetIntradayRequest, GetIntradayResponse, IntradayInterval};
 use trunkline_reporting_rules::{
-    IntervalLoad, Period, Quarter, Scope, ServiceCounts, ServiceTarget, Step, StepSpan, time_on_duty,
+    IntervalLoad, Period, Scope, ServiceCounts, ServiceTarget, Step, StepSpan, time_on_duty,
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_rules::forecast::{AdjustmentRecord, Estimate, add_days};
 
 use super::counts_answer;
-use crate::service::live::serves;
+use crate::configuration::Configuration;
+use crate::service::ReportingApi;
+use crate::service::cells::{QueryArgs, parse_ids, period_args};
+use crate::service::live::{SIGNED_IN, serves};
 use crate::service::report::bad_period;
-use crate::service::{ReportingApi, unreadable};
+use crate::service::timesheets::QUARTERS;
 
 const HOUR_MS: i64 = 3_600_000;
 /// The service level that agents are computed for where the agreement names none.
@@ -55,7 +58,7 @@ pub(super) fn answer(
     let (forecast, forecast_week_count) =
         selection.forecast(reports, &day, adjustments.unwrap_or_default())?;
     let staffed =
-        if request.without_staffing { Vec::new() } else { selection.staffed(reports, &intervals, now)? };
+        if request.without_staffing { Vec::new() } else { selection.staffed(reports, &intervals)? };
     let target_basis_points = selection.target.basis_points.unwrap_or(USUAL_BASIS_POINTS);
     let needed = |load: Option<IntervalLoad>| {
         load.and_then(|it| it.needed_agents(target_basis_points)).unwrap_or_default()
@@ -116,9 +119,8 @@ fn index_of(intervals: &[StepSpan], at: Timestamp) -> Option<usize> {
 
 impl QueueSelection {
     fn of(reports: &ReportingApi, request: &GetIntradayRequest, at: Timestamp) -> Result<Self, Status> {
-        let book = reports.book.lock();
-        let company_id = reports.known_company(&book, &request.company_id)?;
-        let (definitions, directory) = (&book.reporting.definitions, &book.directory);
+        let company_id = reports.known_company(&request.company_id)?;
+        let Configuration { definitions, directory, .. } = &reports.configuration()?;
         let versions = definitions.agreements.terms(&company_id, at).into_iter();
         let terms: Vec<_> = versions.filter_map(|mut it| it.pop()).map(|it| it.term).collect();
         let term = terms.iter().find(|it| it.name == request.term);
@@ -144,8 +146,10 @@ impl QueueSelection {
             .agents(at)
             .filter(|agent| defined.iter().any(|queue| serves(agent, queue, directory, at)));
         let qualified: BTreeSet<AgentId> = agents.map(|it| it.agent_id.clone()).collect();
-        let signed_in = qualified.iter().filter(|it| book.reporting.agents.signed_in(it));
-        let signed_in_count = u32::try_from(signed_in.count()).unwrap_or(u32::MAX);
+        let signed_in =
+            reports.rows(&reports.cells_of(company_id.as_str())?, &SIGNED_IN, &QueryArgs::default())?;
+        let signed_in_count =
+            u32::try_from(qualified.intersection(&parse_ids(&signed_in)?).count()).unwrap_or(u32::MAX);
         Ok(Self {
             company_id,
             queues,
@@ -204,41 +208,21 @@ impl QueueSelection {
     }
 
     /// The agents' time on duty in each quarter-hour.
-    fn staffed(
-        &self,
-        reports: &ReportingApi,
-        intervals: &[StepSpan],
-        now: Timestamp,
-    ) -> Result<Vec<Millis>, Status> {
+    fn staffed(&self, reports: &ReportingApi, intervals: &[StepSpan]) -> Result<Vec<Millis>, Status> {
         let mut staffed = vec![Millis::ZERO; intervals.len()];
-        let mut add = |at: Timestamp, agent_id: &AgentId, quarter: &Quarter| {
-            if let Some(index) = index_of(intervals, at) {
-                staffed[index] = staffed[index]
-                    + time_on_duty(quarter, &self.company_id, self.qualified.contains(agent_id));
-            }
-        };
-        let until = intervals.last().map_or(now, |it| now.min(it.to));
-        let past = {
-            let book = reports.book.lock();
-            let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
-            for ((at, agent_id), quarter) in book.unstored(past.as_ref()) {
-                add(*at, agent_id, quarter);
-            }
-            let from = intervals.first().map_or(until, |it| it.from);
-            for ((at, agent_id), quarter) in book.reporting.agents.open_quarters(from..until, |_| true) {
-                add(at, &agent_id, &quarter);
-            }
-            past
-        };
-        if let Some(past) = past {
-            for interval in intervals {
-                for (agent_id, quarter) in
-                    past.quarters(interval.from, interval.to).map_err(|error| unreadable(&error))?
-                {
-                    add(interval.from, &agent_id, &quarter);
+        let Some((first, last)) = intervals.first().zip(intervals.last()) else { return Ok(staffed) };
+        let cells = reports.cells_of(self.company_id.as_str())?;
+        reports.each_row(
+            &cells,
+            &QUARTERS,
+            &period_args((first.from, last.to)),
+            |((at, agent_id), quarter)| {
+                if let Some(index) = index_of(intervals, at) {
+                    staffed[index] = staffed[index]
+                        + time_on_duty(&quarter, &self.company_id, self.qualified.contains(&agent_id));
                 }
-            }
-        }
+            },
+        )?;
         Ok(staffed)
     }
 }

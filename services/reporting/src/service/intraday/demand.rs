@@ -57,7 +57,7 @@ impl DemandService for ReportingApi {
             return Err(malformed(format!("day_count: expected 1 to {DAY_COUNT_MAX}")));
         }
         self.blocking(move |reports| {
-            let company_id = reports.known_company(&reports.book.lock(), &request.company_id)?;
+            let company_id = reports.known_company(&request.company_id)?;
             let last = add_days(first, request.day_count.cast_signed() - 1);
             let histories = reports.histories(&company_id, (first, last), &reports.forecast_zone()?)?;
             let days = histories.iter().flat_map(|(queue_id, history)| {
@@ -125,7 +125,7 @@ impl ReportingApi {
         let histories =
             self.histories(company_id, CompanyForecaster::history_span(first, last, today), &zone)?;
         let forecaster = CompanyForecaster::new(
-            &self.book.lock().directory,
+            &self.configuration()?.directory,
             company_id,
             now,
             zone,

@@ -47,8 +47,7 @@ impl IntradayService for ReportingApi {
 }
 
 fn parties(reports: &ReportingApi, contact_id: &ContactId) -> Result<api::GetContactPartiesResponse, Status> {
-    reports.complete()?;
-    let record = reports.folder(contact_id)?.record.ok_or_else(no_such_contact)?;
+    let record = reports.folder_in(&reports.all_cells(), contact_id)?.record.ok_or_else(no_such_contact)?;
     let agents = record.history.agents.iter();
     Ok(api::GetContactPartiesResponse {
         company_id: record.company_id.as_ref().map(ToString::to_string).unwrap_or_default(),

@@ -12,26 +12,17 @@ use trunkline_reporting_rules::{Period, QueueToday, Scope, ServiceCounts, Servic
 use super::{counts_answer, ratio_answer};
 use crate::service::ReportingApi;
 use crate::service::report::bad_period;
-use crate::service::snapshot::Snapshot;
 
+/// Of the companies in this process's cells, as far as they can be read. The gateway joins the answers of all processes.
 pub(super) fn answer(reports: &ReportingApi) -> Result<api::GetTodayFiguresResponse, Status> {
-    reports.complete()?;
-    let now = reports.clock.now();
+    let (directory, now) = (reports.configuration()?.directory, reports.clock.now());
     let today =
         Period::holding(TermPeriod::Day, now, &reports.time_zone()).map_err(|error| bad_period(&error))?;
-    let companies: Vec<Company> = {
-        let directory = &reports.book.lock().directory;
-        directory
-            .companies(now)
-            .filter(|it| reports.config.reports(directory, &it.company_id, now))
-            .cloned()
-            .collect()
-    };
-    let mut answer = api::GetTodayFiguresResponse::default();
-    for company in &companies {
-        add_company(reports, company, &(today.from..today.to), now, &mut answer)?;
+    let (mut answer, mut failure) = (api::GetTodayFiguresResponse::default(), None);
+    for company in directory.companies(now).filter(|it| reports.follows(it.cell)) {
+        failure = add_company(reports, company, &(today.from..today.to), now, &mut answer).err().or(failure);
     }
-    Ok(answer)
+    failure.filter(|_| answer.companies.is_empty()).map_or(Ok(answer), Err)
 }
 
 fn add_company(
@@ -43,12 +34,11 @@ fn add_company(
 ) -> Result<(), Status> {
     let target = |queue_id: &QueueId| ServiceTarget::of(&company.terms, Some(queue_id));
     let mut queues: BTreeMap<QueueId, QueueToday> = BTreeMap::new();
-    let snapshot = {
-        let book = reports.book.lock();
-        let defined = book.directory.queues(now).filter(|it| it.company_id == company.company_id);
-        queues.extend(defined.map(|it| (it.queue_id.clone(), QueueToday::new(target(&it.queue_id)))));
-        Snapshot::of(&book, company.company_id.clone(), (today.start.min(now - TREND_SPAN), today.end), now)?
-    };
+    let directory = reports.configuration()?.directory;
+    let defined = directory.queues(now).filter(|it| it.company_id == company.company_id);
+    queues.extend(defined.map(|it| (it.queue_id.clone(), QueueToday::new(target(&it.queue_id)))));
+    let snapshot =
+        reports.snapshot(company.company_id.as_str(), (today.start.min(now - TREND_SPAN), today.end))?;
     let mut total = ServiceCounts::default();
     let mut agents: BTreeMap<AgentId, ServiceCounts> = BTreeMap::new();
     snapshot.each(|stays| {

@@ -40,16 +40,24 @@ pub fn call(n: u32) -> Call {
 pub struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
+    cell: Cell,
 }
 
 impl<F: WireFact> LogWriter<F> {
     pub async fn open(log: &SharedLog, lane: &str, epoch: u64) -> Self {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(epoch)).await.unwrap();
-        Self { writer, pen: FactRecorder::default() }
+        Self { writer, pen: FactRecorder::default(), cell: Cell(0) }
+    }
+
+    /// Goes on in another partition, with the same sequences.
+    pub async fn move_to(&mut self, log: &SharedLog, cell: Cell) {
+        let (lane, epoch) = (self.writer.lane().to_owned(), Epoch(self.writer.epoch().0 + 1));
+        (self.writer, self.cell) = (FactWriter::open(log, cell, &lane, epoch).await.unwrap().0, cell);
     }
 
     pub async fn write(&mut self, at: i64, facts: impl IntoIterator<Item = F>) {
-        let outcome = Outcome { epoch: self.writer.epoch(), ..self.pen.outcome(START + at, facts) };
+        let mut outcome = Outcome { epoch: self.writer.epoch(), ..self.pen.outcome(START + at, facts) };
+        outcome.facts.iter_mut().for_each(|it| it.meta.cell = self.cell);
         self.writer.append(&outcome).unwrap().await.unwrap();
     }
 }
@@ -121,7 +129,11 @@ impl LogWriters {
 }
 
 pub fn open_log(dir: &Path) -> SharedLog {
-    let (log, report) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", 1)).unwrap();
+    open_cells(dir, 1)
+}
+
+pub fn open_cells(dir: &Path, cell_count: u32) -> SharedLog {
+    let (log, report) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", cell_count)).unwrap();
     assert_eq!(report.quarantined().count(), 0);
     Arc::new(log)
 }
@@ -150,7 +162,10 @@ impl Running {
     }
 
     pub async fn on(platform: Platform, config: ReportingConfig) -> Self {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        Self::at(TcpListener::bind("127.0.0.1:0").unwrap(), platform, config).await
+    }
+
+    pub async fn at(listener: TcpListener, platform: Platform, config: ReportingConfig) -> Self {
         let address = listener.local_addr().unwrap().to_string();
         let health = platform.health.clone();
         let shutdown = Shutdown::new();

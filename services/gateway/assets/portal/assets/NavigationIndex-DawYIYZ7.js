@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-W-NyE4B7.js";
