@@ -120,6 +120,7 @@ async fn read_on(log: &SharedLog, cell: Cell, published: &Revisions) {
         match read(log, cell, published).await {
             Stopped::Log(LogError::Closed { .. }) => return,
             error => {
+                published.stop_waiting_for(cell);
                 tracing::error!(%cell, error = error_chain(&error), "published figures are not read; tries again");
             }
         }

@@ -13,6 +13,7 @@ use prost::Message;
 use redb::{
     Database, Durability, ReadableDatabase, ReadableTable, TableDefinition, TableError, WriteTransaction,
 };
+use tokio::sync::watch;
 use trunkline_model::facts::{Delivered, FiguresPublished, ReportFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Position, Timestamp};
@@ -107,6 +108,8 @@ struct RevisionsInner {
     published: Mutex<Published>,
     /// Cells whose log has not been read to its end yet.
     unread: Mutex<BTreeSet<Cell>>,
+    /// Those of them whose reader has not failed either.
+    reading: watch::Sender<BTreeSet<Cell>>,
 }
 
 impl Revisions {
@@ -160,8 +163,16 @@ impl Revisions {
         }
         write.commit().map_err(failed("write"))?;
         let (path, published) = (path.to_owned(), Mutex::new(published));
-        let (taken, rebuild, unread) = Default::default();
-        Ok(Self(Arc::new(RevisionsInner { path, db: RwLock::new(db), taken, rebuild, published, unread })))
+        let (taken, rebuild, unread, reading) = Default::default();
+        Ok(Self(Arc::new(RevisionsInner {
+            path,
+            db: RwLock::new(db),
+            taken,
+            rebuild,
+            published,
+            unread,
+            reading,
+        })))
     }
 
     /// Damage that `work` meets has the file rebuilt.
@@ -225,11 +236,23 @@ impl Revisions {
 
     pub(super) fn begin(&self, cell: Cell) {
         self.unread().insert(cell);
+        self.0.reading.send_if_modified(|it| it.insert(cell));
     }
 
     /// Marks a cell's log as read to its end.
     pub(super) fn end(&self, cell: Cell) {
         self.unread().remove(&cell);
+        self.stop_waiting_for(cell);
+    }
+
+    pub(super) fn stop_waiting_for(&self, cell: Cell) {
+        self.0.reading.send_if_modified(|it| it.remove(&cell));
+    }
+
+    /// Resolves once each log was read to its end, or has turned out to be unreadable. Cancel-safe.
+    pub(crate) async fn loaded(&self) {
+        // The sender lives in `self`, so the channel cannot close.
+        let _ = self.0.reading.subscribe().wait_for(BTreeSet::is_empty).await;
     }
 
     /// Whether everything published before startup has been loaded.

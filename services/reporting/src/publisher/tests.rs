@@ -7,6 +7,8 @@ use trunkline_model::facts::{
 use trunkline_model::samples::{self, FactRecorder, id, revision};
 use trunkline_model::vocabulary::ContactEndCause;
 use trunkline_proto::convert::{self, WireFact};
+use trunkline_reporting_api::v1::GetReportRequest;
+use trunkline_reporting_api::v1::reporting_service_server::ReportingService as _;
 use trunkline_reporting_rules::RULES_VERSION;
 use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::health::Health;
@@ -92,11 +94,14 @@ impl World {
         Self { dir: dir.to_owned(), platform, clock: manual, contacts, book, books, tasks }
     }
 
-    fn figures(&self, published: &Revisions) -> CellFigures {
+    fn reports(&self, published: &Revisions) -> ReportingApi {
         self.books.cells().insert(Cell(0), Some(self.book.clone()));
         let address = "127.0.0.1:0".parse().unwrap();
-        let reports =
-            ReportingApi::new(self.books.clone(), &self.platform, address, published.clone(), &self.tasks);
+        ReportingApi::new(self.books.clone(), &self.platform, address, published.clone(), &self.tasks)
+    }
+
+    fn figures(&self, published: &Revisions) -> CellFigures {
+        let reports = self.reports(published);
         CellFigures::new(Cell(0), self.book.clone(), self.books.clone(), Arc::new(reports.never_stale()))
     }
 
@@ -438,5 +443,24 @@ async fn a_moved_company_s_day_has_the_contacts_of_its_former_cell_and_waits_for
     let (published, owner) = world.own(2);
     assert_eq!(value(&revision_of(&published, DAY, 1).await, "entered"), (2, 1));
     owner.abort();
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_report_is_refused_until_the_published_figures_are_read() {
+    let dir = tempfile::tempdir().unwrap();
+    let world = World::new(dir.path()).await;
+    let published = world.kept(1);
+    let reports = world.reports(&published);
+    let request = GetReportRequest {
+        company_id: "cmp_aurora".to_owned(),
+        period: DAY.to_owned(),
+        ..Default::default()
+    };
+    published.begin(Cell(0));
+    let refused = reports.get_report(tonic::Request::new(request.clone())).await.unwrap_err();
+    assert_eq!(trunkline_runtime::grpc::reason_of(&refused), Some("REPORTS_INCOMPLETE"));
+    published.end(Cell(0));
+    reports.get_report(tonic::Request::new(request)).await.unwrap();
     world.stop().await;
 }

@@ -23,6 +23,7 @@ mod timesheets;
 
 use std::net::SocketAddr;
 use std::pin::Pin;
+use std::time::Duration;
 
 use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt as _};
@@ -41,9 +42,9 @@ use trunkline_reporting_api::v1::{
 };
 use trunkline_reporting_rules::INTERVAL;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::{deadline, error_chain};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::SharedLog;
@@ -59,6 +60,8 @@ use crate::publisher::Revisions;
 use crate::store::DatabaseError;
 use crate::story::{self, ContactStory};
 
+/// How long a report waits for the published figures.
+const PUBLISHED_WITHIN: Duration = Duration::from_secs(5);
 /// The parts of an answer that wait for a slow reader.
 const BUFFERED_PART_COUNT: usize = 8;
 
@@ -198,6 +201,10 @@ impl ReportingService for ReportingApi {
         &self,
         request: Request<GetReportRequest>,
     ) -> Result<Response<GetReportResponse>, Status> {
+        // After a start, a published period would look unpublished.
+        deadline::timeout(PUBLISHED_WITHIN, self.published.loaded())
+            .await
+            .map_err(|_| report::published_unread())?;
         self.blocking(|it| it.report(&request.into_inner())).await
     }
 

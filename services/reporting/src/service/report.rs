@@ -28,6 +28,11 @@ fn refused(reason: &'static str, message: String) -> Status {
     status_of(RejectionKind::InvalidArgument, reason, message)
 }
 
+pub(super) fn published_unread() -> Status {
+    let message = "published figures are still being read from their log";
+    status_of(RejectionKind::Unavailable, "REPORTS_INCOMPLETE", message)
+}
+
 pub(super) fn bad_period(error: &PeriodError) -> Status {
     status_of(RejectionKind::InvalidArgument, "MALFORMED_PERIOD", error.to_string())
 }
@@ -161,8 +166,7 @@ impl ReportingApi {
                 let message = format!("nothing had been published of {period} by then");
                 return status_of(RejectionKind::NotFound, "NOT_PUBLISHED", message);
             }
-            let message = "published figures are still being read from their log";
-            status_of(RejectionKind::Unavailable, "REPORTS_INCOMPLETE", message)
+            published_unread()
         })?;
         Ok(GetReportResponse {
             company_id: company_id.to_string(),
