@@ -126,7 +126,7 @@ pub fn run(
         let address = listener.local_addr().map_err(ServeError::Listen)?;
         let books = OpenBooks::new(SharedConfiguration::follow(&platform, &shutdown));
         let reports = ReportingApi::new(books.clone(), &platform, address, published.clone(), &shutdown);
-        Box::pin(unsplit::begin(&platform, &reports, &shutdown)).await?;
+        Box::pin(unsplit::begin(&platform, &config, &reports, &shutdown)).await?;
         let cells = ReportingCells {
             platform: platform.clone(),
             config: config.clone(),

@@ -19,7 +19,7 @@ use crate::hosting::{blocking, is_ahead, store_now};
 use crate::open_books::UnsplitBook;
 use crate::service::ReportingApi;
 use crate::store::{DatabaseError, Store};
-use crate::{ReportingError, STORE_FILE};
+use crate::{ReportingConfig, ReportingError, STORE_FILE};
 
 /// Where it is meanwhile, because cell 0 takes its name.
 const UNSPLIT_FILE: &str = "reporting/unsplit.redb";
@@ -29,6 +29,7 @@ const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// Lets it answer, if there is one. Call this before a cell is opened.
 pub(crate) async fn begin(
     platform: &Platform,
+    config: &ReportingConfig,
     reports: &ReportingApi,
     shutdown: &Shutdown,
 ) -> Result<(), ReportingError> {
@@ -42,8 +43,10 @@ pub(crate) async fn begin(
         tracing::warn!("report store is ahead of the log; it is set aside and rebuilt");
         return Ok(quarantine(&path).map_err(|error| DatabaseError::file(&path, error))?);
     }
-    // One of a process with `reporting.cells` has only some contacts.
-    if book.watermarks.is_empty() || book.watermarks.values().any(|it| it.foreign) {
+    // One of a process with `reporting.cells` has only some contacts. Up to version 9 its marks do not show that.
+    let partial =
+        book.watermarks.values().any(|it| it.foreign) || (book.outdated() && !config.cells.is_empty());
+    if partial || book.watermarks.is_empty() {
         return Ok(remove(&path)?);
     }
     tracing::info!("each cell gets its own report store; the old one answers until then");

@@ -17,7 +17,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::{self, reason_of};
 use trunkline_runtime_log::SharedLog;
 
-use crate::rebuild::{change, stored_count};
+use crate::rebuild::{META, change, stored_count};
 use crate::support::*;
 use crate::{audio_quality, exports, voicemails};
 
@@ -273,6 +273,15 @@ async fn the_store_of_all_cells_answers_until_each_cell_has_its_own() {
             });
         }
     });
+    // A store of version 9 under `reporting.cells` lacks the contacts of other cells, and does not say so.
+    let pinned = store_path(dir.path(), Cell(0));
+    std::fs::copy(store_path(&old, Cell(0)), &pinned).unwrap();
+    change(&pinned, |write| drop(write.open_table(META).unwrap().insert("version", [9].as_slice()).unwrap()));
+    let mut running = alone(&log, dir.path(), &[0]).await;
+    let refused = running.client.list_timesheets(ListTimesheetsRequest::default()).await.unwrap_err();
+    assert_eq!(reason_of(&refused), Some("NOT_CAUGHT_UP"));
+    running.stop().await;
+
     // Its stories point into other logs, so the desk is left out.
     let unsplit = old.join("reporting/unsplit.redb");
     let mut running = alone(&log, &old, &[0]).await;
