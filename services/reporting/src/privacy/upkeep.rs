@@ -48,7 +48,9 @@ impl PrivacyApi {
             if !self.reports.books.have_caught_up() {
                 continue;
             }
-            let cells: Vec<Cell> = self.reports.books.cells().keys().copied().collect();
+            // Until a cell has caught up, the search would go to another process.
+            let mut cells: Vec<Cell> = self.reports.books.cells().keys().copied().collect();
+            cells.retain(|it| self.reports.books.of_cell(*it).is_some_and(|it| it.is_current()));
             if known_cells.replace(cells.clone()) != Some(cells) {
                 tokio::spawn(self.clone().open_numbers());
             }
