@@ -13,6 +13,7 @@
 //!
 //! Billing and reporting use owners and a database together, and [`crate::cell_host`] uses all of these. [`sources`] reads several partitions as one stream.
 
+pub mod agent_list;
 pub mod agent_state_client;
 mod assignment;
 pub mod audit;

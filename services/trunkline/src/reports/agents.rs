@@ -56,7 +56,7 @@ pub(crate) async fn run(args: AgentsArgs) -> Result<(), Failure> {
     let (kept, board) = watch::channel(Board::default());
     let keeper = board::keep(client, args.stale, kept);
     let shown = live::keep(board, |board| match &board.broken {
-        None => as_text(&board.listed, clock.now()),
+        None => as_text(board.list.listed(), clock.now()),
         Some(status) => broken(&group, board, status, clock.now()),
     });
     tokio::select! {
@@ -69,7 +69,8 @@ pub(crate) async fn run(args: AgentsArgs) -> Result<(), Failure> {
 
 /// What was seen last, and why it is not followed.
 fn broken(group: &Group, board: &Board, status: &Status, now: Timestamp) -> String {
-    let seen = if board.listed.raft_index == 0 { String::new() } else { as_text(&board.listed, now) };
+    let seen =
+        if board.list.listed().raft_index == 0 { String::new() } else { as_text(board.list.listed(), now) };
     format!("{seen}{}\n", group.failure("follow the agents", status).message)
 }
 
