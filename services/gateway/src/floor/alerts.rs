@@ -34,9 +34,9 @@ pub(super) async fn list(
     let company_id: Option<CompanyId> = optional(&request.company_id)?;
     let (team_id, site_id): (Option<TeamId>, Option<SiteId>) =
         (optional(&request.team_id)?, optional(&request.site_id)?);
-    let (for_agents, for_queues) = (Arc::clone(&gateway.upstreams), Arc::clone(&gateway.upstreams));
+    let for_queues = Arc::clone(&gateway.upstreams);
     let (agents, queues, today, inboxes) = tokio::join!(
-        in_time(gateway.floor.agents.get(Duration::ZERO, async move { for_agents.agents().await })),
+        in_time(agent_statuses(gateway)),
         in_time(gateway.floor.queues.get(Duration::ZERO, async move { for_queues.queues().await })),
         in_time(figures(gateway)),
         in_time(failing_inboxes(gateway)),
@@ -55,8 +55,7 @@ pub(super) async fn list(
     let company_shown = |id: &str| covers(id) && company_id.as_ref().is_none_or(|it| it.as_str() == id);
     let queues = queues.iter().flat_map(|it| it.iter()).filter(|it| company_shown(&it.company_id));
     let companies = today.iter().flat_map(|it| &it.companies).filter(|it| company_shown(&it.company_id));
-    let agents = agents.iter().flat_map(|it| it.iter()).filter(|it| covers(&it.agent_id));
-    let agents = agents.filter_map(|it| agent_status(it, &roster));
+    let agents = agents.iter().flat_map(|it| it.iter()).filter(|it| covers(it.agent_id.as_str()));
     let agents = agents.filter(|it| site_id.is_none() || it.site_id == site_id);
     let shown = |breach: &Breach| match &breach.subject {
         AlertSubject::Queue(queue_id) => team_id
@@ -72,7 +71,7 @@ pub(super) async fn list(
     let rules = AlertRules::new(keys.directory(), now);
     let mut breaches: Vec<Breach> = queues.filter_map(|it| rules.of_queue(&queue_status(it)?)).collect();
     breaches.extend(companies.flat_map(|it| &it.queues).filter_map(|it| rules.of_level(&queue_level(it)?)));
-    breaches.extend(agents.filter_map(|it| rules.of_agent(&it)));
+    breaches.extend(agents.filter_map(|it| rules.of_agent(it)));
     for failing in inboxes.iter().flat_map(|it| it.iter()) {
         let inbox = failing.inbox_id.parse().ok().and_then(|it| keys.directory().inbox(&it, now));
         if let Some(inbox) = inbox.filter(|it| company_shown(it.company_id.as_str())) {
@@ -89,6 +88,12 @@ pub(super) async fn list(
     let alerts = group(breaches, &keys.acknowledgements, now);
     let alerts = alerts.iter().map(|it| alert_answer(it, keys.directory(), now)).collect();
     Ok(pb::ListAlertsResponse { alerts, unavailable_services })
+}
+
+async fn agent_statuses(gateway: &Gateway) -> Result<Arc<Vec<AgentStatus>>, Status> {
+    let (upstreams, roster) = (Arc::clone(&gateway.upstreams), roster(gateway));
+    let fetch = async move { upstreams.agents(|it| agent_status(it, &roster)).await };
+    gateway.floor.agents.get(Duration::ZERO, fetch).await
 }
 
 /// Channels is not asked while no inbox is defined: an operator without inboxes need not run it.

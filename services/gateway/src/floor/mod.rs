@@ -12,10 +12,9 @@ use parking_lot::Mutex;
 use prost::Message;
 use prost_reflect::DynamicMessage;
 use tonic::Status;
-use trunkline_agent_state_api::v1::AgentView;
 use trunkline_channels_api::v1::FailingInbox;
 use trunkline_gateway_api::v1 as pb;
-use trunkline_gateway_rules::{Roster, SupervisorScope};
+use trunkline_gateway_rules::{AgentStatus, Roster, SupervisorScope};
 use trunkline_model::vocabulary::SkillLevel;
 use trunkline_proto::common::v1::Channel;
 use trunkline_reporting_api::v1::GetTodayFiguresResponse;
@@ -33,7 +32,8 @@ const FIGURES_AGE_MAX: Duration = Duration::from_secs(15);
 
 /// What all requests about the floor share.
 pub(crate) struct FloorCache {
-    agents: Polled<Vec<AgentView>>,
+    /// The agents whose state can raise an alert.
+    agents: Polled<Vec<AgentStatus>>,
     queues: Polled<Vec<QueueView>>,
     figures: Polled<GetTodayFiguresResponse>,
     failing_inboxes: Polled<Vec<FailingInbox>>,

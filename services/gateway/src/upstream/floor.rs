@@ -1,7 +1,7 @@
 //! The gateway's own requests about the floor.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tonic::transport::Channel;
 use tonic::{Code, Status};
@@ -13,10 +13,23 @@ use trunkline_reporting_api::v1::{
     GetContactPartiesRequest, GetContactPartiesResponse, GetTodayFiguresRequest, GetTodayFiguresResponse,
 };
 use trunkline_routing_api::v1::{ListQueuesRequest, QueueView};
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
+use trunkline_runtime_host::agent_list::AgentList;
 
 use super::Upstreams;
 use crate::surface::Service;
+
+/// An older copy is fetched whole: a recovery may have replaced the voters, whose Raft indexes then begin again.
+const AGENTS_AGE_MAX: Duration = Duration::from_secs(30);
+/// A voter that is behind the copy sends no changes, and without a leader it stays behind. After this it is asked for all agents.
+const CHANGES_TIME_MAX: Duration = Duration::from_millis(1_500);
+
+#[derive(Default)]
+pub(super) struct AgentsCopy {
+    list: AgentList,
+    refreshed_at: Option<Instant>,
+}
 
 impl Upstreams {
     /// The faults of trunks at all media nodes.
@@ -29,10 +42,27 @@ impl Upstreams {
         Ok(nodes.into_iter().flat_map(|it| it.into_inner().failing_trunks).collect())
     }
 
-    /// Every agent's state. Any voter may answer, so that the floor goes on without a leader.
-    pub(crate) async fn agents(&self) -> Result<Vec<AgentView>, Status> {
-        let request = ListAgentsRequest { stale_ok: true, ..Default::default() };
-        Ok(self.agent_state.list_agents(request).await?.agents)
+    /// Selects from every agent's state. Only the changes since the last call are fetched. Any voter may answer, so that the
+    /// floor goes on without a leader.
+    pub(crate) async fn agents<T>(
+        &self,
+        select: impl FnMut(&AgentView) -> Option<T>,
+    ) -> Result<Vec<T>, Status> {
+        let mut copy = self.agents.lock().await;
+        let recent = copy.refreshed_at.is_some_and(|at| at.elapsed() <= AGENTS_AGE_MAX);
+        let continued = recent
+            && matches!(
+                deadline::timeout(CHANGES_TIME_MAX, copy.list.refresh(&self.agent_state)).await,
+                Ok(Ok(()))
+            );
+        if !continued {
+            let mut list = AgentList::default();
+            let whole = deadline::timeout(self.time_max, list.refresh(&self.agent_state)).await;
+            whole.map_err(|_| Status::deadline_exceeded("agent-state did not answer in time"))??;
+            copy.list = list;
+        }
+        copy.refreshed_at = Some(Instant::now());
+        Ok(copy.list.listed().agents.iter().filter_map(select).collect())
     }
 
     pub(crate) fn serves(&self, agent_id: &str, company_id: &str) -> bool {

@@ -244,3 +244,15 @@ async fn an_acknowledgement_reaches_every_supervisor_and_a_gateway_that_starts_l
     let seen = Scene::raw_to(&scene.second().await, &head("GET", "/v1/floor/alerts", &headers, "")).await;
     assert_eq!(summary(seen.json()), ["que_orders ada"]);
 }
+
+#[tokio::test]
+async fn alerts_ask_agent_state_only_for_the_changes_since_its_last_answer() {
+    let scene = Scene::new().await;
+    let continued = async {
+        scene.get(OPERATOR, "/v1/floor/alerts").await;
+        while !scene.asked.last().contains("after_index: 7, stale_ok: true") {
+            scene.get(OPERATOR, "/v1/floor/alerts").await;
+        }
+    };
+    tokio::time::timeout(PATIENCE, continued).await.unwrap();
+}
