@@ -143,7 +143,9 @@ async fn replicate(
 
     let codes = Codes::default();
     let gate = Gate::new(shared_log, platform.telemetry.gauge(names::HISTORY_MISMATCH, &[]));
+    let leadership = tokio::sync::watch::Sender::new((Leader::Unknown, false));
     let service = Service {
+        leadership: leadership.subscribe(),
         keys: platform.keys.clone(),
         consensus: consensus.clone(),
         codes: codes.clone(),
@@ -163,7 +165,7 @@ async fn replicate(
         biased;
         served = platform.serve(listener, routes, &closing) => served.map_err(Into::into),
         error = failure.failed() => Err(AgentStateError::Failed(error)),
-        ended = watch(&config, &consensus, &codes, &gate, &platform, &health) => ended,
+        ended = watch(&config, &consensus, &codes, &gate, &platform, &health, &leadership) => ended,
         never = Box::pin(gate.check_as_follower(&consensus, &platform.log)) => match never {},
         ended = form(&config, &consensus) => ended,
         never = clocks::keep(&config, &consensus, &health.clock) => match never {},
@@ -247,6 +249,7 @@ async fn watch(
     gate: &Gate,
     platform: &Platform,
     health: &Healths,
+    leadership: &tokio::sync::watch::Sender<watch::Leadership>,
 ) -> Result<(), AgentStateError> {
     let (mut changes, mut trusted) = (consensus.watch(), consensus.clocks().watch());
     let telemetry = &platform.telemetry;
@@ -257,6 +260,10 @@ async fn watch(
         let permitted = trusted.borrow_and_update().permits();
         let seen = consensus.glance(LAG_MAX);
         let standing = consensus.standing();
+        let present = (standing.leader.clone(), standing.deserted);
+        if *leadership.borrow() != present {
+            leadership.send_replace(present);
+        }
         if consensus.others().is_some_and(|voters| !voters.is_empty()) {
             platform.standalone.end();
         }

@@ -40,6 +40,7 @@ pub struct Service {
     /// Tells how many cells there are.
     pub log: SharedLog,
     pub gate: Gate,
+    pub leadership: tokio::sync::watch::Receiver<watch::Leadership>,
     /// Ends the streams.
     pub shutdown: Shutdown,
 }
@@ -405,7 +406,7 @@ impl AgentStateService for Service {
     ) -> Result<Response<Self::WatchAgentsStream>, Status> {
         let mut request = request.into_inner();
         request.after_index = watch::after(&self.consensus, request.after_index).await;
-        let messages = watch::watch(&self.consensus, &self.shutdown, &request)?;
+        let messages = watch::watch(&self.consensus, self.leadership.clone(), &self.shutdown, &request)?;
         Ok(naming(self.consensus.standing().leader.elsewhere(), messages.boxed()))
     }
 

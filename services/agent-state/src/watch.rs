@@ -3,13 +3,16 @@
 //! A message is the state at one Raft index, with all agents or with those that changed since the last message. A slow
 //! reader gets fewer and larger messages, and never an older state after a newer one. The stream does not ask a quorum:
 //! its state has been applied, and may be outdated at any moment.
+//!
+//! Every desktop holds a stream, so a stream of named agents does not wake for an entry that changes none of them.
 
 use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::Stream;
 use futures::stream::unfold;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 use tonic::Status;
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::State;
@@ -17,7 +20,7 @@ use trunkline_model::vocabulary::AgentId;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::convert;
-use crate::raft::{Changes, Consensus, Leader, ProposeError};
+use crate::raft::{Consensus, Leader, ProposeError};
 use crate::service::unanswered;
 use crate::view::{agent_view, agents_of};
 
@@ -26,11 +29,16 @@ const ALIVE_AFTER: Duration = Duration::from_secs(5);
 /// Maximum number of agents in one message. A full snapshot may take several messages; only the first is flagged as whole.
 const AGENT_COUNT_MAX: usize = 1_000;
 
+/// Which replica leads, and whether this one leads without a quorum. Unlike Raft's metrics, it does not change with each entry.
+pub type Leadership = (Leader, bool);
+
 struct Watcher {
     consensus: Consensus,
     shutdown: Shutdown,
     applied: watch::Receiver<u64>,
-    changes: Changes,
+    leadership: watch::Receiver<Leadership>,
+    /// Notified when an agent of `only` changes.
+    subscription: Arc<Notify>,
     stale_ok: bool,
     /// The agents to report; all if empty.
     only: BTreeSet<AgentId>,
@@ -46,16 +54,20 @@ struct Watcher {
 /// When an id is invalid, or this replica does not lead and stale reads are not allowed.
 pub fn watch(
     consensus: &Consensus,
+    leadership: watch::Receiver<Leadership>,
     shutdown: &Shutdown,
     request: &api::WatchAgentsRequest,
 ) -> Result<impl Stream<Item = Result<api::WatchAgentsResponse, Status>> + Send + use<>, Status> {
+    let only = convert::ids(&request.agent_ids, "agent_ids")?;
+    let subscription = consensus.machine().view().feed.subscribe(&only);
     let watcher = Watcher {
         consensus: consensus.clone(),
         shutdown: shutdown.clone(),
         applied: consensus.machine().applied(),
-        changes: consensus.watch(),
+        leadership,
+        subscription,
         stale_ok: request.stale_ok,
-        only: convert::ids(&request.agent_ids, "agent_ids")?,
+        only,
         told: None,
         after_index: request.after_index,
         waiting: VecDeque::new(),
@@ -79,9 +91,15 @@ pub async fn after(consensus: &Consensus, index: u64) -> u64 {
     if elsewhere { 0 } else { index }
 }
 
+impl Drop for Watcher {
+    fn drop(&mut self) {
+        self.consensus.machine().view().feed.unsubscribe(&self.only, &self.subscription);
+    }
+}
+
 impl Watcher {
     async fn next(&mut self) -> Result<api::WatchAgentsResponse, Status> {
-        let alive_at = tokio::time::Instant::now() + ALIVE_AFTER;
+        let (alive_at, mut idle) = (tokio::time::Instant::now() + ALIVE_AFTER, false);
         loop {
             if let Some(message) = self.waiting.pop_front() {
                 return Ok(message);
@@ -90,27 +108,31 @@ impl Watcher {
             if self.look(stale) {
                 continue;
             }
+            if idle {
+                let raft_index = self.told.unwrap_or(self.after_index);
+                let (known_at_ms, feature_level) = date(self.consensus.machine().view().machine.state());
+                return Ok(api::WatchAgentsResponse {
+                    raft_index,
+                    stale,
+                    known_at_ms,
+                    feature_level,
+                    ..Default::default()
+                });
+            }
+            // Before its first message, a stream waits for this replica to reach `after_index`.
+            let every_entry = self.only.is_empty() || self.told.is_none();
             tokio::select! {
                 biased;
                 () = self.shutdown.begun() => return Err(Status::unavailable("this replica is shutting down")),
                 // Senders live as long as the replica; a replica that stops ends the process.
-                more = self.applied.changed() => if more.is_err() {
+                more = self.applied.changed(), if every_entry => if more.is_err() {
                     return Err(Status::unavailable("this replica has stopped"));
                 },
-                more = self.changes.changed() => if !more {
+                more = self.leadership.changed() => if more.is_err() {
                     return Err(Status::unavailable("this replica has stopped"));
                 },
-                () = tokio::time::sleep_until(alive_at) => {
-                    let (stale, raft_index) = (self.stale()?, self.told.unwrap_or(self.after_index));
-                    let (known_at_ms, feature_level) = date(self.consensus.machine().view().machine.state());
-                    return Ok(api::WatchAgentsResponse {
-                        raft_index,
-                        stale,
-                        known_at_ms,
-                        feature_level,
-                        ..Default::default()
-                    });
-                }
+                () = self.subscription.notified() => {}
+                () = tokio::time::sleep_until(alive_at) => idle = true,
             }
         }
     }
@@ -140,11 +162,10 @@ impl Watcher {
             return false;
         }
         let from = self.told.unwrap_or(self.after_index);
-        let mut changed = if from == 0 { None } else { view.feed.after(from) };
-        if let Some(changed) = changed.as_mut().filter(|_| !self.only.is_empty()) {
-            changed.retain(|agent_id| self.only.contains(agent_id));
-        }
         let state = view.machine.state();
+        let changed = if from == 0 { None } else { view.feed.after(from, &self.only) };
+        // Only a whole list can say that an agent was removed.
+        let changed = changed.filter(|changed| changed.iter().all(|it| state.roster.agents.contains_key(it)));
         let (whole, agents) = match changed {
             Some(changed) if changed.is_empty() && self.told.is_some() => {
                 self.told = Some(raft_index);

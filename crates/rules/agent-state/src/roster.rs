@@ -44,6 +44,15 @@ pub struct QueuePolicy {
 }
 
 impl Roster {
+    /// The agents that `next` adds, removes or gives other channels.
+    pub(crate) fn changed_agents<'a>(&'a self, next: &'a Self) -> impl Iterator<Item = &'a AgentId> {
+        let removed = self.agents.keys().filter(|it| !next.agents.contains_key(*it));
+        let differs = |it: &&AgentId| {
+            !self.agents.contains_key(*it) || self.channels.get(*it) != next.channels.get(*it)
+        };
+        next.agents.keys().filter(differs).chain(removed)
+    }
+
     /// The lowest feature level that supports everything in it.
     pub fn feature_level(&self) -> u32 {
         if !self.channels.is_empty() {

@@ -91,7 +91,7 @@ impl OutboxFact {
 pub struct DirtyKeys {
     pub roster: bool,
     pub agents: BTreeSet<AgentId>,
-    /// The changed agents whose change is visible to other clients; a desktop's heartbeat is not.
+    /// The agents whose change, here or in the roster, is visible to other clients; a desktop's heartbeat is not.
     pub seen: BTreeSet<AgentId>,
     pub leases: BTreeSet<String>,
     pub answers: BTreeSet<CommandId>,

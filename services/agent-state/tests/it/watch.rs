@@ -136,3 +136,57 @@ async fn a_desktop_hears_of_its_own_agent_alone() {
     assert_eq!((wrong.code(), wrong.message().contains("agent_ids")), (Code::InvalidArgument, true));
     group.stop_all().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_roster_sends_all_agents_again_only_to_those_who_watched_a_removed_one() {
+    use api::AgentActivity::{NotReady, Ready, SignedOut};
+    let dir = tempfile::tempdir().unwrap();
+    let mut group = Group::start_of(1, dir.path(), 1_000).await;
+    group.client.define_roster(roster(1)).await.unwrap();
+    group.client.sign_in(sign_in("agt_ben")).await.unwrap();
+    let (mut floor, mut desktop) = (Board::default(), Board::default());
+    let mut all = Board::open(&group.peers[0], 0, false).await.unwrap();
+    let request = api::WatchAgentsRequest { agent_ids: vec!["agt_anna".to_owned()], ..Default::default() };
+    let mut own = Board::ask(&group.peers[0], request).await.unwrap();
+    floor.until(&mut all, "agt_anna", SignedOut).await;
+    desktop.until(&mut own, "agt_anna", SignedOut).await;
+
+    let mut next = roster(2);
+    next.agents.push(api::RosterAgent { agent_id: "agt_carla".to_owned(), ..Default::default() });
+    group.client.define_roster(next.clone()).await.unwrap();
+    floor.until(&mut all, "agt_carla", SignedOut).await;
+    assert_eq!(floor.whole_count, 1);
+
+    next.agents.retain(|it| it.agent_id != "agt_ben");
+    group.client.define_roster(next).await.unwrap();
+    group.client.sign_in(sign_in("agt_anna")).await.unwrap();
+    floor.until(&mut all, "agt_anna", NotReady).await;
+    group.client.go_ready(go_ready("agt_ben")).await.unwrap_err();
+    group.client.go_ready(go_ready("agt_anna")).await.unwrap();
+    floor.until(&mut all, "agt_anna", Ready).await;
+    desktop.until(&mut own, "agt_anna", Ready).await;
+    assert_eq!(floor.agents.keys().collect::<Vec<_>>(), ["agt_anna", "agt_carla"]);
+    assert_eq!((floor.whole_count, desktop.whole_count), (2, 1));
+    group.stop_all().await;
+}
+
+/// With a change for each keep-alive message, this would take 200 s.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_desktop_gets_its_changes_without_waiting_for_a_keep_alive_message() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut group = Group::start_of(1, dir.path(), 1_000).await;
+    group.client.define_roster(roster(1)).await.unwrap();
+    let request = api::WatchAgentsRequest { agent_ids: vec!["agt_anna".to_owned()], ..Default::default() };
+    let (mut desktop, mut stream) = (Board::default(), Board::ask(&group.peers[0], request).await.unwrap());
+    let shifts = async {
+        for _ in 0..20 {
+            group.client.sign_in(sign_in("agt_anna")).await.unwrap();
+            desktop.until(&mut stream, "agt_anna", api::AgentActivity::NotReady).await;
+            let request = api::SignOutRequest { agent_id: "agt_anna".to_owned(), ..Default::default() };
+            group.client.sign_out(request).await.unwrap();
+            desktop.until(&mut stream, "agt_anna", api::AgentActivity::SignedOut).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(100), shifts).await.unwrap();
+    group.stop_all().await;
+}

@@ -17,6 +17,7 @@ impl Machine {
         } else if index_floor > 0 && self.state.history_id != history_id {
             let mut touched = self.take_touched();
             touched.add(DirtyKeys::everything(&self.state));
+            touched.seen.extend(self.state.roster.agents.keys().cloned());
             let before = std::mem::take(&mut self.state);
             let (raft_index, index) =
                 (before.last_index - before.index_offset, before.last_index.max(index_floor));
@@ -34,6 +35,7 @@ impl Machine {
             // The directory log may have lost revisions.
             state.roster.revision = 0;
             touched.add(DirtyKeys::everything(&state));
+            touched.seen.extend(state.roster.agents.keys().cloned());
             *self = Self { touched, ..Self::from_state(state) };
         }
         CommandResult::Advanced

@@ -326,6 +326,7 @@ impl Machine {
         if roster.revision < self.state.roster.revision || roster == self.state.roster {
             return CommandResult::RosterDefined;
         }
+        self.touched.seen.extend(self.state.roster.changed_agents(&roster).cloned());
         self.state.roster = roster;
         self.touched.roster = true;
         let now = self.state.now;
