@@ -7,8 +7,8 @@ use tonic::Status;
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{
-    Action, Command, CommandResult, CommandSequence, Device, FEATURE_LEVEL, ForcedState, QueuePolicy,
-    Rejection, Roster, Wish, WishAnswer, WrapUpDraft,
+    Action, Command, CommandResult, CommandSequence, Device, FEATURE_LEVEL, ForcedState, OverdueSession,
+    QueuePolicy, Rejection, Roster, Wish, WishAnswer, WrapUpDraft,
 };
 use trunkline_directory_api::v1::{ChannelRule, NotReadyReason};
 use trunkline_model::vocabulary::{
@@ -268,9 +268,19 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
             let restarted = NodeId::parse(&it.restarted_node_id)
                 .ok()
                 .map(|node_id| (node_id, Millis(it.lease_margin_ms)));
-            (it.command_id, Action::Resume { paused: Millis(it.paused_ms), restarted })
+            (it.command_id, Action::Resume { paused: Millis(it.paused_ms), restarted, started: it.started })
         }
         Logged::DeadlineTick(it) => (it.command_id, Action::Expire),
+        Logged::SessionExpiry(it) => {
+            let session = |it: api::OverdueSession| {
+                let (heard_at, left) = (Timestamp(it.heard_at_ms), Millis(it.left_ms));
+                id(&it.agent_id, "agent_id").map(|agent_id| OverdueSession { agent_id, heard_at, left })
+            };
+            (
+                it.command_id,
+                Action::ExpireSessions(it.sessions.into_iter().map(session).collect::<Result<_, _>>()?),
+            )
+        }
         Logged::OutboxAdvance(it) => {
             (it.command_id, Action::AdvancePublished { through: it.published_raft_index, term: it.term })
         }

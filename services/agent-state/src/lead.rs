@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
-use trunkline_agent_state_rules::{FEATURE_LEVEL_OUTAGES, Reply};
+use trunkline_agent_state_rules::{FEATURE_LEVEL_OUTAGES, OverdueSession, Reply};
 use trunkline_directory_rules::Directory;
 use trunkline_model::vocabulary::{AgentId, Epoch, Timestamp};
 use trunkline_runtime::error_chain;
@@ -138,23 +138,46 @@ impl Leading {
         }
     }
 
-    /// Proposes a tick whenever something is due, and when there are no other commands.
+    /// Proposes a tick whenever something is due, and when there are no other commands. Logs the expiry of silent sessions.
     async fn keep_time(&self) {
         let mut applied = self.consensus.machine().applied();
         loop {
             applied.borrow_and_update();
-            let deadline = self.consensus.machine().view().machine.next_deadline();
-            tokio::select! {
-                biased;
-                changed = applied.changed() => if changed.is_err() { return } else { continue },
-                () = self.consensus.clocks().sleep_until(deadline) => {}
-                () = tokio::time::sleep(IDLE_TICK_EVERY) => if !self.watches_for_outages() { continue },
-            }
-            if let Err(error) = self.propose(self.tick()).await {
+            let (deadline, overdue) = {
+                let machine = &mut self.consensus.machine().view().machine;
+                (
+                    machine.next_deadline().into_iter().chain(machine.next_overdue()).min(),
+                    machine.overdue_sessions(),
+                )
+            };
+            let command = if overdue.is_empty() {
+                tokio::select! {
+                    biased;
+                    changed = applied.changed() => if changed.is_err() { return } else { continue },
+                    () = self.consensus.clocks().sleep_until(deadline) => {}
+                    () = tokio::time::sleep(IDLE_TICK_EVERY) => if !self.watches_for_outages() { continue },
+                }
+                self.tick()
+            } else {
+                self.session_expiry(&overdue)
+            };
+            if let Err(error) = self.propose(command).await {
                 tracing::debug!(%error, "tick was not taken");
                 tokio::time::sleep(PAUSE).await;
             }
         }
+    }
+
+    fn session_expiry(&self, overdue: &[OverdueSession]) -> Logged {
+        let sessions = overdue.iter().map(|it| api::OverdueSession {
+            agent_id: it.agent_id.to_string(),
+            heard_at_ms: it.heard_at.0,
+            left_ms: it.left.0,
+        });
+        Logged::SessionExpiry(api::SessionExpiry {
+            command_id: self.command_id(),
+            sessions: sessions.collect(),
+        })
     }
 
     fn watches_for_outages(&self) -> bool {

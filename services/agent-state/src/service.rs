@@ -1,4 +1,4 @@
-//! The gRPC service: validates every command, then passes it through Raft.
+//! The gRPC service: validates every command, then passes it through Raft. Most heartbeats are answered from memory.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::agent_state_service_server::AgentStateService;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{CommandResult, Mismatch, Rejection};
-use trunkline_model::vocabulary::{AgentId, SEALED_PREFIX};
+use trunkline_model::vocabulary::{AgentId, CommandId, SEALED_PREFIX, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::paging::{PageSizes, Pager};
@@ -133,6 +133,15 @@ impl Service {
                 "the voters are not compared with the log yet",
             ),
         })
+    }
+
+    /// Answers a heartbeat from memory if it can. Every refusal is left to the command.
+    fn hear(&self, request: &api::KeepSessionRequest) -> Option<Timestamp> {
+        let well_formed = request.command_id.is_empty() || CommandId::parse(&request.command_id).is_ok();
+        if !well_formed || !self.gate.is_open() {
+            return None;
+        }
+        self.consensus.hear(&request.agent_id.parse().ok()?, &request.session_id.parse().ok()?)
     }
 
     /// Refuses a wrap-up code that the contact's company does not list.
@@ -258,6 +267,9 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::KeepSessionRequest>,
     ) -> Result<Response<api::KeepSessionResponse>, Status> {
+        if let Some(expires_at) = self.hear(request.get_ref()) {
+            return Ok(Response::new(api::KeepSessionResponse { expires_at_ms: expires_at.0 }));
+        }
         command!(self, request, KeepSession, "keep_session", CommandResult::SessionKept { expires_at } =>
             api::KeepSessionResponse { expires_at_ms: expires_at.map_or(0, |at| at.0) })
     }

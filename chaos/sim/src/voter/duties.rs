@@ -100,7 +100,9 @@ impl Voter {
     /// Proposes a tick when something is due.
     fn keep_time(&mut self, turn: &mut Turn<'_>) {
         let stamp = self.stamp(turn.now);
-        let due = self.replica.machine.next_deadline().is_some_and(|at| at <= stamp);
+        let machine = &mut self.replica.machine;
+        let due = machine.next_deadline().into_iter().chain(machine.next_overdue()).any(|at| at <= stamp);
+        let overdue = machine.overdue_sessions();
         let level = self.replica.machine.state().feature_level;
         let Role::Leader(leading) = &mut self.role else { return };
         if turn.now >= leading.expire_at && level < FEATURE_LEVEL {
@@ -110,7 +112,8 @@ impl Voter {
         }
         if due && turn.now >= leading.expire_at && !turn.has(Bug::NeverExpire) {
             leading.expire_at = turn.now + EXPIRE_AGAIN;
-            self.propose_own(Action::Expire, Origin::Clock, turn);
+            let action = if overdue.is_empty() { Action::Expire } else { Action::ExpireSessions(overdue) };
+            self.propose_own(action, Origin::Clock, turn);
         }
     }
 

@@ -99,6 +99,10 @@ impl World {
         };
         // Rejections are valid parts of a history.
         let _ = self.machine.apply(self.index, 1, command);
+        let overdue = self.machine.overdue_sessions();
+        if !overdue.is_empty() {
+            self.ask(Action::ExpireSessions(overdue));
+        }
     }
 
     /// The agents log. The facts of one command are one record.

@@ -4,7 +4,7 @@ use crate::*;
 use trunkline_model::kernel::NamedTuple;
 
 trunkline_model::canonical! {
-    checksum 694786
+    checksum 12478
     records {
         Roster { revision, agents, queues, reasons, channels }
         Agent { agent_id, cell, session, presence, next, slots, devices, missed_count, steadiness, since, sequence }
@@ -19,7 +19,7 @@ trunkline_model::canonical! {
         Device { contact_uri, node_id, expires_at }
         Steadiness { changed_at, told }
         Holding { holder, epoch, expires_at, address }
-        SessionLease { ttl, expires_at, lost }
+        SessionLease { ttl, expires_at, state as "lost" }
         PauseLimit { length, passes_at }
         Reservation {
             wish, token, cell, routing_epoch, stage, unconfirmed_until, taken_over_by, wrap_up_requested, traceparent, draft;
@@ -51,6 +51,7 @@ trunkline_model::canonical! {
             WrongNode, Unconfirmed, Confirmed, AlreadyAccepted, NotAccepted, OutcomeReserved { outcome },
             LeaseHeld { holder, expires_at }, TtlOutOfBounds, TooManyLeases, CommandIdReused, OutboxFull
         }
+        SessionState { Renewed as "false", Lost as "true", Delegated, Expiring { heard_at } }
         Stage { Offered, Connected, OnHold, Consulting }
     }
     custom {

@@ -34,11 +34,13 @@ pub enum Action {
         /// How long the session lasts without a heartbeat; zero if it needs none.
         lease: Millis,
     },
-    /// A heartbeat from the session's desktop.
+    /// A heartbeat from the session's desktop that [`super::Machine::hear`] did not take.
     KeepSession {
         agent_id: AgentId,
         session_id: SessionId,
     },
+    /// Gives a deadline to the sessions of [`super::Machine::overdue_sessions`].
+    ExpireSessions(Vec<OverdueSession>),
     /// Ends the session, after releasing any live reservations.
     SignOut {
         agent_id: AgentId,
@@ -233,6 +235,8 @@ pub enum Action {
         /// Set by the only voter when it starts: its own process, and the margin by which the leases of that process were longer than
         /// configured. The run that held them has ended, so they lose the margin.
         restarted: Option<(NodeId, Millis)>,
+        /// The leader has committed nothing since its process started, so it remembers no heartbeats.
+        started: bool,
     },
     /// Every fact up to and including this Raft index is durable in the agents log. Takes effect only in an entry of the term in
     /// which the facts were published: all readers ignore what a leader wrote after it was deposed.
@@ -289,6 +293,7 @@ impl Action {
             Self::ReportInternalCall { .. } => 30,
             Self::ReserveStandBys { .. } => 31,
             Self::ConnectStandBy { .. } => 32,
+            Self::ExpireSessions(_) => 33,
             Self::BeginHistory { .. } => 60,
         }
     }
@@ -308,6 +313,7 @@ impl Action {
             Self::FinishWrapUp { offer_id, code, .. } => u32::from(offer_id.is_some() || !code.is_empty()),
             Self::HoldReservation { consulting: true, .. } => FEATURE_LEVEL_CONSULT,
             Self::HoldReservation { .. } => FEATURE_LEVEL_HOLD,
+            Self::ExpireSessions(_) => super::FEATURE_LEVEL_HEARTBEATS,
             Self::NoteContact { .. } => FEATURE_LEVEL_NOTES,
             Self::RecordScriptAnswers { .. } => super::FEATURE_LEVEL_SCRIPTS,
             Self::BeginHistory { .. } => super::FEATURE_LEVEL_HISTORY,
@@ -331,6 +337,7 @@ impl Action {
         !matches!(
             self,
             Self::KeepSession { .. }
+                | Self::ExpireSessions(_)
                 | Self::Expire
                 | Self::Resume { .. }
                 | Self::AdvancePublished { .. }
@@ -350,6 +357,16 @@ impl Action {
                 | Self::ReserveStandBys { .. }
         )
     }
+}
+
+/// A session without a heartbeat for half of its lease.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OverdueSession {
+    pub agent_id: AgentId,
+    /// The last heartbeat.
+    pub heard_at: Timestamp,
+    /// The rest of the lease. It is no time of day, because a pause may come before the command is applied.
+    pub left: Millis,
 }
 
 /// A command's position in its client's sequence of commands.

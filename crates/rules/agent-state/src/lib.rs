@@ -5,6 +5,8 @@
 //! `proposed_at` that it has received, and everything due by then happens before the command is handled. The facts go
 //! into an outbox inside the state, from which the leader publishes each exactly once.
 //!
+//! Beside the replicated state, the leader's machine remembers heartbeats: see [`Machine::hear`].
+//!
 //! States and edges: `LIFECYCLE.md` beside this file.
 
 mod agent;
@@ -21,10 +23,10 @@ mod state;
 mod tests;
 
 pub use agent::{
-    Activity, Agent, NextPresence, PauseLimit, Presence, Reservation, Session, SessionLease, Slot, Stage,
-    StandBy, Steadiness, WrapUp, WrapUpDraft,
+    Activity, Agent, NextPresence, PauseLimit, Presence, Reservation, Session, SessionLease, SessionState,
+    Slot, Stage, StandBy, Steadiness, WrapUp, WrapUpDraft,
 };
-pub use command::{Action, Command, CommandSequence, Device, ForcedState, Wish};
+pub use command::{Action, Command, CommandSequence, Device, ForcedState, OverdueSession, Wish};
 pub use history::{LogEnd, LoggedState, Mismatch, REASON_RECOVERY, index_of};
 pub use lease::{Holding, Lease, cell_of_resource};
 pub use machine::Machine;
@@ -37,7 +39,7 @@ use trunkline_model::vocabulary::{Millis, RINGS_MAX};
 /// The highest feature level that this version supports. A rule that changes the outcome of an existing command applies only
 /// from a given level, which a command in the log raises. So a log is replayed under the rules that decided it, and replicas of
 /// two versions never diverge. Level 0 has the rules of the first version.
-pub const FEATURE_LEVEL: u32 = 14;
+pub const FEATURE_LEVEL: u32 = 15;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
@@ -98,6 +100,9 @@ pub const FEATURE_LEVEL_PAUSED_WRAP_UPS: u32 = 12;
 
 /// From this level on, a repeated request for a reservation is recognised also after a pause has extended the offer.
 pub const FEATURE_LEVEL_PAUSED_RETRIES: u32 = 13;
+
+/// From this level on, the leader keeps heartbeats in memory.
+pub const FEATURE_LEVEL_HEARTBEATS: u32 = 15;
 
 /// A longer gap before [`Action::Resume`] is an outage. An election is shorter, and an idle leader ticks more often.
 pub const OUTAGE_AFTER: Millis = Millis::from_secs(5);

@@ -28,7 +28,7 @@ use openraft::{BasicNode, ReadPolicy, ServerState, SnapshotPolicy};
 use tokio::sync::Mutex;
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::Reply;
-use trunkline_model::vocabulary::{NodeId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, NodeId, SessionId, Timestamp};
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use self::admin::Admin;
@@ -139,6 +139,8 @@ pub struct Consensus {
     /// The last entry that its log had when it started.
     found: Option<LogId>,
     propose_time_max: Duration,
+    /// How long a voter grants no vote after it last heard from a leader.
+    leader_lease: Duration,
 }
 
 impl Consensus {
@@ -204,6 +206,7 @@ impl Consensus {
             site: config.site.clone(),
             found,
             propose_time_max: time_max,
+            leader_lease: Duration::from_millis(config.election_ms),
         };
         if consensus.alone() {
             // This is the only voter: no need to wait for a time-out.
@@ -287,6 +290,19 @@ impl Consensus {
         command: api::LoggedCommand,
     ) -> Result<(u64, Reply), ProposeError> {
         self.proposer.propose(party, command_id, command).await.map_err(|error| self.as_of_now(error))
+    }
+
+    /// Takes a desktop's heartbeat without an entry, and returns until when its session lasts. `None` when it must be proposed.
+    pub fn hear(&self, agent_id: &AgentId, session_id: &SessionId) -> Option<Timestamp> {
+        let now = self.clocks.stamp().ok()?;
+        let term = {
+            let metrics = self.raft.metrics();
+            let metrics = metrics.borrow_watched();
+            Quorum::leased(&metrics, self.leader_lease).then_some(metrics.current_term)?
+        };
+        let mut view = self.machine.view();
+        // A leader that has restarted in its old term may not have applied all that it had acknowledged.
+        (view.last_applied > self.found).then(|| view.machine.hear(term, agent_id, session_id, now))?
     }
 
     /// Clients are not sent to a leader that has been silent for long.

@@ -92,7 +92,12 @@ impl Waiting {
 
     /// The tick that goes before a batch, at the time of the batch's newest command. After a pause it is at the time when that ended:
     /// the commands may have waited through most of it.
-    fn resuming(batch: &[Self], pause: Option<(Duration, Timestamp)>, restarted: Option<&NodeId>) -> Self {
+    fn resuming(
+        batch: &[Self],
+        pause: Option<(Duration, Timestamp)>,
+        restarted: Option<&NodeId>,
+        started: bool,
+    ) -> Self {
         let stamps = batch.iter().map(|it| it.command.proposed_at_ms);
         let proposed_at_ms = stamps.chain(pause.map(|(_, now)| now.0)).max().unwrap_or_default();
         let paused_ms = pause.and_then(|(length, _)| i64::try_from(length.as_millis()).ok()).unwrap_or(0);
@@ -103,6 +108,7 @@ impl Waiting {
             paused_ms,
             restarted_node_id: restarted.map(ToString::to_string).unwrap_or_default(),
             lease_margin_ms: restarted.map_or(0, |_| Standalone::MARGIN.0),
+            started,
         };
         let action = Some(api::logged_command::Action::DeadlineTick(tick));
         Self::rider(api::LoggedCommand { proposed_at_ms, traceparent: String::new(), action })
@@ -289,7 +295,7 @@ async fn run(
             let real = !paused.is_zero() && !clocks.is_manual();
             let pause = real.then(|| clocks.stamp().ok()).flatten().map(|now| (paused, now));
             if pause.is_some() || committed_at.is_none_or(|at| at.elapsed() > RESUMES_AFTER) {
-                batch.insert(0, Waiting::resuming(&batch, pause, restarted.as_ref()));
+                batch.insert(0, Waiting::resuming(&batch, pause, restarted.as_ref(), committed_at.is_none()));
             }
             if writer.commit(batch).await {
                 (committed_at, paused, restarted) = (committed_at.max(stamped_at), Duration::ZERO, None);

@@ -31,6 +31,13 @@ impl Quorum {
         self.silent_at(metrics, Instant::now())
     }
 
+    /// Whether this replica leads and no other can have been elected: a majority has answered it within the `lease`.
+    pub fn leased(metrics: &Metrics, lease: Duration) -> bool {
+        let alone = metrics.membership_config.voter_ids().eq([metrics.id]);
+        let answered = metrics.last_quorum_acked.is_some_and(|at| at.elapsed() < lease);
+        metrics.state == ServerState::Leader && (alone || answered)
+    }
+
     fn silent_at(&self, metrics: &Metrics, now: Instant) -> bool {
         let mut unheard = self.unheard.lock();
         if metrics.state != ServerState::Leader {

@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_agent_state_rules::{
     Agent, Answer, CommandResult, Device, Holding, Lease, NextPresence, OutboxFact, OutboxKey, PauseLimit,
-    Presence, QueuePolicy, Rejection, Reservation, Roster, Session, SessionLease, Slot, Stage, StandBy,
-    Steadiness, Wish, WishAnswer, WrapUp, WrapUpDraft,
+    Presence, QueuePolicy, Rejection, Reservation, Roster, Session, SessionLease, SessionState, Slot, Stage,
+    StandBy, Steadiness, Wish, WishAnswer, WrapUp, WrapUpDraft,
 };
 use trunkline_model::facts::{AgentFact, Outcome, ReleaseOutcome, WrapUpMode};
 use trunkline_model::vocabulary::{
@@ -21,6 +21,8 @@ use trunkline_proto::convert::WireFact;
 
 /// The version written. A change of any table below raises it, and older bytes stay readable.
 pub const VERSION: u8 = 8;
+/// The highest version that is read. Only [`encode_agent`] writes it, and only under the rules of feature level 15.
+pub const VERSION_MAX: u8 = 9;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CodecError {
@@ -50,10 +52,22 @@ pub fn encode(value: &impl Wire) -> Vec<u8> {
     out
 }
 
+/// As [`encode`], in the lowest version that has the state of the agent's session. So a rollback works until the feature level is
+/// raised, and after that an earlier release does not take the row for a damaged one.
+pub fn encode_agent(agent: &Agent) -> Vec<u8> {
+    let state = agent.session.as_ref().and_then(|it| Some(it.lease?.state));
+    let mut out = match state {
+        None | Some(SessionState::Renewed | SessionState::Lost) => vec![VERSION],
+        Some(SessionState::Delegated | SessionState::Expiring { .. }) => vec![VERSION_MAX],
+    };
+    agent.put(&mut out);
+    out
+}
+
 /// The value of versioned bytes.
 pub fn decode<T: Wire>(bytes: &[u8]) -> Result<T, CodecError> {
     let (version, bytes) = bytes.split_first().ok_or(CodecError::Short)?;
-    if !(1..=VERSION).contains(version) {
+    if !(1..=VERSION_MAX).contains(version) {
         return Err(CodecError::Version(*version));
     }
     let mut input = Input { bytes, version: *version };
@@ -455,7 +469,7 @@ macro_rules! choices {
 
 records! {
     Session { session_id, site_id; 2: client_sequence, choice_digest, lease }
-    SessionLease { ttl, expires_at, lost }
+    SessionLease { ttl, expires_at, state }
     Steadiness { changed_at, told }
     Reservation {
         wish, token, cell, routing_epoch, stage, unconfirmed_until, traceparent; 2: wrap_up_requested; 4: taken_over_by;
@@ -482,6 +496,7 @@ records! {
 choices! {
     Presence { 1 Ready {} 2 NotReady { reason, until; 2: limit } }
     Channel { 1 Voice {} 2 Chat {} 3 Email {} 4 Task {} }
+    SessionState { 0 Renewed {} 1 Lost {} 2 Delegated {} 3 Expiring { heard_at } }
     Stage { 1 Offered {} 2 Connected {} 3 OnHold {} 4 Consulting {} }
     WrapUpMode { 1 Timed {} 2 None {} 3 TimedForced {} 4 Mandatory {} 5 OnRequest {} }
     ReleaseOutcome {

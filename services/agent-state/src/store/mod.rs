@@ -309,10 +309,10 @@ mod tests {
     fn a_snapshot_of_a_newer_program_stops_this_one_and_stays_where_it_is() {
         let bytes = snapshot::encode_state(&newer_rules());
         let mut other_form = snapshot::encode_state(&State::default());
-        other_form[0] = codec::VERSION + 1;
+        other_form[0] = codec::VERSION_MAX + 1;
         for (state, why) in [
             (bytes, format!("the rules of feature level {} are not known", FEATURE_LEVEL + 1)),
-            (other_form, format!("version {} is not known", codec::VERSION + 1)),
+            (other_form, format!("version {} is not known", codec::VERSION_MAX + 1)),
         ] {
             let dir = tempfile::tempdir().unwrap();
             drop(Store::open(dir.path(), 1 << 20, 1).unwrap());

@@ -90,7 +90,7 @@ pub fn changes(state: &State, touched: &DirtyKeys) -> Vec<(Vec<u8>, Option<Vec<u
         rows.push((vec![ROSTER], Some(codec::encode(&state.roster))));
     }
     for id in &touched.agents {
-        rows.push((key(AGENT, id.as_str().as_bytes()), state.agents.get(id).map(codec::encode)));
+        rows.push((key(AGENT, id.as_str().as_bytes()), state.agents.get(id).map(codec::encode_agent)));
     }
     for resource in &touched.leases {
         rows.push((key(LEASE, resource.as_bytes()), state.leases.get(resource).map(codec::encode)));

@@ -20,7 +20,7 @@ mod wrap_up;
 pub use draft::WrapUpDraft;
 pub use presence::{NextPresence, PauseLimit, Presence};
 pub use reservation::{Reservation, Stage};
-pub use session::{Session, SessionLease};
+pub use session::{Session, SessionLease, SessionState};
 pub use slots::Slot;
 pub use stand_by::StandBy;
 pub use steadiness::Steadiness;

@@ -4,7 +4,8 @@ use super::{Agent, DecisionContext, NextPresence, Presence, Slot, choice};
 use crate::command::CommandSequence;
 use crate::reply::Rejection;
 use crate::{
-    FEATURE_LEVEL_GIVE_BACK, FEATURE_LEVEL_OUTAGES, LOST_SESSION_LEN_MAX, REASON_LOST, REASON_SIGNED_IN,
+    FEATURE_LEVEL_GIVE_BACK, FEATURE_LEVEL_HEARTBEATS, FEATURE_LEVEL_OUTAGES, LOST_SESSION_LEN_MAX,
+    REASON_LOST, REASON_SIGNED_IN,
 };
 use trunkline_model::facts::{AgentFact, OutageCause, ReleaseOutcome};
 use trunkline_model::vocabulary::{Channel, Millis, SessionId, SiteId, Timestamp};
@@ -26,27 +27,54 @@ pub struct Session {
 pub struct SessionLease {
     /// Time to live, counted from each heartbeat.
     pub ttl: Millis,
-    /// When the session becomes lost or, if already lost, when it ends.
+    /// When the session becomes lost or, if already lost, when it ends. No deadline while the lease is delegated.
     pub expires_at: Timestamp,
-    /// Whether nothing was heard of its desktop for too long.
-    pub lost: bool,
+    pub state: SessionState,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SessionState {
+    /// The last sign of life is in the log.
+    Renewed,
+    /// Later heartbeats are in the leader's memory.
+    Delegated,
+    /// The leader has missed a heartbeat, or has lost its memory. The next heartbeat is logged.
+    Expiring {
+        /// The last heartbeat, or the earliest time at which it can have been.
+        heard_at: Timestamp,
+    },
+    /// Nothing was heard of the desktop for too long.
+    Lost,
 }
 
 impl SessionLease {
     fn from(at: Timestamp, ttl: Millis) -> Self {
-        Self { ttl, expires_at: at + ttl, lost: false }
+        Self { ttl, expires_at: at + ttl, state: SessionState::Renewed }
+    }
+
+    /// The last sign of life that the log has of a session that is not lost.
+    pub(crate) fn heard_at(&self) -> Timestamp {
+        match self.state {
+            SessionState::Expiring { heard_at } => heard_at,
+            _ => self.expires_at - self.ttl,
+        }
+    }
+
+    /// How long the leader waits for a heartbeat before it logs the expiry. Desktops send one within a third of the lease.
+    pub(crate) fn overdue_after(&self) -> Millis {
+        Millis(self.ttl.0 / 2)
     }
 }
 
 impl Session {
-    /// When the session is lost or ends unless a heartbeat arrives.
+    /// When the session is lost or ends unless a heartbeat is logged.
     pub fn deadline(&self) -> Option<Timestamp> {
-        self.lease.map(|lease| lease.expires_at)
+        self.lease.filter(|lease| lease.state != SessionState::Delegated).map(|lease| lease.expires_at)
     }
 
     /// Whether nothing was heard of its desktop for too long.
     pub fn lost(&self) -> bool {
-        self.lease.is_some_and(|lease| lease.lost)
+        self.lease.is_some_and(|lease| lease.state == SessionState::Lost)
     }
 }
 
@@ -106,8 +134,28 @@ impl Agent {
         if session.session_id != *session_id {
             return Err(Rejection::WrongSession { session_id: session.session_id.clone() });
         }
-        session.lease = session.lease.map(|it| SessionLease::from(moment.at, it.ttl));
-        Ok(session.deadline())
+        let delegates = moment.feature_level >= FEATURE_LEVEL_HEARTBEATS;
+        let state = if delegates { SessionState::Delegated } else { SessionState::Renewed };
+        session.lease =
+            session.lease.map(|it| SessionLease { state, ..SessionLease::from(moment.at, it.ttl) });
+        Ok(session.lease.map(|it| it.expires_at))
+    }
+
+    pub(crate) fn delegated_lease(&self) -> Option<SessionLease> {
+        self.session.as_ref()?.lease.filter(|lease| lease.state == SessionState::Delegated)
+    }
+
+    /// Gives a delegated lease a deadline again.
+    pub(crate) fn reclaim_lease(
+        &mut self,
+        heard_at: Timestamp,
+        expires_at: Timestamp,
+        moment: &mut DecisionContext<'_>,
+    ) {
+        moment.unseen = true;
+        if let Some(lease) = self.session.as_mut().and_then(|session| session.lease.as_mut()) {
+            (lease.state, lease.expires_at) = (SessionState::Expiring { heard_at }, expires_at);
+        }
     }
 
     /// Records the return of a lost session's desktop.
@@ -126,11 +174,11 @@ impl Agent {
     /// wait for an answer are given back.
     pub(super) fn expire_session(&mut self, moment: &mut DecisionContext<'_>) {
         let Some(lease) = self.session.as_mut().and_then(|session| session.lease.as_mut()) else { return };
-        lease.expires_at = moment.at + LOST_SESSION_LEN_MAX;
-        if !lease.lost {
-            lease.lost = true;
+        let before = *lease;
+        (lease.state, lease.expires_at) = (SessionState::Lost, moment.at + LOST_SESSION_LEN_MAX);
+        if before.state != SessionState::Lost {
             if moment.feature_level >= FEATURE_LEVEL_OUTAGES {
-                let (agent_id, since) = (self.agent_id.clone(), moment.at - lease.ttl);
+                let (agent_id, since) = (self.agent_id.clone(), before.heard_at());
                 moment.tell(AgentFact::OutageBegan { agent_id, cause: OutageCause::Desktop, since });
             }
             return self.lose_session(moment);

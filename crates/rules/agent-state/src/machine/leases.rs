@@ -134,6 +134,7 @@ impl Machine {
                 self.touched.leases.insert(resource.clone());
             }
         }
+        self.heartbeats.postpone(by);
         let leased = |agent: &&Agent| agent.session.as_ref().and_then(Session::deadline).is_some();
         let agents: Vec<AgentId> =
             self.state.agents.values().filter(leased).map(|it| it.agent_id.clone()).collect();

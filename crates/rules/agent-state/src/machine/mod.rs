@@ -16,6 +16,7 @@ use trunkline_model::facts::AgentFact;
 use trunkline_model::kernel::{StateHash, Timers};
 use trunkline_model::vocabulary::{AgentId, Cell, CommandId, ContactId, DeviceId, Millis, Timestamp};
 
+mod heartbeats;
 mod history;
 mod leases;
 mod outage;
@@ -33,6 +34,7 @@ pub struct Machine {
     /// The cached replies of `state.answers`, ordered by Raft index.
     answered: BTreeSet<(u64, CommandId)>,
     touched: DirtyKeys,
+    heartbeats: heartbeats::Heartbeats,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -52,7 +54,9 @@ impl Machine {
     pub fn from_state(state: State) -> Self {
         let mut timers = Timers::default();
         let mut held: BTreeMap<ContactId, BTreeSet<AgentId>> = BTreeMap::new();
+        let mut heartbeats = heartbeats::Heartbeats::default();
         for (agent_id, agent) in &state.agents {
+            heartbeats.track(agent);
             if let Some(at) = agent.next_deadline() {
                 timers.set(DueTimer::Agent(agent_id.clone()), at);
             }
@@ -66,7 +70,7 @@ impl Machine {
             }
         }
         let answered = state.answers.iter().map(|(id, answer)| (answer.index, id.clone())).collect();
-        Self { state, held, timers, answered, touched: DirtyKeys::default() }
+        Self { state, held, timers, answered, touched: DirtyKeys::default(), heartbeats }
     }
 
     pub fn state(&self) -> &State {
@@ -112,6 +116,7 @@ impl Machine {
         let (gap, paused) = (proposed_at.since(self.state.now), self.pause_before(&action, proposed_at));
         let mut turn = ApplyContext { index, term, traceparent: String::new() };
         self.drop_lease_margins(&action);
+        self.reclaim_leases(&mut turn, &action, elected, gap);
         self.spare_leases(if elected { gap } else { paused });
         self.spare_offers(&mut turn, paused);
         self.spare_wrap_ups(&mut turn, paused);
@@ -159,6 +164,10 @@ impl Machine {
                 let kept =
                     self.change(turn, &agent_id, now, |it, moment| it.keep_session(&session_id, moment));
                 Ok(CommandResult::SessionKept { expires_at: kept? })
+            }
+            Action::ExpireSessions(sessions) => {
+                self.expire_sessions(turn, sessions);
+                Ok(CommandResult::Expired)
             }
             Action::SignOut { agent_id, reason, said } => {
                 self.known(&agent_id)?;
@@ -445,6 +454,7 @@ impl Machine {
             Some(deadline) => self.timers.set(due, deadline),
             None => drop(self.timers.cancel(&due)),
         }
+        self.heartbeats.track(&agent);
         self.touched.agents.insert(agent_id.clone());
         if !unseen {
             self.touched.seen.insert(agent_id.clone());

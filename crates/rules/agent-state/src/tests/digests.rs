@@ -139,7 +139,7 @@ fn the_hash_of_agents_leases_and_the_roster_is_pinned() {
         site_id: SiteId::from_name("north").ok(),
         client_sequence: 5,
         choice_digest: u64::MAX,
-        lease: Some(SessionLease { ttl: Millis(6), expires_at: at, lost: true }),
+        lease: Some(SessionLease { ttl: Millis(6), expires_at: at, state: SessionState::Lost }),
     };
     let device = Device { contact_uri: "sip:a@1".to_owned(), node_id: node("nod_m"), expires_at: at };
     let limit = Some(PauseLimit { length: Millis(8), passes_at: at });

@@ -52,8 +52,21 @@ impl World {
     }
 
     fn at(&mut self, now: i64, action: Action) -> Reply {
+        let ran = self.term == self.machine.state().last_term && !matches!(action, Action::Resume { .. });
+        if ran {
+            self.lead_until(now);
+        }
         self.now = now;
         self.apply(action)
+    }
+
+    /// Logs the expiry of each silent session when it is overdue, as a leader does. The commands join the next entry.
+    fn lead_until(&mut self, now: i64) {
+        while let Some(at) = self.machine.next_overdue().filter(|at| at.0 <= now) {
+            self.now = at.0;
+            let action = Action::ExpireSessions(self.machine.overdue_sessions());
+            self.machine.apply(self.index + 1, self.term, self.command("expiry", action)).unwrap();
+        }
     }
 
     fn does(&self, name: &str) -> Activity {

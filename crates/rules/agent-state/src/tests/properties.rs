@@ -146,7 +146,9 @@ fn action(machine: &Machine, now: i64, it: &Move) -> Action {
             }
             None => acquire("media/nod_k", "nod_k"),
         },
-        _ if it.stale => Action::Resume { paused: Millis(4_000), restarted: None },
+        _ if it.stale => {
+            Action::Resume { paused: Millis(4_000), restarted: None, started: it.which.is_multiple_of(2) }
+        }
         _ => Action::Expire,
     }
 }
@@ -461,6 +463,9 @@ proptest! {
                     let mut agent = agent.clone();
                     if let Some(lease) = agent.session.as_mut().and_then(|it| it.lease.as_mut()) {
                         lease.expires_at = Timestamp(0);
+                        if lease.state != SessionState::Lost {
+                            lease.state = SessionState::Renewed;
+                        }
                     }
                     agent
                 };

@@ -170,13 +170,16 @@ impl Cluster {
     /// Does the next thing that is due up to `until`. Returns whether there was one.
     pub fn step(&mut self, until: Timestamp) -> bool {
         let (event_at, call) = (self.agenda.keys().next().map(|(at, _)| *at), self.node.next_due());
-        let (router_at, machine_at) = (self.router.next_timeout(), self.machine.next_deadline());
+        let router_at = self.router.next_timeout();
+        let machine_at = self.machine.next_deadline().into_iter().chain(self.machine.next_overdue()).min();
         let (channels_at, call_at) = (self.channels.next_timeout(), call.as_ref().map(|(at, _)| *at));
         let due = [event_at, call_at, router_at, machine_at, channels_at].into_iter().flatten().min();
         let Some(at) = due.filter(|at| *at <= until) else { return false };
         self.now = self.now.max(at);
         if due == machine_at {
-            self.apply(Action::Expire).unwrap();
+            let overdue = self.machine.overdue_sessions();
+            self.apply(if overdue.is_empty() { Action::Expire } else { Action::ExpireSessions(overdue) })
+                .unwrap();
         } else if due == event_at {
             let (_, event) = self.agenda.pop_first().unwrap();
             self.handle(event);

@@ -23,7 +23,7 @@ impl Cluster {
 
     pub fn restart(&mut self, now: Timestamp) {
         self.now = now;
-        self.apply(Action::Resume { paused: Millis::ZERO, restarted: None }).unwrap();
+        self.apply(Action::Resume { paused: Millis::ZERO, restarted: None, started: true }).unwrap();
         self.start_services();
     }
 

@@ -2,6 +2,7 @@
 
 mod channels;
 mod drafts;
+mod heartbeats;
 mod hold;
 mod leases;
 mod log;

@@ -4,7 +4,7 @@ use expect_test::expect;
 
 use crate::tests::*;
 
-const RESTART: Action = Action::Resume { paused: Millis::ZERO, restarted: None };
+const RESTART: Action = Action::Resume { paused: Millis::ZERO, restarted: None, started: true };
 
 #[test]
 fn the_deadlines_of_a_gap_fire_inside_the_outage_of_each_agent_that_is_signed_in() {
@@ -112,7 +112,7 @@ fn a_pause_extends_leases_desks_and_offers_once_and_only_by_time_without_command
     ] {
         let mut world = before_a_pause();
         world.term = term;
-        world.go(&[(at, Action::Resume { paused: Millis(paused), restarted: None })]);
+        world.go(&[(at, Action::Resume { paused: Millis(paused), restarted: None, started: false })]);
         assert_eq!(deadlines(&world), expected, "{paused} ms until {at}");
     }
 }
@@ -120,7 +120,7 @@ fn a_pause_extends_leases_desks_and_offers_once_and_only_by_time_without_command
 #[test]
 fn an_answer_after_a_pause_is_accepted_and_the_log_has_the_new_deadline() {
     let mut world = before_a_pause();
-    let reply = world.at(31_000, Action::Resume { paused: Millis(29_500), restarted: None });
+    let reply = world.at(31_000, Action::Resume { paused: Millis(29_500), restarted: None, started: false });
     expect![[r#"
         Expired
         @1000 ReservationExtended: agent_id: agt_anna, offer_id: ofr_c-anna, expires_at: @49500
@@ -136,7 +136,7 @@ fn a_repeated_request_gets_its_token_after_a_pause_from_its_feature_level_on() {
     let repeated = |feature_level, contact| {
         let mut world = before_a_pause();
         world.machine = Machine::from_state(State { feature_level, ..world.machine.state().clone() });
-        world.go(&[(4_000, Action::Resume { paused: Millis(2_500), restarted: None })]);
+        world.go(&[(4_000, Action::Resume { paused: Millis(2_500), restarted: None, started: false })]);
         let reply = world.at(4_001, reserve(&[wish("anna", contact, "main", 20_000)]));
         story(&world, &reply)
     };
@@ -153,7 +153,8 @@ fn a_wrap_up_lasts_longer_by_a_pause_from_its_feature_level_on() {
     let after_a_pause = |feature_level| {
         let mut world = World::after(&[wrapping_up(), vec![(14_000, Action::Expire)]].concat());
         world.machine = Machine::from_state(State { feature_level, ..world.machine.state().clone() });
-        let reply = world.at(17_500, Action::Resume { paused: Millis(3_000), restarted: None });
+        let reply =
+            world.at(17_500, Action::Resume { paused: Millis(3_000), restarted: None, started: false });
         let told = story(&world, &reply);
         let reply = world.at(18_000, Action::Expire);
         told + &story(&world, &reply)
@@ -180,7 +181,10 @@ fn below_its_feature_level_a_pause_extends_nothing_and_older_voters_agree() {
         world.go(&[(31_000, tick)]);
         world.machine.state_hash()
     };
-    assert_eq!(after(Action::Resume { paused: Millis(29_500), restarted: None }), after(RESTART));
+    assert_eq!(
+        after(Action::Resume { paused: Millis(29_500), restarted: None, started: false }),
+        after(RESTART)
+    );
 }
 
 #[test]
@@ -190,7 +194,7 @@ fn the_leases_of_a_process_that_has_restarted_lose_their_margin() {
     {
         let mut world = before_a_pause();
         let restarted = Some((node(holder), Millis(margin)));
-        world.go(&[(2_000, Action::Resume { paused: Millis::ZERO, restarted })]);
+        world.go(&[(2_000, Action::Resume { paused: Millis::ZERO, restarted, started: true })]);
         assert_eq!(deadlines(&world)[0], expires_at, "{holder}, {margin}");
     }
 }

@@ -403,9 +403,8 @@ fn another_desktop_takes_over_from_a_lost_one_in_which_nothing_is_held() {
 fn a_sign_of_life_is_seen_only_when_the_session_was_lost() {
     let mut world = World::after(&leased());
     let seen = |world: &mut World, now, action| {
-        world.now = now;
         world.machine.take_touched();
-        world.apply(action).unwrap();
+        world.at(now, action).unwrap();
         let touched = world.machine.take_touched();
         (touched.agents.contains(&agent("anna")), touched.seen.contains(&agent("anna")))
     };
