@@ -91,7 +91,7 @@ bench() {
         set -- --root "$asterisk" "$@" ;;
     backup) need_command rsync rsync ;;
     leads) need_command sqlite3 sqlite3 ;;
-    raft) need_etcd ;;
+    raft | desks) need_etcd ;;
     start) need_kafka ;;
     rtp)
         need_rtpengine

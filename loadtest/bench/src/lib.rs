@@ -81,6 +81,8 @@ enum Bench {
     Raft(raft::Options),
     /// Three voters of agent-state with very many agents: memory, snapshots, restarts and reservations.
     Agents(raft::crowd::Options),
+    /// Three voters with many desks: reservations among their streams and heartbeats, and heartbeats beside those of etcd.
+    Desks(raft::desks::Options),
     /// Each service's start on an empty disk in an old cluster, and its memory beside that in a young cluster.
     Start(start::Options),
     /// Backups, their check, `verify`, a restore and a start with many erasures, in a cluster of eleven months; beside rsync.
@@ -138,6 +140,7 @@ fn run(name: &str, bench: Bench, paths: &Paths) -> Result<ExitCode, AnyError> {
         Bench::Cells(options) => interruptible(call::cells::run(&options, paths, verdict))?,
         Bench::Raft(options) => interruptible(raft::run(&options, paths, verdict))?,
         Bench::Agents(options) => interruptible(raft::crowd::run(&options, paths, verdict))?,
+        Bench::Desks(options) => interruptible(raft::desks::run(&options, paths, verdict))?,
         Bench::Start(options) => interruptible(start::run(&options, paths, verdict))?,
         Bench::Backup(options) => interruptible(backup::run(&options, paths, verdict))?,
         Bench::Webrtc(options) => interruptible(webrtc::run(&options, paths, verdict))?,

@@ -1,4 +1,4 @@
-//! etcd as a peer: three members on loopback, and the two calls of its gRPC API that the bench needs.
+//! etcd as a peer: three members on loopback, and the calls of its gRPC API that the benches need.
 //!
 //! The messages are written by hand after etcd's `api/etcdserverpb/rpc.proto` (3.4), with only the fields that the
 //! bench uses.
@@ -163,6 +163,18 @@ impl Client {
         }
     }
 
+    pub async fn grant_lease(&self, id: i64, ttl: i64) -> Result<(), Failure> {
+        let path = PathAndQuery::from_static("/etcdserverpb.Lease/LeaseGrant");
+        self.call::<_, LeaseResponse>(path, LeaseGrantRequest { ttl, id }).await.map(drop).map_err(refused)
+    }
+
+    /// One renewal on a stream of its own, as the `KeepAliveOnce` of etcd's client.
+    pub async fn keep_alive(&self, id: i64) -> Result<(), Failure> {
+        let path = PathAndQuery::from_static("/etcdserverpb.Lease/LeaseKeepAlive");
+        let answer: LeaseResponse = self.call(path, LeaseKeepAliveRequest { id }).await.map_err(refused)?;
+        if answer.ttl > 0 { Ok(()) } else { Err(Failure::new("a lease of etcd has expired")) }
+    }
+
     async fn status(&self) -> Result<StatusResponse, Status> {
         let path = PathAndQuery::from_static("/etcdserverpb.Maintenance/Status");
         self.call(path, StatusRequest {}).await
@@ -235,6 +247,27 @@ struct ResponseHeader {
     member_id: u64,
     #[prost(int64, tag = "3")]
     revision: i64,
+}
+
+#[derive(Clone, Copy, PartialEq, Message)]
+struct LeaseGrantRequest {
+    #[prost(int64, tag = "1")]
+    ttl: i64,
+    #[prost(int64, tag = "2")]
+    id: i64,
+}
+
+#[derive(Clone, Copy, PartialEq, Message)]
+struct LeaseKeepAliveRequest {
+    #[prost(int64, tag = "1")]
+    id: i64,
+}
+
+/// `LeaseGrantResponse` and `LeaseKeepAliveResponse`.
+#[derive(Clone, Copy, PartialEq, Message)]
+struct LeaseResponse {
+    #[prost(int64, tag = "3")]
+    ttl: i64,
 }
 
 #[derive(Clone, Copy, PartialEq, Message)]

@@ -13,6 +13,7 @@
 //! broker runs. Its outbox is empty before etcd has its turn.
 
 pub mod crowd;
+pub mod desks;
 mod etcd;
 mod seats;
 

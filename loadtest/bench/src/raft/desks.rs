@@ -1,0 +1,206 @@
+//! Measures what desks cost the voters. As in the portal, each desk watches its agent and sends a heartbeat every 45 s.
+//!
+//! Agents are reserved and released at a fixed rate: without desks, during the desks' first heartbeats, which are logged as after an
+//! election, and during their second ones. A floor asks for the changes throughout. No gateway runs.
+
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use futures::future::try_join_all;
+use futures::stream::{self, StreamExt, TryStreamExt};
+use serde_json::json;
+use tokio::task::JoinHandle;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_loadtest::floor::{Floor, Offer, decided, token};
+use trunkline_rig::{Bar, BenchVerdict, Cluster, DirectoryLock, Failure, Place, clear};
+use trunkline_runtime_host::agent_list::{AgentList, AgentStream};
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
+
+use super::etcd::Etcd;
+use super::{ROUND, ROUNDS, VOTER_COUNT};
+use crate::Paths;
+use crate::log::{Figures, Peer, Ratio, figures, histogram, medians, micros};
+
+/// The interval of a desk's heartbeats, and the length of each case.
+const PERIOD: Duration = Duration::from_secs(45);
+/// No session runs out while the others are set up.
+const LEASE_MS: i64 = 3_600_000;
+/// The desks of one gateway, which share its connection.
+const DESKS_PER_CLIENT: usize = 1_024;
+const RESERVATION_COUNT: usize = 50 * PERIOD.as_secs() as usize;
+const FLOOR_EVERY: Duration = Duration::from_millis(400);
+const AT_ONCE: usize = 64;
+
+#[derive(Debug, clap::Args)]
+pub struct Options {
+    /// The agents that are signed in, each at a desk.
+    #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(1_000..))]
+    agents: u32,
+    /// The `etcd` program.
+    #[arg(long, default_value = "etcd")]
+    etcd: PathBuf,
+}
+
+struct Desk {
+    client: AgentStateClient,
+    session: api::KeepSessionRequest,
+}
+
+impl Desk {
+    async fn take_lease(&self) -> Result<(), Failure> {
+        let api::KeepSessionRequest { agent_id, session_id, .. } = self.session.clone();
+        let request = api::SignInRequest { agent_id, session_id, lease_ms: LEASE_MS, ..Default::default() };
+        decided(|| self.client.sign_in(request.clone())).await.map(drop)
+    }
+
+    async fn heartbeat(&self) -> Result<(), Failure> {
+        self.client.keep_session(self.session.clone()).await.map(drop).map_err(Failure::new)
+    }
+
+    /// Opens the stream, and reads it in a task that ends with it.
+    async fn watch(&self) -> Result<JoinHandle<()>, Failure> {
+        let agent_ids = vec![self.session.agent_id.clone()];
+        let request = api::WatchAgentsRequest { agent_ids, ..Default::default() };
+        let mut stream = AgentStream::open(&self.client, request).await.map_err(Failure::new)?;
+        Ok(tokio::spawn(async move { while stream.message().await.is_ok() {} }))
+    }
+}
+
+pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    let _alone = DirectoryLock::in_dir(&paths.dir)?;
+    clear(&paths.dir)?;
+    let places = vec![Place::default(); VOTER_COUNT];
+    let voters = Cluster::voters(&paths.dir.join("voters"), &paths.program()?, places, &[]).await?;
+    let floor = Floor::open(&voters.grpc("agent-state"), options.agents as usize).await?;
+    tokio::select! {
+        biased;
+        failure = floor.keep() => return Err(failure),
+        done = Box::pin(cases(options, paths, &voters, &floor, verdict)) => done?,
+    }
+    voters.down().await
+}
+
+async fn cases(
+    options: &Options,
+    paths: &Paths,
+    voters: &Cluster,
+    floor: &Floor,
+    verdict: &mut BenchVerdict,
+) -> Result<(), Failure> {
+    let (mut list, mut desks) = (AgentList::default(), Vec::new());
+    list.refresh(floor.client()).await.map_err(Failure::new)?;
+    for agents in list.listed().agents.chunks(DESKS_PER_CLIENT) {
+        let client = floor.other_client();
+        desks.extend(agents.iter().cloned().map(|api::AgentView { agent_id, session_id, .. }| Desk {
+            client: client.clone(),
+            session: api::KeepSessionRequest { agent_id, session_id, ..Default::default() },
+        }));
+    }
+    stream::iter(&desks).map(Ok).try_for_each_concurrent(AT_ONCE, Desk::take_lease).await?;
+    voters.published().await?;
+    beside_etcd(Etcd::start(&paths.dir.join("etcd"), &options.etcd).await?, &desks, verdict).await?;
+
+    let mut streams: Vec<JoinHandle<()>> = Vec::new();
+    for (case, open) in
+        [("no_desks", &desks[..0]), ("first_heartbeats", &desks), ("later_heartbeats", &desks)]
+    {
+        if case == "first_heartbeats" {
+            // Over a period, so that the streams' keep-alive messages do not come in bursts.
+            streams =
+                paced(open.len(), |nth, _| open[nth].watch()).await.into_iter().collect::<Result<_, _>>()?;
+        }
+        let offer =
+            |nth| Offer { agent: nth % desks.len(), name: format!("{}-{nth}", case.replace('_', "-")) };
+        let (began, cpu_before) = (Instant::now(), voters.cpu_ms());
+        let (reservations, heartbeats, failed_refresh_count) = tokio::join!(
+            paced(RESERVATION_COUNT, |nth, due| reserve(floor, offer(nth), due)),
+            paced(open.len(), |nth, _| open[nth].heartbeat()),
+            follow(&mut list, floor.client()),
+        );
+        let cpu_ms_per_s = (voters.cpu_ms() - cpu_before) / began.elapsed().as_secs();
+        let mut latencies = histogram();
+        reservations.iter().flatten().for_each(|took| latencies.saturating_record(micros(*took)));
+        let failed = [
+            ("failed_reservations", reservations.iter().filter(|it| it.is_none()).count()),
+            ("failed_heartbeats", heartbeats.iter().filter(|it| it.is_err()).count()),
+            ("failed_floor_requests", failed_refresh_count),
+            ("ended_streams", streams.iter().filter(|it| it.is_finished()).count()),
+        ];
+        let memory_kib =
+            voters.processes.iter().filter_map(|it| it.memory_kib_max()).max().unwrap_or_default();
+        verdict.report(
+            &format!("{case}/agents={}", desks.len()),
+            json!({
+                "reserve": figures(&latencies, latencies.len(), PERIOD),
+                "voters_cpu_ms_per_s": cpu_ms_per_s,
+                "memory_mib": memory_kib >> 10,
+            }),
+            failed.map(|(figure, count)| Bar::at_most(figure, count, 0)),
+        );
+    }
+    Ok(())
+}
+
+/// Starts `count` requests evenly over a period, whether or not the earlier ones are answered. Each is told when it was due.
+async fn paced<F: Future>(count: usize, request: impl Fn(usize, Instant) -> F) -> Vec<F::Output> {
+    let began = Instant::now();
+    let due = stream::iter(0..count).then(|nth| async move {
+        let due = began + PERIOD.mul_f64(nth as f64 / count as f64);
+        tokio::time::sleep_until(due.into()).await;
+        (nth, due)
+    });
+    due.map(|(nth, due)| request(nth, due)).buffer_unordered(usize::MAX).collect().await
+}
+
+/// Reserves and releases an agent. Returns the time from `due` until it was reserved.
+async fn reserve(floor: &Floor, offer: Offer, due: Instant) -> Option<Duration> {
+    let token = token(&floor.client().reserve_agents(floor.reserve(&offer)).await.ok()?)?;
+    let took = due.elapsed();
+    floor.client().release_reservation(floor.release(&offer, token)).await.ok().map(|_| took)
+}
+
+/// Asks for changes for a period, as a gateway does for its floors. Returns the number of failures.
+async fn follow(list: &mut AgentList, client: &AgentStateClient) -> usize {
+    let (began, mut failed_count) = (Instant::now(), 0);
+    while began.elapsed() + FLOOR_EVERY < PERIOD {
+        tokio::time::sleep(FLOOR_EVERY).await;
+        failed_count += usize::from(list.refresh(client).await.is_err());
+    }
+    failed_count
+}
+
+/// Heartbeats as fast as they are answered, in turns with renewals of etcd's leases. Both use one connection to their leader.
+async fn beside_etcd(etcd: Etcd, desks: &[Desk], verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    let (leader, version) = (etcd.leader().await?, etcd.version().await?);
+    let lease_id = |nth: usize| nth as i64 + 1;
+    try_join_all((0..AT_ONCE).map(|nth| leader.grant_lease(lease_id(nth), LEASE_MS / 1_000))).await?;
+    let (mut ours, mut peers) = (Vec::new(), Vec::new());
+    for _ in 0..ROUNDS {
+        ours.push(closed_loop(|nth| desks[nth].heartbeat()).await?);
+        peers.push(closed_loop(|nth| leader.keep_alive(lease_id(nth))).await?);
+    }
+    let (ours, figures) = (medians(&ours), medians(&peers));
+    let peer = Peer { name: "etcd".to_owned(), version: &version, figures };
+    verdict.report(
+        &format!("heartbeat/in_flight={AT_ONCE}"),
+        json!({"ours": ours, "peer": peer, "ratio": Ratio::new(ours, figures)}),
+        [Bar::at_least("per_s", ours.per_s, figures.per_s)],
+    );
+    Ok(())
+}
+
+async fn closed_loop<F>(request: impl Fn(usize) -> F) -> Result<Figures, Failure>
+where
+    F: Future<Output = Result<(), Failure>>,
+{
+    let (began, mut latencies) = (Instant::now(), histogram());
+    let timed = (0..AT_ONCE).cycle().take_while(|_| began.elapsed() < ROUND).map(|nth| {
+        let (sent, answer) = (Instant::now(), request(nth));
+        async move { answer.await.map(|()| sent.elapsed()) }
+    });
+    let mut answers = stream::iter(timed).buffer_unordered(AT_ONCE);
+    while let Some(took) = answers.try_next().await? {
+        latencies.saturating_record(micros(took));
+    }
+    Ok(figures(&latencies, latencies.len(), began.elapsed()))
+}
