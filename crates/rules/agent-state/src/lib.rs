@@ -101,7 +101,7 @@ pub const FEATURE_LEVEL_PAUSED_WRAP_UPS: u32 = 12;
 /// From this level on, a repeated request for a reservation is recognised also after a pause has extended the offer.
 pub const FEATURE_LEVEL_PAUSED_RETRIES: u32 = 13;
 
-/// From this level on, the leader keeps heartbeats in memory.
+/// From this level on, the leader keeps heartbeats in memory, and an outage without an election extends sessions.
 pub const FEATURE_LEVEL_HEARTBEATS: u32 = 15;
 
 /// A longer gap before [`Action::Resume`] is an outage. An election is shorter, and an idle leader ticks more often.

@@ -100,7 +100,7 @@ impl Machine {
     /// Gives every delegated lease a deadline if this command, `gap` after the last, shows that the heartbeats in memory are gone.
     ///
     /// None was overdue at the last command. So the deadline assumes the latest possible heartbeat, and no session is lost early.
-    /// An outage assumes the earliest, so that it is not charged as work. Only a recent pause of the leader can date it later.
+    /// An outage assumes the earliest, so that it is not charged as work. Only a recent pause or outage of the leader can date it later.
     pub(super) fn reclaim_leases(
         &mut self,
         turn: &mut ApplyContext,

@@ -1,7 +1,7 @@
 //! Grants, renews and ends leases, and applies the loss of a lease to the media node's reservations.
 
 use super::{ApplyContext, DueTimer, Machine};
-use crate::agent::{Agent, Session};
+use crate::agent::Agent;
 use crate::lease::{Holding, Lease, node_of_resource};
 use crate::reply::{CommandResult, Rejection, Reply};
 use crate::state::OutboxKey;
@@ -121,7 +121,7 @@ impl Machine {
         self.unconfirm_node(turn, resource, alive_at, at);
     }
 
-    /// Extends the deadline of every lease and session by a period in which none could have been renewed.
+    /// Extends the deadline of every lease by a period in which none could have been renewed.
     /// Without this a slow election would end every media lease, and with it every call.
     pub(super) fn spare_leases(&mut self, by: Millis) {
         if by <= Millis::ZERO {
@@ -133,15 +133,6 @@ impl Machine {
                 self.timers.set(DueTimer::Lease(resource.clone()), holding.expires_at);
                 self.touched.leases.insert(resource.clone());
             }
-        }
-        self.heartbeats.postpone(by);
-        let leased = |agent: &&Agent| agent.session.as_ref().and_then(Session::deadline).is_some();
-        let agents: Vec<AgentId> =
-            self.state.agents.values().filter(leased).map(|it| it.agent_id.clone()).collect();
-        for agent_id in agents {
-            let mut turn = ApplyContext { index: self.state.last_index, term: 0, traceparent: String::new() };
-            let now = self.state.now;
-            self.change(&mut turn, &agent_id, now, |agent, moment| agent.spare_session(by, moment));
         }
     }
 

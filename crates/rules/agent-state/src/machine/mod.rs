@@ -118,6 +118,8 @@ impl Machine {
         self.drop_lease_margins(&action);
         self.reclaim_leases(&mut turn, &action, elected, gap);
         self.spare_leases(if elected { gap } else { paused });
+        let unreachable = elected || self.ends_short_outage(&action, proposed_at);
+        self.spare_sessions(&mut turn, if unreachable { gap } else { paused });
         self.spare_offers(&mut turn, paused);
         self.spare_wrap_ups(&mut turn, paused);
         if matches!(action, Action::Resume { .. }) && self.was_down_until(proposed_at) {

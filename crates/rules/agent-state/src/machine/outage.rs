@@ -1,9 +1,10 @@
 //! The time in which agent-state did not run, stood still or had no leader.
 
 use super::{ApplyContext, DueTimer, Machine};
-use crate::agent::{Agent, Reservation};
+use crate::agent::{Agent, Reservation, Session};
 use crate::{
-    Action, FEATURE_LEVEL_OUTAGES, FEATURE_LEVEL_PAUSED_WRAP_UPS, FEATURE_LEVEL_PAUSES, OUTAGE_AFTER,
+    Action, FEATURE_LEVEL_HEARTBEATS, FEATURE_LEVEL_OUTAGES, FEATURE_LEVEL_PAUSED_WRAP_UPS,
+    FEATURE_LEVEL_PAUSES, LOST_SESSION_LEN_MAX, OUTAGE_AFTER,
 };
 use trunkline_model::facts::{AgentFact, OutageCause};
 use trunkline_model::vocabulary::{AgentId, Millis, NodeId, Timestamp};
@@ -31,6 +32,28 @@ impl Machine {
                 self.timers.set(DueTimer::Lease(resource.clone()), holding.expires_at);
                 self.touched.leases.insert(resource.clone());
             }
+        }
+    }
+
+    /// Whether a command ends an outage that does not count against sessions, although there was no election: the leader has
+    /// restarted or regained its quorum. After a longer one, the agents are taken to have left.
+    pub(super) fn ends_short_outage(&self, action: &Action, at: Timestamp) -> bool {
+        self.state.feature_level >= FEATURE_LEVEL_HEARTBEATS
+            && matches!(action, Action::Resume { .. })
+            && self.was_down_until(at)
+            && at.since(self.state.now) <= LOST_SESSION_LEN_MAX
+    }
+
+    /// Extends every session by a period in which no heartbeat could have been accepted.
+    pub(super) fn spare_sessions(&mut self, turn: &mut ApplyContext, by: Millis) {
+        if by <= Millis::ZERO {
+            return;
+        }
+        self.heartbeats.postpone(by);
+        let timed =
+            self.state.agents.values().filter(|it| it.session.as_ref().and_then(Session::deadline).is_some());
+        for agent_id in timed.map(|it| it.agent_id.clone()).collect::<Vec<_>>() {
+            self.change(turn, &agent_id, self.state.now, |agent, moment| agent.spare_session(by, moment));
         }
     }
 

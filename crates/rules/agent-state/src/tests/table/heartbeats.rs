@@ -67,11 +67,13 @@ fn a_new_leader_assumes_the_latest_heartbeat_for_the_loss_and_the_earliest_for_t
     let recovery = Action::BeginHistory { history_id: "his_new".to_owned(), index_floor: 99, restored: None };
     for (what, last_command_at, term, at, action, expected) in [
         ("nothing happens", 22_000, 1, 23_000, Action::Expire, (20_000, 32_000)),
-        ("a pause", 22_000, 1, 52_000, resume(29_500, false), (20_000, 61_500)),
+        ("a pause", 22_000, 1, 52_000, resume(29_500, false), (20_000, 62_000)),
         ("an election", 22_000, 2, 23_000, Action::Expire, (16_000, 35_000)),
         ("an election after the expiry was logged", 27_000, 2, 28_000, Action::Expire, (20_000, 33_000)),
         ("a restart", 22_000, 1, 23_000, resume(0, true), (16_000, 35_000)),
-        ("a late restart", 22_000, 1, 99_000, resume(0, true), (16_000, 39_000)),
+        ("a restart after more than a lease", 22_000, 1, 99_000, resume(0, true), (16_000, 116_000)),
+        ("a restart after an hour", 22_000, 1, 3_622_000, resume(0, true), (16_000, 39_000)),
+        ("the quorum returns", 22_000, 1, 99_000, resume(0, false), (20_000, 109_000)),
         ("a recovery", 22_000, 1, 23_000, recovery, (16_000, 35_000)),
     ] {
         let mut world = delegated();

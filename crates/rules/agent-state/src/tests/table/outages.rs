@@ -100,7 +100,7 @@ fn deadlines(world: &World) -> [Option<i64>; 3] {
 fn a_pause_extends_leases_desks_and_offers_once_and_only_by_time_without_commands() {
     for (at, paused, term, expected) in [
         (4_500, 3_000, 1, [Some(7_000), Some(8_100), Some(23_000)]),
-        (31_000, 29_500, 1, [Some(33_500), Some(34_600), Some(49_500)]),
+        (31_000, 29_500, 1, [Some(33_500), Some(35_100), Some(49_500)]),
         // The leader ran for long enough to have heard of the holder.
         (5_000, 500, 1, [None, Some(5_600), Some(20_500)]),
         // Another leader served during most of the pause.
@@ -108,12 +108,24 @@ fn a_pause_extends_leases_desks_and_offers_once_and_only_by_time_without_command
         // An election followed the pause.
         (5_000, 3_000, 2, [Some(8_000), Some(9_100), Some(23_000)]),
         // A restart.
-        (31_000, 0, 1, [None, None, None]),
+        (31_000, 0, 1, [None, Some(35_100), None]),
+        (1_801_001, 0, 1, [None, None, None]),
     ] {
         let mut world = before_a_pause();
         world.term = term;
         world.go(&[(at, Action::Resume { paused: Millis(paused), restarted: None, started: false })]);
         assert_eq!(deadlines(&world), expected, "{paused} ms until {at}");
+    }
+}
+
+#[test]
+fn below_the_feature_level_of_heartbeats_only_a_pause_or_an_election_extends_a_desk() {
+    for (paused, expected) in [(29_500, Some(34_600)), (0, None)] {
+        let mut world = before_a_pause();
+        let feature_level = FEATURE_LEVEL_HEARTBEATS - 1;
+        world.machine = Machine::from_state(State { feature_level, ..world.machine.state().clone() });
+        world.go(&[(31_000, Action::Resume { paused: Millis(paused), restarted: None, started: false })]);
+        assert_eq!(deadlines(&world)[1], expected);
     }
 }
 
