@@ -1,15 +1,17 @@
 //! Measures what desks cost the voters. As in the portal, each desk watches its agent and sends a heartbeat every 45 s.
 //!
-//! Agents are reserved and released at a fixed rate: without desks, during the desks' first heartbeats, which are logged as after an
-//! election, and during their second ones. A floor asks for the changes throughout. No gateway runs.
+//! Agents are reserved and released at a fixed rate: without desks, during the desks' first heartbeats, which are logged,
+//! during their second ones, and after a kill of the leader. A floor asks for the changes throughout. No gateway runs.
 
 use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use futures::future::try_join_all;
+use futures::future::{join_all, try_join_all};
 use futures::stream::{self, StreamExt, TryStreamExt};
 use serde_json::json;
-use tokio::task::JoinHandle;
+use tokio::task::JoinSet;
 use trunkline_agent_state_api::v1 as api;
 use trunkline_loadtest::floor::{Floor, Offer, decided, token};
 use trunkline_rig::{Bar, BenchVerdict, Cluster, DirectoryLock, Failure, Place, clear};
@@ -44,6 +46,7 @@ pub struct Options {
 struct Desk {
     client: AgentStateClient,
     session: api::KeepSessionRequest,
+    watching: Arc<AtomicBool>,
 }
 
 impl Desk {
@@ -57,12 +60,23 @@ impl Desk {
         self.client.keep_session(self.session.clone()).await.map(drop).map_err(Failure::new)
     }
 
-    /// Opens the stream, and reads it in a task that ends with it.
-    async fn watch(&self) -> Result<JoinHandle<()>, Failure> {
+    /// Reads the desk's stream for ever, and opens it again after a second, as the portal does.
+    fn watch(&self) -> impl Future<Output = ()> + use<> {
+        let (client, watching) = (self.client.clone(), self.watching.clone());
         let agent_ids = vec![self.session.agent_id.clone()];
-        let request = api::WatchAgentsRequest { agent_ids, ..Default::default() };
-        let mut stream = AgentStream::open(&self.client, request).await.map_err(Failure::new)?;
-        Ok(tokio::spawn(async move { while stream.message().await.is_ok() {} }))
+        let mut request = api::WatchAgentsRequest { agent_ids, ..Default::default() };
+        async move {
+            loop {
+                if let Ok(mut stream) = AgentStream::open(&client, request.clone()).await {
+                    while let Ok(message) = stream.message().await {
+                        request.after_index = message.raft_index;
+                        watching.store(true, Ordering::Relaxed);
+                    }
+                }
+                watching.store(false, Ordering::Relaxed);
+                tokio::time::sleep(Duration::from_secs(1)).await;
+            }
+        }
     }
 }
 
@@ -93,6 +107,7 @@ async fn cases(
         let client = floor.other_client();
         desks.extend(agents.iter().cloned().map(|api::AgentView { agent_id, session_id, .. }| Desk {
             client: client.clone(),
+            watching: Arc::default(),
             session: api::KeepSessionRequest { agent_id, session_id, ..Default::default() },
         }));
     }
@@ -100,14 +115,16 @@ async fn cases(
     voters.published().await?;
     beside_etcd(Etcd::start(&paths.dir.join("etcd"), &options.etcd).await?, &desks, verdict).await?;
 
-    let mut streams: Vec<JoinHandle<()>> = Vec::new();
-    for (case, open) in
-        [("no_desks", &desks[..0]), ("first_heartbeats", &desks), ("later_heartbeats", &desks)]
-    {
+    let mut streams = JoinSet::new();
+    for case in ["no_desks", "first_heartbeats", "later_heartbeats", "leader_killed"] {
+        let open = if case == "no_desks" { &[] } else { &desks[..] };
         if case == "first_heartbeats" {
             // Over a period, so that the streams' keep-alive messages do not come in bursts.
-            streams =
-                paced(open.len(), |nth, _| open[nth].watch()).await.into_iter().collect::<Result<_, _>>()?;
+            paced(open.len(), |nth, _| std::future::ready(streams.spawn(open[nth].watch()))).await;
+        }
+        let term_before = term(voters).await;
+        if case == "leader_killed" {
+            voters.leader().await.ok_or_else(|| Failure::new("no voter leads"))?.kill().await?;
         }
         let offer =
             |nth| Offer { agent: nth % desks.len(), name: format!("{}-{nth}", case.replace('_', "-")) };
@@ -124,15 +141,17 @@ async fn cases(
             ("failed_reservations", reservations.iter().filter(|it| it.is_none()).count()),
             ("failed_heartbeats", heartbeats.iter().filter(|it| it.is_err()).count()),
             ("failed_floor_requests", failed_refresh_count),
-            ("ended_streams", streams.iter().filter(|it| it.is_finished()).count()),
+            ("closed_streams", open.iter().filter(|it| !it.watching.load(Ordering::Relaxed)).count()),
         ];
         let memory_kib =
             voters.processes.iter().filter_map(|it| it.memory_kib_max()).max().unwrap_or_default();
+        let election_count = term(voters).await.saturating_sub(term_before);
         verdict.report(
             &format!("{case}/agents={}", desks.len()),
             json!({
                 "reserve": figures(&latencies, latencies.len(), PERIOD),
                 "voters_cpu_ms_per_s": cpu_ms_per_s,
+                "election_count": election_count,
                 "memory_mib": memory_kib >> 10,
             }),
             failed.map(|(figure, count)| Bar::at_most(figure, count, 0)),
@@ -141,8 +160,14 @@ async fn cases(
     Ok(())
 }
 
+async fn term(voters: &Cluster) -> u64 {
+    let terms =
+        join_all(voters.processes.iter().map(|it| it.metric("trunkline_agent_state_raft_term"))).await;
+    terms.into_iter().flatten().fold(0.0, f64::max) as u64
+}
+
 /// Starts `count` requests evenly over a period, whether or not the earlier ones are answered. Each is told when it was due.
-async fn paced<F: Future>(count: usize, request: impl Fn(usize, Instant) -> F) -> Vec<F::Output> {
+async fn paced<F: Future>(count: usize, mut request: impl FnMut(usize, Instant) -> F) -> Vec<F::Output> {
     let began = Instant::now();
     let due = stream::iter(0..count).then(|nth| async move {
         let due = began + PERIOD.mul_f64(nth as f64 / count as f64);
