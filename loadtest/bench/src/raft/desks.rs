@@ -115,7 +115,7 @@ async fn cases(
     voters.published().await?;
     beside_etcd(Etcd::start(&paths.dir.join("etcd"), &options.etcd).await?, &desks, verdict).await?;
 
-    let mut streams = JoinSet::new();
+    let (mut streams, mut killed) = (JoinSet::new(), None);
     for case in ["no_desks", "first_heartbeats", "later_heartbeats", "leader_killed"] {
         let open = if case == "no_desks" { &[] } else { &desks[..] };
         if case == "first_heartbeats" {
@@ -124,7 +124,8 @@ async fn cases(
         }
         let term_before = term(voters).await;
         if case == "leader_killed" {
-            voters.leader().await.ok_or_else(|| Failure::new("no voter leads"))?.kill().await?;
+            let leader = voters.leader().await.ok_or_else(|| Failure::new("no voter leads"))?;
+            killed.insert(leader).kill().await?;
         }
         let offer =
             |nth| Offer { agent: nth % desks.len(), name: format!("{}-{nth}", case.replace('_', "-")) };
@@ -157,7 +158,12 @@ async fn cases(
             failed.map(|(figure, count)| Bar::at_most(figure, count, 0)),
         );
     }
-    Ok(())
+    streams.shutdown().await;
+    if let Some(voter) = killed {
+        voter.start(&voters.program)?;
+        voter.ready().await?;
+    }
+    voters.agree().await.map(drop)
 }
 
 async fn term(voters: &Cluster) -> u64 {
