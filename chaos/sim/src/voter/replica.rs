@@ -135,7 +135,13 @@ impl Replica {
         mix(u64::from(state.fact_count) << 32 | u64::from(state.wish_count));
         mix(state.published);
         mix((state.answers.len() as u64) << 32 | state.outbox.len() as u64);
-        mix(self.machine.next_deadline().map_or(0, |at| at.0 as u64));
+        // A timer may be early, except in a machine from a snapshot. So the deadlines themselves are compared.
+        let timer = self.machine.next_deadline();
+        let of_leases = state.leases.values().filter_map(|it| Some(it.holding.as_ref()?.expires_at));
+        for deadline in state.agents.values().filter_map(|it| it.next_deadline()).chain(of_leases) {
+            assert!(timer.is_some_and(|at| at <= deadline), "no timer is set by {deadline}");
+            mix(deadline.0 as u64);
+        }
         for agent in state.agents.values() {
             mix(agent.sequence);
             agent.held().for_each(|held| mix(held.token));

@@ -52,6 +52,11 @@ impl SessionLease {
         Self { ttl, expires_at: at + ttl, state: SessionState::Renewed }
     }
 
+    /// Gives a delegated lease a deadline again.
+    pub(crate) fn reclaim(&mut self, heard_at: Timestamp, expires_at: Timestamp) {
+        (self.state, self.expires_at) = (SessionState::Expiring { heard_at }, expires_at);
+    }
+
     /// The last sign of life that the log has of a session that is not lost.
     pub(crate) fn heard_at(&self) -> Timestamp {
         match self.state {
@@ -145,17 +150,8 @@ impl Agent {
         self.session.as_ref()?.lease.filter(|lease| lease.state == SessionState::Delegated)
     }
 
-    /// Gives a delegated lease a deadline again.
-    pub(crate) fn reclaim_lease(
-        &mut self,
-        heard_at: Timestamp,
-        expires_at: Timestamp,
-        moment: &mut DecisionContext<'_>,
-    ) {
-        moment.unseen = true;
-        if let Some(lease) = self.session.as_mut().and_then(|session| session.lease.as_mut()) {
-            (lease.state, lease.expires_at) = (SessionState::Expiring { heard_at }, expires_at);
-        }
+    pub(crate) fn lease_mut(&mut self) -> Option<&mut SessionLease> {
+        self.session.as_mut()?.lease.as_mut()
     }
 
     /// Records the return of a lost session's desktop.
@@ -173,7 +169,7 @@ impl Agent {
     /// call, because the phone may still be there to end that call. Digital contacts depend on the desktop alone, so those that
     /// wait for an answer are given back.
     pub(super) fn expire_session(&mut self, moment: &mut DecisionContext<'_>) {
-        let Some(lease) = self.session.as_mut().and_then(|session| session.lease.as_mut()) else { return };
+        let Some(lease) = self.lease_mut() else { return };
         let before = *lease;
         (lease.state, lease.expires_at) = (SessionState::Lost, moment.at + LOST_SESSION_LEN_MAX);
         if before.state != SessionState::Lost {
@@ -212,14 +208,6 @@ impl Agent {
             Presence::NotReady { reason, .. } => reason.clone(),
         };
         self.become_not_ready(reason, Millis::ZERO, moment);
-    }
-
-    /// Extends a session's deadline by a period in which no heartbeat could have been received.
-    pub(crate) fn spare_session(&mut self, by: Millis, moment: &mut DecisionContext<'_>) {
-        moment.unseen = true;
-        if let Some(lease) = self.session.as_mut().and_then(|session| session.lease.as_mut()) {
-            lease.expires_at = lease.expires_at + by;
-        }
     }
 
     /// The agent signs out: at once, or when its stand-by has ended.

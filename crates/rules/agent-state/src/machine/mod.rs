@@ -29,7 +29,7 @@ pub struct Machine {
     /// The agents reserved for each contact; an index of the reservations in `state.agents`. More than one only while the
     /// contact rings at several.
     held: BTreeMap<ContactId, BTreeSet<AgentId>>,
-    /// The next deadline of every agent and lease that has one.
+    /// The next deadline of every agent and lease that has one. That of an agent whose session was extended is early.
     timers: Timers<DueTimer>,
     /// The cached replies of `state.answers`, ordered by Raft index.
     answered: BTreeSet<(u64, CommandId)>,
@@ -39,6 +39,8 @@ pub struct Machine {
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum DueTimer {
+    /// Stands for all reclaimed leases of sessions, from the earliest deadline. It fires before other timers of that time.
+    Reclaimed,
     Agent(AgentId),
     Lease(String),
 }
@@ -81,7 +83,7 @@ impl Machine {
         self.state.hash()
     }
 
-    /// The earliest deadline. The leader proposes [`Action::Expire`] then.
+    /// The earliest deadline, or a time before it. The leader proposes [`Action::Expire`] then.
     pub fn next_deadline(&self) -> Option<Timestamp> {
         self.timers.next_timeout()
     }
@@ -116,10 +118,10 @@ impl Machine {
         let (gap, paused) = (proposed_at.since(self.state.now), self.pause_before(&action, proposed_at));
         let mut turn = ApplyContext { index, term, traceparent: String::new() };
         self.drop_lease_margins(&action);
-        self.reclaim_leases(&mut turn, &action, elected, gap);
+        self.reclaim_leases(&action, elected, gap);
         self.spare_leases(if elected { gap } else { paused });
         let unreachable = elected || self.ends_short_outage(&action, proposed_at);
-        self.spare_sessions(&mut turn, if unreachable { gap } else { paused });
+        self.spare_sessions(if unreachable { gap } else { paused });
         self.spare_offers(&mut turn, paused);
         self.spare_wrap_ups(&mut turn, paused);
         if matches!(action, Action::Resume { .. }) && self.was_down_until(proposed_at) {
@@ -365,7 +367,13 @@ impl Machine {
     fn settle(&mut self, turn: &mut ApplyContext) {
         while let Some((at, due)) = self.timers.pop_due(self.state.now) {
             match due {
+                DueTimer::Reclaimed => self.time_reclaimed_leases(),
                 DueTimer::Agent(agent_id) => {
+                    let deadline = self.state.agents.get(&agent_id).and_then(Agent::next_deadline);
+                    if let Some(later) = deadline.filter(|it| *it > at) {
+                        self.timers.set(DueTimer::Agent(agent_id), later);
+                        continue;
+                    }
                     let trace = self.state.agents.get(&agent_id).map(|agent| agent.traceparent(at));
                     turn.traceparent = trace.unwrap_or_default().to_owned();
                     self.change(turn, &agent_id, at, Agent::expire);
@@ -408,7 +416,7 @@ impl Machine {
         }
     }
 
-    /// The only way to modify an agent: keeps indexes, deadlines, `since` and the outbox up to date.
+    /// The only way to modify an agent, but for its session's deadline: keeps indexes, deadlines, `since` and the outbox up to date.
     fn change<R>(
         &mut self,
         turn: &mut ApplyContext,

@@ -1,7 +1,7 @@
 //! The time in which agent-state did not run, stood still or had no leader.
 
 use super::{ApplyContext, DueTimer, Machine};
-use crate::agent::{Agent, Reservation, Session};
+use crate::agent::{Agent, Reservation};
 use crate::{
     Action, FEATURE_LEVEL_HEARTBEATS, FEATURE_LEVEL_OUTAGES, FEATURE_LEVEL_PAUSED_WRAP_UPS,
     FEATURE_LEVEL_PAUSES, LOST_SESSION_LEN_MAX, OUTAGE_AFTER,
@@ -42,19 +42,6 @@ impl Machine {
             && matches!(action, Action::Resume { .. })
             && self.was_down_until(at)
             && at.since(self.state.now) <= LOST_SESSION_LEN_MAX
-    }
-
-    /// Extends every session by a period in which no heartbeat could have been accepted.
-    pub(super) fn spare_sessions(&mut self, turn: &mut ApplyContext, by: Millis) {
-        if by <= Millis::ZERO {
-            return;
-        }
-        self.heartbeats.postpone(by);
-        let timed =
-            self.state.agents.values().filter(|it| it.session.as_ref().and_then(Session::deadline).is_some());
-        for agent_id in timed.map(|it| it.agent_id.clone()).collect::<Vec<_>>() {
-            self.change(turn, &agent_id, self.state.now, |agent, moment| agent.spare_session(by, moment));
-        }
     }
 
     /// Extends every unanswered offer by a period in which no answer could have been accepted.

@@ -444,7 +444,16 @@ proptest! {
         }
         prop_assert_eq!(replayed.state_hash(), live.machine.state_hash());
         prop_assert_eq!(restored.state_hash(), live.machine.state_hash());
-        prop_assert_eq!(restored.next_deadline(), live.machine.next_deadline());
+        // Their timers may be early by different times, but fire the same deadlines.
+        let proposed_at = Timestamp(live.now + 10 * LOST_SESSION_LEN_MAX.0);
+        let tick = Command { proposed_at, ..live.command("last", Action::Expire) };
+        let reopened = Machine::from_state(live.machine.state().clone());
+        let hashes = [reopened, restored, live.machine].map(|mut machine| {
+            well_formed(&machine);
+            machine.apply(live.index + 1, 1, tick.clone()).unwrap();
+            machine.state_hash()
+        });
+        prop_assert!(hashes.iter().all(|it| *it == hashes[0]));
     }
 
     #[test]

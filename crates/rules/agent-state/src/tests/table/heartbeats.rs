@@ -80,6 +80,10 @@ fn a_new_leader_assumes_the_latest_heartbeat_for_the_loss_and_the_earliest_for_t
         world.go(&[(last_command_at, Action::Expire)]);
         world.term = term;
         world.go(&[(at, action)]);
+        if world.machine.next_overdue().is_none() {
+            let mut reopened = World { machine: Machine::from_state(world.machine.state().clone()), ..world };
+            assert_eq!(reopened.outages(), [expected], "{what}, at a replica from a snapshot");
+        }
         assert_eq!(world.outages(), [expected], "{what}");
     }
 }
