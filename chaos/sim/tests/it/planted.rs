@@ -31,12 +31,12 @@ fn an_answer_before_a_majority_has_it_is_found() {
 
 #[test]
 fn an_answer_before_the_disk_has_it_is_found() {
-    check(Bug::AckBeforeSync, "acknowledged_is_kept", 2);
+    check(Bug::AckBeforeSync, "acknowledged_is_kept", 5);
 }
 
 #[test]
 fn a_voter_that_lost_its_disk_and_kept_its_number_is_found() {
-    check(Bug::LostDiskKeepsNumber, "acknowledged_is_kept", 15);
+    check(Bug::LostDiskKeepsNumber, "acknowledged_is_kept", 42);
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn a_retry_that_is_a_new_command_is_found() {
 
 #[test]
 fn a_reservation_dropped_without_a_fact_is_found() {
-    check(Bug::ForgetReservation, "one_reservation", 1);
+    check(Bug::ForgetReservation, "one_reservation", 5);
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn a_lease_granted_while_it_is_held_is_found() {
 
 #[test]
 fn an_epoch_that_does_not_matter_is_found() {
-    check(Bug::FillInEpoch, "stale_epochs_are_void", 56);
+    check(Bug::FillInEpoch, "stale_epochs_are_void", 10);
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn an_agent_that_is_given_more_than_it_serves_is_found() {
 
 #[test]
 fn a_hold_that_its_retrieval_overtook_is_found() {
-    check(Bug::TellAtOnce, "holds_are_known", 75);
+    check(Bug::TellAtOnce, "holds_are_known", 185);
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn a_phone_that_is_not_told_that_another_was_answered_is_found() {
 
 #[test]
 fn a_superseded_owner_that_is_obeyed_is_found() {
-    check(Bug::ObeyStale, "stale_epochs_are_void", 8);
+    check(Bug::ObeyStale, "stale_epochs_are_void", 27);
 }
 
 #[test]
@@ -161,7 +161,7 @@ fn a_caller_who_is_called_more_often_than_was_promised_is_found() {
 
 #[test]
 fn a_caller_who_is_called_again_after_it_talked_to_an_agent_is_found() {
-    check(Bug::ForgetTalks, "promises_are_kept", 209);
+    check(Bug::ForgetTalks, "promises_are_kept", 6);
 }
 
 #[test]
@@ -171,5 +171,5 @@ fn a_place_that_is_lost_with_a_media_node_is_found() {
 
 #[test]
 fn an_agent_who_is_held_for_a_caller_that_is_not_there_is_found() {
-    check(Bug::KeepAgent, "agents_go_free", 3);
+    check(Bug::KeepAgent, "agents_go_free", 4);
 }

@@ -180,7 +180,8 @@ impl Call {
         let held_at = now + Millis(rng.between(0, ends_at.since(now).0));
         self.plan(held_at, Input::Direction { by, held: true });
         if rng.per_mille(800) {
-            let back_at = held_at + Millis(rng.between(10, 600));
+            // A double click: both commands are then under way to agent-state together.
+            let back_at = held_at + Millis(if rng.per_mille(300) { 1 } else { rng.between(10, 600) });
             self.plan(back_at, Input::Direction { by, held: false });
         }
     }
