@@ -71,7 +71,7 @@ impl AgentStream {
             let request = request.clone();
             async move { AgentStateServiceClient::new(voter).watch_agents(request).await }
         };
-        Box::pin(client.follow(attempt)).await.map(Self)
+        Box::pin(client.open_stream(request.stale_ok, attempt)).await.map(Self)
     }
 
     /// The next message. The stream has no regular end.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::{Mutex, MutexGuard};
+use tokio::sync::Semaphore;
 use tonic::transport::Channel;
 use tonic::{Code, Request, Response, Status};
 use trunkline_agent_state_api::v1 as api;
@@ -33,6 +34,9 @@ const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(2);
 const SEARCH_EVERY: Duration = Duration::from_millis(250);
 /// How soon a waiting call notices what the search has found.
 const SEARCH_POLL: Duration = Duration::from_millis(50);
+/// How many streams a client opens at once. A change of leader ends every desk's stream. If all were opened again together, their
+/// attempts would delay Raft's heartbeats and cause the next election.
+const OPENING_COUNT_MAX: usize = 16;
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(25), Duration::from_millis(400));
 
 /// Sends requests to the current leader. Cheap to clone; clones share connections.
@@ -50,6 +54,9 @@ struct AgentStateClientInner {
     voters: Vec<String>,
     mint: IdGenerator,
     known: Mutex<LeaderCache>,
+    openings: Semaphore,
+    /// Streams that any voter may serve do not wait behind those that need a leader.
+    stale_openings: Semaphore,
 }
 
 #[derive(Default)]
@@ -185,7 +192,13 @@ calls! {
 impl AgentStateClient {
     /// A client of the voters at these addresses (`host:port`). Connections are made when needed.
     pub fn new(endpoints: &[String], mint: IdGenerator) -> Self {
-        let shared = AgentStateClientInner { voters: endpoints.to_vec(), mint, known: Mutex::default() };
+        let shared = AgentStateClientInner {
+            voters: endpoints.to_vec(),
+            mint,
+            known: Mutex::default(),
+            openings: Semaphore::new(OPENING_COUNT_MAX),
+            stale_openings: Semaphore::new(OPENING_COUNT_MAX),
+        };
         Self { shared: Arc::new(shared), time_max: CALL_TIME_MAX, traceparent: String::new() }
     }
 
@@ -229,6 +242,21 @@ impl AgentStateClient {
         F: Future<Output = Result<Response<A>, Status>>,
     {
         self.ask_leader(|channel, time_max| attempt(channel.into_remote(), time_max)).await
+    }
+
+    /// As [`Self::follow`], for an RPC that opens a stream. It first waits for its turn, at most for the time of a call.
+    pub async fn open_stream<A, F>(
+        &self,
+        stale_ok: bool,
+        attempt: impl Fn(Channel, Duration) -> F,
+    ) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        let openings = if stale_ok { &self.shared.stale_openings } else { &self.shared.openings };
+        let turn = deadline::timeout(self.time_max, openings.acquire()).await;
+        let _turn = turn.map_err(|_| Status::unavailable("agent-state did not answer in time"))?;
+        self.follow(attempt).await
     }
 
     async fn ask_leader<A, F>(&self, attempt: impl Fn(UnaryChannel, Duration) -> F) -> Result<A, Status>

@@ -235,7 +235,7 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
             let touched = view.machine.take_touched();
             let index = view.last_applied.map_or(0, |log_id| log_id.index);
             let View { machine, feed, .. } = &mut *view;
-            // The refused commands of an agent who was removed earlier are no news.
+            // The refused commands of a removed agent earlier are no news.
             let listed = |it: &&_| touched.roster || machine.state().roster.agents.contains_key(*it);
             feed.note(index, touched.seen.iter().filter(listed).cloned());
             view.unkept.add(touched);

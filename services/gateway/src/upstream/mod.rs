@@ -167,6 +167,10 @@ impl Upstreams {
             return self.media.ask(&subject(message), attempt, time_max).await;
         }
         if !self.services.contains_key(&route.service) {
+            if route.rpc.is_server_streaming() {
+                let stale_ok = message.get_field_by_name("stale_ok").and_then(|it| it.as_bool());
+                return self.agent_state.open_stream(stale_ok == Some(true), attempt).await;
+            }
             return self.agent_state.follow(attempt).await;
         }
         let owners = self.owners(route.service)?;
