@@ -206,6 +206,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.media.v1.PhoneService", &[
         (&[Gateway], &["ConnectPhone", "ConnectVisitor"]),
+        (&[Media], &["LocatePhones"]),
     ]),
     ("trunkline.media.v1.RecordingFileService", &[
         (&[Quality], &["StoreRecordingFile", "GetRecordingFile", "RedactRecording"]),

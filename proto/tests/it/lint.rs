@@ -11,6 +11,7 @@ use prost_reflect::{
 const PLAIN_NUMBERS: &[(&str, &str)] = &[
     ("basis_points", "hundredths of a percent"),
     ("cell", "a partition number"),
+    ("cells", "partition numbers"),
     ("count", "of what its message names"),
     ("cseq", "an ordinal of RFC 3261"),
     ("denominator", "of a ratio that is formed when it is shown"),

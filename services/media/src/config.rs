@@ -18,6 +18,8 @@ use crate::webrtc::config::WebrtcConfig;
 pub struct MediaConfig {
     /// The site that the node runs at, for the division of traffic. Empty to take every call that arrives.
     pub site: String,
+    /// The cells whose calls and phones the node takes. Nodes with the same cells form a pool. Empty for all cells.
+    pub cells: Vec<u32>,
     /// The address to listen on for SIP, with UDP and TCP on the same port.
     pub sip_listen: SocketAddr,
     /// The address that peers are told in Via, Contact and session descriptions. Without it, the one of `sip_listen`.
@@ -94,6 +96,7 @@ impl Default for MediaConfig {
     fn default() -> Self {
         Self {
             site: String::new(),
+            cells: Vec::new(),
             sip_listen: SocketAddr::from(([127, 0, 0, 1], 5060)),
             advertised_ip: None,
             advertised_host: String::new(),

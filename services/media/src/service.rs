@@ -41,6 +41,7 @@ use crate::call::open_lines::OpenLines;
 use crate::config::MediaConfig;
 use crate::error::MediaError;
 use crate::failover::absent_nodes;
+use crate::failover::other_cells;
 use crate::failover::recovery;
 use crate::failover::standby::Standby;
 use crate::intake::dispatch;
@@ -219,6 +220,8 @@ impl Media {
                 followed = follow::logs(&node, &followers, &gone) => followed?,
             }
             let standby = Standby::begin(&node, &followers);
+            followers
+                .spawn_endless("media pool", other_cells::close_unused(Arc::clone(&node), standby.clone()));
             let refusals = RefusalRecorder::new(&node, standby.clone());
             followers.spawn_endless("media refusals", refusals.clone().run());
             followers.spawn_endless(
@@ -319,6 +322,7 @@ async fn own(
             }
         };
         (backoff, first) = (BACKOFF, false);
+        node.neighbours.lock().note_renewed_since(node.now());
         node.set_writer(Some(Arc::clone(&writer)));
         if !kept.is_empty() {
             info!(kept_count = kept.len(), "goes on with the contacts of an earlier run of this node");
@@ -363,6 +367,7 @@ async fn own(
                 () = tenure.becomes(!valid) => {
                     valid = !valid;
                     if valid {
+                        node.neighbours.lock().note_renewed_since(node.now());
                         info!("the lease was renewed: this media node takes new calls again");
                         ready.ready();
                     } else {

@@ -68,6 +68,7 @@ pub use failover::absence::{Absence, LeaseEnd};
 pub use failover::cut_off::PhonePath;
 pub use failover::live_contacts::{LiveContact, LiveContacts, PendingCallback};
 pub use failover::lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
+pub use failover::media_pool::{MediaPool, OtherPool};
 pub use failover::neighbours::{Neighbours, Takeovers};
 pub use feature_codes::{FeatureKeyMatch, FeatureKeys, KeyCommand};
 pub use flow_query::{Answer, Customer, FlowQuery};

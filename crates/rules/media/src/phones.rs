@@ -1,6 +1,6 @@
 //! Media's view of the agents log: where each agent is called, and which reservations are live.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_model::facts::{AgentFact, Recorded};
 use trunkline_model::kernel::{Projection, StateHash, StateHasher};
@@ -57,6 +57,21 @@ impl Phones {
     fn registered_after(&self, agent_id: &AgentId, device_id: &DeviceId, at: Timestamp) -> bool {
         let mut devices = self.by_agent.get(agent_id).into_iter().flat_map(AgentPhones::all);
         devices.any(|(id, phone)| id == device_id && phone.registered_at > at)
+    }
+
+    /// Forgets what a node no longer follows. A reservation stays if its agent or its contact is followed. An agent's phones also
+    /// stay for a reservation, and while `at_home` holds for one of them.
+    pub fn retain(
+        &mut self,
+        agent_followed: impl Fn(&AgentId) -> bool,
+        contacts: &BTreeSet<ContactId>,
+        at_home: impl Fn(&Phone) -> bool,
+    ) {
+        self.reservations.retain(|_, it| contacts.contains(&it.contact_id) || agent_followed(&it.agent_id));
+        let reserved: BTreeSet<&AgentId> = self.reservations.values().map(|it| &it.agent_id).collect();
+        self.by_agent.retain(|agent_id, phones| {
+            agent_followed(agent_id) || reserved.contains(agent_id) || phones.all().any(|(_, it)| at_home(it))
+        });
     }
 
     pub fn reservations_of(&self, node_id: &NodeId) -> Vec<(OfferId, Reservation)> {
@@ -121,4 +136,33 @@ impl Projection for Phones {
 trunkline_model::saved_records! {
     Phones { by_agent, reservations }
     Reservation { agent_id, contact_id, token, node_id }
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_model::samples::{Call, call, id, record};
+
+    use super::*;
+
+    #[test]
+    fn a_phone_of_another_pool_stays_only_for_a_followed_call_or_at_its_home_node() {
+        let mut phones = Phones::default();
+        let calls = ["own", "talking", "home", "other"]
+            .map(|name| Call { agent_id: id(&format!("agt_{name}")), ..call(name) });
+        for call in &calls {
+            let phone = Phone {
+                contact_uri: call.agent_id.to_string(),
+                expires_at: Timestamp(9),
+                registered_at: Timestamp(0),
+            };
+            phones.know(&call.agent_id, &id("dev_1"), Some(phone));
+            phones.fold(&record(1, 1, [call.reserved()]).facts[0]);
+        }
+        let contacts = BTreeSet::from([calls[1].contact_id.clone()]);
+        phones.retain(|it| it.as_str() == "agt_own", &contacts, |it| it.contact_uri == "agt_home");
+        let kept = calls.map(|it| {
+            (phones.to_call(&it.agent_id, Timestamp(1)).is_some(), phones.reservation(&it.offer_id).is_some())
+        });
+        assert_eq!(kept, [(true, true), (true, true), (true, false), (false, false)]);
+    }
 }

@@ -28,6 +28,7 @@ metrics! {
     CONTACTS_LIVE "trunkline.media.contacts.live" "Contacts that have not ended.";
     SIP_MESSAGES_REFUSED "trunkline.media.sip.messages.refused" "SIP messages that could not be taken, by reason.";
     CALLS_LEFT "trunkline.media.calls.left" "Calls left to another site.";
+    OTHER_POOL_REQUESTS "trunkline.media.other_pool.requests" "Calls and registrations left to another media pool, by cell and method.";
     RTP_PACKETS_RECEIVED "trunkline.media.rtp.packets.received" "RTP packets taken in by legs that are over.";
     RTP_PACKETS_SENT "trunkline.media.rtp.packets.sent" "RTP packets sent by legs that are over.";
     RTP_PACKETS_LOST "trunkline.media.rtp.packets.lost" "RTP packets that legs that are over expected and never got.";

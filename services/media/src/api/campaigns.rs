@@ -138,6 +138,7 @@ impl CampaignCallService for CampaignApi {
             takes_calls: writer.is_some(),
             free_line_count: campaigns.free_line_count(&trunks),
             paused_trunk_ids,
+            cells: node.config.cells.clone(),
             pools: campaigns.pools(now).into_iter().map(pool).collect(),
         }))
     }

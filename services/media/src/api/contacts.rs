@@ -20,6 +20,7 @@ use crate::intake::opening::{NotOpened, OpenRequest, ScheduledCallback};
 use crate::node::Node;
 use crate::node::gate::NotPermitted;
 use crate::node::inbox::{CallMessage, ContactAction, Reply, ask};
+use crate::node::pool::not_owned;
 
 const MINUTE: i64 = 60_000;
 const DAY: i64 = 86_400_000;
@@ -76,6 +77,7 @@ pub(crate) fn not_opened(why: &NotOpened) -> Status {
     let (kind, code) = match why {
         // Another media node may be able to open the contact.
         NotOpened::Closed | NotOpened::NoOperator => (RejectionKind::Unavailable, "NOT_OPEN"),
+        NotOpened::OtherPool(why) => return not_owned(*why),
         NotOpened::NoTrunk => (RejectionKind::FailedPrecondition, "NO_TRUNK"),
         NotOpened::Full => (RejectionKind::Unavailable, "NODE_FULL"),
         NotOpened::UnknownQueue(_) => (RejectionKind::InvalidArgument, "UNKNOWN_QUEUE"),

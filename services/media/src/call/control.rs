@@ -15,6 +15,9 @@ use crate::node::inbox::LegControl;
 impl ContactTask {
     async fn decide(&self, agent_id: &AgentId, command: CallControl) -> Result<Input, CallRefusal> {
         let rung = command.rings(agent_id);
+        if let Some(rung) = rung {
+            self.node.locate_phones(rung).await;
+        }
         let has_device = rung.is_some_and(|it| !self.node.phones_of(it).is_empty());
         let availability = match rung {
             // A supervisor may monitor in any state.

@@ -16,6 +16,7 @@ use tokio::time::Instant;
 use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_media_rules::{Absence, LeaseEnd};
 use trunkline_model::vocabulary::{Millis, NodeId, Timestamp};
+use trunkline_runtime::deadline::Deadline;
 use trunkline_runtime_log::history::recoveries;
 
 use crate::failover::standby::Standby;
@@ -27,6 +28,9 @@ use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
 const ASKED_AGAIN: Duration = Duration::from_millis(500);
 /// How often the lanes are compared with the leases, and the sites of new nodes are asked for.
 const CHECKED_EVERY: Duration = Duration::from_secs(2);
+/// How long a node waits for its turn after a lapse. Then the regular comparison finds what is left.
+const TURNS_WITHIN: Duration = Duration::from_secs(60);
+const TURN_CHECKED_EVERY: Duration = Duration::from_millis(100);
 
 /// The sites of the other nodes. A node cannot be asked when it is dead.
 type Sites = Arc<Mutex<BTreeMap<NodeId, String>>>;
@@ -63,13 +67,7 @@ pub(crate) async fn watch(node: Arc<Node>, standby: Standby, mut gone: mpsc::Unb
             let lock = Arc::clone(locks.entry(from.clone()).or_default());
             let absent =
                 AbsentNode { node: Arc::clone(&node), standby: standby.clone(), from, lease_end, same_site };
-            tasks.spawn(async move {
-                if let Some(absence) = absent.wait().await {
-                    // Agent-state grants a lease to its holder again, so it does not keep two tasks of one node apart.
-                    let _alone = lock.lock().await;
-                    take_over(&absent.node, &absent.standby, &absent.from, absence).await;
-                }
-            });
+            tasks.spawn(async move { absent.take_over(&lock).await });
         }
     }
 }
@@ -111,11 +109,51 @@ struct AbsentNode {
 }
 
 impl AbsentNode {
+    /// Whether callers wait in silence.
+    fn urgent(&self) -> bool {
+        self.lease_end == LeaseEnd::JustLapsed && self.same_site
+    }
+
+    /// The node that gets the lease takes the contacts of its own pool alone. Calls in other cells need the next turn at once.
+    async fn take_over(&self, lock: &tokio::sync::Mutex<()>) {
+        let (Self { node, standby, from, .. }, until) = (self, Deadline::after(TURNS_WITHIN));
+        if !node.pool.serves_all() && standby.contacts_of(from).is_empty() {
+            standby.catch_up().await;
+        }
+        // In a cluster of one pool, the fence also finds the contacts that the standby has not read yet.
+        let mut unread = self.urgent() && node.pool.serves_all();
+        loop {
+            if let Some(absence) = self.wait(std::mem::take(&mut unread)).await {
+                // Agent-state grants a lease to its holder again, so it does not keep two tasks of one node apart.
+                let _alone = lock.lock().await;
+                if take_over(node, standby, from, absence).await {
+                    return;
+                }
+            }
+            if !self.urgent() || !self.next_turn(until).await {
+                return;
+            }
+        }
+    }
+
+    /// Waits for the end of another node's take-over. Returns whether it has left contacts to this node.
+    async fn next_turn(&self, until: Deadline) -> bool {
+        let Self { node, standby, from, .. } = self;
+        while !until.passed() && node.neighbours.lock().absent().any(|it| it == from) {
+            tokio::time::sleep(TURN_CHECKED_EVERY).await;
+            if !node.neighbours.lock().leased(from) {
+                standby.catch_up().await;
+                return standby.contacts_of(from).iter().any(|(_, it)| !it.leaves_voicemail());
+            }
+        }
+        false
+    }
+
     /// Waits until this node may take contacts over, and can. `None` when a node holds the lease again, or no contact is left.
-    async fn wait(&self) -> Option<Absence> {
+    /// `unread` when there may be contacts that the standby does not know.
+    async fn wait(&self, unread: bool) -> Option<Absence> {
         let Self { node, standby, from, lease_end, same_site } = self;
-        // Callers wait in silence then. The fence finds their contacts, also those that the standby has not read yet.
-        let urgent = *lease_end == LeaseEnd::JustLapsed && *same_site;
+        let urgent = self.urgent();
         let recovered_at = if urgent { None } else { self.recovered_at().await };
         let mut since = Instant::now();
         loop {
@@ -125,7 +163,7 @@ impl AbsentNode {
                 None => None,
             };
             let contacts = standby.contacts_of(from);
-            if node.neighbours.lock().leased(from) || (contacts.is_empty() && !urgent) {
+            if node.neighbours.lock().leased(from) || (contacts.is_empty() && !unread) {
                 return None;
             }
             // A node with a new disk has a new id, and often the address of the node before it.

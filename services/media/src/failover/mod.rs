@@ -2,6 +2,7 @@
 
 pub(crate) mod absent_nodes;
 pub(crate) mod lost_calls;
+pub(crate) mod other_cells;
 pub(crate) mod recovery;
 pub(crate) mod resumed;
 mod sealed;

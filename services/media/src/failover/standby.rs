@@ -1,4 +1,4 @@
-//! Follows the contacts of all media nodes, so that this node can go on with the calls of one that dies.
+//! Follows the contacts of the pool's cells, so that this node can go on with the calls of one that dies.
 //!
 //! Without this, a node would first have to read the contacts log when another one has died, while callers hear nothing.
 
@@ -31,6 +31,9 @@ pub(crate) struct Standby(Arc<Mutex<Vec<FollowedCell>>>);
 
 #[derive(Clone)]
 struct FollowedCell {
+    cell: Cell,
+    /// Whether the cell is one of the pool's. Another one is followed only for this node's own contacts.
+    served: bool,
     fences: mpsc::Sender<Fence>,
     catch_ups: mpsc::Sender<oneshot::Sender<()>>,
     /// Empty until the cell's log has been read to its end.
@@ -52,32 +55,58 @@ impl Standby {
             let ((fences, asked), (catch_ups, awaited)) = (mpsc::channel(4), mpsc::channel(4));
             let (node, shutdown) = (Arc::clone(&known), group.clone());
             let contacts = Arc::<Mutex<KnownContacts>>::default();
-            all.0.lock().push(FollowedCell { fences, catch_ups, known: Arc::clone(&contacts) });
+            all.0.lock().push(FollowedCell {
+                cell,
+                served: node.pool.serves(cell),
+                fences,
+                catch_ups,
+                known: Arc::clone(&contacts),
+            });
             group.spawn("media standby", async move {
-                if let Err(error) = follow(&node, cell, asked, awaited, &contacts, &shutdown).await {
-                    stop(&node, "contacts", &error, &shutdown);
+                tokio::select! {
+                    biased;
+                    () = node.cell_closed(cell), if !node.pool.serves(cell) => {}
+                    followed = follow(&node, cell, asked, awaited, &contacts, &shutdown) => {
+                        return followed.unwrap_or_else(|error| stop(&node, "contacts", &error, &shutdown));
+                    }
                 }
+                *contacts.lock() = KnownContacts::default();
             });
         });
         standby
     }
 
-    /// The media nodes that have live contacts.
+    /// The media nodes that have live contacts in the pool's cells.
     pub fn nodes(&self) -> BTreeSet<NodeId> {
         let mut nodes = BTreeSet::new();
-        for cell in self.0.lock().iter() {
+        for cell in self.0.lock().iter().filter(|it| it.served) {
             nodes.extend(cell.known.lock().nodes());
         }
         nodes
     }
 
-    /// The live contacts of a media node, in all cells.
+    /// The live contacts of a media node, in the pool's cells.
     pub fn contacts_of(&self, node_id: &NodeId) -> Vec<(ContactId, LiveContact)> {
         let (lane, mut contacts) = (format!("media/{node_id}"), Vec::new());
-        for cell in self.0.lock().iter() {
+        for cell in self.0.lock().iter().filter(|it| it.served) {
             contacts.extend(cell.known.lock().of(&lane).take());
         }
         contacts
+    }
+
+    /// The cells in which a media node has live contacts, of all that are followed.
+    pub fn cells_of(&self, node_id: &NodeId) -> BTreeSet<Cell> {
+        let cells = self.0.lock();
+        cells.iter().filter(|it| it.known.lock().nodes().any(|it| it == *node_id)).map(|it| it.cell).collect()
+    }
+
+    /// The live contacts of all media nodes in some cells.
+    pub fn contact_ids(&self, wanted: impl Fn(Cell) -> bool) -> BTreeSet<ContactId> {
+        let mut ids = BTreeSet::new();
+        for cell in self.0.lock().iter().filter(|it| wanted(it.cell)) {
+            ids.extend(cell.known.lock().ids().cloned());
+        }
+        ids
     }
 
     /// Returns when every cell's log has been read to its present end. Waits while the log is away.
@@ -85,13 +114,13 @@ impl Standby {
         let cells = self.0.lock().clone();
         for cell in cells {
             let (reply, caught_up) = oneshot::channel();
-            // A cell whose reader has failed is left out.
+            // A cell whose reader has ended is left out.
             let _ = cell.catch_ups.send(reply).await;
             let _ = caught_up.await;
         }
     }
 
-    /// Fences a lane in every cell under `epoch`, whose lease this node holds. Returns the contacts that were live
+    /// Fences a lane in the pool's cells under `epoch`, whose lease this node holds. Returns the contacts that were live
     /// there. A cell that cannot be fenced is left as it is.
     pub async fn fence(&self, lane: &str, epoch: Epoch) -> Vec<LiveContacts> {
         let ask = |cell: &FollowedCell| {
@@ -110,7 +139,7 @@ impl Standby {
             }
         };
         let cells = self.0.lock().clone();
-        join_all(cells.iter().map(ask)).await.into_iter().flatten().collect()
+        join_all(cells.iter().filter(|it| it.served).map(ask)).await.into_iter().flatten().collect()
     }
 }
 

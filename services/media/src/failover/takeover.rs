@@ -35,15 +35,19 @@ const CLAIMED_WITHIN: Duration = Duration::from_secs(60);
 /// The pause before the lost lane is looked at again.
 const CLAIM_CHECKED_EVERY: Duration = Duration::from_millis(50);
 
-/// Takes the contacts of `from` over. What it leaves in that node's lane is found again.
-pub(crate) async fn take_over(node: &Arc<Node>, standby: &Standby, from: &NodeId, absence: Absence) {
-    let Some(writer) = node.admitting_writer() else { return };
+/// Takes the contacts of `from` in the pool's cells over. What it leaves in that node's lane is found again. Returns whether this node got the lease.
+pub(crate) async fn take_over(node: &Arc<Node>, standby: &Standby, from: &NodeId, absence: Absence) -> bool {
+    let Some(writer) = node.admitting_writer() else { return false };
     let lane = format!("media/{from}");
-    let Some(lease) = ask_for(node, &lane).await else { return };
+    let Some(lease) = ask_for(node, &lane).await else { return false };
     let lanes = standby.fence(&lane, lease.epoch).await;
     let contacts: Vec<_> = lanes.into_iter().flat_map(|mut live| live.take().collect::<Vec<_>>()).collect();
     // Where its last renewal is not known, the node lived at least until its newest fact.
-    let renewed_at = node.neighbours.lock().last_alive_at(from, lease.previous_renewed_at);
+    let renewed_at = node.neighbours.lock().last_alive_at(
+        from,
+        lease.previous_renewed_at,
+        Millis(node.config.lease_ttl_ms),
+    );
     let alive_at = renewed_at.or_else(|| contacts.iter().map(|(_, it)| it.last_at).max());
     let (mut under_way, mut taken) = (Vec::new(), BTreeSet::new());
     let mut contacts = sealed::open_each(node, contacts);
@@ -84,7 +88,10 @@ pub(crate) async fn take_over(node: &Arc<Node>, standby: &Standby, from: &NodeId
     info!(%from, contact_count = taken.len(), call_count = under_way.len(), "took over the calls of a media node that died");
     // A fact in this node's spool is not enough: the next holder of the lease would take the same contact.
     let claimed = async {
-        join_all(under_way).await;
+        // A party may take 10 s to answer, and the calls of the next pool cannot wait so long.
+        if node.pool.serves_all() {
+            join_all(under_way).await;
+        }
         while !writer.ended.is_cancelled()
             && standby.contacts_of(from).iter().any(|(it, _)| taken.contains(it))
         {
@@ -93,6 +100,7 @@ pub(crate) async fn take_over(node: &Arc<Node>, standby: &Standby, from: &NodeId
     };
     let _ = tokio::time::timeout(CLAIMED_WITHIN, claimed).await;
     lease.release().await;
+    true
 }
 
 /// Asks for the lease of a lost node. `None` when another node has it.

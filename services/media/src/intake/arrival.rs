@@ -20,11 +20,18 @@ use crate::sip::privacy::WithheldNumbers;
 use crate::sip::stack::ServerTransaction;
 
 /// Looks up what the contact's first decision needs: the caller, the dialled number's flow and queue, and ports for
-/// the audio. `None` when the node has no room for the call, and has refused it.
+/// the audio. `None` when the node has refused the call: it has no room, or the call is another pool's.
 pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> Option<CallStart> {
     let (invite, source, at) =
         (&transaction.request, transaction.source.address.ip(), transaction.arrived_at);
     let Arrival { mut call, cell, shown_as, withheld_numbers } = read(node, invite, source, at);
+    // Every pool refuses an unknown number for good, so that the carrier does not try the others.
+    if let Err(why) = node.pool.admit(cell)
+        && !matches!(call.plan, Plan::Refuse { company_id: None, .. })
+    {
+        transaction.responder.respond(node.leave_to_pool(invite, why));
+        return None;
+    }
     let arrival = Arc::clone(&node.arrivals).try_acquire_owned().ok();
     if arrival.is_none() || matches!(&call.plan, Plan::Serve(service) if !node.admits(&service.company_id)) {
         node.note_refusal(invite, source);

@@ -73,6 +73,7 @@ pub(crate) fn dial_lead(
             Err(PermitRefusal::Stale)
         }
         Err(why) => Err(PermitRefusal::Invalid(why)),
+        Ok(call) if node.admit_company(&call.company_id).is_err() => Err(PermitRefusal::NodeClosed),
         Ok(call) if writer.is_none() || !node.admits(&call.company_id) => Err(PermitRefusal::NodeClosed),
         Ok(call) => match prepare(node, now, &permit.attempt_id, &call, traceparent) {
             Ok((terms, start)) => Ok((terms, start, call)),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tokio::sync::oneshot;
 use trunkline_directory_rules::Directory;
-use trunkline_media_rules::{GatedCall, Input, OpenedContact};
+use trunkline_media_rules::{GatedCall, Input, OpenedContact, OtherPool};
 use trunkline_model::facts::campaigns::CallStage;
 use trunkline_model::facts::{About, Company, Queue};
 use trunkline_model::vocabulary::{
@@ -66,6 +66,8 @@ pub(crate) enum NotOpened {
     NoTrunk,
     #[error(transparent)]
     NotPermitted(#[from] NotPermitted),
+    #[error(transparent)]
+    OtherPool(#[from] OtherPool),
 }
 
 /// The number that a called person sees: the company's first number that leads to the queue, else its first number.
@@ -106,6 +108,8 @@ impl Node {
             let (Some(queue), Some(company)) = (queue, company) else {
                 return Err(NotOpened::UnknownQueue(queue_id));
             };
+            // The company may have moved while the gate was asked.
+            self.pool.admit(company.cell)?;
             let channel = queue.plan.channel;
             if channel != Channel::Voice {
                 return Err(NotOpened::OtherChannel { queue_id, channel });
@@ -163,6 +167,7 @@ impl Node {
     /// Asks the gate ahead, so that the client learns of a refusal and a customer's request is recorded. The contact asks again.
     async fn check_request(&self, contact_id: &ContactId, order: &OpenRequest) -> Result<(), NotOpened> {
         let OpenRequest { company_id, queue_id, about, callback, agent_id } = order;
+        self.admit_company(company_id)?;
         self.admitting_writer().ok_or(NotOpened::Closed)?;
         let cell = {
             let (directory, now) = (self.directory.read(), self.now());

@@ -53,10 +53,12 @@ pub(crate) async fn place(
     call: OutboundCall<'_>,
 ) -> Result<Option<ContactId>, NotPlaced> {
     let OutboundCall { target, queue, about, customer_requested, phone, traceparent } = call;
+    node.admit_agent(agent.agent_id).map_err(NotOpened::from)?;
     let number = match target {
         Target::Queue(_) => return Err(DialRefusal::OwnNumber.into()),
         Target::Agent(colleague_id) => {
             node.admitting_writer().ok_or(NotOpened::Closed)?;
+            node.locate_phones(&colleague_id).await;
             agent.may_call_colleague(&dial_party(node, &colleague_id).await)?;
             internal::start(node, [agent.agent_id.clone(), colleague_id], phone)?;
             return Ok(None);

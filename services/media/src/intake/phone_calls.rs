@@ -10,6 +10,7 @@ use trunkline_media_rules::{Availability, CallFor, Target, dialled_target};
 use trunkline_model::facts::{About, Agent};
 use trunkline_model::vocabulary::{AgentId, NodeId, OfferId, Timestamp};
 
+use crate::intake::opening::NotOpened;
 use crate::intake::outbound::{self, NotPlaced, OutboundCall};
 use crate::leg::Leg;
 use crate::node::Node;
@@ -55,6 +56,9 @@ pub(crate) fn take(node: &Arc<Node>, transaction: ServerTransaction, agent: &Age
     tokio::spawn(async move {
         if let Err(why) = first_call(&node, transaction, &agent_id, target, &named).await {
             info!(%agent_id, %why, "refused a call of an agent's phone");
+            if let NotPlaced::NotOpened(NotOpened::OtherPool(why)) = why {
+                return responder.respond(node.leave_to_pool(&request, why));
+            }
             // RFC 3261 §20.43: many phones show this text.
             let text = why.to_string().replace(|it: char| it.is_control() || "\"\\".contains(it), " ");
             let warning = format!("399 trunkline \"{text}\"");

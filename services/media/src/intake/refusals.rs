@@ -69,6 +69,10 @@ impl RefusalRecorder {
         let mut by_cell: BTreeMap<Cell, Vec<Recorded<ContactFact>>> = BTreeMap::new();
         for RefusedInvite { message, source, at } in calls.iter().map(|it| &it.invite) {
             let Arrival { call, cell, .. } = arrival::read(node, message, *source, *at);
+            // This node cannot see whether the call's own pool has taken it.
+            if !node.pool.serves(cell) {
+                continue;
+            }
             node.stack.trace().link(&call.contact_id, message.call_id());
             let mut stream = FactStream::new(call.contact_id.clone(), cell);
             let facts = Contact::refused(*at, call).into_iter();

@@ -50,7 +50,7 @@ pub(crate) async fn logs(
         // No call waits for this log: an offer says where the agent is called, and a new routing owner's commands
         // carry its epoch.
         agents.pace(Pace::Unhurried);
-        let follower = follow_agents(Arc::clone(node), agents, followers.clone(), gone.clone());
+        let follower = follow_agents(Arc::clone(node), cell, agents, followers.clone(), gone.clone());
         followers.spawn("media agents fold", follower);
     }
     let (node, gone, group) = (Arc::clone(node), gone.clone(), followers.clone());
@@ -60,7 +60,7 @@ pub(crate) async fn logs(
             match FactReader::<AgentFact>::open(&node.platform.log, cell, ReadFrom::Start).await {
                 Ok(mut agents) => {
                     agents.pace(Pace::Unhurried);
-                    follow_agents(node, agents, shutdown, gone).await;
+                    follow_agents(node, cell, agents, shutdown, gone).await;
                 }
                 Err(error) => stop(&node, "agents", &error, &shutdown),
             }
@@ -122,8 +122,15 @@ fn fold_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
     gone
 }
 
+/// As [`fold_agents`], for the leases of media nodes alone.
+fn fold_leases(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
+    let mut neighbours = node.neighbours.lock();
+    outcome.facts.iter().filter_map(|it| neighbours.fold(it.meta.occurred_at, &it.fact)).collect()
+}
+
 async fn follow_agents(
     node: Arc<Node>,
+    cell: Cell,
     mut reader: FactReader<AgentFact>,
     shutdown: Shutdown,
     gone: mpsc::UnboundedSender<NodeId>,
@@ -132,12 +139,15 @@ async fn follow_agents(
         let delivered = tokio::select! {
             biased;
             () = shutdown.begun() => return,
+            // Cell 0 has the leases of all media nodes.
+            () = node.cell_closed(cell), if cell != Cell(0) && !node.pool.serves(cell) => return,
             delivered = reader.next() => delivered,
         };
         match delivered {
             Ok(delivered) => {
+                let fold = if node.follows(cell) { fold_agents } else { fold_leases };
                 // The receiver is gone when the node stops.
-                fold_agents(&node, &delivered.outcome).into_iter().for_each(|it| drop(gone.send(it)));
+                fold(&node, &delivered.outcome).into_iter().for_each(|it| drop(gone.send(it)));
             }
             Err(error) => return stop(&node, "agents", &error, &shutdown),
         }

@@ -65,6 +65,10 @@ impl KnownContacts {
         self.0.keys().filter_map(|lane| NodeId::parse(lane.strip_prefix("media/")?).ok())
     }
 
+    pub(crate) fn ids(&self) -> impl Iterator<Item = &ContactId> {
+        self.0.values().flat_map(LiveContacts::ids)
+    }
+
     /// Those of all other lanes.
     pub(crate) fn elsewhere(&self, lane: &str) -> impl Iterator<Item = &ContactId> {
         self.0.iter().filter(move |(other, _)| *other != lane).flat_map(|(_, live)| live.ids())

@@ -12,6 +12,7 @@ pub(crate) mod followed_state;
 pub(crate) mod gate;
 pub(crate) mod inbox;
 pub(crate) mod numbers;
+pub(crate) mod pool;
 pub(crate) mod privacy;
 pub(crate) mod queue_position;
 pub(crate) mod references;
@@ -20,21 +21,21 @@ pub(crate) mod sites;
 pub(crate) mod trunk_monitor;
 pub(crate) mod writer;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
-use tokio::sync::{Notify, Semaphore, mpsc};
+use tokio::sync::{Notify, Semaphore, mpsc, watch};
 use tracing::warn;
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{
-    CampaignCalls, HomeDevices, Neighbours, Phones, RefusedCalls, RoutingOwners, Sites,
+    CampaignCalls, HomeDevices, MediaPool, Neighbours, Phones, RefusedCalls, RoutingOwners, Sites,
 };
 use trunkline_model::facts::ContactFact;
-use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, Timestamp};
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owner_client::OwnerClient;
@@ -86,7 +87,12 @@ pub(crate) struct Node {
     pub plane: MediaPlane,
     pub agent_state: AgentStateClient,
     pub directory: RwLock<Directory>,
+    pub pool: MediaPool,
+    /// The cells of other pools that the node no longer follows.
+    pub closed_cells: watch::Sender<BTreeSet<Cell>>,
     pub phones: RwLock<Phones>,
+    /// The phones of agents of other pools, as of their last call from this node.
+    pub located_phones: Mutex<BTreeMap<AgentId, Vec<String>>>,
     pub home_devices: Mutex<HomeDevices>,
     pub agent_calls: AgentCalls,
     pub campaigns: Mutex<CampaignCalls>,
@@ -150,6 +156,9 @@ impl Node {
             routing: queue_position::routing(&platform, &agent_state),
             gate: gate::GateClient::new(&platform),
             sites: Mutex::new(Sites::new(config.site.clone())),
+            pool: MediaPool::of(&config.cells),
+            closed_cells: watch::Sender::default(),
+            located_phones: Mutex::default(),
             config,
             platform,
             audio,
@@ -194,9 +203,14 @@ impl Node {
     }
 
     pub fn phones_of(&self, agent_id: &AgentId) -> Vec<String> {
-        let phones = self.phones.read();
-        let registered = phones.registered(agent_id, self.now());
-        registered.into_iter().map(|(_, phone)| phone.contact_uri.clone()).collect()
+        let mut uris = self.located_phones.lock().get(agent_id).cloned().unwrap_or_default();
+        // An agent that is moving to another pool has its phones in this one's log until its next sign-in.
+        for (_, phone) in self.phones.read().registered(agent_id, self.now()) {
+            if !uris.contains(&phone.contact_uri) {
+                uris.push(phone.contact_uri.clone());
+            }
+        }
+        uris
     }
 
     /// The writer under which new contacts begin. `None` without a lease.

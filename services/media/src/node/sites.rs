@@ -8,6 +8,7 @@ use futures::future::join_all;
 use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_media_api::v1::media_service_client::MediaServiceClient;
 use trunkline_media_api::v1::{DescribeNodeRequest, DescribeNodeResponse, FailingTrunk};
+use trunkline_media_rules::MediaPool;
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 use trunkline_runtime::grpc::channel_to;
 use trunkline_runtime::tls::Identity;
@@ -38,6 +39,7 @@ impl Node {
             failing_trunks,
             node_id: self.platform.node_id.to_string(),
             site: self.config.site.clone(),
+            cells: self.config.cells.clone(),
             takes_calls,
             up_ms: if takes_calls { up.0 } else { 0 },
             contact_count: u32::try_from(self.contact_count()).unwrap_or(u32::MAX),
@@ -70,7 +72,9 @@ pub(crate) async fn watch(node: Arc<Node>) {
         node.sites.lock().note_own(node.admitting_writer().is_some(), node.now());
         let divided = node.directory.read().traffic().is_some();
         if divided {
-            let open = ask_all(&node).await.into_iter().filter(|it| it.takes_calls);
+            let covers =
+                |cells: &[u32]| MediaPool::of(cells).covers(&node.pool, node.platform.log.cell_count());
+            let open = ask_all(&node).await.into_iter().filter(|it| it.takes_calls && covers(&it.cells));
             node.sites.lock().note_others(open.map(|it| (it.site, Millis(it.up_ms.max(0)))), node.now());
         }
         tokio::time::sleep(ASKED_EVERY).await;

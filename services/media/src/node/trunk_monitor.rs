@@ -70,7 +70,8 @@ pub(crate) async fn run(node: Arc<Node>, component: Component) {
 
 fn trunks_of(node: &Node, now: Timestamp) -> Vec<Trunk> {
     let directory = node.directory.read();
-    directory.operator(now).map(|operator| operator.trunks.clone()).unwrap_or_default()
+    let trunks = directory.operator(now).into_iter().flat_map(|operator| &operator.trunks);
+    trunks.map(|it| Trunk { registers: node.pool.registers(&directory, it, now), ..it.clone() }).collect()
 }
 
 /// Removes this node's registrations, so that carriers send no calls to a node that stops.

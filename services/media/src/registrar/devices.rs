@@ -228,6 +228,8 @@ async fn of_dead_nodes(node: &Node) -> Vec<Device> {
     let mut devices = registered_where(node, |home, _, phone| {
         absent.contains(home) && Binding::parse(&phone.contact_uri).is_none_or(|it| it.flow.is_some())
     });
+    // An agent that has moved to another pool may have registered there since.
+    devices.retain(|it| node.admit_agent(&it.agent_id).is_ok());
     let homes: BTreeSet<NodeId> =
         devices.iter().filter_map(|it| NodeId::parse(home_of(&it.phone.contact_uri)?).ok()).collect();
     for home in homes {

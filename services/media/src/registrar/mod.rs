@@ -9,6 +9,7 @@ use std::net::SocketAddr;
 
 use sha2::{Digest as _, Sha256};
 use tracing::{info, warn};
+use trunkline_media_rules::OtherPool;
 use trunkline_model::facts::Agent;
 use trunkline_model::vocabulary::{AgentId, DeviceId, Millis, Phone, Timestamp, device_id};
 
@@ -54,6 +55,7 @@ pub(crate) async fn register(node: &Node, transaction: ServerTransaction) {
     let ServerTransaction { request, source, arrived_at, responder, .. } = transaction;
     let user = request.to().and_then(|to| Uri::parse(&to.uri)).map(|uri| uri.user).unwrap_or_default();
     let answer = match authenticate(node, &request, &user, arrived_at) {
+        Ok(agent) if !node.pool.serves(agent.cell) => node.leave_to_pool(&request, OtherPool(agent.cell)),
         Ok(agent) => match node.site_of_phone(&agent.agent_id, arrived_at) {
             Some(site) => {
                 info!(agent_id = %agent.agent_id, site, "sent a phone to another site");

@@ -20,6 +20,7 @@ use super::config::BrowserCodec;
 use super::connection::{Negotiated, negotiate};
 use super::phone::Owner;
 use super::{BrowserPhones, Command, registration, turn};
+use crate::node::pool::not_owned;
 
 const INSTANCE_ID_LEN_MAX: usize = 64;
 
@@ -66,6 +67,7 @@ impl PhoneApi {
         if let Some(phone) = self.0.registry.lock().by_agent.get(agent_id) {
             return Ok(phone.clone());
         }
+        node.admit_agent(agent_id).map_err(not_owned)?;
         if registration::phone_elsewhere(node, agent_id).is_some()
             || node.site_of_phone(agent_id, now).is_some()
         {
@@ -124,6 +126,17 @@ impl PhoneService for PhoneApi {
         Ok(Response::new(api::ConnectPhoneResponse { answer, ice_servers }))
     }
 
+    async fn locate_phones(
+        &self,
+        request: Request<api::LocatePhonesRequest>,
+    ) -> Result<Response<api::LocatePhonesResponse>, Status> {
+        let agent_id = AgentId::parse(&request.get_ref().agent_id)
+            .map_err(|error| status_of(InvalidArgument, "BAD_ID", format!("agent_id: {error}")))?;
+        let node = &self.0.context.node;
+        node.admit_agent(&agent_id).map_err(not_owned)?;
+        Ok(Response::new(api::LocatePhonesResponse { device_uris: node.phones_of(&agent_id) }))
+    }
+
     async fn connect_visitor(
         &self,
         request: Request<api::ConnectVisitorRequest>,
@@ -134,11 +147,13 @@ impl PhoneService for PhoneApi {
             self.refuse(InvalidArgument, "BAD_ADDRESS", "client_address: expected an IP address")
         })?;
         let button = FlowId::parse(&flow_id).ok().and_then(|flow_id| {
-            let limit = node.directory.read().flow(&flow_id, now)?.call_button.as_ref()?.call_limit();
-            Some((flow_id, limit))
+            let directory = node.directory.read();
+            let flow = directory.flow(&flow_id, now)?;
+            Some((flow_id, flow.company_id.clone(), flow.call_button.as_ref()?.call_limit()))
         });
-        let (flow_id, limit) =
+        let (flow_id, company_id, limit) =
             button.ok_or_else(|| self.refuse(NotFound, "NO_BUTTON", "there is no such button"))?;
+        node.admit_company(&company_id).map_err(not_owned)?;
         {
             let count_max = node.config.webrtc.connection_count_max;
             let mut registry = self.0.registry.lock();

@@ -5,4 +5,5 @@ mod contact_legs;
 pub(crate) mod cut_off;
 pub(crate) mod live_contacts;
 pub(crate) mod lost_call;
+pub(crate) mod media_pool;
 pub(crate) mod neighbours;
