@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use tonic::transport::Channel;
 use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_media_api::v1::campaign_call_service_client::CampaignCallServiceClient;
-use trunkline_model::vocabulary::NodeId;
+use trunkline_model::vocabulary::{Cell, NodeId};
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, channel_to};
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::cell_host::ServiceContext;
@@ -24,8 +24,16 @@ pub(crate) struct Context {
     host: ServiceContext,
     pub routing: OwnerClient,
     pub channels: OwnerClient,
-    /// The media nodes that have a lease, with their addresses.
-    nodes: Mutex<BTreeMap<NodeId, (String, MediaClient)>>,
+    /// The media nodes that have a lease.
+    nodes: Mutex<BTreeMap<NodeId, MediaNode>>,
+}
+
+struct MediaNode {
+    /// The epoch of its lease. A node changes its address and its cells only with a restart.
+    epoch: u64,
+    client: MediaClient,
+    /// The cells of its media pool. Empty for all, and until its first report.
+    cells: Vec<u32>,
 }
 
 impl Deref for Context {
@@ -61,19 +69,33 @@ impl Context {
             else {
                 continue;
             };
-            let kept = known.remove(&node_id).filter(|(address, _)| *address == lease.address).map(|it| it.1);
-            let client = kept.unwrap_or_else(|| {
-                MediaClient::new(channel_to(Identity::Media, &lease.address, DEADLINE_DEFAULT))
-            });
-            nodes.insert(node_id, (lease.address, client));
+            let node =
+                known.remove(&node_id).filter(|it| it.epoch == lease.epoch).unwrap_or_else(|| MediaNode {
+                    epoch: lease.epoch,
+                    client: MediaClient::new(channel_to(Identity::Media, &lease.address, DEADLINE_DEFAULT)),
+                    cells: Vec::new(),
+                });
+            nodes.insert(node_id, node);
         }
     }
 
-    pub fn nodes(&self) -> Vec<MediaClient> {
-        self.nodes.lock().values().map(|it| it.1.clone()).collect()
+    /// The nodes that may take the campaigns of a cell.
+    pub fn nodes(&self, cell: Cell) -> Vec<MediaClient> {
+        self.nodes.lock().values().filter(|it| serves(&it.cells, cell)).map(|it| it.client.clone()).collect()
+    }
+
+    pub fn note_cells(&self, node_id: &NodeId, epoch: u64, cells: &[u32]) {
+        if let Some(node) = self.nodes.lock().get_mut(node_id).filter(|it| it.epoch == epoch) {
+            cells.clone_into(&mut node.cells);
+        }
     }
 
     pub fn node(&self, node_id: &NodeId) -> Option<MediaClient> {
-        self.nodes.lock().get(node_id).map(|it| it.1.clone())
+        self.nodes.lock().get(node_id).map(|it| it.client.clone())
     }
+}
+
+/// Whether a media node that reports `cells` serves `cell`.
+pub(crate) fn serves(cells: &[u32], cell: Cell) -> bool {
+    cells.is_empty() || cells.contains(&cell.0)
 }

@@ -7,10 +7,10 @@ use futures::future::join_all;
 use tokio::time::{Instant, sleep_until, timeout};
 use trunkline_dialler_rules::{Constraint, NodeReport, POLL_MS, PoolReport};
 use trunkline_media_api::v1::{CampaignPool, DescribePoolsRequest};
-use trunkline_model::vocabulary::Epoch;
+use trunkline_model::vocabulary::{Cell, Epoch};
 use trunkline_runtime::telemetry::names;
 
-use crate::context::MediaClient;
+use crate::context::{Context, MediaClient, serves};
 use crate::port::Port;
 
 /// A node that does not report in this time is left out of the tick.
@@ -32,10 +32,15 @@ pub(crate) async fn run(port: Port) {
                 context.find_nodes().await;
             }
             nodes.extend(
-                join_all(context.nodes().into_iter().map(|it| Box::pin(report(it))))
-                    .await
-                    .into_iter()
-                    .flatten(),
+                join_all(
+                    context
+                        .nodes(port.cell())
+                        .into_iter()
+                        .map(|it| Box::pin(report(context, port.cell(), it))),
+                )
+                .await
+                .into_iter()
+                .flatten(),
             );
         }
         let ticked = owner.run(move |it| {
@@ -58,8 +63,8 @@ pub(crate) async fn run(port: Port) {
     }
 }
 
-/// The report of a node that takes calls.
-async fn report(mut node: MediaClient) -> Option<NodeReport> {
+/// The report of a node that takes calls of a cell.
+async fn report(context: &Context, cell: Cell, mut node: MediaClient) -> Option<NodeReport> {
     let answer =
         timeout(REPORT_TIME_MAX, node.describe_pools(DescribePoolsRequest {})).await.ok()?.ok()?.into_inner();
     let pool =
@@ -79,5 +84,6 @@ async fn report(mut node: MediaClient) -> Option<NodeReport> {
         paused_trunk_ids: answer.paused_trunk_ids.iter().filter_map(|it| it.parse().ok()).collect(),
         pools: answer.pools.into_iter().filter_map(pool).collect(),
     };
-    answer.takes_calls.then_some(report)
+    context.note_cells(&report.node_id, answer.media_epoch, &answer.cells);
+    (answer.takes_calls && serves(&answer.cells, cell)).then_some(report)
 }
