@@ -27,7 +27,7 @@ impl Upstreams {
             let request = request.clone();
             async move { InboxServiceClient::new(channel).receive_provider_webhook(request).await }
         };
-        let asked = Box::pin(self.channels().await?.ask(&request.inbox_id, attempt, self.time_max));
+        let asked = Box::pin(self.channels().await?.ask(None, &request.inbox_id, attempt, self.time_max));
         let asked = deadline::timeout(self.time_max(true), asked).await;
         asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
     }

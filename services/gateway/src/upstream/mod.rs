@@ -31,7 +31,7 @@ use trunkline_directory_api::v1::{
 };
 use trunkline_media_api::v1::phone_service_client::PhoneServiceClient;
 use trunkline_media_api::v1::{ConnectVisitorRequest, ConnectVisitorResponse};
-use trunkline_model::vocabulary::{AgentId, Cell, CompanyId};
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, FlowId};
 use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_reporting_api::v1::{GetReportRequest, GetReportResponse};
 use trunkline_routing_api::v1::{ListQueuesRequest, WatchQueuesRequest};
@@ -143,6 +143,11 @@ impl Upstreams {
         company.or_else(|| Some(directory.last_agent(&AgentId::parse(agent_id).ok()?, now)?.cell))
     }
 
+    /// As [`Self::cell_of`]. A cluster of one cell has no media pools to choose from.
+    fn media_cell(&self, company_id: &str, agent_id: &str) -> Option<Cell> {
+        self.cell_of(company_id, agent_id).filter(|_| self.platform.log.cell_count() > 1)
+    }
+
     /// Asks routing about the queues of all cells, on behalf of a client.
     fn queue_client(&self, traceparent: &str, key: Option<&HeaderValue>) -> Result<QueueClient, Status> {
         let mut request = Request::new(());
@@ -164,7 +169,8 @@ impl Upstreams {
     {
         let time_max = self.time_max(route.long_running);
         if route.service == Service::Media {
-            return self.media.ask(&subject(message), attempt, time_max).await;
+            let cell = self.media_cell(&text(message, "company_id"), &text(message, "agent_id"));
+            return self.media.ask(cell, &subject(message), attempt, time_max).await;
         }
         if !self.services.contains_key(&route.service) {
             if route.rpc.is_server_streaming() {
@@ -344,8 +350,20 @@ impl Upstreams {
             let request = Request::new(visitor.clone());
             async move { PhoneServiceClient::new(channel).connect_visitor(request).await }
         };
+        let company_id = FlowId::parse(&visitor.flow_id).ok().and_then(|it| {
+            Some(
+                self.directory
+                    .read()
+                    .directory()
+                    .flow(&it, self.platform.clock.now())?
+                    .company_id
+                    .to_string(),
+            )
+        });
+        let cell = self.media_cell(&company_id.unwrap_or_default(), "");
         let asked =
-            deadline::timeout(self.time_max, self.media.ask(&visitor.flow_id, ask, self.time_max)).await;
+            deadline::timeout(self.time_max, self.media.ask(cell, &visitor.flow_id, ask, self.time_max))
+                .await;
         asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
     }
 

@@ -24,7 +24,7 @@ impl Upstreams {
             let client = VisitorServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);
             call(client, request.clone())
         };
-        let asked = Box::pin(self.channels().await?.ask("", attempt, self.time_max));
+        let asked = Box::pin(self.channels().await?.ask(None, "", attempt, self.time_max));
         let asked = deadline::timeout(self.time_max(true), asked).await;
         asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
     }
