@@ -17,6 +17,7 @@ use trunkline_runtime::grpc::DEADLINE_DEFAULT;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owner_client::OwnerChannel;
 
+use super::media_pools::MediaPools;
 use crate::endpoints::Target;
 use crate::key::Key;
 use crate::live::span;
@@ -177,16 +178,19 @@ async fn show(cluster: &ClusterArgs, json: bool) -> Result<(), Failure> {
     let asked = ListLeasesRequest { stale_ok: true };
     let leases = group.client(ASK_TIME_MAX).list_leases(asked).await;
     let leases = leases.map_err(|status| group.failure("ask which media nodes there are", &status))?.leases;
-    let nodes = leases.into_iter().filter(|it| it.resource.starts_with("media/"));
+    let nodes = leases.iter().filter(|it| it.resource.starts_with("media/"));
     let ask = |address: String| async move { describe_node(&address, NODE_TIME_MAX).await };
-    let told = join_all(nodes.map(|it| ask(it.address))).await;
+    let told = join_all(nodes.map(|it| ask(it.address.clone()))).await;
     let silent_count = told.iter().filter(|it| it.is_none()).count();
     let nodes: Vec<_> = told.into_iter().flatten().collect();
     let rows = rows(&traffic, &nodes, &voters_by_site(&group).await);
+    let pools = MediaPools::new(&nodes, &leases);
     if json {
-        println!("{}", as_json(&rows, &traffic, silent_count));
+        let mut shown = as_json(&rows, &traffic, silent_count);
+        pools.add_to(&mut shown);
+        println!("{shown}");
     } else {
-        print!("{}", as_text(&rows, &traffic, silent_count));
+        print!("{}{}", as_text(&rows, &traffic, silent_count), pools.text());
     }
     Ok(())
 }
