@@ -77,6 +77,8 @@ enum Bench {
     Asterisk(call::asterisk::Options),
     /// The work of each process and the cost of a call in many cells, with one process of each service and with two.
     Cells(call::cells::Options),
+    /// The cost of a call at one media node while other nodes are busy, in one pool and in four.
+    Pools(call::pools::Options),
     /// Reservations of three voters, beside compare-and-swap of three etcd members on the same disk.
     Raft(raft::Options),
     /// Three voters of agent-state with very many agents: memory, snapshots, restarts and reservations.
@@ -137,6 +139,7 @@ fn run(name: &str, bench: Bench, paths: &Paths) -> Result<ExitCode, AnyError> {
         Bench::Call => interruptible(call::run(call::Kind::Call, paths, verdict))?,
         Bench::Assign => interruptible(call::run(call::Kind::Assign, paths, verdict))?,
         Bench::Asterisk(options) => interruptible(call::asterisk::run(&options, paths, verdict))?,
+        Bench::Pools(options) => interruptible(call::pools::run(&options, paths, verdict))?,
         Bench::Cells(options) => interruptible(call::cells::run(&options, paths, verdict))?,
         Bench::Raft(options) => interruptible(raft::run(&options, paths, verdict))?,
         Bench::Agents(options) => interruptible(raft::crowd::run(&options, paths, verdict))?,

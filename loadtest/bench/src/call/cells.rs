@@ -104,7 +104,8 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
     let cluster = start(&paths.dir.join("one"), &program, shape, standby_count).await?.hold();
     let stage = staff(&cluster, (cell_count, 1), agent_count).await?;
     let one_cell = cost(&cluster, &stage, case, "one-").await?;
-    check_answered(stage, case, 1)?;
+    let placed = case.call_count + case.call_count / 2;
+    check_answered(stage, placed)?;
     cluster.down().await?;
     let mut report = |name: String, ours: &Cost, work_ratio, spread_ms, mut bars: Vec<Bar>| {
         let cost_ratio = ratio(ours.cpu_ms_per_call, one_cell.cpu_ms_per_call);
@@ -139,7 +140,7 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
         });
         report(name(cell_count, process_count), &ours, work.into(), Some(spread_ms), bars.into());
     }
-    check_answered(stage, case, 1 + options.processes.len())?;
+    check_answered(stage, placed * (1 + options.processes.len()))?;
     cluster.down().await
 }
 
@@ -150,12 +151,17 @@ impl Cost {
     }
 }
 
-fn ratio(part: f64, whole: f64) -> f64 {
+pub(super) fn ratio(part: f64, whole: f64) -> f64 {
     (part / whole * 100.0).round() / 100.0
 }
 
 /// Starts a cluster of one cell.
-async fn start(dir: &Path, program: &Path, shape: Shape, standby_count: usize) -> Result<Cluster, Failure> {
+pub(super) async fn start(
+    dir: &Path,
+    program: &Path,
+    shape: Shape,
+    standby_count: usize,
+) -> Result<Cluster, Failure> {
     clear(dir)?;
     let mut cluster = Cluster::make(&dir.join("data"), program, shape).await?;
     cluster
@@ -185,7 +191,11 @@ fn with_processes(cluster: &Cluster, count: usize) -> Result<Cluster, Failure> {
 }
 
 /// Defines the companies and their agents, and makes the agents ready. `counts` are those of companies and of cells.
-async fn staff(cluster: &Cluster, counts: (usize, usize), agent_count: usize) -> Result<Stage, Failure> {
+pub(super) async fn staff(
+    cluster: &Cluster,
+    counts: (usize, usize),
+    agent_count: usize,
+) -> Result<Stage, Failure> {
     let dir = cluster.dir.parent().unwrap_or(&cluster.dir).to_owned();
     let sizes =
         (0..agent_count).step_by(REVISION_AGENT_COUNT).map(|it| agent_count.min(it + REVISION_AGENT_COUNT));
@@ -197,7 +207,7 @@ async fn staff(cluster: &Cluster, counts: (usize, usize), agent_count: usize) ->
 }
 
 /// The number of a company, from the range reserved for fiction.
-fn dialled(company: usize) -> String {
+pub(super) fn dialled(company: usize) -> String {
     format!("4930231255{company:02}")
 }
 
@@ -286,9 +296,8 @@ async fn sign_out_cost(
     Ok(idle_ms_per_s.iter().map(cost).collect())
 }
 
-/// Checks that agents have answered 99 % of the calls of `case_count` cases.
-fn check_answered(stage: Stage, case: Case, case_count: usize) -> Result<(), Failure> {
-    let placed = case_count * (case.call_count + case.call_count / 2);
+/// Checks that agents have answered 99 % of the calls.
+pub(super) fn check_answered(stage: Stage, placed: usize) -> Result<(), Failure> {
     let answered = stage.phones.close()?.iter().filter(|it| it.acked_at > 0).count();
     say(&format!("agents answered {answered} of {placed} calls"));
     match answered * 100 >= placed * 99 {

@@ -12,6 +12,7 @@ mod cast;
 pub mod cells;
 mod hops;
 mod phones;
+pub mod pools;
 mod records;
 mod report;
 mod usage;
