@@ -1,5 +1,8 @@
 //! Two sites: this node, and another one that says that it has taken calls for long.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
 use super::registration::Phone;
 use crate::support;
 
@@ -14,7 +17,11 @@ use trunkline_media_api::v1::*;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 
-struct South;
+#[derive(Default)]
+pub(super) struct South {
+    pub cells: Vec<u32>,
+    pub asked_count: Arc<AtomicUsize>,
+}
 
 #[tonic::async_trait]
 impl MediaService for South {
@@ -22,8 +29,15 @@ impl MediaService for South {
         &self,
         _: Request<DescribeNodeRequest>,
     ) -> Result<Response<DescribeNodeResponse>, Status> {
+        self.asked_count.fetch_add(1, Ordering::AcqRel);
         let (site, up_ms) = ("south".to_owned(), 3_600_000);
-        Ok(Response::new(DescribeNodeResponse { site, takes_calls: true, up_ms, ..Default::default() }))
+        Ok(Response::new(DescribeNodeResponse {
+            site,
+            takes_calls: true,
+            up_ms,
+            cells: self.cells.clone(),
+            ..Default::default()
+        }))
     }
 
     async fn offer_contact(
@@ -48,7 +62,19 @@ impl MediaService for South {
     }
 }
 
-async fn all_to(world: &World, site: &str) {
+impl South {
+    /// Its address and its server.
+    pub async fn serve(self) -> (String, tokio::task::AbortHandle) {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap().to_string();
+        let server = tonic::transport::Server::builder()
+            .add_service(MediaServiceServer::new(self))
+            .serve_with_incoming(TcpListenerStream::new(listener));
+        (address, tokio::spawn(server).abort_handle())
+    }
+}
+
+pub(super) async fn all_to(world: &World, site: &str) {
     let share = SiteShare { site: site.to_owned(), percent: 100 };
     let fact = DirectoryFact::TrafficMoved {
         shares: vec![share],
@@ -72,12 +98,7 @@ async fn called(node: &Node, caller: &str, name: &str) -> (Option<u16>, Option<S
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_and_phones_of_another_site_are_left_to_it_while_it_takes_calls() {
     let world = World::new().await;
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = listener.local_addr().unwrap().to_string();
-    let server = tonic::transport::Server::builder()
-        .add_service(MediaServiceServer::new(South))
-        .serve_with_incoming(TcpListenerStream::new(listener));
-    let south = tokio::spawn(server);
+    let (address, south) = South::default().serve().await;
     let lease = LeaseView {
         resource: "media/nod_south".into(),
         holder: "nod_south".into(),

@@ -103,13 +103,19 @@ impl Node {
 
 impl World {
     pub async fn new() -> Self {
+        Self::with_cells(1).await
+    }
+
+    /// Its company and its agent are in cell 0.
+    pub async fn with_cells(cell_count: u32) -> Self {
         let dir = tempfile::tempdir().unwrap();
         std::fs::create_dir_all(dir.path().join("prompts")).unwrap();
         std::fs::create_dir_all(dir.path().join("moh")).unwrap();
         write_tone(&dir.path().join("prompts/hello.wav"), 200);
         write_tone(&dir.path().join("prompts/closed.wav"), 100);
         write_tone(&dir.path().join("moh/tune.wav"), 1_000);
-        let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.path().join("log"), "test", 1)).unwrap();
+        let (log, _) =
+            EmbeddedLog::open(EmbeddedOptions::new(dir.path().join("log"), "test", cell_count)).unwrap();
         let log: SharedLog = Arc::new(log);
         apply_directory(&log).await;
         let (agent_state, address) = FakeAgentState::start(log.clone()).await;
@@ -252,7 +258,16 @@ impl World {
         what: &str,
         wanted: impl Fn(&[Recorded<ContactFact>]) -> bool,
     ) -> Vec<Recorded<ContactFact>> {
-        let mut reader = FactReader::<ContactFact>::open(&self.log, Cell(0), ReadFrom::Start).await.unwrap();
+        self.facts_in(Cell(0), what, wanted).await
+    }
+
+    pub async fn facts_in(
+        &self,
+        cell: Cell,
+        what: &str,
+        wanted: impl Fn(&[Recorded<ContactFact>]) -> bool,
+    ) -> Vec<Recorded<ContactFact>> {
+        let mut reader = FactReader::<ContactFact>::open(&self.log, cell, ReadFrom::Start).await.unwrap();
         let mut facts = Vec::new();
         let read = async {
             while !wanted(&facts) {
