@@ -86,7 +86,7 @@ def pods(things):
 def check_pods(where, things):
     """What Pod Security calls restricted, and what keeps calls up while pods come and go."""
     for name, thing, spec in pods(things):
-        media = name.endswith("-media")
+        media = name.endswith(("-media", "-media-east"))
         at = f"{where}: {thing['kind']} {name}"
         check(spec["automountServiceAccountToken"] is False, f"{at} has a token of the cluster")
         check(spec["securityContext"]["runAsNonRoot"] and spec["securityContext"]["runAsUser"] > 0, f"{at} runs as root")
@@ -360,6 +360,21 @@ def check_sites(chart: str) -> None:
         check(("media.site=" in json.dumps(render(chart, values))) == sites, f"{values}: zones should be sites: {sites}")
 
 
+def check_pools(chart: str, program: str) -> None:
+    """A pool has its own pods, cells and DNS name, and is scraped once. Adding it restarts no other pod."""
+    values, pool = "one-node-values.yaml", "cells=4,media.pools.east.cells={2,3},media.pools.east.replicas=3"
+    check_topology(chart, Path(chart, "ci", values), program, "--set", f"{pool},media.cells={{0,1}}")
+    before, after = (
+        {(it["kind"], it["metadata"]["name"]): it.get("spec", {}) for it in render(chart, values, "--set", more)} for more in ("cells=4", pool)
+    )
+    check(before["StatefulSet", "trunkline-media"] == after["StatefulSet", "trunkline-media"], "a pool changes the other media nodes")
+    nodes, service = after["StatefulSet", "trunkline-media-east"], after["Service", "trunkline-media-east"]
+    arguments, labels = nodes["template"]["spec"]["containers"][0]["args"], nodes["template"]["metadata"]["labels"]
+    check(nodes["replicas"] == 3 and "--set=media.cells=2,3" in arguments, f"the pool's nodes have {arguments}")
+    check(service["selector"] == nodes["selector"]["matchLabels"] == labels and "east" in labels.values(), f"the pool's pods have {labels}")
+    check("ops" not in [port["name"] for port in service["ports"]], "the pool's nodes are scraped twice")
+
+
 def check_turn(chart: str) -> None:
     """coturn relays only to the media nodes' port for browsers, and only media has its secret."""
     values = "turn.mediaNetworks={10.1.77.9/20},media.ports.webrtc=7700,networkPolicy.enabled=false"
@@ -399,7 +414,7 @@ process: ops_listen grpc_ip drain_ms_max
 agent_state: cluster advertise peers site
 channels: place s3_endpoint s3_region s3_access_key_id s3_secret_access_key
 gateway: http_listen
-media: site sip_listen advertised_ip rtp_ip trunks drain_ms
+media: site cells sip_listen advertised_ip rtp_ip trunks drain_ms
 media.plane: port_min port_max prompt_dir music_dir
 media.sip_tls: listen certificate key
 media.webrtc: listen
@@ -463,6 +478,7 @@ def main(chart, program):
     check_jobs(chart)
     check_load(chart)
     check_sites(chart)
+    check_pools(chart, program)
     check_turn(chart)
     check_alerts(chart)
     check_reference(chart)

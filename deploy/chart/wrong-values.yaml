@@ -70,3 +70,7 @@
 - {values: {turn: {host: turn.example.com, tlsSecret: a}}, says: "turn.secret: name a Secret"}
 - {values: {turn: {host: turn.example.com, tlsSecret: a, secret: b}}, says: "turn.mediaNetworks: name the networks"}
 - {values: {turn: {mediaNetworks: [10.0.0.1]}}, says: "turn.mediaNetworks: `10.0.0.1` is no network"}
+- {values: {cells: 3, media: {cells: [0], pools: {east: {cells: [2], replicas: 2}}}}, says: "media.cells: no media node serves cell 1"}
+- {values: {cells: 2, media: {pools: {east: {cells: [2], replicas: 2}}}}, says: "media.pools.east.cells: there is no cell 2"}
+- {values: {media: {pools: {East: {cells: [0], replicas: 2}}}}, says: "media.pools.East: expected a name"}
+- {values: {media: {replicas: 1, advertised: {a: 203.0.113.1}, pools: {east: {cells: [0], replicas: 2}}}}, says: "names only 1 machines for 3 nodes"}

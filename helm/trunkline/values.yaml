@@ -158,6 +158,8 @@ agentState:
 # Media nodes, one a machine at most. Callers and phones reach them at the addresses of their machines.
 media:
   replicas: 2
+  cells: []                # the cells that these replicas serve; all when empty
+  pools: {}                # further nodes for some cells, as east: {cells: [2, 3], replicas: 2, nodeSelector: {}}
   hostNetwork: true
   advertised: {}           # node name: the address that peers are told, where it is not the node's own
   trunks: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]   # where callers may come from; others hear 403

@@ -90,6 +90,29 @@
 {{- if and $media.advertised (not $media.autoscaling.enabled) (gt (int $media.replicas) (len $media.advertised)) }}
 {{- fail (printf "media.replicas: media.advertised names only %d machines" (len $media.advertised)) }}
 {{- end }}
+{{- $cellsOf := dict "media.cells" $media.cells }}
+{{- $nodeCount := int (ternary $media.autoscaling.max $media.replicas $media.autoscaling.enabled) }}
+{{- range $name, $pool := $media.pools }}
+{{- /* The Service `-media-pods` is the load Job's. */}}
+{{- if or (eq $name "pods") (not (regexMatch "^[a-z][a-z0-9]{0,8}$" $name)) }}
+{{- fail (printf "media.pools.%s: expected a name of at most 9 small letters and digits that begins with a letter, and not `pods`" $name) }}
+{{- end }}
+{{- $_ := set $cellsOf (printf "media.pools.%s.cells" $name) $pool.cells }}
+{{- $nodeCount = add $nodeCount $pool.replicas }}
+{{- end }}
+{{- if and $media.advertised (gt (int $nodeCount) (len $media.advertised)) }}
+{{- fail (printf "media.pools: media.advertised names only %d machines for %d nodes" (len $media.advertised) $nodeCount) }}
+{{- end }}
+{{- $unserved := until (int .Values.cells) }}
+{{- range $key, $cells := $cellsOf }}
+{{- range $cells }}
+{{- if ge (int .) (int $.Values.cells) }}{{ fail (printf "%s: there is no cell %v: `cells` is %v, and they count from 0" $key . $.Values.cells) }}{{ end }}
+{{- $unserved = without $unserved (int .) }}
+{{- end }}
+{{- end }}
+{{- if and $media.cells $unserved }}
+{{- fail (printf "media.cells: no media node serves cell %v: add it here or to one of media.pools" (first $unserved)) }}
+{{- end }}
 {{- if and .Values.load.enabled (not .Values.load.keySecret) }}
 {{- fail "load.keySecret: name a Secret whose entry `key` is an operator's API key" }}
 {{- end }}

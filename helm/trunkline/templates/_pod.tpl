@@ -9,6 +9,7 @@ The pod of a service. Of the dictionary:
   tag, host        another image tag; whether it is on the network of its machine
   single, apart    that there is one pod of it; that each has a machine of its own
   zones            that they must be spread evenly over the zones
+  among            a label expression for the pods of the service that are spread over the zones together
   nodes            the machines it may run on, as keys of their addresses
 */}}
 {{- define "trunkline.pod" -}}
@@ -49,7 +50,7 @@ spec:
   - topologyKey: topology.kubernetes.io/zone
     maxSkew: 1
     whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (default false .zones) }}
-    labelSelector: {matchLabels: {{ include "trunkline.selector" (list $root .service) }}}
+    labelSelector: {matchLabels: {{ include "trunkline.selector" (list $root .service) }}{{ with .among }}, matchExpressions: [{{ . }}]{{ end }}}
   {{- if not .apart }}
   # Two of a kind on one machine would be lost together. Machines that take no pods do not count.
   - topologyKey: kubernetes.io/hostname
