@@ -188,7 +188,7 @@ fn form(type_name: &str) -> Option<&'static str> {
         "IpAddr" | "Ipv6Addr" => "IP address",
         "bool" => "`true` or `false`",
         "PathBuf" => "path",
-        "Vec<String>" | "Vec<PathBuf>" | "Vec<SocketAddr>" => "list",
+        "Vec<String>" | "Vec<PathBuf>" | "Vec<SocketAddr>" | "Vec<u32>" => "list",
         "BTreeMap<String, String>" => "table",
         number if number.starts_with(['u', 'i']) => "number",
         _ => "text",
