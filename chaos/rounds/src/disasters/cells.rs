@@ -16,7 +16,7 @@ pub const PROCESS_COUNT: usize = 4;
 const CELL_COUNT: usize = 8;
 const TALK_TIME: Duration = Duration::from_secs(2);
 
-fn dialled(cell: usize) -> String {
+pub fn dialled(cell: usize) -> String {
     format!("+49302312561{cell}")
 }
 
@@ -42,7 +42,8 @@ fn document() -> String {
     DOCUMENT.replacen("api_keys:", &format!("    cell: 5\n{companies}api_keys:"), 1) + &agents
 }
 
-pub async fn kill_each_process(stage: &mut Stage) -> Result<Value, Failure> {
+/// Adds the cells with their companies, makes their agents ready, and starts all processes.
+pub async fn add_cells(stage: &mut Stage) -> Result<(), Failure> {
     stage
         .trunkline
         .demand(&["topics", "create", "--replicas", "1", "--cells", &CELL_COUNT.to_string()])
@@ -56,13 +57,23 @@ pub async fn kill_each_process(stage: &mut Stage) -> Result<Value, Failure> {
     }
     stage.sign_in(true).await?;
     stage.cluster.up().await?;
-    spread(&stage.cluster, CELL_COUNT, 1).await?;
+    spread(&stage.cluster, CELL_COUNT, 1).await
+}
 
+pub async fn kill_each_process(stage: &mut Stage) -> Result<Value, Failure> {
+    add_cells(stage).await?;
     let (over, refused_count) = (Cell::new(false), Cell::new(0));
     let callers = try_join_all((0..CELL_COUNT).map(|cell| call_until(stage, cell, &over, &refused_count)));
     let kills = async { Box::pin(kill_in_turn(stage)).await.map(|()| over.set(true)) };
     let (call_counts, ()) = try_join(callers, kills).await?;
+    check_counted_once(stage, &call_counts).await?;
+    Ok(
+        json!({"calls_by_cell": call_counts, "invoices_refused": refused_count.get(), "explained": stage.verify().await?}),
+    )
+}
 
+/// Checks the report and the invoice of each cell's company against the number of its calls.
+pub async fn check_counted_once(stage: &mut Stage, call_counts: &[usize]) -> Result<(), Failure> {
     let operator = stage.cluster.rest(OPERATOR_KEY);
     for (cell, count) in call_counts.iter().enumerate() {
         until("each call once in the report and on the invoice", async || {
@@ -78,9 +89,7 @@ pub async fn kill_each_process(stage: &mut Stage) -> Result<Value, Failure> {
         .await?;
     }
     stage.call_count += call_counts.iter().sum::<usize>();
-    Ok(
-        json!({"calls_by_cell": call_counts, "invoices_refused": refused_count.get(), "explained": stage.verify().await?}),
-    )
+    Ok(())
 }
 
 /// The second and the fourth process of each service also lose their disks.

@@ -1,5 +1,5 @@
 //! The disaster rounds. Each follows a runbook in `docs/runbooks` with the commands that stand there, and ends with a call that
-//! must be billed and with `trunkline verify`. The rounds of [`owners`] and [`cells`] need no runbook: the services recover by themselves.
+//! must be billed and with `trunkline verify`. The rounds of [`owners`], [`cells`] and [`media_pools`] need no runbook: the services recover by themselves.
 //!
 //! The rounds on Kafka share a cluster, so that a later one begins with what an earlier one recovered. Those that need a key
 //! store share another.
@@ -7,6 +7,7 @@
 mod cells;
 mod kafka;
 mod key_store;
+mod media_pools;
 mod one_process;
 mod owners;
 mod stage;
@@ -44,6 +45,7 @@ enum Disaster {
     Dialler,
     Channels,
     Cells,
+    MediaPools,
 }
 
 impl Disaster {
@@ -70,13 +72,14 @@ impl Disaster {
                 Box::pin(owners::play(stage, leads)).await
             }
             Self::Cells => Box::pin(cells::kill_each_process(stage)).await,
+            Self::MediaPools => Box::pin(media_pools::kill_nodes(stage)).await,
             Self::Channels => Box::pin(owners::play(stage, Messages::default())).await,
         }
     }
 }
 
 /// `break-channels` is the last, because it leaves a contact open.
-pub const ROUNDS: [Round; 12] = [
+pub const ROUNDS: [Round; 13] = [
     Round {
         name: "restore-backup",
         what: "back up during a call, lose the data directory, recover",
@@ -94,6 +97,12 @@ pub const ROUNDS: [Round; 12] = [
         what: "kill -9 each of four processes of routing, billing and reporting while eight cells take calls",
         length: Length::Long,
         disaster: Disaster::Cells,
+    },
+    Round {
+        name: "kill-pooled-media",
+        what: "split the media nodes into two pools, and kill -9 three of them during calls",
+        length: Length::Long,
+        disaster: Disaster::MediaPools,
     },
     Round {
         name: "lose-voters",
@@ -168,12 +177,20 @@ pub async fn play(names: &[String], dir: &Path, program: &Path) -> Result<Vec<Ou
     for round in ROUNDS.iter().filter(|it| it.chosen(names)) {
         eprintln!("chaos: {}: {}", round.name, round.what);
         let (began, disaster) = (Instant::now(), round.disaster);
-        let alone = matches!(disaster, Disaster::DataDirectory | Disaster::FullDisk | Disaster::Cells);
+        let alone = matches!(
+            disaster,
+            Disaster::DataDirectory | Disaster::FullDisk | Disaster::Cells | Disaster::MediaPools
+        );
         let mut stage = match on_kafka.take().filter(|it| it.carrier.is_some() == disaster.needs_key_store())
         {
             Some(stage) if !alone => stage,
             _ if disaster == Disaster::Cells => {
-                Box::pin(Stage::with_processes(&dir.join(round.name), program, cells::PROCESS_COUNT)).await?
+                Box::pin(Stage::with_processes(&dir.join(round.name), program, cells::PROCESS_COUNT, 1))
+                    .await?
+            }
+            _ if disaster == Disaster::MediaPools => {
+                Box::pin(Stage::with_processes(&dir.join(round.name), program, 1, media_pools::NODE_COUNT))
+                    .await?
             }
             _ if alone => {
                 Stage::one_process(&dir.join(round.name), program, disaster == Disaster::FullDisk).await?

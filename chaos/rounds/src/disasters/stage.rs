@@ -146,10 +146,15 @@ impl Stage {
         Self::open(cluster, data, Some(carrier)).await
     }
 
-    /// One voter, one broker, and so many processes of each of [`CELL_OWNERS`]. Only the first of each runs.
-    pub async fn with_processes(dir: &Path, program: &Path, count: usize) -> Result<Self, Failure> {
+    /// One voter, one broker, `media` media nodes, and `count` processes of each of [`CELL_OWNERS`]. Only the first of each runs.
+    pub async fn with_processes(
+        dir: &Path,
+        program: &Path,
+        count: usize,
+        media: usize,
+    ) -> Result<Self, Failure> {
         clear(dir)?;
-        let shape = Shape { voters: 1, media: 1, routing: 1, ..Shape::default() };
+        let shape = Shape { voters: 1, media, routing: 1, ..Shape::default() };
         let first = Cluster::make(&dir.join("data"), program, shape).await?.hold();
         first.up().await?;
         let mut cluster = Cluster::clone(&first);
