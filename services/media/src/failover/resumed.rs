@@ -10,7 +10,7 @@ use crate::call::fact_stream::FactStream;
 use crate::call::trace::Trace;
 use crate::call::{CallStart, CallerId};
 use crate::node::Node;
-use crate::node::directory::service_without_flow;
+use crate::node::directory::{number_of, service_without_flow};
 
 /// Resumes a contact after its last fact. Its flow and queue may be retired: it entered through them, and the promise still
 /// holds. `None` when the contact was a call, see `lost_calls.rs`.
@@ -22,6 +22,8 @@ pub(crate) fn resume(
 ) -> Option<CallStart> {
     let kept = live.kept().cloned()?;
     let (service, shown_as) = service_of(node, kept.flow_id.as_ref(), &kept.queue_id, at)?;
+    // A scheduled callback has no dialled number to show.
+    let own_number = live.dialled.clone().or_else(|| number_of_queue(node, &kept.queue_id, at));
     let PendingCallback { visit, enqueued_at, promise, promised_at, called_count, missed_count, .. } = kept;
     let caller_number = Some(promise.number.clone());
     let resumed = ResumedCallback {
@@ -36,7 +38,15 @@ pub(crate) fn resume(
         missed_count,
     };
     let first = Input::Resumed(Box::new(resumed));
-    Some(behind(node, contact_id, live, first, (caller_number, shown_as)))
+    let mut start = behind(node, contact_id, live, first, (caller_number, shown_as));
+    start.caller_id.dialled = own_number;
+    Some(start)
+}
+
+fn number_of_queue(node: &Node, queue_id: &QueueId, at: Timestamp) -> Option<PhoneNumber> {
+    let directory = node.directory.read();
+    let queue = directory.last_queue(queue_id, at)?;
+    number_of(&directory, directory.last_company(&queue.company_id, at)?, queue, at)
 }
 
 /// The last definitions of the flow and the queue that a contact came through, and the name that agents' phones show.

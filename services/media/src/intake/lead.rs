@@ -12,7 +12,6 @@ use trunkline_model::vocabulary::{
     PhoneNumber, QueueId, Timestamp, TrunkId,
 };
 
-use super::opening::number_of;
 use crate::call::campaign::CampaignLink;
 use crate::call::fact_stream::FactStream;
 use crate::call::open_lines::OpenLines;
@@ -20,7 +19,7 @@ use crate::call::trace::Trace;
 use crate::call::{self, CallStart, CallerId};
 use crate::leg::LeadRoute;
 use crate::node::Node;
-use crate::node::directory::service_without_flow;
+use crate::node::directory::{number_of, service_without_flow};
 
 /// The most characters of a subject, which goes into a fact and a SIP header.
 const SUBJECT_LEN_MAX: usize = 200;

@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use tokio::sync::oneshot;
-use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{GatedCall, Input, OpenedContact, OtherPool};
+use trunkline_model::facts::About;
 use trunkline_model::facts::campaigns::CallStage;
-use trunkline_model::facts::{About, Company, Queue};
 use trunkline_model::vocabulary::{
     AgentId, CallbackTerms, Channel, CompanyId, ContactId, Owner, PhoneNumber, Promise, QueueId, Timestamp,
 };
@@ -16,7 +15,7 @@ use crate::call::trace::Trace;
 use crate::call::{self, CallStart, CallerId, Role};
 use crate::leg::Leg;
 use crate::node::Node;
-use crate::node::directory::service_without_flow;
+use crate::node::directory::{number_of, service_without_flow};
 use crate::node::gate::{GateQuery, NotPermitted};
 use crate::node::inbox::{CallMessage, ContactAction, ask};
 
@@ -68,18 +67,6 @@ pub(crate) enum NotOpened {
     NotPermitted(#[from] NotPermitted),
     #[error(transparent)]
     OtherPool(#[from] OtherPool),
-}
-
-/// The number that a called person sees: the company's first number that leads to the queue, else its first number.
-pub(super) fn number_of(
-    directory: &Directory,
-    company: &Company,
-    queue: &Queue,
-    at: Timestamp,
-) -> Option<PhoneNumber> {
-    let mut ours: Vec<_> = directory.numbers(at).filter(|it| it.company_id == company.company_id).collect();
-    ours.sort_by_key(|it| directory.flow(&it.flow_id, at).is_none_or(|flow| flow.queue_id != queue.queue_id));
-    ours.first().map(|it| it.number.clone())
 }
 
 impl Node {

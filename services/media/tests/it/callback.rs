@@ -116,6 +116,31 @@ async fn who_asked_for_it_is_called_back_and_hears_the_agent_who_waited() {
     node.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_scheduled_callback_shows_the_company_s_number_after_a_restart() {
+    let world = World::new().await;
+    let carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    define_callback(&world, &carrier).await;
+    let mut node = world.start(world.config()).await;
+    let request = ScheduleCallbackRequest {
+        company_id: "cmp_acme".to_owned(),
+        queue_id: "que_sales".to_owned(),
+        number: format!("+{CALLER}"),
+        author: "crm".to_owned(),
+        ..ScheduleCallbackRequest::default()
+    };
+    node.desk.schedule_callback(request).await.unwrap();
+    visit(&world, 1).await;
+    node.stop().await;
+
+    let mut node = world.start(world.config()).await;
+    let (contact_id, phone) = (visit(&world, 2).await.0, phone(&world, &node).await);
+    let ringing = offer_in_visit(2, &world, &mut node, &phone, &contact_id).await;
+    let _agent = phone.pick_up(&ringing, Rtp::new()).await;
+    let called = carrier.request(Method::Invite).await;
+    assert!(called.value("from").unwrap().starts_with(&format!("<sip:+{SALES}@")), "{called:?}");
+}
+
 /// A promise to a caller is kept by the node that takes this node's place.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_promise_outlives_the_node_that_gave_it() {
