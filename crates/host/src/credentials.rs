@@ -64,11 +64,12 @@ impl Caller {
 }
 
 /// The directory, as the gateway folds it.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Credentials {
     directory: Directory,
     agent_numbers: AgentNumbers,
     passes: SessionTokens,
+    newest_at: Timestamp,
 }
 
 impl Projection for Credentials {
@@ -85,7 +86,10 @@ impl Credentials {
     /// Applies the next fact of the directory log, and drops what has expired by then.
     pub fn take_recorded(&mut self, recorded: &Recorded<DirectoryFact>) {
         self.take(&recorded.fact);
-        self.passes.forget_before(recorded.meta.occurred_at);
+        // This looks at every recent sign-out, and the facts of one revision have the same time.
+        if std::mem::replace(&mut self.newest_at, recorded.meta.occurred_at) != self.newest_at {
+            self.passes.forget_before(self.newest_at);
+        }
     }
 
     /// Applies one fact of the directory log.

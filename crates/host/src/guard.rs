@@ -80,7 +80,7 @@ struct Secured {
 }
 
 /// The credentials without the agents, who are most of a large directory and have no part in access.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct GuardKeys(Credentials);
 
 impl Projection for GuardKeys {

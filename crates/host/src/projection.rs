@@ -8,6 +8,7 @@ use trunkline_directory_rules::Directory;
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::health::Component;
+use trunkline_runtime::long_work;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_log::{LogError, SharedLog};
@@ -44,7 +45,21 @@ impl<P> SharedState<P> {
     }
 }
 
-#[derive(Default)]
+impl<P: Projection<Event = Input> + Clone> SharedState<P> {
+    /// A large revision is folded into a copy, so that readers neither wait for it nor see a part of it.
+    fn fold(&self, input: Input) {
+        if !matches!(&input, Input::Directory(_, it) if long_work::is_long(it.outcome.facts.len())) {
+            return self.change(|state| state.fold(&input));
+        }
+        long_work::run(move || {
+            let mut next = self.read().clone();
+            next.fold(&input);
+            self.change(|state| std::mem::swap(state, &mut next));
+        });
+    }
+}
+
+#[derive(Clone, Default)]
 pub struct DirectoryFold(pub Directory);
 
 impl Projection for DirectoryFold {
@@ -68,7 +83,7 @@ pub struct ProjectionHost<P> {
 
 impl<P> ProjectionHost<P>
 where
-    P: Projection<Event = Input> + Default + Send + Sync + 'static,
+    P: Projection<Event = Input> + Clone + Default + Send + Sync + 'static,
 {
     /// Catches up with the logs, turns ready, and follows them until shutdown begins.
     ///
@@ -128,7 +143,7 @@ where
     }
 
     async fn fold(&self, sources: &mut Sources) -> Result<(), LogError> {
-        let fold = |input: Input| self.state.change(|state| state.fold(&input));
+        let fold = |input: Input| self.state.fold(input);
         sources.catch_up(fold).await?;
         self.component.ready();
         loop {

@@ -71,7 +71,7 @@ impl SessionToken {
 }
 
 /// The signing keys of session tokens, and the revoked tokens: a fold of the directory log.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct SessionTokens {
     /// Each with the time from which it is used, in order.
     keys: Vec<(Timestamp, hmac::Key)>,

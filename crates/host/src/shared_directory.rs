@@ -14,6 +14,7 @@ use trunkline_model::facts::{Delivered, DirectoryFact, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::health::spawn_vital;
+use trunkline_runtime::long_work;
 use trunkline_runtime_log::{LogError, SharedLog};
 
 use crate::snapshots::read_directory;
@@ -92,7 +93,7 @@ async fn follow<P: Clone + Default>(
 ) -> Result<Infallible, LogError> {
     let take = |state: &mut Arc<P>, record: Option<Delivered<DirectoryFact>>| {
         if let Some(record) = record.filter(|it| !Directory::ignores(&it.outcome)) {
-            fold(Arc::make_mut(state), &record);
+            long_work::run_for(record.outcome.facts.len(), move || fold(Arc::make_mut(state), &record));
         }
     };
     let mut state = Arc::default();

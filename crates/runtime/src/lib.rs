@@ -9,6 +9,7 @@ pub mod files;
 pub mod grpc;
 pub mod health;
 pub mod id_generator;
+pub mod long_work;
 pub mod network;
 pub mod paging;
 pub mod password;

@@ -11,7 +11,7 @@ use trunkline_runtime_host::credentials::Credentials;
 use trunkline_runtime_host::sources::Input;
 
 /// The configuration with its keys and people, and the acknowledgements of alerts.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct DirectoryCopy {
     keys: Credentials,
     pub(crate) acknowledgements: Acknowledgements,

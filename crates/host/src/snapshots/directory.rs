@@ -9,7 +9,7 @@ use trunkline_model::facts::{Delivered, DirectoryFact, Recorded};
 use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{Cell, LogName, Millis, Position, Timestamp};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime::error_chain;
+use trunkline_runtime::{error_chain, long_work};
 use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::{LogError, ReadFrom, RecordStream, SharedLog};
 
@@ -76,7 +76,7 @@ pub async fn read_directory(
     mut fold: impl FnMut(Delivered<DirectoryFact>),
 ) -> Result<FactReader<DirectoryFact>, LogError> {
     let mut reader = begin_directory(log, &mut fold).await?.reader(log, CELL).await?;
-    reader.fold_to_end(fold).await?;
+    reader.fold_to_end(|it| long_work::run_for(it.outcome.facts.len(), || fold(it))).await?;
     Ok(reader)
 }
 
@@ -102,7 +102,7 @@ pub async fn begin_directory(
             position,
             reason: error_chain(&error),
         })?;
-        fold(Delivered { position, lane, outcome });
+        long_work::run_for(outcome.facts.len(), || fold(Delivered { position, lane, outcome }));
         // This thread may also renew leases.
         tokio::task::coop::consume_budget().await;
     }

@@ -4,10 +4,12 @@
 use std::sync::Arc;
 
 use tokio::sync::mpsc;
-use trunkline_model::facts::{AgentFact, DirectoryFact, Outcome};
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::{AgentFact, Delivered, DirectoryFact, Outcome};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, NodeId};
 use trunkline_runtime::health::Component;
+use trunkline_runtime::long_work;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::cells::each_added_cell;
 use trunkline_runtime_host::snapshots;
@@ -71,13 +73,21 @@ pub(crate) async fn logs(
 
 /// Folds one record of the directory log. The media plane keeps the audio of uploads.
 fn fold_directory(node: &Node, outcome: &Outcome<DirectoryFact>) {
-    let mut directory = node.directory.write();
-    for fact in &outcome.facts {
-        if let DirectoryFact::AudioStored { sha256, samples } = &fact.fact {
-            node.plane.uploads().store(sha256, samples);
+    let fold = |directory: &mut Directory| {
+        for fact in &outcome.facts {
+            if let DirectoryFact::AudioStored { sha256, samples } = &fact.fact {
+                node.plane.uploads().store(sha256, samples);
+            }
+            directory.fold(fact);
         }
-        directory.fold(fact);
+    };
+    if !long_work::is_long(outcome.facts.len()) {
+        return fold(&mut node.directory.write());
     }
+    // Calls must not wait for the lock.
+    let mut next = node.directory.read().clone();
+    fold(&mut next);
+    std::mem::swap(&mut *node.directory.write(), &mut next);
 }
 
 async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>, shutdown: Shutdown) {
@@ -88,7 +98,10 @@ async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>
             delivered = reader.next() => delivered,
         };
         match delivered {
-            Ok(delivered) => fold_directory(&node, &delivered.outcome),
+            Ok(Delivered { outcome, .. }) => {
+                let node = &node;
+                long_work::run_for(outcome.facts.len(), move || fold_directory(node, &outcome));
+            }
             Err(error) => return stop(&node, "directory", &error, &shutdown),
         }
     }
