@@ -247,8 +247,7 @@ impl AccessService for Access {
         self.change(AccessRequest::Change { author, change: AccessChange::Admit(person) }, traceparent)
             .await?;
         let login = self.read(move |keys, now| {
-            let mut people = keys.directory().people(now);
-            people.find(|known| known.subject == it.subject).map(|known| known.login.clone())
+            keys.directory().people_by_subject(&it.subject, now).next().map(|known| known.login.clone())
         });
         Ok(Response::new(pb::AdmitPersonResponse { login: login.await?.unwrap_or_default() }))
     }

@@ -163,7 +163,7 @@ impl Directory {
     /// A person who signs in through an identity provider. A person that the operator defined keeps login, language and
     /// password.
     fn admitted(&self, it: Person, now: Timestamp) -> Result<DirectoryFact, AccessRejection> {
-        let known = self.people(now).find(|known| known.subject == it.subject);
+        let known = self.people_by_subject(&it.subject, now).next();
         let person = match known {
             Some(known) => {
                 if it.role != Role::Administrator {

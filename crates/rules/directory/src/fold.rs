@@ -8,6 +8,7 @@ mod hash;
 mod inboxes;
 pub(super) mod names;
 mod ownership;
+mod people;
 pub(super) mod proposals;
 mod retired;
 pub(super) mod secrets;
@@ -15,15 +16,14 @@ mod staff_groups;
 pub(super) mod supervision;
 pub(super) mod views;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::Arc;
 
 use self::contract_history::ContractHistory;
 use crate::rebase::Rebase;
 use crate::revocations::Revocations;
 use crate::traffic::Traffic;
-use crate::versions::Table;
+use crate::versions::{SharedMap, Table};
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, CannedReply, Company, Contract, DefinitionKind, DirectoryFact,
     Flow, Inbox, Number, Operator, Outcome, Person, Prompt, Queue, Recorded, Script, Skill, Team, Trunk,
@@ -42,7 +42,7 @@ use trunkline_model::vocabulary::{
 pub struct Directory {
     revision: u64,
     /// Every revision that was not withdrawn.
-    revisions: BTreeMap<u64, Revision>,
+    revisions: SharedMap<u64, Revision>,
     /// The revision whose definitions are being folded.
     folding: (Timestamp, u64),
     operators: Table<Operator>,
@@ -72,8 +72,6 @@ pub struct Directory {
     secrets: BTreeMap<String, secrets::StoredSecret>,
     views: views::SavedViews,
     pub(super) revocations: Revocations,
-    /// Every agent that ever had this SIP user.
-    by_sip_user: Arc<BTreeMap<String, BTreeSet<AgentId>>>,
 }
 
 /// When a revision takes effect, and its source.
@@ -241,11 +239,7 @@ impl Directory {
     }
 
     pub fn agent_by_sip_user(&self, sip_user: &str, at: Timestamp) -> Option<&Agent> {
-        self.by_sip_user
-            .get(sip_user)?
-            .iter()
-            .filter_map(|agent_id| self.agent(agent_id, at))
-            .find(|agent| agent.sip_user == sip_user)
+        self.agents.find(|it| &it.sip_user, sip_user, at)
     }
 
     /// The contract versions that price work at an instant, by contract.
@@ -336,15 +330,6 @@ impl Directory {
     /// The blocked callers, in order of their digits.
     pub fn blocklist(&self, at: Timestamp) -> impl Iterator<Item = &BlocklistEntry> {
         self.blocklist.all(at)
-    }
-
-    pub fn person(&self, login: &str, at: Timestamp) -> Option<&Person> {
-        self.people.get(login, at)
-    }
-
-    /// The people who sign in at the portal, by login.
-    pub fn people(&self, at: Timestamp) -> impl Iterator<Item = &Person> {
-        self.people.all(at)
     }
 
     /// The scripts of client companies, by id.
@@ -457,12 +442,7 @@ impl Directory {
             DirectoryFact::FlowDefined(it) => self.flows.put(key, since, Some(it.clone())),
             DirectoryFact::NumberDefined(it) => self.numbers.put(key, since, Some(it.clone())),
             DirectoryFact::AgentDefined(it) => {
-                let known = self.by_sip_user.get(&it.sip_user).is_some_and(|ids| ids.contains(&it.agent_id));
-                if !it.sip_user.is_empty() && !known {
-                    let by_sip_user = Arc::make_mut(&mut self.by_sip_user);
-                    by_sip_user.entry(it.sip_user.clone()).or_default().insert(it.agent_id.clone());
-                }
-                self.agents.put(key, since, Some(it.clone()));
+                self.agents.put_indexed(&key, since, Some(it.clone()), &[&it.sip_user]);
             }
             DirectoryFact::ContractDefined(it) => {
                 self.contract_revisions.insert((it.contract_id.clone(), it.version), since.1);
@@ -547,7 +527,11 @@ impl Directory {
     /// Removes what was scheduled for an instant, except the withdrawing revision `by`, which may schedule something else for
     /// it.
     pub(super) fn withdraw(&mut self, at: Timestamp, by: u64) {
-        self.revisions.retain(|number, revision| *number == by || revision.effective_at != at);
+        for (number, _) in
+            self.revisions.clone().iter().filter(|(number, it)| *number != by && it.effective_at == at)
+        {
+            self.revisions.remove(number);
+        }
         self.operators.withdraw(at);
         self.proposals.withdraw(at);
         self.companies.withdraw(at);

@@ -3,13 +3,13 @@
 //! The list is derived from the log: a revision without a document that retires a key or a person is a revocation. So it
 //! also holds what earlier releases stored, and a replay rebuilds it (docs/adr/0034).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::rebase::Rebase;
-use crate::versions::{Table, VersionKey};
+use crate::versions::{SharedMap, Table, VersionKey};
 use trunkline_model::facts::{ApiKey, Person};
 use trunkline_model::kernel::StateHasher;
-use trunkline_model::vocabulary::Timestamp;
+use trunkline_model::vocabulary::{AgentId, Timestamp};
 
 /// The author prefix of revisions made by a sign-in at an identity provider. Stored logs depend on this text.
 pub const PROVIDER_AUTHOR: &str = "identity provider ";
@@ -21,6 +21,13 @@ pub(super) enum Credential {
     Login(String),
     Subject(String),
     PasswordHash(String),
+}
+
+impl Credential {
+    fn value(&self) -> &str {
+        let (Self::KeySha256(it) | Self::Login(it) | Self::Subject(it) | Self::PasswordHash(it)) = self;
+        it
+    }
 }
 
 /// A key or a person.
@@ -59,14 +66,14 @@ enum RevisionSource {
 /// The revoked credentials, each with the time of its revocation.
 #[derive(Clone, Default)]
 pub(super) struct Revocations {
-    revoked: BTreeMap<Credential, Timestamp>,
+    revoked: SharedMap<Credential, Timestamp>,
     source: RevisionSource,
 }
 
 impl Revocations {
     /// The first revoked credential of a key or a person, and when it was revoked.
     pub(super) fn find(&self, principal: &impl Principal) -> Option<(&Credential, Timestamp)> {
-        let found = principal.credentials().iter().find_map(|it| self.revoked.get_key_value(it));
+        let found = principal.credentials().iter().find_map(|it| self.revoked.get_entry(it));
         found.map(|(credential, at)| (credential, *at))
     }
 
@@ -86,7 +93,7 @@ impl Revocations {
             let secrets = replaced.credentials();
             self.revoke(keys, &key.name, secrets, since.0);
         }
-        keys.put(key.name.clone(), since, self.find(key).is_none().then(|| key.clone()));
+        keys.put_indexed(&key.name, since, self.find(key).is_none().then(|| key.clone()), &[&key.key_sha256]);
     }
 
     /// Folds the definition of a person. Only an administrator brings a removed person back.
@@ -98,7 +105,9 @@ impl Revocations {
         }
         // Plans refuse a revoked password. An earlier release may have given it to a new colleague, who must stay.
         let removed = matches!(self.find(person), Some((Credential::Login(_) | Credential::Subject(_), _)));
-        people.put(person.login.clone(), since, (!removed).then(|| person.clone()));
+        let values =
+            [person.agent_id.as_ref().map_or("", AgentId::as_str), &person.subject, &person.password_hash];
+        people.put_indexed(&person.login, since, (!removed).then(|| person.clone()), &values);
     }
 
     /// Folds a removal. One by an administrator revokes every credential that the key or person ever had, because an old
@@ -119,20 +128,23 @@ impl Revocations {
         credentials: Vec<Credential>,
         at: Timestamp,
     ) {
-        let others = table.entries(at).filter(|(other, _)| *other != name);
-        let in_use: BTreeSet<Credential> = others.flat_map(|(_, it)| it.credentials()).collect();
-        let revoked: BTreeSet<Credential> =
-            credentials.into_iter().filter(|it| !in_use.contains(it)).collect();
-        table.cancel_planned(at, |other, planned| {
-            other != name && planned.credentials().iter().any(|it| revoked.contains(it))
-        });
-        self.revoked.extend(revoked.into_iter().map(|it| (it, at)));
+        for credential in BTreeSet::from_iter(credentials) {
+            let has_it = |it: &T| it.credentials().contains(&credential);
+            // A revision removes in the order of the names, so the last one is the most likely to be left.
+            let others = || table.candidates(credential.value()).rev().filter(|other| *other != name);
+            if others().any(|other| table.get(other, at).is_some_and(has_it)) {
+                continue;
+            }
+            let others: Vec<String> = others().map(str::to_owned).collect();
+            others.iter().for_each(|other| table.cancel_planned(other, at, has_it));
+            self.revoked.insert(credential, at);
+        }
     }
 
     /// Adds nothing while nothing is revoked, so that the hash of such a directory is that of earlier releases.
     pub(super) fn hash_into(&self, hasher: &mut StateHasher) {
-        for revoked in &self.revoked {
-            hasher.canonical_v1(&revoked);
+        for revoked in self.revoked.iter() {
+            hasher.canonical_v1(revoked);
         }
     }
 }

@@ -3,9 +3,13 @@
 //! A revision may be scheduled for later, and others may take effect before it. It consists only of its changes: whatever a
 //! later decision changed in the meantime stays changed ([`Rebase`]), and what one removed stays removed.
 
+mod shared_map;
+
 use std::collections::BTreeMap;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 
+pub(crate) use self::shared_map::SharedMap;
 use crate::rebase::Rebase;
 use trunkline_model::kernel::{Canonical, StateHasher};
 use trunkline_model::vocabulary::Timestamp;
@@ -13,29 +17,33 @@ use trunkline_model::vocabulary::Timestamp;
 /// A version's effective time, and the revision that made it; later revisions win at the same instant.
 pub(super) type VersionKey = (Timestamp, u64);
 
-/// Every version of one definition. `None` is a removal.
+type Version<T> = (VersionKey, Option<Arc<T>>);
+
+/// Every version of one definition. `None` is a removal. Most definitions have one, for which a map would be larger than the definition.
 #[derive(Clone)]
 pub(super) struct Versions<T> {
     /// As the revisions stated them, in the order of the decisions.
-    stated: BTreeMap<u64, (Timestamp, Option<Arc<T>>)>,
+    stated: Vec<Version<T>>,
     /// The resulting versions, by effective time.
-    counts: BTreeMap<VersionKey, Option<Arc<T>>>,
+    counts: Vec<Version<T>>,
 }
 
 impl<T> Default for Versions<T> {
     fn default() -> Self {
-        Self { stated: BTreeMap::new(), counts: BTreeMap::new() }
+        Self { stated: Vec::with_capacity(1), counts: Vec::with_capacity(1) }
     }
 }
 
 impl<T: Rebase> Versions<T> {
     /// Adds what a revision states. The same again changes nothing.
-    pub(super) fn put(&mut self, (at, revision): VersionKey, definition: Option<T>) {
-        self.stated.insert(revision, (at, definition.map(Arc::new)));
-        match self.stated.last_key_value() {
-            Some((last, (_, definition))) if *last == revision => {
-                count(&mut self.counts, (at, revision), definition);
-            }
+    pub(super) fn put(&mut self, since: VersionKey, definition: Option<T>) {
+        let version = (since, definition.map(Arc::new));
+        match self.stated.binary_search_by_key(&since.1, |((_, revision), _)| *revision) {
+            Ok(index) => self.stated[index] = version,
+            Err(index) => self.stated.insert(index, version),
+        }
+        match self.stated.last() {
+            Some((last, definition)) if *last == since => count(&mut self.counts, since, definition),
             _ => self.count_again(),
         }
     }
@@ -43,7 +51,7 @@ impl<T: Rebase> Versions<T> {
     /// Removes what was stated for exactly this instant.
     pub(super) fn withdraw(&mut self, at: Timestamp) {
         let count = self.stated.len();
-        self.stated.retain(|_, (since, _)| *since != at);
+        self.stated.retain(|((since, _), _)| *since != at);
         if self.stated.len() != count {
             self.count_again();
         }
@@ -51,13 +59,18 @@ impl<T: Rebase> Versions<T> {
 
     fn count_again(&mut self) {
         self.counts.clear();
-        for (revision, (at, definition)) in &self.stated {
-            count(&mut self.counts, (*at, *revision), definition);
+        for (since, definition) in &self.stated {
+            count(&mut self.counts, *since, definition);
         }
     }
 
+    /// The versions that have taken effect by an instant.
+    fn past(&self, at: Timestamp) -> std::slice::Iter<'_, Version<T>> {
+        self.counts[..self.counts.partition_point(|((since, _), _)| *since <= at)].iter()
+    }
+
     pub(super) fn get(&self, at: Timestamp) -> Option<&T> {
-        self.counts.range(..=(at, u64::MAX)).next_back().and_then(|(_, definition)| definition.as_deref())
+        self.past(at).next_back().and_then(|(_, definition)| definition.as_deref())
     }
 
     /// How the `protected` revisions have changed the definition by an instant; `None` when none of their changes is in force.
@@ -66,7 +79,7 @@ impl<T: Rebase> Versions<T> {
         at: Timestamp,
         protected: impl Fn(u64) -> bool,
     ) -> Option<Divergence<'_, T>> {
-        let past = self.counts.range(..=(at, u64::MAX));
+        let past = self.past(at);
         let revision = past.clone().map(|((_, revision), _)| *revision).rfind(|it| protected(*it))?;
         let (mut base, mut current) = (None::<T>, None::<&T>);
         for ((_, number), definition) in past {
@@ -86,7 +99,7 @@ impl<T: Rebase> Versions<T> {
 
     /// The last change up to an instant: its revision, and whether the definition is there after it.
     pub(super) fn last_change(&self, at: Timestamp) -> Option<(u64, bool)> {
-        self.counts.range(..=(at, u64::MAX)).next_back().map(|((_, revision), it)| (*revision, it.is_some()))
+        self.past(at).next_back().map(|((_, revision), it)| (*revision, it.is_some()))
     }
 
     /// When it changes, and whether it is there from then on.
@@ -104,52 +117,98 @@ pub(super) struct Divergence<'a, T> {
 }
 
 /// Applies the latest decision to the effective versions, including those that earlier decisions scheduled for later.
-fn count<T: Rebase>(
-    counts: &mut BTreeMap<VersionKey, Option<Arc<T>>>,
-    since: VersionKey,
-    definition: &Option<Arc<T>>,
-) {
-    let behind = (since.0, u64::MAX);
-    let before = counts.range(..=behind).next_back().and_then(|(_, it)| it.clone());
-    for (_, planned) in counts.range_mut(behind..) {
+fn count<T: Rebase>(counts: &mut Vec<Version<T>>, since: VersionKey, definition: &Option<Arc<T>>) {
+    let behind = counts.partition_point(|((at, _), _)| *at <= since.0);
+    let before = counts[..behind].last().and_then(|(_, it)| it.clone());
+    for (_, planned) in &mut counts[behind..] {
         match (&before, definition, planned.as_mut()) {
             (_, None, _) => *planned = None,
             (Some(before), Some(after), Some(planned)) => Arc::make_mut(planned).carry(before, after),
             _ => {}
         }
     }
-    counts.insert(since, definition.clone());
+    match counts.binary_search_by_key(&since, |it| it.0) {
+        Ok(index) => counts[index].1.clone_from(definition),
+        Err(index) => counts.insert(index, (since, definition.clone())),
+    }
 }
 
 trunkline_model::canonical! {
-    custom { Versions<()> = |Versions { stated: _, counts }| counts; }
+    custom { Versions<()> = |Versions { stated: _, counts }| counts.iter().cloned().collect::<BTreeMap<_, _>>(); }
 }
 
 /// Every version of every definition of one kind. A clone shares the definitions that neither side changes.
 #[derive(Clone)]
 pub(super) struct Table<T> {
-    by_key: Arc<BTreeMap<Arc<str>, Arc<Versions<T>>>>,
+    by_key: SharedMap<Arc<str>, Arc<Versions<T>>>,
+    /// The effective time of every version.
+    dates: SharedMap<Timestamp, ()>,
+    /// The keys that ever had a value, by the value's hash.
+    by_value: SharedMap<(u64, Arc<str>), ()>,
 }
 
 impl<T> Default for Table<T> {
     fn default() -> Self {
-        Self { by_key: Arc::default() }
+        Self { by_key: SharedMap::default(), dates: SharedMap::default(), by_value: SharedMap::default() }
     }
 }
 
 impl<T: Rebase> Table<T> {
     /// Puts a version, or with `None` a removal, in its place. The same one again changes nothing.
     pub(super) fn put(&mut self, key: String, since: VersionKey, definition: Option<T>) {
-        let versions = Arc::make_mut(&mut self.by_key).entry(key.into()).or_default();
-        Arc::make_mut(versions).put(since, definition);
+        self.put_indexed(&key, since, definition, &[]);
+    }
+
+    /// As [`Table::put`], with the values of fields by which [`Table::candidates`] finds it. Empty ones are left out.
+    pub(super) fn put_indexed(
+        &mut self,
+        key: &str,
+        since: VersionKey,
+        definition: Option<T>,
+        values: &[&str],
+    ) {
+        let key: Arc<str> = key.into();
+        for value in values.iter().filter(|it| !it.is_empty()) {
+            self.by_value.insert((hash_of(value), Arc::clone(&key)), ());
+        }
+        self.dates.insert(since.0, ());
+        if let Some(versions) = self.by_key.get_mut(&key) {
+            return Arc::make_mut(versions).put(since, definition);
+        }
+        let mut versions = Versions::default();
+        versions.put(since, definition);
+        self.by_key.insert(key, Arc::new(versions));
+    }
+
+    /// Every key that ever had this value in an indexed field, in order. Others may be among them.
+    pub(super) fn candidates(&self, value: &str) -> impl DoubleEndedIterator<Item = &str> + use<'_, T> {
+        let first = |hash| (hash, Arc::<str>::default());
+        let hash = hash_of(value);
+        self.by_value.range(first(hash)..first(hash + 1)).map(|((_, key), ())| &**key)
+    }
+
+    /// The first definition in force whose indexed `field` has this value.
+    pub(super) fn find(&self, field: fn(&T) -> &str, value: &str, at: Timestamp) -> Option<&T> {
+        self.candidates(value).filter_map(|key| self.get(key, at)).find(|it| field(it) == value)
     }
 
     /// Removes every version that was stated for exactly this instant.
     pub(super) fn withdraw(&mut self, at: Timestamp) {
-        Arc::make_mut(&mut self.by_key).retain(|_, versions| {
-            Arc::make_mut(versions).withdraw(at);
-            !versions.stated.is_empty()
-        });
+        if self.dates.remove(&at).is_none() {
+            return;
+        }
+        let all = self.by_key.clone();
+        for (key, versions) in
+            all.iter().filter(|(_, it)| it.stated.iter().any(|((since, _), _)| *since == at))
+        {
+            let mut rest = Versions::clone(versions);
+            rest.withdraw(at);
+            if rest.stated.is_empty() {
+                self.by_key.remove(key);
+            } else {
+                self.by_key.insert(Arc::clone(key), Arc::new(rest));
+            }
+        }
     }
 
     pub(super) fn get(&self, key: &str, at: Timestamp) -> Option<&T> {
@@ -158,19 +217,19 @@ impl<T: Rebase> Table<T> {
 
     /// The version in force at an instant; the last one before it when the definition is retired.
     pub(super) fn last(&self, key: &str, at: Timestamp) -> Option<&T> {
-        let versions = self.by_key.get(key)?.counts.range(..=(at, u64::MAX));
+        let versions = self.by_key.get(key)?.past(at);
         versions.rev().find_map(|(_, definition)| definition.as_deref())
     }
 
     /// The revision since which a key has been defined without a removal.
     pub(super) fn added_by(&self, key: &str, at: Timestamp) -> Option<u64> {
-        let past = self.by_key.get(key)?.counts.range(..=(at, u64::MAX));
+        let past = self.by_key.get(key)?.past(at);
         past.rev().take_while(|(_, it)| it.is_some()).last().map(|((_, revision), _)| *revision)
     }
 
     /// The version in force just before another one.
     pub(super) fn before(&self, key: &str, since: VersionKey) -> Option<&T> {
-        self.by_key.get(key)?.counts.range(..since).next_back()?.1.as_deref()
+        self.by_key.get(key)?.counts.iter().rfind(|it| it.0 < since)?.1.as_deref()
     }
 
     /// Every version of a key with its effective time, planned ones included, oldest first.
@@ -181,13 +240,13 @@ impl<T: Rebase> Table<T> {
 
     /// As [`Table::last`], of every key.
     pub(super) fn last_of_all(&self, at: Timestamp) -> impl Iterator<Item = &T> {
-        self.by_key.keys().filter_map(move |key| self.last(key, at))
+        self.by_key.iter().filter_map(move |(key, _)| self.last(key, at))
     }
 
     /// Every version that was in force up to an instant, by key and then oldest first.
     pub(super) fn history(&self, at: Timestamp) -> impl Iterator<Item = (&str, &T)> {
         self.by_key.iter().flat_map(move |(key, versions)| {
-            let past = versions.counts.range(..=(at, u64::MAX));
+            let past = versions.past(at);
             past.filter_map(move |(_, definition)| Some((&**key, definition.as_deref()?)))
         })
     }
@@ -198,33 +257,31 @@ impl<T: Rebase> Table<T> {
 
     /// Every version of a key that has been in force up to an instant.
     pub(super) fn until(&self, key: &str, at: Timestamp) -> impl Iterator<Item = &T> {
-        let past = self.by_key.get(key).into_iter().flat_map(move |it| it.counts.range(..=(at, u64::MAX)));
+        let past = self.by_key.get(key).into_iter().flat_map(move |it| it.past(at));
         past.filter_map(|(_, definition)| definition.as_deref())
     }
 
     /// Every version that a revision stated for a key, planned ones included.
     pub(super) fn stated(&self, key: &str) -> impl Iterator<Item = &T> {
-        let stated = self.by_key.get(key).into_iter().flat_map(|versions| versions.stated.values());
+        let stated = self.by_key.get(key).into_iter().flat_map(|versions| &versions.stated);
         stated.filter_map(|(_, definition)| definition.as_deref())
     }
 
-    /// Turns the matching versions that are planned for after `at` into removals.
-    pub(super) fn cancel_planned(&mut self, at: Timestamp, matches: impl Fn(&str, &T) -> bool) {
-        for (key, versions) in Arc::make_mut(&mut self.by_key) {
-            let versions = Arc::make_mut(versions);
-            let mut cancelled = false;
-            for (_, planned) in versions.stated.values_mut().filter(|(since, _)| *since > at) {
-                cancelled |= planned.take_if(|it| matches(key, it)).is_some();
-            }
-            if cancelled {
-                versions.count_again();
-            }
+    /// Turns the matching versions of a key that are planned for after `at` into removals.
+    pub(super) fn cancel_planned(&mut self, key: &str, at: Timestamp, matches: impl Fn(&T) -> bool) {
+        let Some(versions) = self.by_key.get_mut(key).map(Arc::make_mut) else { return };
+        let mut cancelled = false;
+        for (_, planned) in versions.stated.iter_mut().filter(|((since, _), _)| *since > at) {
+            cancelled |= planned.take_if(|it| matches(it)).is_some();
+        }
+        if cancelled {
+            versions.count_again();
         }
     }
 
     /// Every definition in force at an instant, by key.
     pub(super) fn all(&self, at: Timestamp) -> impl Iterator<Item = &T> {
-        self.by_key.values().filter_map(move |versions| versions.get(at))
+        self.by_key.iter().filter_map(move |(_, versions)| versions.get(at))
     }
 
     /// Every definition in force at an instant with its key, by key.
@@ -234,10 +291,7 @@ impl<T: Rebase> Table<T> {
 
     /// When anything of this kind changes next after an instant.
     pub(super) fn next_change_after(&self, at: Timestamp) -> Option<Timestamp> {
-        let next = |versions: &Arc<Versions<T>>| {
-            versions.counts.range((at, u64::MAX)..).map(|((since, _), _)| *since).find(|it| *it > at)
-        };
-        self.by_key.values().filter_map(next).min()
+        self.dates.range(at..Timestamp(i64::MAX)).map(|it| it.0).find(|it| *it > at)
     }
 
     /// Adds every version to a digest. Keys are hashed whole: canonical bytes mask telephone numbers.
@@ -253,4 +307,9 @@ impl<T: Rebase> Table<T> {
             }
         }
     }
+}
+
+/// Below `u64::MAX`, so that a range can end after it. It is never stored.
+fn hash_of(value: &str) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one(value) >> 1
 }

@@ -160,7 +160,7 @@ async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Resul
     let subject = subject(config, claims).ok_or(SignInError::Refused)?;
     let found = || {
         let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
-        keys.directory().people(now).find(|it| it.subject == subject).cloned()
+        keys.directory().people_by_subject(&subject, now).next().cloned()
     };
     let known = found();
     // The operator's document takes precedence over claims.

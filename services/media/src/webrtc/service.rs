@@ -61,7 +61,7 @@ impl PhoneApi {
                     format!("{agent_id} is not defined"),
                 ));
             }
-            let person = directory.people(now).find(|it| it.agent_id.as_ref() == Some(agent_id));
+            let person = directory.person_of_agent(agent_id, now);
             person.map(|it| it.login.clone())
         };
         if let Some(phone) = self.0.registry.lock().by_agent.get(agent_id) {

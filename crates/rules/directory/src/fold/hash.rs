@@ -8,7 +8,7 @@ impl Directory {
     pub fn state_hash(&self) -> StateHash {
         let mut hasher = StateHasher::new();
         hasher.number(i128::from(self.revision)).number(self.revisions.len() as i128);
-        for (number, revision) in &self.revisions {
+        for (number, revision) in self.revisions.iter() {
             hasher.number(i128::from(*number)).number(i128::from(revision.effective_at.0));
         }
         self.operators.hash_into(&mut hasher);
