@@ -32,7 +32,7 @@ pub fn print(wanted: &DesiredState, revision: u64) -> String {
     let contracts =
         wanted.contracts.iter().map(|it| DirectoryFact::ContractDefined(it.wanted.contract.clone()));
     let mut lists: BTreeMap<(Option<CompanyId>, DefinitionKind), Vec<Map>> = BTreeMap::new();
-    for fact in wanted.definitions().into_iter().map(|(_, fact)| fact).chain(contracts) {
+    for fact in wanted.definitions().map(|(_, fact)| fact).chain(contracts) {
         if let (Some((kind, _)), Some(map)) = (fact.subject(), definition(&fact, zone)) {
             lists.entry((company_of(&fact).cloned(), kind)).or_default().push(map);
         }

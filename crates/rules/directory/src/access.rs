@@ -88,10 +88,12 @@ impl Directory {
         let facts: Vec<DirectoryFact> = std::iter::once(begin).chain(facts).collect();
         let mut after = self.clone();
         facts.iter().for_each(|fact| after.take(fact));
-        let before = self.problems_at(now, cell_count);
-        let mut problems = after.problems_at(now, cell_count);
+        let login = facts.iter().find_map(|it| it.subject()).map(|(_, key)| key).unwrap_or_default();
+        let problems_of = |directory: &Self, at| directory.access_problems(&login, at, cell_count);
+        let before = problems_of(self, now);
+        let mut problems = problems_of(&after, now);
         problems.retain(|it| !before.contains(it));
-        problems.extend(self.broken_later(&after, now, cell_count));
+        problems.extend(self.found_later(&after, now, problems_of));
         if problems.is_empty() { Ok(facts) } else { Err(AccessRejection::Problems(problems)) }
     }
 
@@ -221,8 +223,11 @@ impl DesiredState {
             let reason = format!("{what} was changed in the portal, and stays as it is there");
             notices.push(Problem { path: path.to_owned(), reason, other: None });
         };
+        // Reversed, so that the first of two entries with one login stays.
+        let logins = self.people.iter().enumerate().rev().map(|(index, it)| (it.wanted.login.clone(), index));
+        let listed: std::collections::BTreeMap<String, usize> = logins.collect();
         for known in directory.people(now) {
-            match self.people.iter_mut().find(|it| it.wanted.login == known.login) {
+            match listed.get(&known.login).map(|index| &mut self.people[*index]) {
                 Some(placed) if known.kept => {
                     let theirs = Person {
                         kept: true,

@@ -23,12 +23,12 @@ mod tariff;
 mod teams;
 mod terms;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{DesiredState, Directory, Located, Problem, WantedContract};
 use trunkline_model::facts::Operator;
 use trunkline_model::facts::quality::EvaluationForm;
-use trunkline_model::vocabulary::{Cell, CompanyId, Millis, Timestamp};
+use trunkline_model::vocabulary::{Cell, CompanyId, Millis, SkillId, Timestamp};
 
 /// The longest name accepted, in bytes.
 pub(super) const NAME_LEN_MAX: usize = 200;
@@ -41,6 +41,8 @@ struct Check<'a> {
     cell_count: u32,
     /// Whether the document is checked without any applied history.
     alone: bool,
+    skill_ids: BTreeSet<&'a SkillId>,
+    company_cells: BTreeMap<&'a CompanyId, Cell>,
     problems: Vec<Problem>,
 }
 
@@ -51,33 +53,62 @@ pub(super) fn check(
     effective_at: Timestamp,
     cell_count: u32,
 ) -> Vec<Problem> {
-    Check { directory, wanted, effective_at, cell_count, alone: false, problems: Vec::new() }.all()
+    Check::new(directory, wanted, effective_at, cell_count).all()
+}
+
+/// As [`check`], by the rules that concern API keys and people.
+pub(super) fn check_access(
+    directory: &Directory,
+    wanted: &DesiredState,
+    effective_at: Timestamp,
+    cell_count: u32,
+) -> Vec<Problem> {
+    let mut check = Check::new(directory, wanted, effective_at, cell_count);
+    check.api_keys();
+    check.people();
+    check.teams();
+    check.problems
 }
 
 /// Every problem that a document has by itself, for any cluster: the number of cells and the agreed contract versions are
 /// unknown.
 pub fn problems(wanted: &DesiredState, now: Timestamp) -> Vec<Problem> {
     let directory = &Directory::default();
-    let (cell_count, problems) = (u32::MAX, Vec::new());
-    Check { directory, wanted, effective_at: now, cell_count, alone: true, problems }.all()
+    Check { alone: true, ..Check::new(directory, wanted, now, u32::MAX) }.all()
 }
 
 /// The problems that an evaluation form has by itself, with paths below `at`. Its queues are not checked.
 pub fn form_problems(operator: Located<Operator>, at: &str, form: &EvaluationForm) -> Vec<Problem> {
     let (directory, wanted) = (&Directory::default(), &DesiredState::new(operator));
-    let mut check = Check {
-        directory,
-        wanted,
-        effective_at: Timestamp(0),
-        cell_count: 1,
-        alone: true,
-        problems: Vec::new(),
-    };
+    let mut check = Check { alone: true, ..Check::new(directory, wanted, Timestamp(0), 1) };
     check.evaluation_form(at, form);
     check.problems
 }
 
 impl<'a> Check<'a> {
+    fn new(
+        directory: &'a Directory,
+        wanted: &'a DesiredState,
+        effective_at: Timestamp,
+        cell_count: u32,
+    ) -> Self {
+        Self {
+            directory,
+            wanted,
+            effective_at,
+            cell_count,
+            alone: false,
+            skill_ids: wanted.skills.iter().map(|it| &it.wanted.skill_id).collect(),
+            company_cells: wanted
+                .companies
+                .iter()
+                .rev()
+                .map(|it| (&it.wanted.company_id, it.wanted.cell))
+                .collect(),
+            problems: Vec::new(),
+        }
+    }
+
     fn all(mut self) -> Vec<Problem> {
         self.operator();
         self.trunks();
@@ -140,7 +171,13 @@ impl<'a> Check<'a> {
     }
 
     /// Finds keys used twice among definitions of one kind; `at` is the field that holds the key.
-    fn unique<T>(&mut self, of: &[Located<T>], at: &str, what: &str, key: impl Fn(&T) -> String) {
+    fn unique<'d, T: 'd>(
+        &mut self,
+        of: impl IntoIterator<Item = &'d Located<T>>,
+        at: &str,
+        what: &str,
+        key: impl Fn(&T) -> String,
+    ) {
         let mut first: BTreeMap<String, &str> = BTreeMap::new();
         let mut found = Vec::new();
         for placed in of {
@@ -173,10 +210,10 @@ impl<'a> Check<'a> {
     }
 
     fn company_known(&mut self, path: String, company_id: &CompanyId) -> Option<Cell> {
-        let company = self.wanted.companies.iter().find(|it| it.wanted.company_id == *company_id);
-        if company.is_none() {
+        let cell = self.company_cells.get(company_id).copied();
+        if cell.is_none() {
             self.problem(path, format!("no company {company_id} is defined"));
         }
-        company.map(|company| company.wanted.cell)
+        cell
     }
 }

@@ -107,32 +107,30 @@ impl DesiredState {
 
     /// Everything but contracts, each with its place, as the facts that would define it: by kind in order of dependency,
     /// then as written.
-    pub fn definitions(&self) -> Vec<(&str, DirectoryFact)> {
-        fn all<'a, T: Clone>(
-            into: &mut Vec<(&'a str, DirectoryFact)>,
-            of: &'a [Located<T>],
-            fact: impl Fn(T) -> DirectoryFact,
-        ) {
-            into.extend(of.iter().map(|placed| (placed.path.as_str(), fact(placed.wanted.clone()))));
+    pub fn definitions(&self) -> impl Iterator<Item = (&str, DirectoryFact)> {
+        type Facts<'a> = Box<dyn Iterator<Item = (&'a str, DirectoryFact)> + 'a>;
+        fn all<T: Clone>(of: &[Located<T>], fact: fn(T) -> DirectoryFact) -> Facts<'_> {
+            Box::new(of.iter().map(move |placed| (placed.path.as_str(), fact(placed.wanted.clone()))))
         }
-        let operator = DirectoryFact::OperatorDefined(self.operator.wanted.clone());
-        let mut facts = vec![(self.operator.path.as_str(), operator)];
-        all(&mut facts, &self.skills, DirectoryFact::SkillDefined);
-        all(&mut facts, &self.teams, DirectoryFact::TeamDefined);
-        all(&mut facts, &self.prompts, DirectoryFact::PromptDefined);
-        all(&mut facts, &self.calendars, DirectoryFact::CalendarDefined);
-        all(&mut facts, &self.companies, DirectoryFact::CompanyDefined);
-        all(&mut facts, &self.queues, DirectoryFact::QueueDefined);
-        all(&mut facts, &self.flows, DirectoryFact::FlowDefined);
-        all(&mut facts, &self.numbers, DirectoryFact::NumberDefined);
-        all(&mut facts, &self.agents, DirectoryFact::AgentDefined);
-        all(&mut facts, &self.api_keys, DirectoryFact::ApiKeyDefined);
-        all(&mut facts, &self.blocklist, DirectoryFact::BlocklistEntryDefined);
-        all(&mut facts, &self.people, DirectoryFact::PersonDefined);
-        all(&mut facts, &self.scripts, DirectoryFact::ScriptDefined);
-        all(&mut facts, &self.inboxes, DirectoryFact::InboxDefined);
-        all(&mut facts, &self.canned_replies, DirectoryFact::CannedReplyDefined);
-        facts
+        let kinds = [
+            all(std::slice::from_ref(&self.operator), DirectoryFact::OperatorDefined),
+            all(&self.skills, DirectoryFact::SkillDefined),
+            all(&self.teams, DirectoryFact::TeamDefined),
+            all(&self.prompts, DirectoryFact::PromptDefined),
+            all(&self.calendars, DirectoryFact::CalendarDefined),
+            all(&self.companies, DirectoryFact::CompanyDefined),
+            all(&self.queues, DirectoryFact::QueueDefined),
+            all(&self.flows, DirectoryFact::FlowDefined),
+            all(&self.numbers, DirectoryFact::NumberDefined),
+            all(&self.agents, DirectoryFact::AgentDefined),
+            all(&self.api_keys, DirectoryFact::ApiKeyDefined),
+            all(&self.blocklist, DirectoryFact::BlocklistEntryDefined),
+            all(&self.people, DirectoryFact::PersonDefined),
+            all(&self.scripts, DirectoryFact::ScriptDefined),
+            all(&self.inboxes, DirectoryFact::InboxDefined),
+            all(&self.canned_replies, DirectoryFact::CannedReplyDefined),
+        ];
+        kinds.into_iter().flatten()
     }
 }
 

@@ -4,24 +4,26 @@ use std::collections::BTreeMap;
 
 use crate::{DesiredState, Directory, Located, Problem};
 use trunkline_model::facts::calendar::time_zone;
-use trunkline_model::facts::{Calendar, Holiday, Queue};
-use trunkline_model::vocabulary::{Cell, Channel, Clause, Timestamp, level_of};
+use trunkline_model::facts::{Agent, Calendar, Holiday, Queue};
+use trunkline_model::vocabulary::{Cell, Channel, Clause, SkillId, Timestamp, level_of};
 
 /// Warns of five things. Queues and plan steps that require skills no agent has: agents may be defined later, and until then
 /// these contacts cannot be served. Guarantees of more agents than exist: each company then gets only part of its guarantee.
 /// Prices for what billing does not measure. Rule sets that follow a law and have no review. Pooled caller ids that do not
 /// lead back to their company.
 pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
-    let mut notices = unrouted_caller_ids(wanted);
+    let (mut notices, staff) = (unrouted_caller_ids(wanted), Staff::of(wanted));
     for placed in &wanted.queues {
         let (path, queue) = (&placed.path, &placed.wanted);
+        let company = wanted.companies.iter().find(|it| it.wanted.company_id == queue.company_id);
+        let cell = company.map(|company| company.wanted.cell);
         let channel = queue.plan.channel;
-        if channel != Channel::Voice && !somebody_can(wanted, queue, &[]) {
+        if channel != Channel::Voice && !staff.can_serve(cell, queue, &[]) {
             let reason = format!("nobody serves {channel}");
             notices.push(Problem { path: format!("{path}.channel"), reason, other: None });
         }
         let mut look = |path: String, required: &[Clause]| {
-            if !required.is_empty() && !somebody_can(wanted, queue, required) {
+            if !required.is_empty() && !staff.can_serve(cell, queue, required) {
                 let needs: Vec<String> = required.iter().map(ToString::to_string).collect();
                 let reason = format!("nobody can do what is needed here: {}", needs.join(" and "));
                 notices.push(Problem { path, reason, other: None });
@@ -44,7 +46,7 @@ pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
             });
         }
     }
-    notices.extend(guaranteed_too_many(wanted));
+    notices.extend(guaranteed_too_many(wanted, &staff));
     notices.extend(crate::invoice_fonts::font_notices(wanted));
     notices.extend(crate::check::parties::russia::seller_notices(wanted));
     notices
@@ -72,12 +74,12 @@ pub fn past_holidays(wanted: &DesiredState, directory: &Directory, at: Timestamp
 }
 
 /// Guarantees that exceed a cell's agents, reported at the company that takes the sum over the limit.
-fn guaranteed_too_many(wanted: &DesiredState) -> Vec<Problem> {
+fn guaranteed_too_many(wanted: &DesiredState, staff: &Staff<'_>) -> Vec<Problem> {
     let mut guaranteed: BTreeMap<Cell, u32> = BTreeMap::new();
     let mut notices = Vec::new();
     for placed in &wanted.companies {
         let (company, count) = (&placed.wanted, placed.wanted.share.guaranteed_agent_count);
-        let agents = wanted.agents.iter().filter(|agent| agent.wanted.cell == company.cell).count();
+        let agents = staff.agents(company.cell, None).len();
         let agents = u32::try_from(agents).unwrap_or(u32::MAX);
         let sum = guaranteed.entry(company.cell).or_default();
         let before = *sum;
@@ -91,18 +93,40 @@ fn guaranteed_too_many(wanted: &DesiredState) -> Vec<Problem> {
     notices
 }
 
-fn somebody_can(wanted: &DesiredState, queue: &Queue, required: &[Clause]) -> bool {
-    let company = wanted.companies.iter().find(|it| it.wanted.company_id == queue.company_id);
-    let cell = company.map(|company| company.wanted.cell);
-    wanted.agents.iter().map(|placed| &placed.wanted).any(|agent| {
-        let holds = |clause: &Clause| clause.holds(|skill_id| level_of(&agent.skills, skill_id));
-        let channel = queue.plan.channel;
-        let served = match agent.channels.as_slice() {
-            [] => channel == Channel::Voice,
-            some => some.iter().any(|rule| rule.channel == channel),
-        };
-        Some(agent.cell) == cell && served && required.iter().all(holds)
-    })
+/// The agents of each cell: all of them, and those with each skill.
+struct Staff<'a>(BTreeMap<(Cell, Option<&'a SkillId>), Vec<&'a Agent>>);
+
+impl<'a> Staff<'a> {
+    fn of(wanted: &'a DesiredState) -> Self {
+        let mut staff = Self(BTreeMap::new());
+        for agent in wanted.agents.iter().map(|it| &it.wanted) {
+            for skill_id in agent.skills.iter().map(|it| Some(&it.skill_id)).chain([None]) {
+                staff.0.entry((agent.cell, skill_id)).or_default().push(agent);
+            }
+        }
+        staff
+    }
+
+    fn agents(&self, cell: Cell, skill_id: Option<&'a SkillId>) -> &[&'a Agent] {
+        self.0.get(&(cell, skill_id)).map_or(&[], Vec::as_slice)
+    }
+
+    fn can_serve(&self, cell: Option<Cell>, queue: &Queue, required: &'a [Clause]) -> bool {
+        let Some(cell) = cell else { return false };
+        let skills =
+            required.iter().flat_map(|it| &it.conditions).map(|it| self.agents(cell, Some(&it.skill_id)));
+        // The agents with the rarest skill are tried first, and then all: a clause may hold without its skill.
+        let likely = skills.min_by_key(|it| it.len()).unwrap_or_default();
+        likely.iter().chain(self.agents(cell, None)).any(|agent| {
+            let holds = |clause: &Clause| clause.holds(|skill_id| level_of(&agent.skills, skill_id));
+            let channel = queue.plan.channel;
+            let served = match agent.channels.as_slice() {
+                [] => channel == Channel::Voice,
+                some => some.iter().any(|rule| rule.channel == channel),
+            };
+            served && required.iter().all(holds)
+        })
+    }
 }
 
 fn unrouted_caller_ids(wanted: &DesiredState) -> Vec<Problem> {

@@ -86,7 +86,7 @@ pub struct Plan {
 }
 
 impl Plan {
-    fn push(&mut self, kind: ChangeKind, fact: DirectoryFact, detail: String) {
+    fn push(&mut self, kind: ChangeKind, detail: String, fact: DirectoryFact) {
         self.changes.extend(Change::of(kind, &fact, detail));
         self.facts.push(fact);
     }
@@ -118,9 +118,9 @@ pub fn plan(
     for (_, fact) in wanted.definitions() {
         let Some((kind, key)) = fact.subject() else { continue };
         match directory.definition(kind, &key, effective_at) {
-            None => plan.push(ChangeKind::Added, fact.clone(), summary(&fact)),
+            None => plan.push(ChangeKind::Added, summary(&fact), fact),
             Some(before) if before != fact => {
-                plan.push(ChangeKind::Changed, fact.clone(), difference(&before, &fact));
+                plan.push(ChangeKind::Changed, difference(&before, &fact), fact);
             }
             Some(_) => {}
         }
@@ -132,14 +132,14 @@ pub fn plan(
         let first = kept.insert((DefinitionKind::Contract, contract_id.to_string()));
         if first && directory.contract_retired(contract_id, effective_at) {
             let fact = DirectoryFact::ContractRestored { contract_id: contract_id.clone() };
-            plan.push(ChangeKind::Added, fact, "prices work again".to_owned());
+            plan.push(ChangeKind::Added, "prices work again".to_owned(), fact);
         }
         let version = wanted.contract.version;
         if directory.contract_version(contract_id, version).is_none()
             || directory.contract_planned(contract_id, version, effective_at)
         {
             let fact = DirectoryFact::ContractDefined(wanted.resolved(None, effective_at));
-            plan.push(ChangeKind::Added, fact.clone(), summary(&fact));
+            plan.push(ChangeKind::Added, summary(&fact), fact);
         }
     }
     for kind in DefinitionKind::ALL.into_iter().rev() {
@@ -175,7 +175,7 @@ pub(super) fn compare(before: &Directory, after: &Directory, at: Timestamp) -> V
                 _ => {}
             }
         }
-        let gone = old.into_iter().filter(|key| !new.contains(key));
+        let gone = old.into_iter().filter(|key| new.binary_search(key).is_err());
         changes.extend(gone.map(|key| Change::new(ChangeKind::Retired, kind, key, String::new())));
     }
     for contract in after.all_contract_ids().flat_map(|contract_id| after.contract_versions(contract_id)) {

@@ -1,13 +1,15 @@
 //! Previews a configuration change, including its effect on revisions that are scheduled for later.
 
-use crate::check::check;
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::check::{check, check_access};
 use crate::describe::{difference, difference_again};
 use crate::plan::compare;
 use crate::{
     ApplyRevision, Change, DesiredState, Directory, Located, Plan, Problem, Rejection, WantedContract,
     past_holidays, plan,
 };
-use trunkline_model::facts::{DefinitionKind, DirectoryFact, Proposal};
+use trunkline_model::facts::{Agent, DefinitionKind, DirectoryFact, Person, Proposal};
 use trunkline_model::vocabulary::Timestamp;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -111,10 +113,22 @@ impl Directory {
         effective_at: Timestamp,
         cell_count: u32,
     ) -> Vec<Problem> {
+        self.found_later(after, effective_at, |directory, at| directory.problems_at(at, cell_count))
+    }
+
+    /// As [`Directory::broken_later`], by another check.
+    pub(super) fn found_later(
+        &self,
+        after: &Self,
+        effective_at: Timestamp,
+        problems_of: impl Fn(&Self, Timestamp) -> Vec<Problem>,
+    ) -> Vec<Problem> {
         let mut problems = after.unapproved_later(effective_at);
         for Planned { revision, effective_at: at, .. } in after.planned_dates(effective_at) {
-            let before = self.problems_at(at, cell_count);
-            for it in after.problems_at(at, cell_count).into_iter().filter(|it| !before.contains(it)) {
+            let found = problems_of(after, at);
+            let before =
+                if found.is_empty() { BTreeSet::new() } else { problems_of(self, at).into_iter().collect() };
+            for it in found.into_iter().filter(|it| !before.contains(it)) {
                 let reason = format!(
                     "revision {revision}, planned from {at} on, would no longer fit: {}: {}; change or withdraw it \
                      first (--withdraw {revision})",
@@ -134,7 +148,12 @@ impl Directory {
         changes: &[Change],
         effective_at: Timestamp,
     ) -> Vec<Problem> {
-        let places = wanted.definitions();
+        let dates = self.planned_dates(effective_at);
+        if dates.is_empty() {
+            return Vec::new();
+        }
+        let places: BTreeMap<_, _> =
+            wanted.definitions().map(|(path, fact)| (fact.subject(), path)).collect();
         let mut notices = Vec::new();
         for change in
             changes.iter().filter(|it| it.subject != DefinitionKind::Contract && it.approver.is_none())
@@ -142,7 +161,7 @@ impl Directory {
             let (kind, key) = (change.subject, &change.key);
             let was = old.definition(kind, key, effective_at);
             let mut before = self.definition(kind, key, effective_at);
-            for Planned { revision, effective_at: at, .. } in self.planned_dates(effective_at) {
+            for &Planned { revision, effective_at: at, .. } in &dates {
                 let then = self.definition(kind, key, at);
                 let what = match (&was, &before, &then) {
                     (Some(was), None, _) => match self.again(was, effective_at, at) {
@@ -168,8 +187,7 @@ impl Directory {
                     (None, None, _) => continue,
                 };
                 let subject = Some((kind, key.clone()));
-                let place = places.iter().find(|(_, fact)| fact.subject() == subject);
-                let path = place.map(|(path, _)| (*path).to_owned()).unwrap_or_default();
+                let path = places.get(&subject).copied().unwrap_or_default().to_owned();
                 let reason = format!("{} {key} {what}", kind.as_str());
                 notices.push(Problem { path, reason, other: None });
                 before = then;
@@ -203,8 +221,20 @@ impl Directory {
     }
 
     /// The problems of the configuration in force at an instant.
-    pub(super) fn problems_at(&self, at: Timestamp, cell_count: u32) -> Vec<Problem> {
+    fn problems_at(&self, at: Timestamp, cell_count: u32) -> Vec<Problem> {
         self.wanted_at(at).map_or_else(Vec::new, |wanted| check(self, &wanted, at, cell_count))
+    }
+
+    /// The problems of the API keys and of one person. Each first sign-in is a revision, which must not cost a check of all agents.
+    pub(super) fn access_problems(&self, login: &str, at: Timestamp, cell_count: u32) -> Vec<Problem> {
+        let people: Vec<&Person> = match self.person(login, at) {
+            Some(it) if !it.subject.is_empty() => self.people_by_subject(&it.subject, at).collect(),
+            person => person.into_iter().collect(),
+        };
+        let agent_ids: BTreeSet<_> = people.iter().filter_map(|it| it.agent_id.as_ref()).collect();
+        let agents = agent_ids.into_iter().filter_map(|it| self.agent(it, at));
+        let wanted = self.wanted_with(agents.collect(), people, at);
+        wanted.map_or_else(Vec::new, |wanted| check_access(self, &wanted, at, cell_count))
     }
 
     /// The configuration in force at an instant; `None` before the first revision. Applied then, it changes nothing. The place of a
@@ -219,6 +249,10 @@ impl Directory {
 
     /// The configuration in force at an instant, as a document would have it. The place of a definition is its name.
     fn wanted_at(&self, at: Timestamp) -> Option<DesiredState> {
+        self.wanted_with(self.agents(at).collect(), self.people(at).collect(), at)
+    }
+
+    fn wanted_with(&self, agents: Vec<&Agent>, people: Vec<&Person>, at: Timestamp) -> Option<DesiredState> {
         fn named<'a, T: Clone + 'a>(
             all: impl Iterator<Item = &'a T>,
             name: impl Fn(&T) -> String,
@@ -239,11 +273,11 @@ impl Directory {
             queues: named(self.queues(at), |it| format!("queue {}", it.queue_id)),
             flows: named(self.flows(at), |it| format!("flow {}", it.flow_id)),
             numbers: named(self.numbers(at), |it| format!("number {}", it.number.reveal())),
-            agents: named(self.agents(at), |it| format!("agent {}", it.agent_id)),
+            agents: named(agents.into_iter(), |it| format!("agent {}", it.agent_id)),
             contracts: contracts.collect(),
             api_keys: named(self.api_keys(at), |it| format!("api_key {}", it.name)),
             blocklist: named(self.blocklist(at), |it| format!("blocklist_entry {}", it.key())),
-            people: named(self.people(at), |it| format!("person {}", it.login)),
+            people: named(people.into_iter(), |it| format!("person {}", it.login)),
             teams: named(self.teams(at), |it| format!("team {}", it.team_id)),
             prompts: named(self.prompts(at), |it| format!("prompt {}", it.name)),
             inboxes: named(self.inboxes(at), |it| format!("inbox {}", it.inbox_id)),

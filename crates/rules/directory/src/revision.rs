@@ -38,27 +38,40 @@ pub enum Rejection {
     Problems(Vec<Problem>),
 }
 
-impl Decider for Directory {
-    type Command = ApplyRevision;
-    type Event = DirectoryFact;
-    type Rejection = Rejection;
-
-    /// The facts of the next revision, `RevisionApplied` first. None when nothing differs: resending the same document, as after
-    /// a lost response, is no change and no conflict.
-    fn decide(&self, now: Timestamp, command: ApplyRevision) -> Result<Vec<DirectoryFact>, Rejection> {
+impl Directory {
+    /// The facts of the next revision, `RevisionApplied` first, from the date and the facts of the command's preview. None when nothing
+    /// differs: resending the same document, as after a lost response, is no change and no conflict.
+    pub fn conclude(
+        &self,
+        command: ApplyRevision,
+        effective_at: Timestamp,
+        mut facts: Vec<DirectoryFact>,
+    ) -> Result<Vec<DirectoryFact>, Rejection> {
         let (revision, withdraws_only) = (self.revision(), command.wanted.is_none());
-        let ChangePreview { effective_at, facts, .. } = self.foresee(now, &command)?;
         if facts.is_empty() {
-            return Ok(Vec::new());
+            return Ok(facts);
         }
         let ApplyRevision { author, base_revision, source_sha256, .. } = command;
         // A withdrawal names its target, so it needs no base revision; a document depends on the plan that was made for it.
         if !withdraws_only && base_revision != revision {
             return Err(Rejection::StaleBase { base_revision, revision });
         }
-        let begin =
-            DirectoryFact::RevisionApplied { revision: revision + 1, author, effective_at, source_sha256 };
-        Ok(std::iter::once(begin).chain(facts).collect())
+        facts.insert(
+            0,
+            DirectoryFact::RevisionApplied { revision: revision + 1, author, effective_at, source_sha256 },
+        );
+        Ok(facts)
+    }
+}
+
+impl Decider for Directory {
+    type Command = ApplyRevision;
+    type Event = DirectoryFact;
+    type Rejection = Rejection;
+
+    fn decide(&self, now: Timestamp, command: ApplyRevision) -> Result<Vec<DirectoryFact>, Rejection> {
+        let ChangePreview { effective_at, facts, .. } = self.foresee(now, &command)?;
+        self.conclude(command, effective_at, facts)
     }
 
     fn evolve(&mut self, fact: &DirectoryFact) {

@@ -45,7 +45,7 @@ struct Editor<'a> {
 pub(super) fn definitions(wanted: &DesiredState) -> BTreeMap<Subject, DirectoryFact> {
     let contracts =
         wanted.contracts.iter().map(|it| DirectoryFact::ContractDefined(it.wanted.contract.clone()));
-    let facts = wanted.definitions().into_iter().map(|(_, fact)| fact).chain(contracts);
+    let facts = wanted.definitions().map(|(_, fact)| fact).chain(contracts);
     facts.filter_map(|fact| Some((subject_of(&fact)?, fact))).collect()
 }
 

@@ -303,12 +303,11 @@ impl Check<'_> {
         for (path, reason) in found {
             self.problem(path, reason);
         }
+        let with_team: std::collections::BTreeSet<_> =
+            self.wanted.agents.iter().filter_map(|it| it.wanted.team_company_id.as_ref()).collect();
         for placed in &self.wanted.contracts {
             let contract = &placed.wanted.contract;
-            let team = |it: &trunkline_model::facts::Agent| {
-                it.team_company_id.as_ref() == Some(&contract.company_id)
-            };
-            let no_team = !self.wanted.agents.iter().any(|it| team(&it.wanted));
+            let no_team = !with_team.contains(&contract.company_id);
             if let Some(tariff) = contract.tariff.as_ref().filter(|_| no_team) {
                 let of_team = tariff.prices.iter().position(|it| it.measure == Measure::TeamTime);
                 if let Some(nth) = of_team {

@@ -11,9 +11,8 @@ impl Check<'_> {
     pub(super) fn agents(&mut self) {
         let agents = &self.wanted.agents;
         self.unique(agents, "id", "agent", |it| it.agent_id.to_string());
-        let with_account: Vec<_> =
-            agents.iter().filter(|it| !it.wanted.sip_user.is_empty()).cloned().collect();
-        self.unique(&with_account, "sip_user", "SIP user", |it| it.sip_user.clone());
+        let with_account = agents.iter().filter(|it| !it.wanted.sip_user.is_empty());
+        self.unique(with_account, "sip_user", "SIP user", |it| it.sip_user.clone());
         for placed in agents {
             let (path, agent) = (&placed.path, &placed.wanted);
             self.name(path, &agent.name);

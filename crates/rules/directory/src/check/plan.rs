@@ -44,7 +44,7 @@ impl Check<'_> {
     }
 
     fn skill_known(&mut self, path: &str, skill_id: &SkillId) -> bool {
-        let known = self.wanted.skills.iter().any(|it| it.wanted.skill_id == *skill_id);
+        let known = self.skill_ids.contains(skill_id);
         if !known {
             self.problem(path, format!("no skill {skill_id} is defined"));
         }

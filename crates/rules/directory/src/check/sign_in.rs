@@ -17,8 +17,8 @@ impl Check<'_> {
     pub(super) fn people(&mut self) {
         let people = &self.wanted.people;
         self.unique(people, "login", "login", |it| it.login.clone());
-        let subjects = people.iter().filter(|it| !it.wanted.subject.is_empty()).cloned().collect::<Vec<_>>();
-        self.unique(&subjects, "subject", "subject", |it| it.subject.clone());
+        let subjects = people.iter().filter(|it| !it.wanted.subject.is_empty());
+        self.unique(subjects, "subject", "subject", |it| it.subject.clone());
         let agents: BTreeSet<&AgentId> = self.wanted.agents.iter().map(|it| &it.wanted.agent_id).collect();
         for placed in people {
             let (path, person) = (&placed.path, &placed.wanted);
