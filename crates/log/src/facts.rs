@@ -10,14 +10,15 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use trunkline_model::facts::{Delivered, Outcome};
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime::error_chain;
 
 use crate::{
     AppendTicket, FenceState, LogError, Pace, ReadFrom, Record, RecordStream, SharedLog, Stored, Verdict,
+    parts,
 };
 
 /// The header that carries the W3C trace context of an outcome.
@@ -68,6 +69,14 @@ impl LaneWriter {
 
     /// As [`FactWriter::append`].
     pub fn append_encoded(&mut self, outcome: EncodedOutcome) -> Result<AppendTicket, LogError> {
+        self.append_record(outcome.traceparent.map(|text| (TRACEPARENT, text)), outcome.payload)
+    }
+
+    fn append_record(
+        &mut self,
+        header: Option<(&str, String)>,
+        payload: Bytes,
+    ) -> Result<AppendTicket, LogError> {
         if self.poisoned() {
             return Err(LogError::Interrupted { log: self.name, cell: self.cell, lane: self.lane.clone() });
         }
@@ -75,8 +84,8 @@ impl LaneWriter {
             lane: self.lane.clone(),
             epoch: self.epoch,
             sequence: self.next_sequence,
-            headers: outcome.traceparent.map(|text| (TRACEPARENT.to_owned(), text)).into_iter().collect(),
-            payload: outcome.payload,
+            headers: header.map(|(name, value)| (name.to_owned(), value)).into_iter().collect(),
+            payload,
         };
         match self.log.append(self.name, self.cell, record) {
             Ok(ticket) => {
@@ -154,6 +163,20 @@ impl<F: WireFact> FactWriter<F> {
         assert_eq!(outcome.epoch, self.epoch, "an outcome is appended by the owner who decided it");
         self.0.append_encoded(EncodedOutcome::new(outcome))
     }
+
+    /// Appends one outcome in [`parts`], and returns the position at which readers get it. Their schema version must stop every reader
+    /// that does not know parts.
+    ///
+    /// # Errors
+    /// As [`FactWriter::append`]. Without the last part, the others have no effect.
+    pub async fn append_parts(&mut self, earlier: Vec<Bytes>, last: Bytes) -> Result<Position, LogError> {
+        let mut first = None;
+        for (number, part) in (1_u64..).zip(earlier) {
+            let position = self.0.append_record(Some((parts::CONTINUED, number.to_string())), part)?.await?;
+            first.get_or_insert(position);
+        }
+        self.0.append_record(first.map(|it| (parts::FIRST_PART, it.0.to_string())), last)?.await
+    }
 }
 
 /// Reads the valid records of one partition in order, skipping void ones and duplicates.
@@ -168,8 +191,13 @@ pub struct FactReader<F> {
     taken: usize,
     /// After a record could not be read, every later call returns the same error, so that nothing is skipped.
     stopped: Option<LogError>,
-    facts: PhantomData<fn() -> F>,
+    /// The last part of an outcome, until the others are read. It outlasts a cancelled call and an error of the log.
+    last_part: Option<Stored>,
+    /// The reading of those others. Never locked, like `stream`.
+    joining: Mutex<Option<Joining<F>>>,
 }
+
+type Joining<F> = BoxFuture<'static, Result<Outcome<F>, LogError>>;
 
 impl<F: WireFact> FactReader<F> {
     /// A reader that delivers the valid records after `from`.
@@ -216,7 +244,17 @@ impl<F: WireFact> FactReader<F> {
         fence: FenceState,
     ) -> Self {
         let stream = Mutex::new(stream);
-        Self { log: log.clone(), cell, stream, fence, position, taken: 0, stopped: None, facts: PhantomData }
+        Self {
+            log: log.clone(),
+            cell,
+            stream,
+            fence,
+            position,
+            taken: 0,
+            stopped: None,
+            last_part: None,
+            joining: Mutex::new(None),
+        }
     }
 
     fn stream(&mut self) -> &mut Box<dyn RecordStream> {
@@ -312,12 +350,19 @@ impl<F: WireFact> FactReader<F> {
 
     /// Reads, classifies and decodes one record; `None` when it does not count.
     async fn step(&mut self) -> Result<Option<Delivered<F>>, LogError> {
-        let stored = self.peeked().await?;
-        if self.fence.verdict(&stored.record) != Verdict::Counts {
+        let stored = match self.last_part.take() {
+            Some(stored) => stored,
+            None => self.peeked().await?,
+        };
+        if self.fence.verdict(&stored.record) != Verdict::Counts || parts::number(&stored.record).is_some() {
             self.settle(&stored)?;
             return Ok(None);
         }
-        let outcome = self.decode(&stored)?;
+        let outcome = if parts::is_last(&stored.record) {
+            self.join(&stored).await?
+        } else {
+            parts::decode(self.cell, &stored).map_err(|error| self.stop(error))?
+        };
         self.settle(&stored)?;
         Ok(Some(Delivered { position: stored.position, lane: stored.record.lane, outcome }))
     }
@@ -335,16 +380,15 @@ impl<F: WireFact> FactReader<F> {
         Ok(stored)
     }
 
-    fn decode(&mut self, stored: &Stored) -> Result<Outcome<F>, LogError> {
-        let reason = match F::decode_outcome(&stored.record.payload) {
-            Ok(outcome) if outcome.epoch == stored.record.epoch => return Ok(outcome),
-            Ok(outcome) => {
-                format!("the outcome is of epoch {}, its record of {}", outcome.epoch, stored.record.epoch)
-            }
-            Err(error) => error_chain(&error),
-        };
-        let position = stored.position;
-        Err(self.stop(LogError::Undecodable { log: F::LOG, cell: self.cell, position, reason }))
+    async fn join(&mut self, last: &Stored) -> Result<Outcome<F>, LogError> {
+        self.last_part = Some(last.clone());
+        let joining = self.joining.get_mut().get_or_insert_with(|| {
+            let (log, cell, last) = (self.log.clone(), self.cell, last.clone());
+            Box::pin(async move { parts::read_outcome(&log, cell, &last).await })
+        });
+        let joined = joining.await;
+        *self.joining.get_mut() = None;
+        joined.inspect(|_| self.last_part = None)
     }
 
     /// Advances fence state and position together, so that they are consistent when saved.

@@ -19,6 +19,7 @@ pub mod kafka;
 mod memory;
 mod metered;
 mod open_log;
+pub mod parts;
 mod retrying;
 pub mod settings;
 pub mod spool;

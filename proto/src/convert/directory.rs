@@ -27,7 +27,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 26 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 27 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -98,6 +98,7 @@ facts! {
 /// Version 24: sites and prompts have names, and questions of forms have choices and guidance; an older directory would drop them.
 /// Version 25: agents have public names, and the parties of invoices have Russian details; an older directory would drop them.
 /// Version 26: people save views of the portal; an older reader does not know these facts.
+/// Version 27: a record is a part of a revision, whatever its facts; an older reader would apply it alone.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =

@@ -30,6 +30,7 @@ mod field;
 mod flow;
 mod meta;
 mod parties;
+mod parts;
 mod plan;
 mod price;
 pub mod quality;
@@ -52,6 +53,7 @@ pub use error::DecodeError;
 pub use exit::{destination, read_destination};
 use field::{Field, WireEnum};
 use meta::FactBody;
+pub use parts::encode_parts;
 pub use price::{priced_per, tariff};
 pub use reports::{figures_published, read_figures_published};
 pub use threads::{
@@ -77,10 +79,7 @@ impl<F: FactBody> WireFact for F {
     const SCHEMA_VERSION: u32 = <F as FactBody>::SCHEMA_VERSION;
 
     fn encode_outcome(outcome: &Outcome<Self>) -> Bytes {
-        let facts = outcome.facts.iter().map(|recorded| wire::Fact {
-            meta: recorded.meta.to_wire(),
-            body: Some(recorded.fact.to_body()),
-        });
+        let facts = outcome.facts.iter().map(wire_fact);
         let versions = outcome.facts.iter().map(|recorded| recorded.fact.schema_version());
         let record = wire::Outcome {
             schema_version: versions.max().unwrap_or(1),
@@ -107,6 +106,10 @@ impl<F: FactBody> WireFact for F {
             facts: facts.collect::<Result<_, DecodeError>>()?,
         })
     }
+}
+
+fn wire_fact<F: FactBody>(recorded: &Recorded<F>) -> wire::Fact {
+    wire::Fact { meta: recorded.meta.to_wire(), body: Some(recorded.fact.to_body()) }
 }
 
 /// Checks the two header fields that never change, before anything else is read.

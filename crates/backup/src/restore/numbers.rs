@@ -8,7 +8,7 @@ use trunkline_proto::convert::WireFact as _;
 use trunkline_runtime_log::archive::Archive;
 use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::history::recoveries;
-use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog, parts};
 
 /// The highest number of each seller that is known from outside the log.
 #[derive(Debug, Default)]
@@ -38,9 +38,14 @@ pub(crate) async fn sellers(
     let mut next = 0;
     if let Some(whole) = whole {
         let mut reader = FactReader::<DirectoryFact>::open(whole, Cell(0), ReadFrom::Start).await?;
-        let end = reader.fold_to_end(|it| it.outcome.facts.iter().for_each(|it| fold(&it.fact))).await?;
-        next = end.map_or(0, |end| end.0 + 1);
+        // The log may end amid the parts of a revision, so the archives are read from its last whole one on.
+        let read = reader.fold_to_end(|it| {
+            it.outcome.facts.iter().for_each(|it| fold(&it.fact));
+            next = it.position.0 + 1;
+        });
+        read.await?;
     }
+    let mut pending = Vec::new();
     for archive in archives {
         let mut reader = archive.reader(LogName::Directory, Cell(0), Position(next)).await?;
         while let Some(records) = reader.next().await? {
@@ -48,7 +53,16 @@ pub(crate) async fn sellers(
                 next = stored.position.0 + 1;
                 // Fence records hold no facts.
                 let outcome = DirectoryFact::decode_outcome(&stored.record.payload);
-                outcome.iter().flat_map(|it| &it.facts).for_each(|it| fold(&it.fact));
+                let facts = outcome.into_iter().flat_map(|it| it.facts).map(|it| it.fact);
+                let operators = facts.filter(|it| matches!(it, DirectoryFact::OperatorDefined(_)));
+                match parts::number(&stored.record) {
+                    Some(1) => pending = operators.collect(),
+                    Some(_) => pending.extend(operators),
+                    None if parts::is_last(&stored.record) => {
+                        pending.drain(..).chain(operators).for_each(|it| fold(&it))
+                    }
+                    None => operators.for_each(|it| fold(&it)),
+                }
             }
         }
     }

@@ -11,7 +11,7 @@ use trunkline_model::vocabulary::{Cell, LogName, Millis, Position, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::{error_chain, long_work};
 use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime_log::{LogError, ReadFrom, RecordStream, SharedLog};
+use trunkline_runtime_log::{LogError, ReadFrom, RecordStream, SharedLog, Stored, parts};
 
 use super::{Fold, begin};
 use crate::sources::{Input, Marks};
@@ -22,10 +22,13 @@ const SNAPSHOT_FROM: Position = Position(256);
 /// How long a record stays after its expiry. Longer than an alert can be acknowledged for, so that a withdrawal outlasts what it withdrew.
 const KEPT_AFTER_EXPIRY: Millis = Millis::from_secs(86_400);
 
+/// The most facts of a revision that a snapshot holds.
+const FACT_COUNT_MAX: usize = 10_000;
+
 /// The records of the directory log that still have an effect.
 #[derive(Default)]
 pub struct DirectoryRecords {
-    /// Lane and payload. Uploaded audio has no payload here and is read from the log: a reader holds the whole snapshot in memory.
+    /// Lane and payload. Uploaded audio and large revisions have no payload here and are read from the log: a reader holds the whole snapshot in memory.
     records: BTreeMap<Position, (String, Option<Vec<u8>>)>,
     expiring: BTreeSet<(Timestamp, Position)>,
 }
@@ -64,9 +67,10 @@ impl Fold for DirectoryRecords {
         {
             self.expiring.insert((*expires_at, position));
         }
-        let audio = matches!(only, Some(DirectoryFact::AudioStored { .. }));
+        let large =
+            matches!(only, Some(DirectoryFact::AudioStored { .. })) || outcome.facts.len() > FACT_COUNT_MAX;
         self.records
-            .insert(position, (lane, (!audio).then(|| DirectoryFact::encode_outcome(&outcome).to_vec())));
+            .insert(position, (lane, (!large).then(|| DirectoryFact::encode_outcome(&outcome).to_vec())));
     }
 }
 
@@ -92,16 +96,20 @@ pub async fn begin_directory(
     let (snapshot, marks) = Box::pin(begin::<DirectoryRecords>(log, CELL)).await;
     let mut uploads = None;
     for (position, (lane, payload)) in snapshot.records {
-        let payload = match payload {
-            Some(payload) => payload,
-            None => read_payload(log, &mut uploads, position).await?,
+        let outcome = match payload {
+            None => {
+                let last = read_record(log, &mut uploads, position).await?;
+                Box::pin(parts::read_outcome(log, CELL, &last)).await?
+            }
+            Some(payload) => {
+                DirectoryFact::decode_outcome(&payload).map_err(|error| LogError::Undecodable {
+                    log: LogName::Directory,
+                    cell: CELL,
+                    position,
+                    reason: error_chain(&error),
+                })?
+            }
         };
-        let outcome = DirectoryFact::decode_outcome(&payload).map_err(|error| LogError::Undecodable {
-            log: LogName::Directory,
-            cell: CELL,
-            position,
-            reason: error_chain(&error),
-        })?;
         long_work::run_for(outcome.facts.len(), || fold(Delivered { position, lane, outcome }));
         // This thread may also renew leases.
         tokio::task::coop::consume_budget().await;
@@ -110,11 +118,11 @@ pub async fn begin_directory(
 }
 
 /// The parts of an upload follow each other, so `open` keeps the stream, and the position of its last record.
-async fn read_payload(
+async fn read_record(
     log: &SharedLog,
     open: &mut Option<(Box<dyn RecordStream>, Position)>,
     position: Position,
-) -> Result<Vec<u8>, LogError> {
+) -> Result<Stored, LogError> {
     let before = Position(position.0.saturating_sub(1));
     let mut stream = match open.take() {
         Some((stream, last)) if last == before => stream,
@@ -122,5 +130,5 @@ async fn read_payload(
     };
     let stored = stream.next().await?;
     *open = Some((stream, position));
-    Ok(stored.record.payload.to_vec())
+    Ok(stored)
 }

@@ -9,7 +9,7 @@ use trunkline_runtime_log::LogError;
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 
 /// Opens a lane and folds its log; returns the writer and what the fold found.
-async fn own(log: &SharedLog, lane: &str, epoch: u64) -> (FactWriter<Note>, Vec<String>) {
+pub async fn own(log: &SharedLog, lane: &str, epoch: u64) -> (FactWriter<Note>, Vec<String>) {
     let (writer, fence) = FactWriter::open(log, CELL, lane, Epoch(epoch)).await.unwrap();
     let mut own = FactReader::open(log, CELL, ReadFrom::Start).await.unwrap();
     let mut found = Vec::new();
@@ -17,17 +17,17 @@ async fn own(log: &SharedLog, lane: &str, epoch: u64) -> (FactWriter<Note>, Vec<
     (writer, found)
 }
 
-fn texts(delivered: &Delivered<Note>) -> Vec<String> {
+pub fn texts(delivered: &Delivered<Note>) -> Vec<String> {
     delivered.outcome.facts.iter().map(|recorded| recorded.fact.0.clone()).collect()
 }
 
-async fn write(writer: &mut FactWriter<Note>, text: &str) {
+pub async fn write(writer: &mut FactWriter<Note>, text: &str) {
     let outcome = note(writer.epoch().0, text);
     writer.append(&outcome).unwrap().await.unwrap();
 }
 
 /// The valid records, read from the start.
-async fn read(log: &SharedLog) -> Vec<String> {
+pub async fn read(log: &SharedLog) -> Vec<String> {
     let mut reader = FactReader::<Note>::open(log, CELL, ReadFrom::Start).await.unwrap();
     let mut found = Vec::new();
     reader.fold_to_end(|delivered| found.extend(texts(&delivered))).await.unwrap();

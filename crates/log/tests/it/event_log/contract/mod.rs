@@ -8,6 +8,7 @@ pub mod durability;
 pub mod fencing;
 pub mod note;
 pub mod order;
+pub mod parts;
 pub mod reading;
 pub mod retention;
 pub mod sabotage;
@@ -171,6 +172,11 @@ macro_rules! event_log_contract {
                 logs_are_independent
                 a_dropped_ticket_does_not_take_the_record_back
                 every_acknowledged_record_is_there_exactly_once
+            ]
+            parts: [
+                parts_are_one_outcome_wherever_a_reader_resumes
+                parts_without_their_last_have_no_effect
+                other_records_between_parts_are_not_joined
             ]
             content: [
                 a_record_comes_back_as_it_was_appended
