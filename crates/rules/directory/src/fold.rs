@@ -2,6 +2,7 @@
 
 mod cells;
 pub(super) mod certifications;
+mod change_counts;
 mod contract_history;
 mod first_increments;
 mod hash;
@@ -41,6 +42,7 @@ use trunkline_model::vocabulary::{
 #[derive(Clone, Default)]
 pub struct Directory {
     revision: u64,
+    change_counts: change_counts::ChangeCounts,
     /// Every revision that was not withdrawn.
     revisions: SharedMap<u64, Revision>,
     /// The revision whose definitions are being folded.
@@ -412,6 +414,7 @@ impl Directory {
     }
 
     pub(super) fn take(&mut self, fact: &DirectoryFact) {
+        self.count_change(fact);
         let since = self.folding;
         let key = fact.subject().map(|(_, key)| key).unwrap_or_default();
         match fact {

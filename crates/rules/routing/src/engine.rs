@@ -377,8 +377,8 @@ impl Router {
     }
 
     fn directory_changed(&mut self, directory: Arc<Directory>) {
-        self.directory = directory;
-        if self.phase == Phase::Live {
+        let known = std::mem::replace(&mut self.directory, directory).change_count_in(self.cell);
+        if self.phase == Phase::Live && known != self.directory.change_count_in(self.cell) {
             self.touched.directory = true;
             self.await_directory();
         }

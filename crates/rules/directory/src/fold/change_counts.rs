@@ -1,0 +1,84 @@
+//! Counts of facts, by which routing and agent-state tell whether a new version concerns them. Each would read all agents again.
+
+use std::collections::BTreeMap;
+
+use super::Directory;
+use trunkline_model::facts::{DefinitionKind, DirectoryFact};
+use trunkline_model::vocabulary::Cell;
+
+/// By the one cell that a fact concerns; `None` for all.
+pub(super) type ChangeCounts = BTreeMap<Option<Cell>, u64>;
+
+impl Directory {
+    /// Stays the same while only people, keys and saved views change.
+    pub fn change_count(&self) -> u64 {
+        self.change_counts.values().sum()
+    }
+
+    /// Also stays the same while agents are defined that have only ever been in one other cell.
+    pub fn change_count_in(&self, cell: Cell) -> u64 {
+        [None, Some(cell)].iter().filter_map(|it| self.change_counts.get(it)).sum()
+    }
+
+    pub(super) fn count_change(&mut self, fact: &DirectoryFact) {
+        let cell = match fact {
+            DirectoryFact::AgentDefined(agent) => self
+                .agents
+                .stated(agent.agent_id.as_str())
+                .all(|it| it.cell == agent.cell)
+                .then_some(agent.cell),
+            _ if concerns_only_access(fact) => return,
+            _ => None,
+        };
+        *self.change_counts.entry(cell).or_default() += 1;
+    }
+}
+
+/// A revision's first fact and its comment change nothing by themselves.
+fn concerns_only_access(fact: &DirectoryFact) -> bool {
+    use DirectoryFact as F;
+    matches!(
+        fact,
+        F::RevisionApplied { .. }
+            | F::RevisionCommented { .. }
+            | F::PersonDefined(_)
+            | F::ApiKeyDefined(_)
+            | F::DefinitionRetired { kind: DefinitionKind::Person | DefinitionKind::ApiKey, .. }
+            | F::PassKeyMinted { .. }
+            | F::PassEnded { .. }
+            | F::PersonSignedOut { .. }
+            | F::AlertsAcknowledged { .. }
+            | F::ViewSaved { .. }
+            | F::ViewDeleted { .. }
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use trunkline_model::facts::{Agent, Role};
+    use trunkline_model::samples;
+
+    #[test]
+    fn a_change_counts_in_the_cells_that_it_can_reach() {
+        let anna = |cell| DirectoryFact::AgentDefined(Agent { cell: Cell(cell), ..samples::agent("anna") });
+        let steps = [
+            (anna(0), [1, 0, 1]),
+            (DirectoryFact::PersonDefined(samples::person("anna", Role::Agent)), [1, 0, 1]),
+            (DirectoryFact::QueueDefined(samples::queue("main")), [2, 1, 2]),
+            (anna(1), [3, 2, 3]),
+            // Her session may still be in cell 0.
+            (anna(1), [4, 3, 4]),
+        ];
+        let mut it = Directory::default();
+        for (number, (fact, counts)) in (1..).zip(steps) {
+            it.take(&samples::revision(number, 0));
+            it.take(&fact);
+            assert_eq!(
+                [it.change_count_in(Cell(0)), it.change_count_in(Cell(1)), it.change_count()],
+                counts,
+                "{number}"
+            );
+        }
+    }
+}
