@@ -8,7 +8,7 @@ use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{
     Action, Command, CommandResult, CommandSequence, Device, FEATURE_LEVEL, ForcedState, OverdueSession,
-    QueuePolicy, Rejection, Roster, Wish, WishAnswer, WrapUpDraft,
+    QueuePolicy, Rejection, Roster, RosterChange, Wish, WishAnswer, WrapUpDraft,
 };
 use trunkline_directory_api::v1::{ChannelRule, NotReadyReason};
 use trunkline_model::vocabulary::{
@@ -159,27 +159,18 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
             let reason = text(it.reason, "reason", REASON_LEN_MAX)?;
             (it.command_id, Action::UnregisterDevice { agent_id, device_id, reason })
         }
-        Logged::DefineRoster(it) => {
-            let (mut agents, mut served) = (BTreeMap::new(), BTreeMap::new());
-            for agent in it.agents {
-                let agent_id: AgentId = id(&agent.agent_id, "agents.agent_id")?;
-                if !agent.channels.is_empty() {
-                    served.insert(agent_id.clone(), channels(&agent_id, agent.channels)?);
-                }
-                agents.insert(agent_id, Cell(agent.cell));
-            }
-            let mut queues = BTreeMap::new();
-            for queue in it.queues {
-                queues.insert(id(&queue.queue_id, "queues.queue_id")?, policy(queue)?);
-            }
-            let mut reasons = BTreeMap::new();
-            for NotReadyReason { reason, limit_ms } in it.reasons {
-                let limit = span(limit_ms, "reasons.limit_ms")?;
-                reasons.insert(required(reason, "reasons.reason", REASON_LEN_MAX)?, limit);
-            }
-            let roster =
-                Roster { revision: it.directory_revision, agents, queues, reasons, channels: served };
-            (it.command_id, Action::DefineRoster(roster))
+        Logged::DefineRoster(it) => (it.command_id.clone(), Action::DefineRoster(roster(it)?)),
+        Logged::RosterChange(it) => {
+            let removed = it
+                .removed_agent_ids
+                .iter()
+                .map(|it| id(it, "removed_agent_ids"))
+                .collect::<Result<_, _>>()?;
+            let listed = it.listed.unwrap_or_default();
+            (
+                listed.command_id.clone(),
+                Action::ChangeRoster(RosterChange { listed: roster(listed)?, removed }),
+            )
         }
         Logged::ReserveAgents(it) => {
             let wishes = it.wishes.into_iter().map(wish).collect::<Result<_, _>>()?;
@@ -422,10 +413,33 @@ fn resource(it: String) -> Result<String, DoorError> {
     Ok(it)
 }
 
+fn roster(it: api::DefineRosterRequest) -> Result<Roster, DoorError> {
+    let (mut agents, mut served) = (BTreeMap::new(), BTreeMap::new());
+    for agent in it.agents {
+        let agent_id: AgentId = id(&agent.agent_id, "agents.agent_id")?;
+        if !agent.channels.is_empty() {
+            served.insert(agent_id.clone(), channels(&agent_id, agent.channels)?);
+        }
+        agents.insert(agent_id, Cell(agent.cell));
+    }
+    let mut queues = BTreeMap::new();
+    for queue in it.queues {
+        queues.insert(id(&queue.queue_id, "queues.queue_id")?, policy(queue)?);
+    }
+    let mut reasons = BTreeMap::new();
+    for NotReadyReason { reason, limit_ms } in it.reasons {
+        let limit = span(limit_ms, "reasons.limit_ms")?;
+        reasons.insert(required(reason, "reasons.reason", REASON_LEN_MAX)?, limit);
+    }
+    Ok(Roster { revision: it.directory_revision, agents, queues, reasons, channels: served })
+}
+
 /// Which cells a command's facts would go to, beyond those of agents already known: validation refuses a cell that no log has.
 pub fn highest_cell(action: &Action) -> Cell {
     match action {
-        Action::DefineRoster(roster) => roster.agents.values().copied().max().unwrap_or_default(),
+        Action::DefineRoster(roster) | Action::ChangeRoster(RosterChange { listed: roster, .. }) => {
+            roster.agents.values().copied().max().unwrap_or_default()
+        }
         Action::AcquireLease { resource, .. } => trunkline_agent_state_rules::cell_of_resource(resource),
         _ => Cell(0),
     }

@@ -1,11 +1,14 @@
 //! The duties of the leader: it keeps time, publishes the outbox, and follows the directory.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Duration;
 
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
-use trunkline_agent_state_rules::{FEATURE_LEVEL_OUTAGES, OverdueSession, Reply};
+use trunkline_agent_state_rules::{
+    FEATURE_LEVEL_OUTAGES, FEATURE_LEVEL_ROSTER_CHANGES, OverdueSession, Reply, Roster, RosterChange,
+};
 use trunkline_directory_rules::Directory;
 use trunkline_model::vocabulary::{AgentId, Epoch, Timestamp};
 use trunkline_runtime::error_chain;
@@ -19,7 +22,7 @@ use crate::codes::Codes;
 use crate::history::Gate;
 use crate::outbox::{Outbox, OutboxError};
 use crate::raft::{ANSWER_TIME_MAX, Consensus, Party, PeerPoller, PeerReport, ProposeError};
-use crate::roster::{DeviceOwners, define_roster, has_call, let_finish, roster};
+use crate::roster::{DeviceOwners, change_roster, define_roster, let_finish, roster};
 
 /// The pause before something that failed is tried again.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -30,6 +33,8 @@ const OPENS_WITHIN: Duration = Duration::from_secs(5);
 /// After this many pauses the leader logs which voters hold the feature level back. A group that has just started is complete
 /// before then.
 const PATIENCE: u32 = 20;
+/// The most agents in one change of the roster. Reservations and renewals of leases come between two.
+const CHANGED_AGENT_COUNT_MAX: usize = 2_000;
 
 /// One term in which this replica leads.
 pub struct Leading {
@@ -252,9 +257,16 @@ impl Leading {
             self.codes.learn(directory, now);
             let (settled, finishing) = self.define(directory, &mut lines, now).await;
             let wake = if settled { directory.next_change_after(now) } else { Some(now) };
+            let known = directory.change_count();
+            let changed = async {
+                while reader.state().change_count() == known {
+                    reader.changed().await?;
+                }
+                Ok::<_, LogError>(())
+            };
             tokio::select! {
                 biased;
-                changed = reader.changed() => changed?,
+                changed = changed => changed?,
                 () = self.one_finished(&finishing) => {}
                 () = Box::pin(self.sign_out_moved_agents()) => {}
                 // The directory may have put agents into an added cell before this voter learnt of it.
@@ -275,7 +287,7 @@ impl Leading {
             {
                 let view = self.consensus.machine().view();
                 let agents = &view.machine.state().agents;
-                if finishing.iter().any(|agent_id| !agents.get(agent_id).is_some_and(has_call)) {
+                if finishing.iter().any(|agent_id| !agents.get(agent_id).is_some_and(|it| it.has_call())) {
                     return;
                 }
             }
@@ -292,35 +304,39 @@ impl Leading {
     /// that holds the level back, or is down for a day, must not keep new agents out.
     async fn define(
         &self,
-        directory: &Directory,
+        directory: &Arc<Directory>,
         lines: &mut DeviceOwners,
         now: Timestamp,
     ) -> (bool, BTreeSet<AgentId>) {
-        let mut wanted = roster(directory, now, self.log.cell_count());
+        let (shared, known, cell_count) = (Arc::clone(directory), lines.clone(), self.log.cell_count());
+        // Not in place: the outbox is published by this task.
+        let read = tokio::task::spawn_blocking(move || {
+            (roster(&shared, now, cell_count), known.compare(&shared, now))
+        });
+        let Ok((mut wanted, mut users)) = read.await else { return (false, BTreeSet::new()) };
         // Read before the view is taken: both take the machine's lock.
         let level = self.consensus.feature_level();
-        let (carried, finishing, known) = {
+        let finishing = {
             let view = self.consensus.machine().view();
             let state = view.machine.state();
             if wanted.revision < state.roster.revision {
                 return (true, BTreeSet::new());
             }
-            let finishing = let_finish(&mut wanted, state);
-            lines.look(directory, now, state, &finishing);
-            let carried = wanted.at_level(level);
-            let known = carried == state.roster;
-            (carried, finishing, known)
+            let gone = state.agents_outside(&wanted).map(|it| it.agent_id.clone()).collect();
+            let finishing = let_finish(&mut wanted, state, &gone);
+            users.changed.extend(gone);
+            lines.look(directory, now, state, &finishing, users);
+            finishing
         };
-        let whole = carried == wanted;
-        if !known {
-            match self.propose(define_roster(self.command_id(), &carried)).await {
-                Ok(Ok(_)) => {}
-                Ok(Err(rejection)) => tracing::error!(%rejection, "roster was rejected"),
-                Err(error) => {
-                    tracing::debug!(%error, "roster was not taken");
-                    return (false, finishing);
-                }
-            }
+        let whole = wanted.feature_level() <= level;
+        let carried = if whole { wanted } else { wanted.at_level(level) };
+        if let Err(error) = Box::pin(self.propose_roster(&carried, level)).await {
+            tracing::debug!(%error, "roster was not taken");
+            return (false, finishing);
+        }
+        // A removed agent has got a call meanwhile.
+        if self.consensus.machine().view().machine.state().roster.agents.len() > carried.agents.len() {
+            return (false, finishing);
         }
         while let Some(commands) = lines.next(|| self.command_id()) {
             for command in commands {
@@ -336,6 +352,29 @@ impl Leading {
             lines.told();
         }
         (whole, finishing)
+    }
+
+    /// Each change is computed after the one before it was applied, and with it any earlier proposal whose answer was lost.
+    async fn propose_roster(&self, wanted: &Roster, level: u32) -> Result<(), ProposeError> {
+        let mut last = None;
+        loop {
+            let next = RosterChange::towards(
+                wanted,
+                self.consensus.machine().view().machine.state(),
+                CHANGED_AGENT_COUNT_MAX,
+            );
+            // A change without an effect is not repeated.
+            let Some(change) = next.filter(|it| Some(it) != last.as_ref()) else { return Ok(()) };
+            let command = if level < FEATURE_LEVEL_ROSTER_CHANGES {
+                define_roster(self.command_id(), wanted)
+            } else {
+                change_roster(self.command_id(), &change)
+            };
+            if let Err(rejection) = self.propose(command).await? {
+                tracing::error!(%rejection, "roster was rejected");
+            }
+            last = Some(change);
+        }
     }
 }
 

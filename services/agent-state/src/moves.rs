@@ -20,7 +20,7 @@ const CHECK_EVERY: Duration = Duration::from_millis(500);
 impl Leading {
     /// Signs out each moved agent once the agent is idle. Never ends; the leader starts it again with each roster.
     pub(crate) async fn sign_out_moved_agents(&self) {
-        let mut moved = self.with_state(|state| moved_agents(state, state.agents.keys()));
+        let mut moved = self.with_state(|state| moved_agents(state, state.moved_agents()));
         while !moved.is_empty() {
             tokio::time::sleep(CHECK_EVERY).await;
             moved = self.with_state(|state| moved_agents(state, moved.iter()));

@@ -4,13 +4,14 @@
 //! is over. A queue that it no longer names stays permanently: contacts may wait there, and be served, long after.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
-use trunkline_agent_state_rules::{Agent, Device, QueuePolicy, Roster, Slot, State};
+use trunkline_agent_state_rules::{Agent, Device, QueuePolicy, Roster, RosterChange, State};
 use trunkline_directory_api::v1::{NotReadyReason, WrapUpMode};
 use trunkline_directory_rules::Directory;
-use trunkline_model::vocabulary::{AgentId, Cell, Channel, Channels, DeviceId, Millis, Timestamp, device_id};
+use trunkline_model::vocabulary::{AgentId, Cell, Channels, DeviceId, Millis, Timestamp, device_id};
 use trunkline_proto::convert::channel_rules;
 
 /// What the machine needs of the directory as of an instant. Agents of a cell that no log has are left out.
@@ -46,9 +47,9 @@ pub fn roster(directory: &Directory, at: Timestamp, cell_count: u32) -> Roster {
 
 /// Leaves the agents in a roster that the directory no longer names and that still have a call. Returns them. Routing offers
 /// them nothing more, so each has its last contact.
-pub fn let_finish(roster: &mut Roster, state: &State) -> BTreeSet<AgentId> {
-    let gone = state.agents.values().filter(|agent| !roster.agents.contains_key(&agent.agent_id));
-    let finishing: Vec<&Agent> = gone.filter(|agent| has_call(agent)).collect();
+pub fn let_finish(roster: &mut Roster, state: &State, gone: &BTreeSet<AgentId>) -> BTreeSet<AgentId> {
+    let gone = gone.iter().filter_map(|it| state.agents.get(it));
+    let finishing: Vec<&Agent> = gone.filter(|agent| agent.has_call()).collect();
     for agent in &finishing {
         roster.agents.insert(agent.agent_id.clone(), agent.cell);
         if let Some(channels) = state.roster.channels.get(&agent.agent_id) {
@@ -58,14 +59,18 @@ pub fn let_finish(roster: &mut Roster, state: &State) -> BTreeSet<AgentId> {
     finishing.into_iter().map(|agent| agent.agent_id.clone()).collect()
 }
 
-/// Whether an agent is reserved for a call, or has a wrap-up with a deadline. Work that only the agent can end would keep the
-/// session of a departed agent open.
-pub fn has_call(agent: &Agent) -> bool {
-    let call = |slot: &Slot| slot.channel() == Channel::Voice;
-    agent.slots.iter().any(|slot| call(slot) && (slot.held().is_some() || slot.deadline().is_some()))
+pub fn define_roster(command_id: String, roster: &Roster) -> Logged {
+    Logged::DefineRoster(request(command_id, roster))
 }
 
-pub fn define_roster(command_id: String, roster: &Roster) -> Logged {
+pub fn change_roster(command_id: String, change: &RosterChange) -> Logged {
+    Logged::RosterChange(api::RosterChange {
+        listed: Some(request(command_id, &change.listed)),
+        removed_agent_ids: change.removed.iter().map(ToString::to_string).collect(),
+    })
+}
+
+fn request(command_id: String, roster: &Roster) -> api::DefineRosterRequest {
     let agent = |(agent_id, cell): (&AgentId, &Cell)| api::RosterAgent {
         agent_id: agent_id.to_string(),
         cell: cell.0,
@@ -83,20 +88,20 @@ pub fn define_roster(command_id: String, roster: &Roster) -> Logged {
     };
     let reason =
         |(reason, limit): (&String, &Millis)| NotReadyReason { reason: reason.clone(), limit_ms: limit.0 };
-    Logged::DefineRoster(api::DefineRosterRequest {
+    api::DefineRosterRequest {
         command_id,
         directory_revision: roster.revision,
         agents: roster.agents.iter().map(agent).collect::<Vec<_>>(),
         queues: roster.queues.iter().map(queue).collect::<Vec<_>>(),
         reasons: roster.reasons.iter().map(reason).collect::<Vec<_>>(),
-    })
+    }
 }
 
 /// Which agent each registered phone belongs to. A phone registers as a SIP user, so it follows that user to another agent.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct DeviceOwners {
     /// The SIP user as which the phones of each agent registered.
-    users: BTreeMap<AgentId, String>,
+    users: Arc<BTreeMap<AgentId, String>>,
     /// Phones that have another agent now, of which agent-state does not know yet.
     moves: Vec<Move>,
 }
@@ -109,7 +114,22 @@ struct Move {
     device: Device,
 }
 
+/// The SIP user of each agent.
+pub struct SipUsers {
+    users: BTreeMap<AgentId, String>,
+    /// The agents whose phones may belong to another agent now.
+    pub changed: BTreeSet<AgentId>,
+}
+
 impl DeviceOwners {
+    /// Reads all agents, so it is apart from [`DeviceOwners::look`], for which the machine waits.
+    pub fn compare(&self, directory: &Directory, at: Timestamp) -> SipUsers {
+        let users: BTreeMap<AgentId, String> =
+            directory.agents(at).map(|agent| (agent.agent_id.clone(), agent.sip_user.clone())).collect();
+        let changed = self.users.iter().filter(|(agent_id, user)| users.get(*agent_id) != Some(*user));
+        SipUsers { changed: changed.map(|it| it.0.clone()).collect(), users }
+    }
+
     /// Notes the phones whose SIP user has another agent now. The phone of an agent that finishes its last call stays there
     /// until then. So does a phone whose SIP user no agent has: its agent can be called until the registration ends.
     pub fn look(
@@ -118,10 +138,12 @@ impl DeviceOwners {
         at: Timestamp,
         state: &State,
         finishing: &BTreeSet<AgentId>,
+        SipUsers { mut users, changed }: SipUsers,
     ) {
-        let mut users: BTreeMap<AgentId, String> =
-            directory.agents(at).map(|agent| (agent.agent_id.clone(), agent.sip_user.clone())).collect();
-        for agent in state.agents.values().filter(|agent| !agent.devices.is_empty()) {
+        self.moves.retain(|it| !finishing.contains(&it.from));
+        for agent in
+            changed.iter().filter_map(|it| state.agents.get(it)).filter(|agent| !agent.devices.is_empty())
+        {
             let from = &agent.agent_id;
             let registered = self.users.get(from).cloned();
             let last = || directory.last_agent(from, at).map(|agent| agent.sip_user.clone());
@@ -142,7 +164,7 @@ impl DeviceOwners {
                 }
             }
         }
-        self.users = users;
+        self.users = Arc::new(users);
     }
 
     /// The next command for agent-state: register a phone for its new agent, or remove it from the old one.

@@ -136,6 +136,7 @@ pub enum Action {
     },
     /// Replaces the whole roster with that of the directory.
     DefineRoster(Roster),
+    ChangeRoster(super::RosterChange),
     /// Reserves agents for the offers of one routing turn; each reservation request is answered separately.
     ReserveAgents {
         cell: Cell,
@@ -294,6 +295,7 @@ impl Action {
             Self::ReserveStandBys { .. } => 31,
             Self::ConnectStandBy { .. } => 32,
             Self::ExpireSessions(_) => 33,
+            Self::ChangeRoster(_) => 34,
             Self::BeginHistory { .. } => 60,
         }
     }
@@ -326,6 +328,7 @@ impl Action {
             }
             Self::ReleaseReservation { outcome: ReleaseOutcome::SessionLost, .. } => FEATURE_LEVEL_GIVE_BACK,
             Self::DefineRoster(roster) => roster.feature_level(),
+            Self::ChangeRoster(_) => super::FEATURE_LEVEL_ROSTER_CHANGES,
             Self::ReserveAgents { wishes, .. } => wishes.iter().map(Wish::feature_level).max().unwrap_or(0),
             _ => 0,
         }

@@ -18,6 +18,7 @@ mod lease;
 mod machine;
 mod reply;
 mod roster;
+mod roster_change;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -32,6 +33,7 @@ pub use lease::{Holding, Lease, cell_of_resource};
 pub use machine::Machine;
 pub use reply::{CommandResult, Rejection, Reply, WishAnswer};
 pub use roster::{QueuePolicy, Roster};
+pub use roster_change::RosterChange;
 pub use state::{Answer, DirtyKeys, OutboxFact, OutboxKey, State};
 
 use trunkline_model::vocabulary::{Millis, RINGS_MAX};
@@ -39,7 +41,7 @@ use trunkline_model::vocabulary::{Millis, RINGS_MAX};
 /// The highest feature level that this version supports. A rule that changes the outcome of an existing command applies only
 /// from a given level, which a command in the log raises. So a log is replayed under the rules that decided it, and replicas of
 /// two versions never diverge. Level 0 has the rules of the first version.
-pub const FEATURE_LEVEL: u32 = 15;
+pub const FEATURE_LEVEL: u32 = 16;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
@@ -103,6 +105,9 @@ pub const FEATURE_LEVEL_PAUSED_RETRIES: u32 = 13;
 
 /// From this level on, the leader keeps heartbeats in memory, and an outage without an election extends sessions.
 pub const FEATURE_LEVEL_HEARTBEATS: u32 = 15;
+
+/// From this level on, the log has the changes of the roster, and not all agents again.
+pub const FEATURE_LEVEL_ROSTER_CHANGES: u32 = 16;
 
 /// A longer gap before [`Action::Resume`] is an outage. An election is shorter, and an idle leader ticks more often.
 pub const OUTAGE_AFTER: Millis = Millis::from_secs(5);

@@ -128,3 +128,26 @@ async fn phones_follow_their_sip_users_and_an_agent_with_a_new_one_can_still_be_
     shows(&replica, &[("agt_anna", Talking, two), ("agt_carla", SignedOut, "")]).await;
     replica.stop().await;
 }
+
+/// Level 15 replaces the roster, and level 16 needs three changes for it.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn thousands_of_agents_come_and_go_with_one_revision() {
+    for feature_level_max in [15, 16] {
+        let dir = tempfile::tempdir().unwrap();
+        let log = open_log(&dir.path().join("log"));
+        let config = Config { feature_level_max, ..Config::default() };
+        let replica = Replica::start(dir.path(), log.clone(), config, 1_000).ready().await;
+        let level = async || {
+            Some(replica.client.list_agents(api::ListAgentsRequest::default()).await.ok()?.feature_level)
+        };
+        until("the feature level", async || level().await.filter(|it| *it == feature_level_max)).await;
+        let names = || (0..4_500).map(|it: u32| it.to_string());
+        apply(&log, 1, names().map(|it| agent(&it, &it)).collect()).await;
+        until("all agents", async || (board(&replica).await.len() == 4_500).then_some(())).await;
+        comes(&replica, "agt_999", "sip:999@127.0.0.1").await;
+        let gone = names().map(|it| retired(DefinitionKind::Agent, &format!("agt_{it}")));
+        apply(&log, 2, gone.chain([agent("heir", "999")]).collect()).await;
+        shows(&replica, &[("agt_heir", SignedOut, "sip:999@127.0.0.1")]).await;
+        replica.stop().await;
+    }
+}

@@ -7,11 +7,8 @@ use super::agent::{Agent, DecisionContext, Stage};
 use super::command::{Action, Command, Device};
 use super::lease::{Holding, cell_of_resource};
 use super::reply::{CommandResult, Rejection, Reply};
-use super::roster::Roster;
 use super::state::{Answer, DirtyKeys, OutboxFact, OutboxKey, State};
-use super::{
-    ANSWER_COUNT_MAX, ANSWER_INDEX_SPAN, DEVICE_COUNT_MAX, OUTBOX_COUNT_MAX, REASON_RETIRED, SESSION_LEASE,
-};
+use super::{ANSWER_COUNT_MAX, ANSWER_INDEX_SPAN, DEVICE_COUNT_MAX, OUTBOX_COUNT_MAX, SESSION_LEASE};
 use trunkline_model::facts::AgentFact;
 use trunkline_model::kernel::{StateHash, Timers};
 use trunkline_model::vocabulary::{AgentId, Cell, CommandId, ContactId, DeviceId, Millis, Timestamp};
@@ -21,6 +18,7 @@ mod history;
 mod leases;
 mod outage;
 mod reservations;
+mod roster;
 
 /// The replicated machine: the state, and indexes derived from it.
 #[derive(Debug, Clone, Default)]
@@ -249,6 +247,7 @@ impl Machine {
                 Ok(CommandResult::DeviceForgotten)
             }
             Action::DefineRoster(roster) => Ok(self.define_roster(turn, roster)),
+            Action::ChangeRoster(change) => Ok(self.change_roster(turn, change)),
             Action::ReserveAgents { cell, routing_epoch, wishes } => {
                 self.reserve_agents(turn, cell, routing_epoch, wishes, None)
             }
@@ -333,32 +332,6 @@ impl Machine {
         }
         self.change(turn, agent_id, now, |agent, moment| agent.register(device_id, device, moment));
         Ok(CommandResult::DeviceKnown)
-    }
-
-    fn define_roster(&mut self, turn: &mut ApplyContext, roster: Roster) -> CommandResult {
-        if roster.revision < self.state.roster.revision || roster == self.state.roster {
-            return CommandResult::RosterDefined;
-        }
-        self.touched.seen.extend(self.state.roster.changed_agents(&roster).cloned());
-        self.state.roster = roster;
-        self.touched.roster = true;
-        let now = self.state.now;
-        let (agents, roster) = (&self.state.agents, &self.state.roster);
-        let retired = |agent: &&Agent| {
-            !roster.agents.contains_key(&agent.agent_id)
-                && (agent.session.is_some() || !agent.devices.is_empty())
-        };
-        let retired: Vec<AgentId> = agents.values().filter(retired).map(|it| it.agent_id.clone()).collect();
-        for agent_id in retired {
-            self.change(turn, &agent_id, now, |agent, moment| {
-                // An agent without a session has nothing to sign out of.
-                let _ = agent.sign_out(REASON_RETIRED.to_owned(), false, moment);
-                for device_id in agent.devices.keys().cloned().collect::<Vec<_>>() {
-                    agent.unregister(device_id, REASON_RETIRED.to_owned(), moment);
-                }
-            });
-        }
-        CommandResult::RosterDefined
     }
 
     // Time, retries, outbox.

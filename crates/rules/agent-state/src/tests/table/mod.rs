@@ -11,6 +11,7 @@ mod presence;
 mod reasons;
 mod reservations;
 mod ring_many;
+mod roster;
 mod sessions;
 mod stand_by;
 mod steadiness;
