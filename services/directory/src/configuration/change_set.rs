@@ -2,6 +2,7 @@
 //! through the same plan as a document.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use serde_json::{Map, Value};
 use trunkline_directory_api::v1 as pb;
@@ -171,7 +172,8 @@ impl Draft {
         let proposed = preview.proposals.iter().map(|it| (it.company_id.to_string(), &it.facts));
         let transitions =
             std::iter::once((String::new(), &preview.facts)).chain(proposed).flat_map(|(approver, facts)| {
-                let transitions = Transition::all(&snapshot.directory, facts, preview.effective_at);
+                let facts: Vec<_> = facts.iter().cloned().map(Arc::new).collect();
+                let transitions = Transition::all(&snapshot.directory, &facts, preview.effective_at);
                 transitions.into_iter().map(move |it| (approver.clone(), it))
             });
         for (approver_company_id, transition) in transitions {

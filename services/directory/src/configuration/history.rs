@@ -28,28 +28,32 @@ pub(crate) fn subject_of(fact: &DirectoryFact) -> Option<Subject> {
 /// A definition before and after a revision; `None` where it is absent.
 pub(crate) struct Transition {
     pub subject: Subject,
-    pub before: Option<DirectoryFact>,
-    pub after: Option<DirectoryFact>,
+    pub before: Option<Arc<DirectoryFact>>,
+    pub after: Option<Arc<DirectoryFact>>,
 }
 
 impl Transition {
     /// The transitions that a revision effective at `at` makes in a directory, removals first.
-    pub(crate) fn all(directory: &Directory, facts: &[DirectoryFact], at: Timestamp) -> Vec<Self> {
+    pub(crate) fn all(directory: &Directory, facts: &[Arc<DirectoryFact>], at: Timestamp) -> Vec<Self> {
         let last_version = |key: &str| {
             let contract_id = ContractId::parse(key).ok()?;
             directory.contract_versions(&contract_id).last().cloned().map(DirectoryFact::ContractDefined)
         };
-        let of = |fact: &DirectoryFact| {
+        let of = |fact: &Arc<DirectoryFact>| {
             let (kind, key) = fact.subject()?;
-            let (before, after) = match fact {
-                DirectoryFact::ContractRestored { .. } => (None, last_version(&key)),
+            let (before, after) = match &**fact {
+                DirectoryFact::ContractRestored { .. } => (None, last_version(&key).map(Arc::new)),
                 DirectoryFact::DefinitionRetired { kind: DefinitionKind::Contract, .. } => {
                     (last_version(&key), None)
                 }
                 DirectoryFact::DefinitionRetired { .. } => (directory.definition(kind, &key, at), None),
-                defined => (directory.definition(kind, &key, at), Some(defined.clone())),
+                _ => (directory.definition(kind, &key, at), Some(Arc::clone(fact))),
             };
-            Some(Self { subject: subject_of(after.as_ref().or(before.as_ref())?)?, before, after })
+            Some(Self {
+                subject: subject_of(after.as_deref().or(before.as_ref())?)?,
+                before: before.map(Arc::new),
+                after,
+            })
         };
         let mut all: Vec<Self> = facts.iter().filter_map(of).collect();
         all.sort_by_key(|it| it.after.is_some());
@@ -58,7 +62,7 @@ impl Transition {
 
     /// For an operator in the time zone `zone`.
     pub(crate) fn difference(&self, zone: &str) -> pb::Difference {
-        let json = |fact: &Option<DirectoryFact>| {
+        let json = |fact: &Option<Arc<DirectoryFact>>| {
             fact.as_ref().map(|it| Value::Object(fields(it, zone)).to_string()).unwrap_or_default()
         };
         let (change, secret_changed) = match (&self.before, &self.after) {
@@ -66,7 +70,7 @@ impl Transition {
             (_, None) => (pb::ChangeKind::Retired, false),
             (Some(before), Some(after)) => (pb::ChangeKind::Changed, secret(before) != secret(after)),
         };
-        let company_id = self.after.as_ref().or(self.before.as_ref()).and_then(company_of);
+        let company_id = self.after.as_deref().or(self.before.as_deref()).and_then(company_of);
         pb::Difference {
             kind: self.subject.0.as_str().to_owned(),
             key: self.subject.1.clone(),
@@ -103,14 +107,14 @@ pub(crate) struct RevisionRecord {
     pub documented: bool,
     applied_at: Timestamp,
     effective_at: Timestamp,
-    facts: Vec<DirectoryFact>,
+    facts: Vec<Arc<DirectoryFact>>,
     pub transitions: Vec<Transition>,
 }
 
 impl RevisionRecord {
     /// Why its author made it; may be empty.
     pub(crate) fn comment(&self) -> String {
-        let comment = self.facts.iter().find_map(|it| match it {
+        let comment = self.facts.iter().find_map(|it| match &**it {
             DirectoryFact::RevisionCommented { comment } => Some(comment.clone()),
             _ => None,
         });
@@ -119,7 +123,7 @@ impl RevisionRecord {
 
     /// The outcome and the author of the decision by which it applied a proposal.
     fn decision(&self) -> Option<(String, String)> {
-        self.facts.iter().find_map(|it| match it {
+        self.facts.iter().find_map(|it| match &**it {
             DirectoryFact::ProposalDecided { outcome, author, .. } if outcome.applied() => {
                 Some((outcome.as_str().to_owned(), author.clone()))
             }
@@ -145,7 +149,7 @@ impl History {
         else {
             return;
         };
-        let facts: Vec<DirectoryFact> = outcome.facts.iter().map(|it| it.fact.clone()).collect();
+        let facts: Vec<_> = outcome.facts.iter().map(|it| Arc::new(it.fact.clone())).collect();
         let transitions = match withdrawal(&facts) {
             None => Transition::all(directory, &facts, *effective_at),
             // A revision that replaces a planned one is compared with what is left without it.
@@ -188,8 +192,7 @@ impl History {
     pub(crate) fn after(&self, revision: u64) -> Option<(Directory, Timestamp)> {
         let at = self.records().find(|it| it.number == revision)?.effective_at;
         let records = self.0.iter().take_while(|it| it.number <= revision);
-        let facts: Vec<DirectoryFact> = records.flat_map(|it| it.facts.iter().cloned()).collect();
-        Some((replay(&facts), at))
+        Some((replay(records.flat_map(|it| &it.facts).map(|it| &**it)), at))
     }
 
     /// A revision with some of its transitions.
@@ -199,10 +202,10 @@ impl History {
         shown: impl Iterator<Item = &'a Transition>,
         zone: &str,
     ) -> pb::Revision {
-        let withdraws = DirectoryFact::RevisionWithdrawn { effective_at: record.effective_at };
+        let withdraws = Arc::new(DirectoryFact::RevisionWithdrawn { effective_at: record.effective_at });
         let mut later = self.records().take_while(|it| it.number > record.number);
         let shown: Vec<&Transition> = shown.collect();
-        let words = shown.iter().filter_map(|it| Change::between(it.before.as_ref(), it.after.as_ref()));
+        let words = shown.iter().filter_map(|it| Change::between(it.before.as_deref(), it.after.as_deref()));
         let (proposal_outcome, decided_by) = record.decision().unwrap_or_default();
         pb::Revision {
             revision: record.number,
@@ -222,6 +225,6 @@ impl History {
     }
 }
 
-fn withdrawal(facts: &[DirectoryFact]) -> Option<usize> {
-    facts.iter().position(|it| matches!(it, DirectoryFact::RevisionWithdrawn { .. }))
+fn withdrawal(facts: &[Arc<DirectoryFact>]) -> Option<usize> {
+    facts.iter().position(|it| matches!(**it, DirectoryFact::RevisionWithdrawn { .. }))
 }
