@@ -15,16 +15,15 @@ mod lower;
 mod numbers;
 mod parties;
 mod people;
+mod places;
 mod plans;
 mod print;
 mod scalars;
 mod schema;
 mod secrets;
+mod source;
 mod terms;
-mod text;
 mod webhooks;
-
-use std::collections::BTreeMap;
 
 use serde_saphyr::budget::BudgetBreach;
 use serde_saphyr::options::{DuplicateKeyPolicy, MergeKeyPolicy};
@@ -34,15 +33,18 @@ use trunkline_directory_rules::{DesiredState, Problem};
 pub use draft::read_contract;
 pub use fragment::{read_form, read_fragment};
 pub use keys::{Key, NEEDED, NOTHING, Part};
+pub use places::PlacedProblem;
+use places::Places;
 pub use print::print;
 pub use print::{excerpt, fields};
 pub use scalars::{percent, span};
 pub use secrets::KeptSecrets;
 pub use secrets::sip_digests;
-pub use text::decode;
+pub use source::{DocumentSource, IncludedFile, decode};
 pub use trunkline_directory_rules::company_of;
 
-pub const DOCUMENT_BYTES_MAX: usize = 3 * 1024 * 1024;
+/// With the files that it includes.
+pub const DOCUMENT_BYTES_MAX: usize = 64 << 20;
 
 /// Every part of a document with its keys, for people who write one.
 pub fn reference() -> impl Iterator<Item = &'static Part> {
@@ -74,27 +76,13 @@ pub struct Document {
     places: Places,
 }
 
-/// One reason why a document cannot be applied, for a person with an editor.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct PlacedProblem {
-    /// From 1; 0 when it is about the document as a whole.
-    pub line_number: u32,
-    /// From 1; 0 when unknown.
-    pub column_number: u32,
-    pub reason: String,
-}
-
-/// The source location of each part of a document, by its path.
-#[derive(Debug, Default)]
-struct Places(BTreeMap<String, (u32, u32)>);
-
 impl Document {
-    /// Reads a document.
+    /// Reads a document that includes no files.
     ///
     /// # Errors
     /// The first problem of syntax or shape; or, when there is none, every value that cannot be understood, by place.
     pub fn read(text: &str) -> Result<Self, Vec<PlacedProblem>> {
-        lower::lower(&parse(text)?)
+        source::read(text, &[])
     }
 
     /// Locates the rules' problems in the document, sorted by location.
@@ -103,66 +91,33 @@ impl Document {
     }
 }
 
-impl Places {
-    fn put(&mut self, path: String, location: Location) {
-        self.0.insert(path, at(location));
+fn check_size(byte_count: usize) -> Result<(), Vec<PlacedProblem>> {
+    if byte_count <= DOCUMENT_BYTES_MAX {
+        return Ok(());
     }
-
-    /// The location of a path, or of its nearest ancestor.
-    fn of(&self, path: &str) -> (u32, u32) {
-        let mut path = path;
-        loop {
-            if let Some(place) = self.0.get(path) {
-                return *place;
-            }
-            match path.rfind(['.', '[']) {
-                Some(end) => path = &path[..end],
-                None => return (0, 0),
-            }
-        }
-    }
-
-    fn place(&self, problems: &[Problem]) -> Vec<PlacedProblem> {
-        let mut placed: Vec<PlacedProblem> = problems
-            .iter()
-            .map(|problem| {
-                let (line_number, column_number) = self.of(&problem.path);
-                // The portal's changes are checked with the document, but have no location in it.
-                let elsewhere = problem.path.contains(' ');
-                let reason = match problem.other.as_ref().map(|other| self.of(other).0) {
-                    _ if elsewhere => format!("{}: {}", problem.path, problem.reason),
-                    Some(line) if line != 0 => format!("{}; see line {line}", problem.reason),
-                    _ => problem.reason.clone(),
-                };
-                PlacedProblem { line_number, column_number, reason }
-            })
-            .collect();
-        placed.sort();
-        placed.dedup();
-        placed
-    }
+    let reason = format!("a document has at most {DOCUMENT_BYTES_MAX} bytes, this has {byte_count}");
+    Err(vec![PlacedProblem::new(0, 0, reason)])
 }
 
 fn parse<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Vec<PlacedProblem>> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    if text.len() > DOCUMENT_BYTES_MAX {
-        let reason = format!("a document has at most {DOCUMENT_BYTES_MAX} bytes, this has {}", text.len());
-        return Err(vec![PlacedProblem { line_number: 0, column_number: 0, reason }]);
-    }
+    check_size(text.len())?;
     // An old Mac ends lines with a carriage return alone.
     let text = &*text.replace("\r\n", "\n").replace('\r', "\n");
     if text.lines().all(|line| line.trim().is_empty() || line.trim_start().starts_with('#')) {
         let reason = "the document is empty".to_owned();
-        return Err(vec![PlacedProblem { line_number: 1, column_number: 1, reason }]);
+        return Err(vec![PlacedProblem::new(1, 1, reason)]);
     }
+    // Each node takes far more memory than text. No definition is as terse as this allows.
+    let node_count_max = (text.len() / 5).max(1_000_000);
     let options = serde_saphyr::options! {
         with_snippet: false,
         duplicate_keys: DuplicateKeyPolicy::Error,
         merge_keys: MergeKeyPolicy::Error,
         budget: serde_saphyr::budget! {
             max_depth: 16,
-            max_nodes: 1_000_000,
-            max_events: 2_000_000,
+            max_nodes: node_count_max,
+            max_events: 2 * node_count_max,
             max_documents: 1,
             max_anchors: 1_000,
             max_aliases: 1_000,
@@ -186,7 +141,7 @@ fn cause(text: &str, error: &serde_saphyr::Error) -> PlacedProblem {
     let found = (1..).zip(text.lines()).find_map(|(line_number, line)| {
         let (column, reason) = unseen(line)?;
         let column_number = u32::try_from(line[..column].chars().count() + 1).unwrap_or(0);
-        Some(PlacedProblem { line_number, column_number, reason: reason.to_owned() })
+        Some(PlacedProblem::new(line_number, column_number, reason.to_owned()))
     });
     found.filter(|found| found.line_number <= told.line_number + 1).unwrap_or(told)
 }
@@ -239,5 +194,5 @@ fn shape(error: &serde_saphyr::Error) -> PlacedProblem {
         E::AliasError { error, .. } => shape(error).reason,
         other => DefaultMessageFormatter.format_message(other).into_owned(),
     };
-    PlacedProblem { line_number, column_number, reason }
+    PlacedProblem::new(line_number, column_number, reason)
 }

@@ -4,6 +4,7 @@
 //! leaves this module.
 
 mod agents;
+mod files;
 mod oversight;
 mod quality;
 mod rostering;
@@ -13,7 +14,7 @@ use std::fmt::Display;
 use std::str::FromStr;
 
 use serde_saphyr::{Location, Spanned};
-use trunkline_directory_rules::{DesiredState, Located, Problem};
+use trunkline_directory_rules::{Located, Problem};
 use trunkline_model::facts::{
     AlertThresholds, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number, NumberPlan,
     Operator, Prompt, Queue, Site, Skill, Team, WrapUpMode,
@@ -24,7 +25,7 @@ use super::numbers;
 use super::schema::{self, DocumentSchema, Text};
 use super::secrets::KeptSecrets;
 use super::terms::Retention;
-use super::{Document, PlacedProblem, Places, scalars};
+use super::{Places, scalars};
 
 const COUNT: &str = "a count: 0 or more";
 
@@ -35,71 +36,6 @@ pub(super) struct Lower {
     pub(super) time_zone: String,
     pub(super) number_plan: Option<NumberPlan>,
     pub(super) kept_secrets: KeptSecrets,
-}
-
-pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedProblem>> {
-    let Some(operator) = &document.operator else {
-        let reason = "key `operator` is missing".to_owned();
-        return Err(vec![PlacedProblem { line_number: 1, column_number: 1, reason }]);
-    };
-    let mut lower = Lower { time_zone: operator.value.time_zone.value.clone(), ..Lower::default() };
-    // First, because numbers everywhere are read by it.
-    lower.number_plan = operator
-        .value
-        .number_plan
-        .as_ref()
-        .map(|node| lower.one("operator.number_plan".to_owned(), node, Lower::number_plan).wanted);
-    let operator = lower.one("operator".to_owned(), operator, Lower::operator);
-    let mut wanted = DesiredState {
-        operator,
-        skills: lower.all("skills", &document.skills, Lower::skill),
-        teams: lower.all("teams", &document.teams, Lower::team),
-        prompts: lower.all("prompts", &document.prompts, Lower::prompt),
-        calendars: lower.all("calendars", &document.calendars, Lower::calendar),
-        companies: Vec::new(),
-        queues: Vec::new(),
-        flows: Vec::new(),
-        numbers: Vec::new(),
-        contracts: Vec::new(),
-        agents: lower.all("agents", &document.agents, Lower::agent),
-        api_keys: lower.all("api_keys", &document.api_keys, Lower::api_key),
-        blocklist: lower.all("blocklist", &document.blocklist, Lower::blocklist_entry),
-        people: lower.all("people", &document.people, Lower::person),
-        scripts: Vec::new(),
-        inboxes: Vec::new(),
-        canned_replies: Vec::new(),
-    };
-    for (index, node) in document.companies.iter().enumerate() {
-        let path = format!("companies[{index}]");
-        let company = lower.one(path.clone(), node, Lower::company);
-        let (id, node) = (company.wanted.company_id.clone(), &node.value);
-        wanted.companies.push(company);
-        let under = |part: &str| format!("{path}.{part}");
-        wanted
-            .queues
-            .extend(lower.all(&under("queues"), &node.queues, |it, at, node| it.queue(at, node, &id)));
-        wanted.flows.extend(lower.all(&under("flows"), &node.flows, |it, at, node| it.flow(at, node, &id)));
-        wanted
-            .numbers
-            .extend(lower.all(&under("numbers"), &node.numbers, |it, at, node| it.number(at, node, &id)));
-        wanted
-            .scripts
-            .extend(lower.all(&under("scripts"), &node.scripts, |it, at, node| it.script(at, node, &id)));
-        wanted
-            .inboxes
-            .extend(lower.all(&under("inboxes"), &node.inboxes, |it, at, node| it.inbox(at, node, &id)));
-        let (path, nodes) = (under("canned_replies"), &node.canned_replies);
-        wanted.canned_replies.extend(lower.all(&path, nodes, |it, at, node| it.canned_reply(at, node, &id)));
-        wanted.contracts.extend(
-            lower.all(&under("contracts"), &node.contracts, |it, at, node| it.contract(at, node, &id)),
-        );
-    }
-    let known_revision = lower.whole("", "revision", document.revision.as_ref(), "a revision");
-    if lower.problems.is_empty() {
-        Ok(Document { wanted, known_revision, kept_secrets: lower.kept_secrets, places: lower.places })
-    } else {
-        Err(lower.places.place(&lower.problems))
-    }
 }
 
 /// Drops the locations, for values whose problems are reported at their parent.

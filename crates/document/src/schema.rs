@@ -40,6 +40,8 @@ parts! {
     Document at "" {
         /// The revision that `trunkline get` printed this document from. The document overrides what the portal changed up to then.
         revision: Option<DocumentSchema> = "0", "number";
+        /// Files and folders that have more entries of the lists below, by their path from this document's folder.
+        include: Vec<Text> = NOTHING, "list of paths";
         /// The outsourcer that runs the cluster.
         operator: Option<Spanned<Operator>> = NEEDED, "keys";
         /// What agents can do and queues may need.

@@ -25,6 +25,10 @@ use crate::tls::{self, ConnectionInfo, Identity, Mode, Tls};
 /// The largest message a server decodes, in bytes; also tonic's default. A generated server that takes large messages sets it
 /// with `max_decoding_message_size(MESSAGE_BYTES_MAX)`.
 pub const MESSAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
+/// The same for a request with a configuration document. It is above the document's own limit, which has the clearer error.
+pub const DOCUMENT_BYTES_MAX: usize = 80 << 20;
+/// The largest answer of directory. A revision lists each definition before and after, which is several times the size of a document.
+pub const DIRECTORY_ANSWER_BYTES_MAX: usize = 256 << 20;
 /// How long a server works on one request before it answers with CANCELLED, unless the request's own deadline is shorter.
 pub const REQUEST_TIME_MAX: Duration = Duration::from_secs(30);
 /// The deadline of a request whose caller sets none.

@@ -24,7 +24,8 @@ use trunkline_runtime::telemetry;
 use trunkline_runtime_host::audit::AUDITED;
 
 use crate::owner::{State, rejected};
-use crate::service::{Api, ApplyRequest, OwnerRequest, author_of, change, comment_of};
+use crate::revision::ApplyRequest;
+use crate::service::{Api, OwnerRequest, author_of, change, comment_of};
 use crate::trial::{TrialCall, try_flow};
 use change_set::{Draft, definitions, restoring};
 use history::History;

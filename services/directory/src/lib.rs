@@ -11,6 +11,7 @@ mod backup_status;
 mod configuration;
 mod owner;
 mod proposal_view;
+mod revision;
 mod secrets;
 mod service;
 mod setup;

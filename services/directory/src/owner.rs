@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use tonic::Status;
 use trunkline_directory_rules::{
-    AccessChange, AccessRejection, ChangePreview, Directory, Rejection, SkillChange, SkillRevision,
+    AccessChange, AccessRejection, Directory, Rejection, SkillChange, SkillRevision,
 };
 use trunkline_model::facts::{AudioSamples, DefinitionKind, DirectoryFact, LogFact, Meta, Outcome, Recorded};
-use trunkline_model::kernel::Decider;
 use trunkline_model::vocabulary::{Cell, Epoch, EventId, Millis, Position, Timestamp};
 use trunkline_runtime::grpc::{self, Refusal, RejectionKind};
 use trunkline_runtime::health::Component;
+use trunkline_runtime::long_work;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::credentials::Credentials;
 use trunkline_runtime_host::owner::{Grant, IdleReason, OwnerSpec, Standby, hold};
@@ -22,9 +22,9 @@ use trunkline_runtime_log::facts::{FactReader, FactWriter};
 
 use crate::access::{AccessRequest, link_void, refused};
 use crate::configuration::history::History;
-use crate::service::{Answer, ApplyRequest, OwnerHandle, OwnerRequest, Planned};
+use crate::revision::{ApplyRequest, Planned, append};
+use crate::service::{Answer, OwnerHandle, OwnerRequest};
 use crate::setup::SetupLink;
-use trunkline_directory_document::PlacedProblem;
 
 /// The lease and the lane of the directory's one writer.
 const LANE: &str = "directory/0";
@@ -103,14 +103,6 @@ async fn own(
     health.ready();
     while let Some(ask) = asks.recv().await {
         match ask {
-            // The requester may have gone; its answer can be dropped.
-            OwnerRequest::Plan { mut order, answer } => {
-                let kept = owner.keep_changes(&mut order);
-                let _ = answer.send(owner.plan(&order).map(|it| it.noting(kept)));
-            }
-            OwnerRequest::List { answer } => {
-                let _ = answer.send(Ok(owner.state.directory().planned(platform.clock.now())));
-            }
             OwnerRequest::Apply { order, answer } => kept(owner.apply(*order).await, answer)?,
             OwnerRequest::EndPass { pass_id, expires_at, answer } => {
                 kept(owner.end_pass(pass_id, expires_at).await, answer)?;
@@ -124,7 +116,7 @@ async fn own(
             }
             OwnerRequest::Decide { decide, traceparent, answer } => {
                 let (name, now) = (format!("d-f-{}", platform.mint.name()), platform.clock.now());
-                match decide(owner.state.directory(), now) {
+                match long_work::run(|| decide(owner.state.directory(), now)) {
                     Ok(facts) if !facts.is_empty() => {
                         kept(owner.keep(&name, now, &traceparent, facts).await, answer)?
                     }
@@ -176,14 +168,16 @@ impl State {
     }
 
     fn fold(&mut self, outcome: &Outcome<DirectoryFact>) {
-        self.history.fold(self.keys.directory(), outcome);
-        for fact in &outcome.facts {
-            if let DirectoryFact::AudioStored { sha256, samples } = &fact.fact {
-                self.audio.insert(sha256.clone(), samples.clone());
+        long_work::run_for(outcome.facts.len(), || {
+            self.history.fold(self.keys.directory(), outcome);
+            for fact in &outcome.facts {
+                if let DirectoryFact::AudioStored { sha256, samples } = &fact.fact {
+                    self.audio.insert(sha256.clone(), samples.clone());
+                }
+                self.keys.take_recorded(fact);
+                self.sequence = fact.meta.sequence;
             }
-            self.keys.take_recorded(fact);
-            self.sequence = fact.meta.sequence;
-        }
+        });
     }
 }
 
@@ -195,64 +189,20 @@ struct Owner<'a> {
 }
 
 impl Owner<'_> {
-    /// Merges the portal's latest changes into a document, and returns a notice wherever the document differs.
-    fn keep_changes(&self, order: &mut ApplyRequest) -> Vec<PlacedProblem> {
-        let (Some(document), Some(wanted)) = (&order.document, &mut order.command.wanted) else {
-            return Vec::new();
-        };
-        let (directory, now) = (self.state.directory(), self.platform.clock.now());
-        let at = order.command.effective_at.unwrap_or(now).max(now);
-        // A document that was printed from a later revision comes from another cluster.
-        let known = Some(document.known_revision).filter(|it| *it <= directory.revision()).unwrap_or(0);
-        let mut notices = document.kept_secrets.fill(wanted, directory, at, || self.platform.mint.random());
-        notices.extend(wanted.keep(directory, now));
-        notices.extend(wanted.keep_portal_changes(directory, at, known, order.forced));
-        notices.extend(wanted.keep_first_increments(directory));
-        order.place(&notices)
-    }
-
-    /// What a request would change now.
-    fn plan(&self, order: &ApplyRequest) -> Result<Planned, Status> {
-        let revision = self.state.directory().revision();
-        match self.state.directory().foresee(self.platform.clock.now(), &order.command) {
-            Ok(ChangePreview { changes, notices, .. }) => {
-                Ok(Planned { revision, result: Ok(changes), notices: order.place(&notices) })
-            }
-            Err(Rejection::Problems(problems)) => {
-                Ok(Planned { revision, result: Err(order.place(&problems)), notices: Vec::new() })
-            }
-            Err(rejection) => Err(rejected(&rejection)),
-        }
-    }
-
     /// Applies a request as one revision. The outer error is the log's: the owner must restart.
-    async fn apply(&mut self, mut order: ApplyRequest) -> Result<Result<Planned, Status>, LogError> {
-        let now = self.platform.clock.now();
-        let kept = self.keep_changes(&mut order);
-        // Describes the changes for the response; whether they are allowed is decided below.
-        let planned = match self.plan(&order).map(|it| it.noting(kept)) {
-            Ok(planned) if planned.result.is_ok() => planned,
-            refused => return Ok(refused),
+    async fn apply(&mut self, order: ApplyRequest) -> Result<Result<Planned, Status>, LogError> {
+        let (now, author) = (self.platform.clock.now(), order.command.author.clone());
+        let (outcome, planned) = match long_work::run(|| self.decide(order, now)) {
+            Ok((Some(outcome), planned)) => (outcome, planned),
+            unchanged => return Ok(unchanged.map(|it| it.1)),
         };
-        let ApplyRequest { command, comment, traceparent, document, .. } = order;
-        let (revision, author) = (planned.revision, command.author.clone());
-        let mut facts = match self.state.directory().decide(now, command) {
-            Ok(facts) if facts.is_empty() => return Ok(Ok(planned)),
-            Ok(facts) => self.with_pass_key(now, facts),
-            Err(rejection) => return Ok(Err(rejected(&rejection))),
-        };
-        if document.is_none() {
-            facts.extend(sign_outs(&facts, now));
-        }
-        if !comment.is_empty() {
-            facts.push(DirectoryFact::RevisionCommented { comment });
-        }
-        let outcome = self.outcome(&format!("d-{}", revision + 1), now, &traceparent, facts);
-        let ticket = match self.writer.append(&outcome) {
-            Ok(ticket) => ticket,
+        let position = match append(&mut self.writer, outcome).await {
+            Ok(position) => position,
             Err(error @ (LogError::TooLarge { .. } | LogError::Overloaded { .. })) => {
                 let remedy = match error {
-                    LogError::TooLarge { .. } => "; apply it in parts, or raise log.record_bytes_max",
+                    LogError::TooLarge { .. } => {
+                        "; one definition or proposal is that large: raise log.record_bytes_max"
+                    }
                     _ => "",
                 };
                 let reason = format!("nothing was applied: {error}{remedy}");
@@ -264,10 +214,33 @@ impl Owner<'_> {
             }
             Err(error) => return Err(error),
         };
-        let position = ticket.await?;
         self.see(position).await?;
-        tracing::info!(revision = revision + 1, author, "revision applied");
-        Ok(Ok(Planned { revision: revision + 1, ..planned }))
+        tracing::info!(revision = planned.revision + 1, author, "revision applied");
+        Ok(Ok(Planned { revision: planned.revision + 1, ..planned }))
+    }
+
+    /// The outcome of a request, unless it has problems or changes nothing.
+    fn decide(
+        &self,
+        mut order: ApplyRequest,
+        now: Timestamp,
+    ) -> Result<(Option<Outcome<DirectoryFact>>, Planned), Status> {
+        let directory = self.state.directory();
+        let (planned, preview) = order.plan(directory, now, &self.platform.mint)?;
+        let ApplyRequest { command, comment, traceparent, document, .. } = order;
+        let facts =
+            directory.conclude(command, preview.effective_at, preview.facts).map_err(|it| rejected(&it))?;
+        if facts.is_empty() {
+            return Ok((None, planned));
+        }
+        let mut facts = self.with_pass_key(now, facts);
+        if document.is_none() {
+            facts.extend(sign_outs(&facts, now));
+        }
+        if !comment.is_empty() {
+            facts.push(DirectoryFact::RevisionCommented { comment });
+        }
+        Ok((Some(self.outcome(&format!("d-{}", planned.revision + 1), now, &traceparent, facts)), planned))
     }
 
     /// Gateways sign with a new key after each revision that defines people: an old copy of the log signs nothing.
@@ -330,7 +303,9 @@ impl Owner<'_> {
     ) -> Result<Result<(u64, SkillRevision), Status>, LogError> {
         let (now, directory) = (self.platform.clock.now(), self.state.directory());
         let revision = directory.revision() + 1;
-        let mut done = match directory.change_skills(now, author, change, self.platform.log.cell_count()) {
+        let mut done = match long_work::run(|| {
+            directory.change_skills(now, author, change, self.platform.log.cell_count())
+        }) {
             Ok(done) if done.facts.is_empty() => return Ok(Ok((0, done))),
             Ok(done) => done,
             Err(problems) => return Ok(Err(refused(&AccessRejection::Problems(problems)))),
@@ -365,15 +340,15 @@ impl Owner<'_> {
         traceparent: &str,
         facts: Vec<DirectoryFact>,
     ) -> Result<Result<(), Status>, LogError> {
-        let ticket = match self.writer.append(&self.outcome(name, now, traceparent, facts)) {
-            Ok(ticket) => ticket,
+        let outcome = self.outcome(name, now, traceparent, facts);
+        let position = match append(&mut self.writer, outcome).await {
+            Ok(position) => position,
             Err(error @ (LogError::Overloaded { .. } | LogError::TooLarge { .. })) => {
                 let reason = format!("nothing was changed: {error}");
                 return Ok(Err(grpc::status_of(RejectionKind::ResourceExhausted, "OVERLOADED", reason)));
             }
             Err(error) => return Err(error),
         };
-        let position = ticket.await?;
         self.see(position).await.map(Ok)
     }
 
@@ -419,6 +394,8 @@ impl Owner<'_> {
         traceparent: &str,
         facts: Vec<DirectoryFact>,
     ) -> Outcome<DirectoryFact> {
+        // Billing takes a contract as known from then on, and a large decision takes seconds.
+        let recorded_at = self.platform.clock.now().max(now);
         let recorded = |(index, fact): (usize, DirectoryFact)| {
             let ordinal = index as u64 + 1;
             let event_id = EventId::from_name(&format!("{name}-{ordinal}"))
@@ -429,7 +406,7 @@ impl Owner<'_> {
                 stream: fact.stream(),
                 sequence: self.state.sequence + ordinal,
                 occurred_at: now,
-                recorded_at: now,
+                recorded_at,
                 correlation_id: None,
                 causation_id: None,
                 traceparent: traceparent.to_owned(),

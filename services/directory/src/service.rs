@@ -4,8 +4,10 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot, watch};
+use tokio::task::JoinSet;
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
+use tracing::Instrument as _;
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::access_service_server::AccessServiceServer;
 use trunkline_directory_api::v1::alert_service_server::AlertServiceServer;
@@ -28,7 +30,7 @@ use trunkline_runtime::config::within;
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry;
+use trunkline_runtime::{long_work, telemetry};
 use trunkline_runtime_host::audit::{AUDITED, AuditTrail, describe_changes};
 use trunkline_runtime_host::lease;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
@@ -38,12 +40,13 @@ use crate::alerts::AlertApi;
 use crate::audit::{self, AuditDoor, Auditor};
 use crate::backup_status::BackupStatus;
 use crate::owner::{self, State};
+use crate::revision::{ApplyRequest, Planned};
 use crate::secrets::SecretApi;
 use crate::setup::SetupLink;
 use crate::stores::StoreIdentityApi;
 use crate::traffic::Sites;
 use crate::views::ViewApi;
-use trunkline_directory_document::{Document, PlacedProblem};
+use trunkline_directory_document::{DocumentSource, IncludedFile, PlacedProblem};
 
 /// Requests that may wait for the owner; the next is refused as overloaded.
 const ASKS_MAX: usize = 32;
@@ -105,7 +108,12 @@ pub fn run(
         let address = listener.local_addr().map_err(DirectoryError::Address)?.to_string();
         let (gate, door, ttl) = (OwnerHandle::default(), AuditDoor::default(), Millis(config.lease_ttl_ms));
         let trail = AuditTrail::open(&platform, "directory");
-        let api = Api { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
+        let api = Api {
+            gate: gate.clone(),
+            platform: platform.clone(),
+            trail: trail.clone(),
+            document_turn: Arc::default(),
+        };
         let access = Access {
             gate: gate.clone(),
             platform: platform.clone(),
@@ -127,7 +135,7 @@ pub fn run(
             )
             .add_service(ApprovalServiceServer::new(api.clone()))
             .add_service(CertificationServiceServer::new(api.clone()))
-            .add_service(DirectoryServiceServer::new(api).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX))
+            .add_service(DirectoryServiceServer::new(api).max_decoding_message_size(grpc::DOCUMENT_BYTES_MAX))
             .add_service(AccessServiceServer::new(access))
             .add_service(SecretServiceServer::new(SecretApi { gate: gate.clone() }))
             .add_service(BackupStatusServiceServer::new(backup_status))
@@ -136,16 +144,23 @@ pub fn run(
             .add_service(StoreIdentityServiceServer::new(stores))
             .add_service(TrafficServiceServer::new(sites))
             .add_service(AuditServiceServer::new(auditor));
-        let own = owner::run(&platform, ttl, &address, &gate, &setup_link, &shutdown);
+        // A task of its own: the server and the audit log go on while it decides a large revision.
+        let mut own = JoinSet::new();
+        own.spawn({
+            let (platform, address, gate, shutdown) =
+                (platform.clone(), address.clone(), gate.clone(), shutdown.clone());
+            async move { owner::run(&platform, ttl, &address, &gate, &setup_link, &shutdown).await }
+                .in_current_span()
+        });
         let serve = platform.serve(listener, routes.routes(), &shutdown);
-        let (served, (), (), ()) = tokio::join!(
+        let (served, _, (), ()) = tokio::join!(
             async {
                 let served = serve.await;
                 // Without a server, the owner has no requests to serve.
                 shutdown.begin();
                 served
             },
-            own,
+            own.join_all(),
             audit::run(&platform, ttl, &gate, &door, &shutdown),
             trail.carry(address.clone(), shutdown.clone()),
         );
@@ -154,12 +169,8 @@ pub fn run(
 }
 
 pub(crate) enum OwnerRequest {
-    /// Plans a request without applying it.
-    Plan { order: Box<ApplyRequest>, answer: Answer<Planned> },
-    /// To change it.
+    /// To apply a revision.
     Apply { order: Box<ApplyRequest>, answer: Answer<Planned> },
-    /// What is planned for later.
-    List { answer: Answer<Vec<core::Planned>> },
     /// Revokes a session token.
     EndPass { pass_id: String, expires_at: Timestamp, answer: Answer<()> },
     /// To change a person or a key; the answer is the person's login or the key's name.
@@ -189,46 +200,6 @@ pub(crate) type Decide =
     Box<dyn FnOnce(&core::Directory, Timestamp) -> Result<Vec<DirectoryFact>, Status> + Send>;
 
 pub(crate) type Answer<T> = oneshot::Sender<Result<T, Status>>;
-
-/// A document to apply, or a planned revision to withdraw, or both.
-pub(crate) struct ApplyRequest {
-    /// The source locations of the parts of `command.wanted`.
-    pub document: Option<Document>,
-    pub command: ApplyRevision,
-    /// Whether the document overrides what the portal changed last.
-    pub forced: bool,
-    /// Why the revision is made; may be empty.
-    pub comment: String,
-    pub traceparent: String,
-}
-
-impl ApplyRequest {
-    pub(crate) fn place(&self, problems: &[core::Problem]) -> Vec<PlacedProblem> {
-        let whole = |it: &core::Problem| PlacedProblem {
-            line_number: 0,
-            column_number: 0,
-            reason: it.reason.clone(),
-        };
-        match &self.document {
-            Some(document) => document.place(problems),
-            None => problems.iter().map(whole).collect(),
-        }
-    }
-}
-
-/// The result of a plan or an apply: the revision, the changes or the problems, and any notices.
-pub(crate) struct Planned {
-    pub revision: u64,
-    pub result: Result<Vec<core::Change>, Vec<PlacedProblem>>,
-    pub notices: Vec<PlacedProblem>,
-}
-
-impl Planned {
-    pub(crate) fn noting(mut self, notices: Vec<PlacedProblem>) -> Self {
-        self.notices.extend(notices);
-        self
-    }
-}
 
 /// The request channel to the owner: open while this process owns the directory.
 #[derive(Clone)]
@@ -295,11 +266,13 @@ pub(crate) struct Api {
     pub gate: OwnerHandle,
     pub platform: Platform,
     trail: AuditTrail,
+    document_turn: Arc<tokio::sync::Mutex<()>>,
 }
 
 struct SubmittedDocument {
     file_name: String,
     text: String,
+    included_files: Vec<pb::IncludedFile>,
     effective_at_ms: i64,
     withdraws_revision: u64,
     forced: bool,
@@ -341,53 +314,63 @@ impl Api {
         }
     }
 
-    /// Reads a document, and has the owner plan or apply it.
-    async fn order(
-        &self,
-        sent: SubmittedDocument,
-        ask: fn(Box<ApplyRequest>, Answer<Planned>) -> OwnerRequest,
-    ) -> Result<ApplyResult, Status> {
-        let SubmittedDocument {
-            file_name, text, author, traceparent, base_revision, forced, comment, ..
-        } = sent;
-        let (document, source_sha256) = read(text).await?;
-        let document = match document {
-            Ok(document) => document,
+    /// Reads a document, and plans or applies it.
+    async fn order(&self, sent: SubmittedDocument, mode: Mode) -> Result<ApplyResult, Status> {
+        // A large document takes many times its size in memory.
+        let _turn = self.document_turn.lock().await;
+        let (file_name, base_revision) = (sent.file_name.clone(), sent.base_revision);
+        let (planned, mut notices) = match long_work::run(|| sent.read(self.platform.log.cell_count())) {
+            Ok((order, notices)) => (self.submit(order, mode).await?, notices),
             Err(problems) => {
-                let problems = problems.into_iter().map(|it| problem(it, &file_name)).collect();
-                let (changes, notices) = (Vec::new(), Vec::new());
-                return Ok(ApplyResult { revision: base_revision, changes, problems, notices });
+                (Planned { revision: base_revision, result: Err(problems), notices: Vec::new() }, Vec::new())
             }
         };
-        let mut notices = document.place(&core::notices(&document.wanted));
-        let command = ApplyRevision {
-            wanted: Some(document.wanted.clone()),
-            withdraws: (sent.withdraws_revision != 0).then_some(sent.withdraws_revision),
-            author,
-            effective_at: (sent.effective_at_ms != 0).then_some(Timestamp(sent.effective_at_ms)),
-            base_revision,
-            source_sha256,
-            cell_count: self.platform.log.cell_count(),
-        };
-        let order =
-            Box::new(ApplyRequest { document: Some(document), command, forced, comment, traceparent });
-        let planned = self.gate.ask(|answer| ask(order, answer)).await?;
         notices.extend(planned.notices);
         let notices = notices.into_iter().map(|it| problem(it, &file_name)).collect();
         let (changes, problems) = told(planned.result, &file_name);
         Ok(ApplyResult { revision: planned.revision, changes, problems, notices })
     }
+
+    /// A plan is made from a copy, so that the owner stays free.
+    async fn submit(&self, mut order: Box<ApplyRequest>, mode: Mode) -> Result<Planned, Status> {
+        if matches!(mode, Mode::Apply) {
+            return self.gate.ask(|answer| OwnerRequest::Apply { order, answer }).await;
+        }
+        let (directory, Platform { clock, mint, .. }) =
+            (self.gate.inspect(|it| it.directory().clone()).await?, &self.platform);
+        long_work::run(move || order.plan(&directory, clock.now(), mint).map(|it| it.0))
+    }
 }
 
-/// Parses a document off the request threads: a large one takes a while.
-async fn read(text: String) -> Result<(Result<Document, Vec<PlacedProblem>>, String), Status> {
-    tokio::task::spawn_blocking(move || {
-        use sha2::Digest;
-        let source_sha256 = hex::encode(sha2::Sha256::digest(&text));
-        (Document::read(&text), source_sha256)
-    })
-    .await
-    .map_err(|_| Status::internal("reading the document did not end"))
+#[derive(Clone, Copy)]
+enum Mode {
+    Plan,
+    Apply,
+}
+
+impl SubmittedDocument {
+    /// The request, and the notices that the document has by itself.
+    fn read(self, cell_count: u32) -> Result<(Box<ApplyRequest>, Vec<PlacedProblem>), Vec<PlacedProblem>> {
+        let Self { text, included_files, author, traceparent, base_revision, forced, comment, .. } = self;
+        let included = included_files.into_iter().map(|it| IncludedFile { path: it.path, text: it.document });
+        let source = DocumentSource { text, included: included.collect() };
+        let mut document = source.read()?;
+        let notices = document.place(&core::notices(&document.wanted));
+        let emptied = core::DesiredState::new(document.wanted.operator.clone());
+        let command = ApplyRevision {
+            wanted: Some(std::mem::replace(&mut document.wanted, emptied)),
+            withdraws: (self.withdraws_revision != 0).then_some(self.withdraws_revision),
+            author,
+            effective_at: (self.effective_at_ms != 0).then_some(Timestamp(self.effective_at_ms)),
+            base_revision,
+            source_sha256: source.sha256(),
+            cell_count,
+        };
+        Ok((
+            Box::new(ApplyRequest { document: Some(document), command, forced, comment, traceparent }),
+            notices,
+        ))
+    }
 }
 
 pub(crate) fn author_of(text: &str) -> Result<String, Status> {
@@ -417,6 +400,7 @@ impl DirectoryService for Api {
         let sent = SubmittedDocument {
             file_name: it.file_name,
             text: it.document,
+            included_files: it.included_files,
             effective_at_ms: it.effective_at_ms,
             withdraws_revision: it.withdraws_revision,
             forced: it.forced,
@@ -425,7 +409,7 @@ impl DirectoryService for Api {
             author: String::new(),
             traceparent: String::new(),
         };
-        let came = self.order(sent, |order, answer| OwnerRequest::Plan { order, answer }).await?;
+        let came = self.order(sent, Mode::Plan).await?;
         let ApplyResult { revision: base_revision, changes, problems, notices } = came;
         Ok(Response::new(pb::PlanDirectoryResponse { base_revision, changes, problems, notices }))
     }
@@ -443,12 +427,13 @@ impl DirectoryService for Api {
             comment: comment_of(&it.comment)?,
             file_name: it.file_name,
             text: it.document,
+            included_files: it.included_files,
             effective_at_ms: it.effective_at_ms,
             withdraws_revision: it.withdraws_revision,
             base_revision: it.base_revision,
             traceparent,
         };
-        let came = self.order(sent, |order, answer| OwnerRequest::Apply { order, answer }).await?;
+        let came = self.order(sent, Mode::Apply).await?;
         let ApplyResult { revision, changes, problems, notices } = came;
         if problems.is_empty() && revision != base_revision {
             self.note(audited, "configuration_applied", &author, revision, &changes);
@@ -461,7 +446,8 @@ impl DirectoryService for Api {
         request: Request<pb::ListPlannedRevisionsRequest>,
     ) -> Result<Response<pb::ListPlannedRevisionsResponse>, Status> {
         let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
-        let planned = self.gate.ask(|answer| OwnerRequest::List { answer }).await?;
+        let directory = self.gate.inspect(|it| it.directory().clone()).await?;
+        let planned = long_work::run(|| directory.planned(self.platform.clock.now()));
         let (planned, next_page_token) = pager.page(planned, |it| it.effective_at);
         let revision = |it: core::Planned| pb::PlannedRevision {
             revision: it.revision,
@@ -495,10 +481,7 @@ impl DirectoryService for Api {
             comment: String::new(),
             traceparent,
         });
-        let planned = match it.dry_run {
-            true => self.gate.ask(|answer| OwnerRequest::Plan { order, answer }).await?,
-            false => self.gate.ask(|answer| OwnerRequest::Apply { order, answer }).await?,
-        };
+        let planned = self.submit(order, if it.dry_run { Mode::Plan } else { Mode::Apply }).await?;
         let (changes, problems) = told(planned.result, "");
         let revision = planned.revision;
         if problems.is_empty() && !it.dry_run {
@@ -559,7 +542,7 @@ pub(crate) fn change(it: core::Change) -> pb::Change {
 
 fn problem(it: PlacedProblem, file_name: &str) -> pb::Problem {
     pb::Problem {
-        file_name: file_name.to_owned(),
+        file_name: it.file_name(file_name),
         line_number: it.line_number,
         column_number: it.column_number,
         reason: it.reason,

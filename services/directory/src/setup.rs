@@ -17,7 +17,8 @@ use trunkline_runtime_host::platform::Platform;
 use crate::access::login_of;
 use crate::configuration::slug;
 use crate::owner::rejected;
-use crate::service::{ApplyRequest, OwnerHandle, OwnerRequest};
+use crate::revision::ApplyRequest;
+use crate::service::{OwnerHandle, OwnerRequest};
 
 /// The set-up link of one process. It is stored nowhere, and works while that process owns a directory without a revision.
 #[derive(Clone)]

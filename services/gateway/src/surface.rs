@@ -294,10 +294,15 @@ impl Route {
 
     /// The largest request that it takes, in bytes.
     pub(crate) fn body_bytes_max(&self) -> usize {
+        if self.service == Service::Directory
+            && self.rpc.input().get_field_by_name("included_files").is_some()
+        {
+            return trunkline_runtime::grpc::DOCUMENT_BYTES_MAX;
+        }
         // A change of settings has their old and their new values.
         if self.template.starts_with("/v1/directory") || self.rpc.parent_service().name() == "SettingsService"
         {
-            crate::DOCUMENT_BYTES_MAX
+            crate::CHANGE_SET_BYTES_MAX
         } else if self.service == Service::Channels && self.rpc.input().get_field_by_name("files").is_some() {
             crate::MESSAGE_WITH_FILES_BYTES_MAX
         } else {

@@ -199,7 +199,7 @@ fn an_unknown_missing_or_repeated_key_is_told_with_its_place() {
         "blocklist:",
         "blacklist:",
         expect![[r#"
-            82:1 unknown key `blacklist`; known here: revision, operator, skills, teams, prompts, calendars, companies, agents, api_keys, blocklist, people
+            82:1 unknown key `blacklist`; known here: revision, include, operator, skills, teams, prompts, calendars, companies, agents, api_keys, blocklist, people
         "#]],
     );
     check(
@@ -220,7 +220,7 @@ fn an_unknown_missing_or_repeated_key_is_told_with_its_place() {
         "operator:\n",
         "company:\n",
         expect![[r#"
-            1:1 unknown key `company`; known here: revision, operator, skills, teams, prompts, calendars, companies, agents, api_keys, blocklist, people
+            1:1 unknown key `company`; known here: revision, include, operator, skills, teams, prompts, calendars, companies, agents, api_keys, blocklist, people
         "#]],
     );
 }
@@ -404,7 +404,7 @@ fn every_problem_is_told_at_once_in_order_of_place() {
 #[test]
 fn a_document_that_is_too_large_too_deep_or_a_bomb_is_refused_soon() {
     expect![[r#"
-        0:0 a document has at most 3145728 bytes, this has 3147879
+        0:0 a document has at most 67108864 bytes, this has 67111015
     "#]]
     .assert_eq(&told(&format!("{GOOD}# {}", "x".repeat(DOCUMENT_BYTES_MAX))));
     expect![[r#"

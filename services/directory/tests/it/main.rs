@@ -19,6 +19,7 @@ mod import;
 mod inboxes;
 mod integrations;
 mod parties;
+mod parts;
 mod printing;
 mod rules;
 mod selection;

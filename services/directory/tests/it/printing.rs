@@ -53,6 +53,7 @@ fn every_key_survives_printing() {
     let printed = print(&read(text).wanted, 1);
     // These are other spellings of what is printed, or secrets. Uploads and cells need a cluster.
     let unprinted = [
+        "include",
         "overflow",
         "preset",
         "extends",

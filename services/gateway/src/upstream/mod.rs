@@ -36,7 +36,7 @@ use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClien
 use trunkline_reporting_api::v1::{GetReportRequest, GetReportResponse};
 use trunkline_routing_api::v1::{ListQueuesRequest, WatchQueuesRequest};
 use trunkline_runtime::deadline;
-use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
+use trunkline_runtime::grpc::{DIRECTORY_ANSWER_BYTES_MAX, MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
 use trunkline_runtime::telemetry;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
@@ -220,7 +220,7 @@ impl Upstreams {
             if route.audited.is_some() {
                 request.metadata_mut().insert(AUDITED, MetadataValue::from_static("1"));
             }
-            unary(channel, request, path.clone(), DynamicCodec::decoding(route.rpc.output()))
+            unary(channel, request, path.clone(), route)
         };
         let attempt =
             |cell: Option<Cell>, channel: Channel, _: Duration| send(message.clone(), &path, cell, channel);
@@ -469,9 +469,11 @@ async fn unary(
     channel: Channel,
     request: Request<DynamicMessage>,
     path: PathAndQuery,
-    codec: DynamicCodec,
+    route: &Route,
 ) -> Result<Response<DynamicMessage>, Status> {
-    let mut client = Grpc::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);
+    let bytes_max =
+        if route.service == Service::Directory { DIRECTORY_ANSWER_BYTES_MAX } else { 4 * MESSAGE_BYTES_MAX };
+    let mut client = Grpc::new(channel).max_decoding_message_size(bytes_max);
     client.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
-    client.unary(request, path, codec).await
+    client.unary(request, path, DynamicCodec::decoding(route.rpc.output())).await
 }

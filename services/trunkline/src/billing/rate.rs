@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use trunkline_billing_rules::{Balance, CallSegment, Estimate, InvoiceError, InvoiceLine, Month};
-use trunkline_directory_document::{Document, PlacedProblem, read_contract};
+use trunkline_directory_document::{DocumentSource, PlacedProblem, read_contract};
 use trunkline_directory_rules::problems;
 use trunkline_model::facts::{Calendar, Contract, InvoiceLineKind};
 use trunkline_model::vocabulary::{CalendarId, ContractId, Millis, Timestamp};
@@ -119,7 +119,7 @@ impl Offer {
         let whole = text.lines().any(|line| line.trim_start_matches('\u{feff}').starts_with("operator:"));
         let mut definitions = Definitions::default();
         let (mut versions, calendars, operator_zone) = if whole {
-            let document = Document::read(&text).map_err(refuse)?;
+            let document = DocumentSource::load(path, text).and_then(|it| it.read()).map_err(refuse)?;
             let found = document.place(&problems(&document.wanted, Timestamp(0)));
             if !found.is_empty() {
                 return Err(refuse(found));

@@ -11,16 +11,19 @@ use clap::Args;
 use tonic::service::interceptor::InterceptedService;
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
-use trunkline_directory_document::{Document, PlacedProblem};
+use trunkline_directory_document::{DocumentSource, PlacedProblem};
 use trunkline_runtime::command::author;
 use trunkline_runtime::grpc;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owner_client::OwnerChannel;
 
-use crate::config::check::{SoundArgs, place, read, unheard};
+use crate::config::check::{SoundArgs, load, place, unheard};
 use crate::endpoints::{Addresses, DATA_DIR, Target};
 use crate::key::{Key, KeyArgs};
 use crate::{Failure, table};
+
+/// A larger document takes seconds.
+const PROGRESS_FROM_BYTES: usize = 3 << 20;
 
 #[derive(Args)]
 pub(crate) struct ApplyArgs {
@@ -83,7 +86,7 @@ struct Cluster {
 }
 
 pub(crate) async fn run(mut args: ApplyArgs) -> Result<(), Failure> {
-    let document = args.file.as_ref().map(|file| read(file)).transpose()?;
+    let document = args.file.as_ref().map(|file| load(file)).transpose()?;
     let effective_at_ms = match &args.effective_at {
         None => 0,
         Some(text) => text
@@ -122,19 +125,32 @@ impl Cluster {
             grpc::REQUEST_TIME_MAX,
         )?;
         let (channel, key) = (directory.channel(), args.key.read()?);
-        let client = DirectoryServiceClient::with_interceptor(channel.clone(), key.clone());
+        let client = DirectoryServiceClient::with_interceptor(channel.clone(), key.clone())
+            .max_decoding_message_size(grpc::DIRECTORY_ANSWER_BYTES_MAX);
         Ok(Self { address: directory.address, channel, client, key, author, sounds })
     }
 
     async fn apply(
         &mut self,
         args: &ApplyArgs,
-        document: String,
+        source: DocumentSource,
         effective_at_ms: i64,
     ) -> Result<(), Failure> {
         let file_name = args.file.as_ref().map(|file| file.display().to_string()).unwrap_or_default();
         let withdraws_revision = args.withdraw.unwrap_or(0);
+        let included =
+            source.included.iter().cloned().map(|it| pb::IncludedFile { path: it.path, document: it.text });
+        let (document, included_files) = (source.text.clone(), included.collect::<Vec<_>>());
+        let byte_count = document.len() + included_files.iter().map(|it| it.document.len()).sum::<usize>();
+        let long = byte_count >= PROGRESS_FROM_BYTES;
+        if long {
+            eprintln!("planning {} MiB in {} file(s)", byte_count >> 20, 1 + included_files.len());
+        }
+        let library = self.sounds.library();
+        let unheard =
+            tokio::task::spawn_blocking(move || source.read().map(|it| unheard(&it, library.as_ref())));
         let request = pb::PlanDirectoryRequest {
+            included_files: included_files.clone(),
             forced: args.force,
             file_name: file_name.clone(),
             document: document.clone(),
@@ -145,8 +161,7 @@ impl Cluster {
         let plan = plan.map_err(|status| refused(&self.address, &status))?.into_inner();
         refuse_problems(&plan.problems)?;
         plan.notices.iter().for_each(|it| eprintln!("notice: {}", placed(it)));
-        if let Ok(read) = Document::read(&document) {
-            let unheard = unheard(&read, self.sounds.library().as_ref());
+        if let Ok(Ok(unheard)) = unheard.await {
             unheard.iter().for_each(|it| eprintln!("notice: {}", place(&file_name, it)));
         }
         // Current use says nothing about a later day.
@@ -173,7 +188,11 @@ impl Cluster {
         let shown = !args.yes
             && terminal
             && ask(&plan.changes, &mut std::io::stdin().lock(), &mut std::io::stderr())?;
+        if long {
+            eprintln!("applying {} change(s)", plan.changes.len());
+        }
         let request = pb::ApplyDirectoryRequest {
+            included_files,
             forced: args.force,
             comment: args.comment.clone(),
             file_name,
@@ -291,7 +310,7 @@ pub(super) fn refused(address: &str, status: &tonic::Status) -> Failure {
 
 fn placed(it: &pb::Problem) -> String {
     let pb::Problem { line_number, column_number, reason, .. } = it.clone();
-    place(&it.file_name, &PlacedProblem { line_number, column_number, reason })
+    place(&it.file_name, &PlacedProblem::new(line_number, column_number, reason))
 }
 
 fn refuse_problems(problems: &[pb::Problem]) -> Result<(), Failure> {

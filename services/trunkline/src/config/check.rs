@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use trunkline_directory_document::{Document, PlacedProblem, decode};
+use trunkline_directory_document::{Document, DocumentSource, PlacedProblem, decode};
 use trunkline_directory_rules::{Directory, Problem, Sound, notices, past_holidays, problems, sounds};
 use trunkline_media::plane::Library;
 use trunkline_model::vocabulary::Timestamp;
@@ -37,9 +37,8 @@ impl SoundArgs {
 
 pub(crate) fn run(args: &CheckArgs) -> Result<(), Failure> {
     let name = args.file.display().to_string();
-    let text = read(&args.file)?;
     let now = Timestamp(jiff::Timestamp::now().as_millisecond());
-    let document = Document::read(&text).map_err(|problems| refuse(&name, &problems))?;
+    let document = load(&args.file)?.read().map_err(|problems| refuse(&name, &problems))?;
     let found = document.place(&problems(&document.wanted, now));
     if !found.is_empty() {
         return Err(refuse(&name, &found));
@@ -66,6 +65,11 @@ pub(crate) fn read(file: &Path) -> Result<String, Failure> {
     decode(&bytes).map_err(|problem| Failure::usage(place(&file.display().to_string(), &problem)))
 }
 
+/// A document's text with the files that it includes.
+pub(crate) fn load(file: &Path) -> Result<DocumentSource, Failure> {
+    DocumentSource::load(file, read(file)?).map_err(|problems| refuse(&file.display().to_string(), &problems))
+}
+
 pub(crate) fn refuse(name: &str, problems: &[PlacedProblem]) -> Failure {
     let lines: Vec<String> = problems.iter().map(|it| place(name, it)).collect();
     Failure::usage(format!("the document has {} problem(s)\n{}", lines.len(), lines.join("\n")))
@@ -73,6 +77,7 @@ pub(crate) fn refuse(name: &str, problems: &[PlacedProblem]) -> Failure {
 
 /// `FILE:LINE:COLUMN: REASON`, as editors jump to it; without what is not known.
 pub(crate) fn place(name: &str, it: &PlacedProblem) -> String {
+    let name = it.file_name(name);
     match (it.line_number, it.column_number) {
         (0, _) => format!("{name}: {}", it.reason),
         (line, 0) => format!("{name}:{line}: {}", it.reason),
@@ -91,7 +96,7 @@ pub(crate) fn unheard(document: &Document, library: Option<&Library>) -> Vec<Pla
             "prompts and music are files on the media nodes and were not looked up: {}; see --prompt-dir",
             names.join(", ")
         );
-        let whole = PlacedProblem { line_number: 0, column_number: 0, reason };
+        let whole = PlacedProblem::new(0, 0, reason);
         return if names.is_empty() { Vec::new() } else { vec![whole] };
     };
     let missing = sounds.into_iter().filter_map(|(path, sound)| {

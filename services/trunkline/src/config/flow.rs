@@ -6,14 +6,13 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use trunkline_directory::trial::{TrialCall, try_flow};
-use trunkline_directory_document::Document;
 use trunkline_directory_rules::{ApplyRevision, Directory, problems};
 use trunkline_media_rules::shown_as;
 use trunkline_model::kernel::{Decider, replay};
 use trunkline_model::vocabulary::{FlowId, PhoneNumber, Timestamp};
 
 use crate::Failure;
-use crate::config::check::{read, refuse};
+use crate::config::check::{load, refuse};
 
 #[derive(Subcommand)]
 pub(crate) enum FlowCommand {
@@ -42,8 +41,7 @@ pub(crate) struct TryArgs {
 
 pub(crate) fn run(args: &TryArgs) -> Result<(), Failure> {
     let name = args.file.display().to_string();
-    let text = read(&args.file)?;
-    let mut document = Document::read(&text).map_err(|found| refuse(&name, &found))?;
+    let mut document = load(&args.file)?.read().map_err(|found| refuse(&name, &found))?;
     let now = at(args.at.as_deref(), &document.wanted.operator.wanted.time_zone)?;
     let found = document.place(&problems(&document.wanted, now));
     if !found.is_empty() {

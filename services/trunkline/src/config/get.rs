@@ -14,9 +14,6 @@ use crate::config::apply::{as_json, refused, rendered};
 use crate::endpoints::{DATA_DIR, Target};
 use crate::key::KeyArgs;
 
-/// A revision lists each definition before and after, which is several times the size of a document.
-pub(super) const ANSWER_BYTES_MAX: usize = 64 << 20;
-
 #[derive(Args)]
 pub(crate) struct GetArgs {
     /// The configuration as it was after this revision; the one in force when absent.
@@ -40,9 +37,9 @@ pub(crate) struct GetArgs {
 
 pub(crate) async fn run(args: GetArgs) -> Result<(), Failure> {
     let directory =
-        Target::of(Identity::Directory, args.server.as_ref(), (&args.data, None), grpc::DEADLINE_DEFAULT)?;
+        Target::of(Identity::Directory, args.server.as_ref(), (&args.data, None), grpc::REQUEST_TIME_MAX)?;
     let client = ConfigurationServiceClient::with_interceptor(directory.channel(), args.key.read()?);
-    let mut client = client.max_decoding_message_size(ANSWER_BYTES_MAX);
+    let mut client = client.max_decoding_message_size(grpc::DIRECTORY_ANSWER_BYTES_MAX);
     let failed = |status: tonic::Status| refused(&directory.address, &status);
     let mut text = String::new();
     match (args.history, args.revision) {

@@ -30,6 +30,30 @@ fn a_document_is_checked_without_a_cluster_with_the_messages_and_exit_code_of_ap
 }
 
 #[test]
+fn included_files_are_applied_with_their_document_as_one_revision() {
+    let dir = TempDir::new().unwrap();
+    let cluster = Cluster::start(&dir.path().join("data"), &["--set", "log.record_bytes_max=100000"]);
+    let [main, staff] = ["main.yaml", "staff.yaml"].map(|it| dir.path().join(it).display().to_string());
+    std::fs::write(&main, std::fs::read_to_string(DOCUMENT).unwrap() + "include: [staff.yaml]\n").unwrap();
+    let agent = |it| format!("  - {{ id: agt_x{it}, name: X, sip_user: x{it}, sip_password: secret }}\n");
+    let agents: String = (0..1_100).map(agent).collect();
+    let apply = |more: &str| {
+        std::fs::write(&staff, format!("agents:\n{agents}{more}")).unwrap();
+        told(&trunkline(&["apply", "--data", &cluster.data(), "-f", &main]))
+    };
+    let (code, _, stderr) = apply(&agent(0));
+    assert!(
+        code == Some(64) && stderr.contains(&format!("{staff}:1102:11: agent agt_x0 is defined twice")),
+        "{stderr}"
+    );
+    let (_, stdout, stderr) = apply("");
+    assert!(stdout.ends_with("applied as revision 1\n"), "{stderr}");
+    sign_in(&cluster, "agt_x999");
+    let (code, stdout, stderr) = told(&trunkline(&["verify", "--data", &cluster.data()]));
+    assert_eq!(code, Some(0), "{stdout}{stderr}");
+}
+
+#[test]
 fn the_reference_is_printed_and_a_number_is_refused_in_plain_words() {
     let (code, stdout, _) = told(&trunkline(&["reference"]));
     assert_eq!((code, stdout.as_str()), (Some(0), include_str!("../../../../docs/reference.md")));

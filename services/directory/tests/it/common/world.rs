@@ -146,6 +146,7 @@ impl Process {
             effective_at_ms,
             base_revision,
             withdraws_revision: 0,
+            included_files: Vec::new(),
         };
         Ok(self.client.clone().apply_directory(request).await?.into_inner())
     }

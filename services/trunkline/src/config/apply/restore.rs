@@ -4,14 +4,14 @@ use std::io::IsTerminal;
 
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::configuration_service_client::ConfigurationServiceClient;
+use trunkline_runtime::grpc::DIRECTORY_ANSWER_BYTES_MAX;
 
 use super::{ApplyArgs, Cluster, ask, refuse_removals, refused, say};
 use crate::Failure;
-use crate::config::get::ANSWER_BYTES_MAX;
 
 pub(super) async fn run(cluster: &Cluster, args: &ApplyArgs, effective_at_ms: i64) -> Result<(), Failure> {
     let client = ConfigurationServiceClient::with_interceptor(cluster.channel.clone(), cluster.key.clone());
-    let mut client = client.max_decoding_message_size(ANSWER_BYTES_MAX);
+    let mut client = client.max_decoding_message_size(DIRECTORY_ANSWER_BYTES_MAX);
     let failed = |status: tonic::Status| refused(&cluster.address, &status);
     let revision = args.restore.unwrap_or(0);
     let edits =

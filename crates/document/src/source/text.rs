@@ -7,10 +7,8 @@ use super::PlacedProblem;
 /// # Errors
 /// The line with the first byte that is not UTF-8. What another code page means by it is not known.
 pub fn decode(bytes: &[u8]) -> Result<String, PlacedProblem> {
-    let refuse = |line_number: usize, reason: &str| PlacedProblem {
-        line_number: u32::try_from(line_number).unwrap_or(u32::MAX),
-        column_number: 0,
-        reason: reason.to_owned(),
+    let refuse = |line_number: usize, reason: &str| {
+        PlacedProblem::new(u32::try_from(line_number).unwrap_or(u32::MAX), 0, reason.to_owned())
     };
     let utf16 = match bytes {
         [0xff, 0xfe, rest @ ..] => Some((rest, u16::from_le_bytes as fn([u8; 2]) -> u16)),
