@@ -1,5 +1,6 @@
 //! Finds queues and agents that a document removes while they are still in use.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
@@ -22,6 +23,8 @@ use crate::voters::VoterArgs;
 
 /// How long one service may take to answer.
 const ASK_TIME_MAX: Duration = Duration::from_secs(2);
+/// How many agents one request names.
+const ASKED_AGENT_COUNT: usize = 1_000;
 
 /// Notices about removed queues and agents that are in use, or that their use cannot be checked. `server` is the server that
 /// computed the plan: a gateway there answers for all services.
@@ -44,7 +47,7 @@ pub(super) async fn notices(
         }
     }
     if removed("agent") {
-        match at_work(server, data, key).await {
+        match at_work(changes, server, data, key).await {
             Ok(listed) => agents = listed,
             Err(why) => unseen("the removed agents", why),
         }
@@ -67,17 +70,32 @@ async fn waiting(server: Option<&String>, data: &Path, key: &Key) -> Result<Vec<
     listed.map(|it| it.queues).map_err(|status| unanswered(&routing.address, &status))
 }
 
-async fn at_work(server: Option<&String>, data: &Path, key: &Key) -> Result<Vec<agents::AgentView>, String> {
+async fn at_work(
+    changes: &[pb::Change],
+    server: Option<&String>,
+    data: &Path,
+    key: &Key,
+) -> Result<Vec<agents::AgentView>, String> {
     let connect = connect(server, Identity::AgentState);
     let addresses = match server {
         Some(server) => vec![server.clone()],
         None => VoterArgs::of(data).read().map_err(|failure: Failure| failure.message)?.voters,
     };
-    let ask = async |voter: Channel| {
-        let request = agents::ListAgentsRequest { stale_ok: true, ..Default::default() };
-        AgentStateServiceClient::with_interceptor(voter, key.clone()).list_agents(request).await
-    };
-    first(&addresses, connect, ask).await.map(|listed| listed.agents)
+    let removed: Vec<String> =
+        changes.iter().filter(|it| gone(it, "agent")).map(|it| it.subject_key.clone()).collect();
+    let mut listed = Vec::new();
+    for agent_ids in removed.chunks(ASKED_AGENT_COUNT) {
+        let ask = async |voter: Channel| {
+            let request = agents::ListAgentsRequest {
+                stale_ok: true,
+                agent_ids: agent_ids.to_vec(),
+                ..Default::default()
+            };
+            AgentStateServiceClient::with_interceptor(voter, key.clone()).list_agents(request).await
+        };
+        listed.extend(first(&addresses, &connect, ask).await?.agents);
+    }
+    Ok(listed)
 }
 
 /// A server that was named may be the gateway, which has no certificate of the cluster.
@@ -122,8 +140,9 @@ fn told(changes: &[pb::Change], queues: &[routing::QueueView], agents: &[agents:
         };
         Some(format!("{who} in {}, and will be served by the plan from before", queue.queue_id))
     };
+    let agents: BTreeMap<_, _> = agents.iter().map(|it| (&it.agent_id, it)).collect();
     let agent = |change: &pb::Change| {
-        let agent = agents.iter().find(|it| gone(change, "agent") && it.agent_id == change.subject_key)?;
+        let agent = agents.get(&change.subject_key).filter(|_| gone(change, "agent"))?;
         Some(format!("{} {}", agent.agent_id, does(agent)?))
     };
     changes.iter().filter_map(|change| queue(change).or_else(|| agent(change))).collect()
