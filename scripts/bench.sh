@@ -73,7 +73,7 @@ bench() {
             brokers=$(./dev kafka up)
             set -- "$@" --brokers "$brokers"
         fi ;;
-    call | assign | cells | pools)
+    call | assign | cells | pools | configuration)
         need_calls
         need_kafka
         # The broker is on the path of each call, so it runs as on a machine of its own: at normal priority and with its JIT compiler.

@@ -79,6 +79,8 @@ enum Bench {
     Cells(call::cells::Options),
     /// The cost of a call at one media node while other nodes are busy, in one pool and in four.
     Pools(call::pools::Options),
+    /// Calls while a configuration of 100,000 agents is applied and changed.
+    Configuration(call::configuration::Options),
     /// Reservations of three voters, beside compare-and-swap of three etcd members on the same disk.
     Raft(raft::Options),
     /// Three voters of agent-state with very many agents: memory, snapshots, restarts and reservations.
@@ -139,6 +141,7 @@ fn run(name: &str, bench: Bench, paths: &Paths) -> Result<ExitCode, AnyError> {
         Bench::Call => interruptible(call::run(call::Kind::Call, paths, verdict))?,
         Bench::Assign => interruptible(call::run(call::Kind::Assign, paths, verdict))?,
         Bench::Asterisk(options) => interruptible(call::asterisk::run(&options, paths, verdict))?,
+        Bench::Configuration(options) => interruptible(call::configuration::run(&options, paths, verdict))?,
         Bench::Pools(options) => interruptible(call::pools::run(&options, paths, verdict))?,
         Bench::Cells(options) => interruptible(call::cells::run(&options, paths, verdict))?,
         Bench::Raft(options) => interruptible(raft::run(&options, paths, verdict))?,

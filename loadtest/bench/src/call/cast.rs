@@ -16,7 +16,7 @@ use trunkline_runtime_host::agent_state_client::AgentStateClient;
 pub(super) const DIALLED: &str = "493023125500";
 pub(super) const MUSIC: &str = "macroform-cold_day";
 /// Agents that are made ready at the same time.
-const AT_ONCE: usize = 8;
+const AT_ONCE: usize = 32;
 /// How long the directory's agents may take to reach agent-state.
 const ROSTER_WITHIN: Duration = Duration::from_secs(60);
 /// How long the phones stay registered: longer than any run.
@@ -55,18 +55,18 @@ fn agent_id(number: usize) -> String {
     format!("agt_{number}")
 }
 
-/// Signs every agent in, gives each a phone at `phones`, and gets all of them ready.
+/// Signs these agents in, gives each a phone at `phones`, and gets all of them ready.
 ///
 /// # Errors
 /// When agent-state refuses for too long.
 pub(super) async fn sign_in(
     voters: &[String],
     phones: SocketAddr,
-    agent_count: usize,
+    numbers: std::ops::RangeInclusive<usize>,
 ) -> Result<(), Failure> {
     let client = AgentStateClient::new(voters, IdGenerator::system(Clock::system()));
     let until = Instant::now() + ROSTER_WITHIN;
-    let agents = stream::iter((1..=agent_count).map(Ok::<_, Failure>));
+    let agents = stream::iter(numbers.map(Ok::<_, Failure>));
     agents
         .try_for_each_concurrent(AT_ONCE, |number| {
             let client = client.clone();

@@ -20,8 +20,6 @@ use super::usage::Cpu;
 use super::{Case, PAUSE, Stage, say};
 use crate::Paths;
 
-/// The most agents that one revision adds: its record must fit into `log.record_bytes_max`.
-const REVISION_AGENT_COUNT: usize = 2_000;
 /// The target for the cost of a call, relative to one cell.
 const COST_RATIO_MAX: f64 = 1.2;
 /// The target for the work of the busiest process, relative to a single one, is its share of the cells, at most a half,
@@ -197,11 +195,8 @@ pub(super) async fn staff(
     agent_count: usize,
 ) -> Result<Stage, Failure> {
     let dir = cluster.dir.parent().unwrap_or(&cluster.dir).to_owned();
-    let sizes =
-        (0..agent_count).step_by(REVISION_AGENT_COUNT).map(|it| agent_count.min(it + REVISION_AGENT_COUNT));
-    let documents: Vec<String> = sizes.map(|size| document(counts, size)).collect();
     let mut stage = Stage::new(dir, (0..counts.0).map(dialled).collect(), PhoneTiming::RINGING)?;
-    stage.staff(cluster, &cluster.grpc("agent-state"), documents, agent_count).await?;
+    stage.staff(cluster, &cluster.grpc("agent-state"), &document(counts, agent_count), agent_count).await?;
     say(&format!("{agent_count} agents in {} cells are ready", counts.1));
     Ok(stage)
 }
@@ -212,7 +207,7 @@ pub(super) fn dialled(company: usize) -> String {
 }
 
 /// Companies and agents take turns in the cells. An agent serves every company of the same cell.
-fn document((company_count, cell_count): (usize, usize), agent_count: usize) -> String {
+pub(super) fn document((company_count, cell_count): (usize, usize), agent_count: usize) -> String {
     let mut text = "operator: { id: opr_bench, name: Bench, time_zone: Europe/Berlin }\n\
          skills: [{ id: skl_voice, name: Voice }]\n\
          companies:\n"

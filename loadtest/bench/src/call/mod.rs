@@ -10,6 +10,7 @@
 pub mod asterisk;
 mod cast;
 pub mod cells;
+pub mod configuration;
 mod hops;
 mod phones;
 pub mod pools;
@@ -120,9 +121,9 @@ pub async fn run(kind: Kind, paths: &Paths, verdict: &mut BenchVerdict) -> Resul
     let agent_count = kind.agent_count();
     // The shortest greeting makes the fact that queues a contact a decision of its own. Without one that fact would have the time of
     // the arrival, and the measurement would include the arrival's append.
-    let documents = vec![cast::document(agent_count, Some("beep"))];
+    let document = cast::document(agent_count, Some("beep"));
     let mut stage = Stage::new(dir, vec![cast::DIALLED.to_owned()], PhoneTiming::RINGING)?;
-    stage.staff(&cluster, &cluster.grpc("agent-state"), documents, agent_count).await?;
+    stage.staff(&cluster, &cluster.grpc("agent-state"), &document, agent_count).await?;
     say(&format!("{agent_count} agents are ready"));
 
     let before = Cpu::now(&cluster);
@@ -179,21 +180,19 @@ impl Stage {
         Ok(Self { dir, servers: Vec::new(), dialled, phones, audio })
     }
 
-    /// Applies the documents one after the other, makes their agents ready, and directs the calls to the cluster.
+    /// Applies the document, makes its agents ready, and directs the calls to the cluster.
     async fn staff(
         &mut self,
         cluster: &Cluster,
         voters: &[String],
-        documents: Vec<String>,
+        document: &str,
         agent_count: usize,
     ) -> Result<(), Failure> {
         let path = self.dir.join("operator.yaml").display().to_string();
-        for document in documents {
-            std::fs::write(&path, document)?;
-            cluster.trunkline().demand(&["apply", "-f", &path, "--author", "bench"]).await?;
-        }
+        std::fs::write(&path, document)?;
+        cluster.trunkline().demand(&["apply", "-f", &path, "--author", "bench"]).await?;
         self.servers = cluster.sip();
-        cast::sign_in(voters, self.phones.local, agent_count).await
+        cast::sign_in(voters, self.phones.local, 1..=agent_count).await
     }
 
     /// The calls of one round of a case, and what they cost.

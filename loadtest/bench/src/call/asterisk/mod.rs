@@ -125,7 +125,7 @@ async fn trunkline(paths: &Paths, case: Case, agent_count: usize) -> Result<(Wak
     let agent_state = format!("127.0.0.1:{}", ports.port(0));
     let cluster = paths.start_one_process(vec![format!("listen.agent_state={agent_state}")]).await?;
     let mut stage = Stage::new(paths.dir.canonicalize()?, vec![cast::DIALLED.to_owned()], TIMING)?;
-    stage.staff(&cluster, &[agent_state], vec![cast::document(agent_count, None)], agent_count).await?;
+    stage.staff(&cluster, &[agent_state], &cast::document(agent_count, None), agent_count).await?;
     say(&format!("{} calls at {}/s to Trunkline", case.call_count, case.calls_per_s));
     let process = &cluster.processes[0];
     let used = async || {
