@@ -345,6 +345,36 @@ mod tests {
         directory.decide(NOW, command).unwrap().iter().for_each(|fact| directory.evolve(fact));
     }
 
+    #[test]
+    fn a_new_password_outdates_the_plan_of_a_change_set_but_not_of_a_document() {
+        let mut directory = directory();
+        let password_hash = person("ines", Role::Reader).password_hash;
+        let change = AccessChange::SetPassword { login: "ines".to_owned(), password_hash };
+        directory
+            .change_access(NOW, "ines", change, 1)
+            .unwrap()
+            .iter()
+            .for_each(|fact| directory.evolve(fact));
+        let is_stale = |directory: &Directory, source_sha256: &str, base_revision| {
+            let (wanted, author, source_sha256) = (Some(good()), String::new(), source_sha256.to_owned());
+            let command = ApplyRevision {
+                wanted,
+                withdraws: None,
+                author,
+                effective_at: None,
+                base_revision,
+                source_sha256,
+                cell_count: 1,
+            };
+            matches!(directory.decide(NOW, command), Err(crate::Rejection::StaleBase { .. }))
+        };
+        assert_eq!([0, 1, 2, 3].map(|base| is_stale(&directory, "d", base)), [true, false, false, true]);
+        assert!(is_stale(&directory, "", 1));
+        // Another document outdates it, even if that changes only people.
+        apply(&mut directory, wanted());
+        assert!(is_stale(&directory, "d", 2));
+    }
+
     fn directory() -> Directory {
         let mut directory = Directory::default();
         apply(&mut directory, wanted());

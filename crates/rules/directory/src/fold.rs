@@ -42,6 +42,8 @@ use trunkline_model::vocabulary::{
 #[derive(Clone, Default)]
 pub struct Directory {
     revision: u64,
+    /// The last revision that came from a document, or changed more than people and keys.
+    pub(super) configured_revision: u64,
     change_counts: change_counts::ChangeCounts,
     /// Every revision that was not withdrawn.
     revisions: SharedMap<u64, Revision>,

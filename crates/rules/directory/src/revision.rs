@@ -53,7 +53,9 @@ impl Directory {
         }
         let ApplyRevision { author, base_revision, source_sha256, .. } = command;
         // A withdrawal names its target, so it needs no base revision; a document depends on the plan that was made for it.
-        if !withdraws_only && base_revision != revision {
+        // It keeps what the portal did to people and keys, and each first sign-in does something to them.
+        let oldest = if source_sha256.is_empty() { revision } else { self.configured_revision };
+        if !withdraws_only && !(oldest..=revision).contains(&base_revision) {
             return Err(Rejection::StaleBase { base_revision, revision });
         }
         facts.insert(

@@ -27,9 +27,14 @@ impl Directory {
                 .stated(agent.agent_id.as_str())
                 .all(|it| it.cell == agent.cell)
                 .then_some(agent.cell),
+            DirectoryFact::RevisionApplied { revision, source_sha256, .. } if !source_sha256.is_empty() => {
+                self.configured_revision = *revision;
+                return;
+            }
             _ if concerns_only_access(fact) => return,
             _ => None,
         };
+        self.configured_revision = self.revision;
         *self.change_counts.entry(cell).or_default() += 1;
     }
 }
