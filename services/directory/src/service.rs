@@ -266,6 +266,7 @@ pub(crate) struct Api {
     pub gate: OwnerHandle,
     pub platform: Platform,
     trail: AuditTrail,
+    /// Held while a document is read and decided: a large one takes many times its size in memory.
     document_turn: Arc<tokio::sync::Mutex<()>>,
 }
 
@@ -316,8 +317,6 @@ impl Api {
 
     /// Reads a document, and plans or applies it.
     async fn order(&self, sent: SubmittedDocument, mode: Mode) -> Result<ApplyResult, Status> {
-        // A large document takes many times its size in memory.
-        let _turn = self.document_turn.lock().await;
         let (file_name, base_revision) = (sent.file_name.clone(), sent.base_revision);
         let (planned, mut notices) = match long_work::run(|| sent.read(self.platform.log.cell_count())) {
             Ok((order, notices)) => (self.submit(order, mode).await?, notices),
@@ -409,6 +408,7 @@ impl DirectoryService for Api {
             author: String::new(),
             traceparent: String::new(),
         };
+        let _turn = self.document_turn.lock().await;
         let came = self.order(sent, Mode::Plan).await?;
         let ApplyResult { revision: base_revision, changes, problems, notices } = came;
         Ok(Response::new(pb::PlanDirectoryResponse { base_revision, changes, problems, notices }))
@@ -433,11 +433,27 @@ impl DirectoryService for Api {
             base_revision: it.base_revision,
             traceparent,
         };
-        let came = self.order(sent, Mode::Apply).await?;
-        let ApplyResult { revision, changes, problems, notices } = came;
-        if problems.is_empty() && revision != base_revision {
-            self.note(audited, "configuration_applied", &author, revision, &changes);
-        }
+        let (api, turn) = (self.clone(), Arc::clone(&self.document_turn).lock_owned().await);
+        let (answer, answered) = oneshot::channel();
+        // The revision may come after the request's deadline. No gateway audits it then.
+        let apply = async move {
+            let came = api.order(sent, Mode::Apply).await;
+            if let Some(it) =
+                came.as_ref().ok().filter(|it| it.problems.is_empty() && it.revision != base_revision)
+            {
+                api.note(
+                    audited && !answer.is_closed(),
+                    "configuration_applied",
+                    &author,
+                    it.revision,
+                    &it.changes,
+                );
+            }
+            drop((answer.send(came), turn));
+        };
+        tokio::spawn(apply.in_current_span());
+        let came = answered.await.map_err(|_| Status::internal("reading the document did not end"))?;
+        let ApplyResult { revision, changes, problems, notices } = came?;
         Ok(Response::new(pb::ApplyDirectoryResponse { revision, changes, problems, notices }))
     }
 
