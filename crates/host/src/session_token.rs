@@ -128,17 +128,20 @@ impl SessionTokens {
         let (pass, tag) = (SessionToken::parse(&payload)?, hex::decode(tag).ok()?);
         let covered = covered(&payload, &bound(&pass)?);
         let signed =
-            self.keys_at(pass.minted_at).any(|key| hmac::verify(key, covered.as_bytes(), &tag).is_ok());
+            || self.keys_at(pass.minted_at).any(|key| hmac::verify(key, covered.as_bytes(), &tag).is_ok());
         let lasts = pass.expires_at > at && pass.expires_at <= pass.minted_at + LIFE_MAX;
         let over = self.ended.contains(&(pass.expires_at, pass.pass_id.clone()))
             || self.signed_out.get(&pass.login).is_some_and(|until| pass.minted_at <= *until);
-        (signed && lasts && !over).then_some(pass)
+        (lasts && !over && signed()).then_some(pass)
     }
 
     /// The keys that a gateway could use at an instant: the last one, and the one before while the last is new.
     fn keys_at(&self, at: Timestamp) -> impl Iterator<Item = &hmac::Key> {
-        let replaced = self.keys.iter().skip(1).map(|(since, _)| Some(*since)).chain([None]);
-        let used = self.keys.iter().zip(replaced);
+        // Each person's first sign-in has brought a key.
+        let old_count = self.keys.partition_point(|(since, _)| *since + KEY_KNOWN_WITHIN < at);
+        let keys = &self.keys[old_count.saturating_sub(1)..];
+        let replaced = keys.iter().skip(1).map(|(since, _)| Some(*since)).chain([None]);
+        let used = keys.iter().zip(replaced);
         used.filter(move |(_, replaced)| replaced.is_none_or(|since| at <= since + KEY_KNOWN_WITHIN))
             .map(|((_, key), _)| key)
     }

@@ -36,9 +36,9 @@ impl Projection for DirectoryCopy {
     }
 }
 
-/// A value that is computed from the configuration, and holds until that changes.
+/// A value that is computed from the configuration, but not from its people, keys or views, and holds until that changes.
 pub(crate) struct Derived<T> {
-    revision: u64,
+    change_count: u64,
     /// When the next planned revision takes effect.
     until: Option<Timestamp>,
     pub(crate) value: Arc<T>,
@@ -46,10 +46,10 @@ pub(crate) struct Derived<T> {
 
 impl<T> Derived<T> {
     pub(crate) fn new(directory: &Directory, now: Timestamp, value: Arc<T>) -> Self {
-        Self { revision: directory.revision(), until: directory.next_change_after(now), value }
+        Self { change_count: directory.change_count(), until: directory.next_change_after(now), value }
     }
 
     pub(crate) fn holds(&self, directory: &Directory, now: Timestamp) -> bool {
-        self.revision == directory.revision() && self.until.is_none_or(|until| now < until)
+        self.change_count == directory.change_count() && self.until.is_none_or(|until| now < until)
     }
 }

@@ -51,10 +51,12 @@ impl Projection for Configuration {
 impl Configuration {
     pub fn define(&mut self, event: &Recorded<DirectoryFact>) {
         Arc::make_mut(&mut self.directory).fold(event);
-        Arc::make_mut(&mut self.agent_numbers).take(&event.fact);
         let (id, cell) = match &event.fact {
             DirectoryFact::CompanyDefined(it) => (it.company_id.to_string(), it.cell),
-            DirectoryFact::AgentDefined(it) => (it.agent_id.to_string(), it.cell),
+            DirectoryFact::AgentDefined(it) => {
+                Arc::make_mut(&mut self.agent_numbers).take(&event.fact);
+                (it.agent_id.to_string(), it.cell)
+            }
             _ => return,
         };
         Arc::make_mut(&mut self.cells).entry(id).or_default().insert(cell);

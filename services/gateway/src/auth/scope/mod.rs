@@ -26,7 +26,7 @@ use crate::problem::Problem;
 
 /// The scopes of the limited supervisors, by login.
 #[derive(Default)]
-pub(crate) struct SupervisorScopes(Mutex<BTreeMap<String, Derived<SupervisorScope>>>);
+pub(crate) struct SupervisorScopes(Mutex<BTreeMap<String, (Person, Derived<SupervisorScope>)>>);
 
 impl SupervisorScopes {
     /// The scope of a person. It stays the same `Arc` for as long as it stays equal, so that a stream compares it cheaply.
@@ -39,15 +39,20 @@ impl SupervisorScopes {
         if !person.role.limitable() || (person.teams.is_empty() && person.companies.is_empty()) {
             return None;
         }
-        let cached =
-            self.0.lock().get(&person.login).map(|it| (it.holds(directory, now), Arc::clone(&it.value)));
+        let cached = self
+            .0
+            .lock()
+            .get(&person.login)
+            .map(|(known, it)| (known == person && it.holds(directory, now), Arc::clone(&it.value)));
         if let Some((true, scope)) = cached {
             return Some(scope);
         }
         let scope = SupervisorScope::of(directory, person, now)?;
         let scope =
             cached.map(|(_, old)| old).filter(|old| **old == scope).unwrap_or_else(|| Arc::new(scope));
-        self.0.lock().insert(person.login.clone(), Derived::new(directory, now, Arc::clone(&scope)));
+        self.0
+            .lock()
+            .insert(person.login.clone(), (person.clone(), Derived::new(directory, now, Arc::clone(&scope))));
         Some(scope)
     }
 }
