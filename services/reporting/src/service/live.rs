@@ -57,15 +57,19 @@ pub(super) fn serves(agent: &Agent, queue: &Queue, directory: &Directory, at: Ti
             .all(|clause| clause.holds(|skill_id| level_of(&agent.skills, skill_id)))
 }
 
-/// Of each queue of a company, the agents who can serve it.
+/// Of each queue of a company, the agents who can serve it, by id.
 fn teams(
     directory: &Directory,
     company_id: &CompanyId,
     at: Timestamp,
 ) -> BTreeMap<QueueId, (String, Vec<AgentId>)> {
     let queues = directory.queues(at).filter(|queue| queue.company_id == *company_id);
+    let mut cells = BTreeMap::new();
+    let in_cell =
+        |it: &&Agent| *cells.entry(it.cell).or_insert_with(|| directory.is_in_cell(company_id, it.cell, at));
+    let in_cell: Vec<&Agent> = directory.agents(at).filter(in_cell).collect();
     let team = |queue: &Queue| {
-        let agents = directory.agents(at).filter(|agent| serves(agent, queue, directory, at));
+        let agents = in_cell.iter().filter(|agent| serves(agent, queue, directory, at));
         (queue.queue_id.clone(), (queue.name.clone(), agents.map(|it| it.agent_id.clone()).collect()))
     };
     queues.map(team).collect()
@@ -76,9 +80,9 @@ fn board_of(
     company_id: &CompanyId,
     teams: &BTreeMap<QueueId, (String, Vec<AgentId>)>,
 ) -> GetLiveBoardResponse {
-    let board = book
-        .reporting
-        .live_board(company_id, |agent_id| teams.values().any(|(_, team)| team.contains(agent_id)));
+    let board = book.reporting.live_board(company_id, |agent_id| {
+        teams.values().any(|(_, team)| team.binary_search(agent_id).is_ok())
+    });
     GetLiveBoardResponse {
         live_contact_count: board.live_contact_count,
         waiting_count: board.waiting_count,
