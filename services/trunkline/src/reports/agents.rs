@@ -43,9 +43,22 @@ pub(crate) async fn run(args: AgentsArgs) -> Result<(), Failure> {
     let group = args.group.read()?;
     let (client, clock) = (group.client(ASK_TIME_MAX), Clock::system());
     if args.json || live::once(args.once) {
-        let listed =
-            client.list_agents(api::ListAgentsRequest { stale_ok: args.stale, ..Default::default() }).await;
-        let listed = listed.map_err(|status| group.failure("list the agents", &status))?;
+        let page = async |page_token| {
+            let request = api::ListAgentsRequest {
+                stale_ok: args.stale,
+                page_size: 1_000,
+                page_token,
+                ..Default::default()
+            };
+            client.list_agents(request).await.map_err(|status| group.failure("list the agents", &status))
+        };
+        let mut listed = page(String::new()).await?;
+        while !listed.next_page_token.is_empty() {
+            let next = page(listed.next_page_token).await?;
+            listed.agents.extend(next.agents);
+            listed.stale |= next.stale;
+            listed.next_page_token = next.next_page_token;
+        }
         if args.json {
             println!("{}", as_json(&listed));
         } else {

@@ -49,6 +49,8 @@ fn included_files_are_applied_with_their_document_as_one_revision() {
     let (_, stdout, stderr) = apply("");
     assert!(stdout.ends_with("applied as revision 1\n"), "{stderr}");
     sign_in(&cluster, "agt_x999");
+    let (_, listed, stderr) = told(&trunkline(&["agents", "--once", "--data", &cluster.data()]));
+    assert_eq!(listed.matches("agt_x").count(), 1_100, "{stderr}");
     let (code, stdout, stderr) = told(&trunkline(&["verify", "--data", &cluster.data()]));
     assert_eq!(code, Some(0), "{stdout}{stderr}");
 }
