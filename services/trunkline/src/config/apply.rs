@@ -203,7 +203,12 @@ impl Cluster {
             withdraws_revision,
         };
         let applied = self.client.apply_directory(request).await;
-        let applied = applied.map_err(|status| refused(&self.address, &status))?.into_inner();
+        let applied = applied.map_err(|status| match status.code() {
+            tonic::Code::Cancelled | tonic::Code::DeadlineExceeded => Failure::world(
+                "directory did not answer in time, and may still apply the document; run this command again to see",
+            ),
+            _ => refused(&self.address, &status),
+        })?.into_inner();
         refuse_problems(&applied.problems)?;
         match shown && !args.json {
             _ if applied.revision == plan.base_revision => {
