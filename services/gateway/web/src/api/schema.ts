@@ -10465,7 +10465,8 @@ export interface components {
             author?: string;
             /**
              * Format: uint64
-             * @description The revision with which the plan was compared. The request is refused when another revision was applied since.
+             * @description The revision with which the plan was compared. The request is refused when another revision was applied since,
+             *     unless that only changed people or keys without a document.
              */
             baseRevision?: string;
             /** @description Why the revision is made, for the history; at most 500 bytes. */
@@ -10481,6 +10482,8 @@ export interface components {
             fileName?: string;
             /** @description Whether the definitions in the document override what the portal changed last. */
             forced?: boolean;
+            /** @description The files that the document's `include` names. */
+            includedFiles?: components["schemas"]["trunkline.directory.v1.IncludedFile"][];
             /**
              * Format: uint64
              * @description A planned revision whose place it takes, with all others of its date; zero for none.
@@ -11023,6 +11026,13 @@ export interface components {
             /** @description The certification. */
             certification?: components["schemas"]["trunkline.directory.v1.AgentCertification"];
         };
+        /** @description A file with some of a document's lists. */
+        "trunkline.directory.v1.IncludedFile": {
+            /** @description Its content in YAML. */
+            document?: string;
+            /** @description Its path from the document's folder, as `agents/manila.yaml`. */
+            path?: string;
+        };
         /** @description A person who is to choose a password. */
         "trunkline.directory.v1.InvitePersonRequest": {
             /** @description The login of the person. */
@@ -11311,6 +11321,8 @@ export interface components {
             fileName?: string;
             /** @description Whether the definitions in the document override what the portal changed last. */
             forced?: boolean;
+            /** @description The files that the document's `include` names. */
+            includedFiles?: components["schemas"]["trunkline.directory.v1.IncludedFile"][];
             /**
              * Format: uint64
              * @description A planned revision whose place it would take; zero for none.

@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-yla_WSUc.js";

@@ -1,1 +1,0 @@
-export{n as StandaloneIndex}from"./NavigationIndex-W-NyE4B7.js";

@@ -1,0 +1,1 @@
+export{t as Timeline}from"./Timeline-2pgStYn8.js";
