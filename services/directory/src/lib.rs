@@ -9,6 +9,7 @@ mod approvals;
 mod audit;
 mod backup_status;
 mod configuration;
+mod document_jobs;
 mod owner;
 mod proposal_view;
 mod revision;

@@ -1,5 +1,6 @@
 //! The gRPC service: parses documents, passes them to the owner, and returns the result.
 
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 
 use serde::Deserialize;
@@ -39,6 +40,7 @@ use crate::access::{Access, AccessRequest};
 use crate::alerts::AlertApi;
 use crate::audit::{self, AuditDoor, Auditor};
 use crate::backup_status::BackupStatus;
+use crate::document_jobs::DocumentJobs;
 use crate::owner::{self, State};
 use crate::revision::{ApplyRequest, Planned};
 use crate::secrets::SecretApi;
@@ -112,7 +114,7 @@ pub fn run(
             gate: gate.clone(),
             platform: platform.clone(),
             trail: trail.clone(),
-            document_turn: Arc::default(),
+            document_jobs: Arc::default(),
         };
         let access = Access {
             gate: gate.clone(),
@@ -266,10 +268,10 @@ pub(crate) struct Api {
     pub gate: OwnerHandle,
     pub platform: Platform,
     trail: AuditTrail,
-    /// Held while a document is read and decided: a large one takes many times its size in memory.
-    document_turn: Arc<tokio::sync::Mutex<()>>,
+    document_jobs: Arc<DocumentJobs<Result<ApplyResult, Status>>>,
 }
 
+#[derive(Hash)]
 struct SubmittedDocument {
     file_name: String,
     text: String,
@@ -289,6 +291,8 @@ struct ApplyResult {
     changes: Vec<pb::Change>,
     problems: Vec<pb::Problem>,
     notices: Vec<pb::Problem>,
+    /// Whether an apply made a revision that has yet to be audited.
+    unaudited: bool,
 }
 
 impl Api {
@@ -315,6 +319,27 @@ impl Api {
         }
     }
 
+    fn note_applied(&self, audited: bool, author: &str, result: &mut ApplyResult) {
+        if std::mem::take(&mut result.unaudited) {
+            self.note(audited, "configuration_applied", author, result.revision, &result.changes);
+        }
+    }
+
+    async fn run_job(
+        &self,
+        mut sent: SubmittedDocument,
+        mode: Mode,
+        unanswered: impl FnOnce(&mut ApplyResult) + Send + 'static,
+    ) -> Result<ApplyResult, Status> {
+        // Each attempt has a trace of its own. Only a plan has no author.
+        let (api, traceparent) = (self.clone(), std::mem::take(&mut sent.traceparent));
+        let digest = BuildHasherDefault::<DefaultHasher>::default().hash_one(&sent);
+        let work = async move { api.order(SubmittedDocument { traceparent, ..sent }, mode).await };
+        let done =
+            self.document_jobs.run(digest, Box::pin(work), |it| it.as_mut().map_or((), unanswered)).await;
+        done.ok_or_else(|| Status::internal("reading the document did not end"))?
+    }
+
     /// Reads a document, and plans or applies it.
     async fn order(&self, sent: SubmittedDocument, mode: Mode) -> Result<ApplyResult, Status> {
         let (file_name, base_revision) = (sent.file_name.clone(), sent.base_revision);
@@ -327,7 +352,8 @@ impl Api {
         notices.extend(planned.notices);
         let notices = notices.into_iter().map(|it| problem(it, &file_name)).collect();
         let (changes, problems) = told(planned.result, &file_name);
-        Ok(ApplyResult { revision: planned.revision, changes, problems, notices })
+        let unaudited = problems.is_empty() && planned.revision != base_revision;
+        Ok(ApplyResult { revision: planned.revision, changes, problems, notices, unaudited })
     }
 
     /// A plan is made from a copy, so that the owner stays free.
@@ -408,9 +434,8 @@ impl DirectoryService for Api {
             author: String::new(),
             traceparent: String::new(),
         };
-        let _turn = self.document_turn.lock().await;
-        let came = self.order(sent, Mode::Plan).await?;
-        let ApplyResult { revision: base_revision, changes, problems, notices } = came;
+        let came = self.run_job(sent, Mode::Plan, |_| ()).await?;
+        let ApplyResult { revision: base_revision, changes, problems, notices, .. } = came;
         Ok(Response::new(pb::PlanDirectoryResponse { base_revision, changes, problems, notices }))
     }
 
@@ -420,7 +445,7 @@ impl DirectoryService for Api {
     ) -> Result<Response<pb::ApplyDirectoryResponse>, Status> {
         let (traceparent, audited) = (telemetry::extract(&request), request.metadata().contains_key(AUDITED));
         let it = request.into_inner();
-        let (author, base_revision) = (it.author.clone(), it.base_revision);
+        let author = it.author.clone();
         let sent = SubmittedDocument {
             author: author_of(&it.author)?,
             forced: it.forced,
@@ -433,27 +458,12 @@ impl DirectoryService for Api {
             base_revision: it.base_revision,
             traceparent,
         };
-        let (api, turn) = (self.clone(), Arc::clone(&self.document_turn).lock_owned().await);
-        let (answer, answered) = oneshot::channel();
-        // The revision may come after the request's deadline. No gateway audits it then.
-        let apply = async move {
-            let came = api.order(sent, Mode::Apply).await;
-            if let Some(it) =
-                came.as_ref().ok().filter(|it| it.problems.is_empty() && it.revision != base_revision)
-            {
-                api.note(
-                    audited && !answer.is_closed(),
-                    "configuration_applied",
-                    &author,
-                    it.revision,
-                    &it.changes,
-                );
-            }
-            drop((answer.send(came), turn));
-        };
-        tokio::spawn(apply.in_current_span());
-        let came = answered.await.map_err(|_| Status::internal("reading the document did not end"))?;
-        let ApplyResult { revision, changes, problems, notices } = came?;
+        let (api, late_author) = (self.clone(), author.clone());
+        // No gateway audits a revision that comes after the request's deadline.
+        let unanswered = move |it: &mut ApplyResult| api.note_applied(false, &late_author, it);
+        let mut came = self.run_job(sent, Mode::Apply, unanswered).await?;
+        self.note_applied(audited, &author, &mut came);
+        let ApplyResult { revision, changes, problems, notices, .. } = came;
         Ok(Response::new(pb::ApplyDirectoryResponse { revision, changes, problems, notices }))
     }
 

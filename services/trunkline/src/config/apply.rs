@@ -9,6 +9,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use tonic::service::interceptor::InterceptedService;
+use tonic::{Code, Response, Status};
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_directory_document::{DocumentSource, PlacedProblem};
@@ -24,6 +25,8 @@ use crate::{Failure, table};
 
 /// A larger document takes seconds.
 const PROGRESS_FROM_BYTES: usize = 3 << 20;
+/// How often a document is sent: five minutes in all.
+const DEADLINE_COUNT_MAX: usize = 10;
 
 #[derive(Args)]
 pub(crate) struct ApplyArgs {
@@ -157,8 +160,7 @@ impl Cluster {
             effective_at_ms,
             withdraws_revision,
         };
-        let plan = self.client.plan_directory(request).await;
-        let plan = plan.map_err(|status| refused(&self.address, &status))?.into_inner();
+        let plan = self.wait_for(async || self.client.clone().plan_directory(request.clone()).await).await?;
         refuse_problems(&plan.problems)?;
         plan.notices.iter().for_each(|it| eprintln!("notice: {}", placed(it)));
         if let Ok(Ok(unheard)) = unheard.await {
@@ -202,13 +204,8 @@ impl Cluster {
             base_revision: plan.base_revision,
             withdraws_revision,
         };
-        let applied = self.client.apply_directory(request).await;
-        let applied = applied.map_err(|status| match status.code() {
-            tonic::Code::Cancelled | tonic::Code::DeadlineExceeded => Failure::world(
-                "directory did not answer in time, and may still apply the document; run this command again to see",
-            ),
-            _ => refused(&self.address, &status),
-        })?.into_inner();
+        let applied =
+            self.wait_for(async || self.client.clone().apply_directory(request.clone()).await).await?;
         refuse_problems(&applied.problems)?;
         match shown && !args.json {
             _ if applied.revision == plan.base_revision => {
@@ -218,6 +215,22 @@ impl Cluster {
             false => say(args.json, "applied", applied.revision, &applied.changes),
         }
         Ok(())
+    }
+
+    /// Directory goes on with a document after a request's deadline, and gives the answer to the same request again.
+    async fn wait_for<T>(&self, send: impl AsyncFn() -> Result<Response<T>, Status>) -> Result<T, Failure> {
+        let began = std::time::Instant::now();
+        for _ in 0..DEADLINE_COUNT_MAX {
+            match Box::pin(send()).await {
+                Err(status) if matches!(status.code(), Code::Cancelled | Code::DeadlineExceeded) => {
+                    eprintln!("no answer from directory after {} s", began.elapsed().as_secs());
+                }
+                answer => return answer.map(Response::into_inner).map_err(|it| refused(&self.address, &it)),
+            }
+        }
+        Err(Failure::world(
+            "directory did not answer in time; run this command again to see whether the document was applied",
+        ))
     }
 
     async fn list(&mut self, json: bool) -> Result<(), Failure> {
@@ -296,8 +309,8 @@ fn named(it: &pb::Change) -> String {
     format!("{} {}", it.subject_kind.replace('_', " "), it.subject_key)
 }
 
-pub(super) fn refused(address: &str, status: &tonic::Status) -> Failure {
-    if status.code() == tonic::Code::Unauthenticated {
+pub(super) fn refused(address: &str, status: &Status) -> Failure {
+    if status.code() == Code::Unauthenticated {
         let why = status.message().split(';').next().unwrap_or_default();
         return Failure::world(format!(
             "{address} asks for an operator's API key: {why}; name a file with one (--key-file), or set TRUNKLINE_KEY"
