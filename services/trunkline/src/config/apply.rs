@@ -136,7 +136,7 @@ impl Cluster {
     async fn apply(
         &mut self,
         args: &ApplyArgs,
-        source: DocumentSource,
+        mut source: DocumentSource,
         effective_at_ms: i64,
     ) -> Result<(), Failure> {
         let file_name = args.file.as_ref().map(|file| file.display().to_string()).unwrap_or_default();
@@ -148,6 +148,14 @@ impl Cluster {
         let long = byte_count >= PROGRESS_FROM_BYTES;
         if long {
             eprintln!("planning {} MiB in {} file(s)", byte_count >> 20, 1 + included_files.len());
+        }
+        // Files of agents take longest to read, and name no sound.
+        for file in source
+            .included
+            .iter_mut()
+            .filter(|it| !it.text.contains("companies") && !it.text.contains("prompts"))
+        {
+            "{}".clone_into(&mut file.text);
         }
         let library = self.sounds.library();
         let unheard =
