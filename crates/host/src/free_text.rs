@@ -13,6 +13,7 @@ use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, Va
 use tonic::Status;
 use tonic::service::Routes;
 use trunkline_model::card_number::mask_typed_cards;
+use trunkline_runtime::grpc::{DOCUMENT_BYTES_MAX, MESSAGE_BYTES_MAX};
 
 use crate::grpc_frame;
 use crate::platform::descriptors;
@@ -41,7 +42,9 @@ async fn intercept(State(requests): State<&'static Requests>, request: Request, 
 }
 
 async fn read_masked(descriptor: &'static MessageDescriptor, body: Body) -> Result<Bytes, Status> {
-    let sent = grpc_frame::read_request(body).await?;
+    let has_document = descriptor.get_field_by_name("included_files").is_some();
+    let bytes_max = if has_document { DOCUMENT_BYTES_MAX } else { MESSAGE_BYTES_MAX };
+    let sent = grpc_frame::read_request(body, bytes_max).await?;
     if sent.len() <= INLINE_LEN_MAX {
         return Ok(masked(descriptor, sent));
     }

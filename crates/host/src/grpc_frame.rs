@@ -5,21 +5,20 @@ use bytes::Bytes;
 use http_body_util::BodyExt as _;
 use prost_reflect::{DynamicMessage, MessageDescriptor};
 use tonic::Status;
-use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
 /// A frame begins with a compression flag and a 32-bit length.
 const HEADER_LEN: usize = 5;
 
 /// Refuses a request over the size limit without reading the rest of it.
-pub(crate) async fn read_request(mut body: Body) -> Result<Bytes, Status> {
+pub(crate) async fn read_request(mut body: Body, bytes_max: usize) -> Result<Bytes, Status> {
     let mut sent = Vec::new();
     while let Some(part) = body.frame().await {
         let part = part.map_err(|_| Status::cancelled("the request broke off"))?;
         sent.extend_from_slice(part.data_ref().map_or(&[], |it| it));
         let len = announced_len(&sent).unwrap_or(0).max(sent.len().saturating_sub(HEADER_LEN));
-        if len > MESSAGE_BYTES_MAX {
+        if len > bytes_max {
             return Err(Status::out_of_range(format!(
-                "the request has {len} bytes, and may have {MESSAGE_BYTES_MAX}"
+                "the request has {len} bytes, and may have {bytes_max}"
             )));
         }
     }

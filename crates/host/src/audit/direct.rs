@@ -65,7 +65,7 @@ impl DirectAudit {
         let user =
             MetadataMap::from_headers(head.headers.clone()).get_bin(AUTHOR).and_then(|it| it.to_bytes().ok());
         let user = String::from_utf8_lossy(&user.unwrap_or_default()).into_owned();
-        let sent = read_request(body).await?;
+        let sent = read_request(body, trunkline_runtime::grpc::MESSAGE_BYTES_MAX).await?;
         let (head, body) = next.run(Request::from_parts(head, Body::from(sent.clone()))).await.into_parts();
         // A refusal has its status in the headers, and no body.
         if head.headers.contains_key("grpc-status") {

@@ -46,7 +46,8 @@ fn included_files_are_applied_with_their_document_as_one_revision() {
         code == Some(64) && stderr.contains(&format!("{staff}:1102:11: agent agt_x0 is defined twice")),
         "{stderr}"
     );
-    let (_, stdout, stderr) = apply("");
+    // Above the limit of other requests.
+    let (_, stdout, stderr) = apply(&format!("# {}\n", "x".repeat(5 << 20)));
     assert!(stdout.ends_with("applied as revision 1\n"), "{stderr}");
     sign_in(&cluster, "agt_x999");
     let (_, listed, stderr) = told(&trunkline(&["agents", "--once", "--data", &cluster.data()]));
