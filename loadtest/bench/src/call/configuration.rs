@@ -23,8 +23,8 @@ const CELL_COUNT: usize = 8;
 /// The agents of the small cluster.
 const FIRST_AGENT_COUNT: usize = 800;
 const FILE_AGENT_COUNT: usize = 5_000;
-/// How long calls arrive in each case.
-const CASE_SECONDS: usize = 30;
+/// How long calls arrive in each round.
+const ROUND_SECONDS: usize = 25;
 const CHANGE_COUNT: usize = 5;
 const P50_US_MAX: f64 = 10_000.0;
 
@@ -104,9 +104,22 @@ async fn play(
     changes: impl Future<Output = Result<Value, Failure>>,
 ) -> Result<(&'static str, Case, Value), Failure> {
     say(name);
-    let case = Case::new(rate, (rate * CASE_SECONDS).next_multiple_of(CELL_COUNT), 1, None);
-    let (_, changes) = tokio::try_join!(Box::pin(stage.place(case, name)), Box::pin(changes))?;
-    Ok((name, case, changes))
+    let case = Case::new(rate, (rate * ROUND_SECONDS).next_multiple_of(CELL_COUNT), 1, None);
+    let (changed, mut call_count) = (std::cell::Cell::new(false), 0);
+    // The last round begins after the changes, which the other services fold later than directory.
+    let calls = async {
+        loop {
+            let last = changed.get();
+            stage.place(case, &format!("{name}-{call_count}-")).await?;
+            call_count += case.call_count;
+            if last {
+                return Ok(());
+            }
+        }
+    };
+    let changes = async { changes.await.inspect(|_| changed.set(true)) };
+    let (changes, ()) = futures::future::try_join(Box::pin(changes), Box::pin(calls)).await?;
+    Ok((name, Case { call_count, ..case }, changes))
 }
 
 /// Times `trunkline apply`, which plans first.
