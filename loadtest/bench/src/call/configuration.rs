@@ -62,7 +62,7 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
     played.push(play(&stage, "growth", rate / 5, apply(&cluster, &dir, agent_count)).await?);
     cast::sign_in(&cluster.grpc("agent-state"), stage.phones.local, FIRST_AGENT_COUNT + 1..=agent_count)
         .await?;
-    play(&stage, "settling", rate / 5, unchanged()).await?;
+    played.push(play(&stage, "signed-in", rate / 5, unchanged()).await?);
     played.push(play(&stage, "large", rate, unchanged()).await?);
     played.push(play(&stage, "single-changes", rate, change(&cluster)).await?);
     played.push(play(&stage, "one-more-agent", rate / 5, apply(&cluster, &dir, agent_count + 1)).await?);
