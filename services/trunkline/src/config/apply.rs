@@ -228,11 +228,13 @@ impl Cluster {
     /// Directory goes on with a document after a request's deadline, and gives the answer to the same request again.
     async fn wait_for<T>(&self, send: impl AsyncFn() -> Result<Response<T>, Status>) -> Result<T, Failure> {
         let began = std::time::Instant::now();
-        for _ in 0..DEADLINE_COUNT_MAX {
+        for attempt in 0..DEADLINE_COUNT_MAX {
             match Box::pin(send()).await {
                 Err(status) if matches!(status.code(), Code::Cancelled | Code::DeadlineExceeded) => {
                     eprintln!("no answer from directory after {} s", began.elapsed().as_secs());
                 }
+                // The owner may have lost its lease after the append. The same document again changes nothing then.
+                Err(status) if attempt > 0 && grpc::reason_of(&status) == Some("NOT_OWNER") => {}
                 answer => return answer.map(Response::into_inner).map_err(|it| refused(&self.address, &it)),
             }
         }
