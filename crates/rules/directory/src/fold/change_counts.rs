@@ -34,7 +34,15 @@ impl Directory {
             _ if concerns_only_access(fact) => return,
             _ => None,
         };
-        self.configured_revision = self.revision;
+        // A secret, an upload or a certification belongs to no revision.
+        if fact.subject().is_some()
+            || matches!(
+                fact,
+                DirectoryFact::RevisionWithdrawn { .. } | DirectoryFact::ContractRestored { .. }
+            )
+        {
+            self.configured_revision = self.revision;
+        }
         *self.change_counts.entry(cell).or_default() += 1;
     }
 }
@@ -63,6 +71,28 @@ mod tests {
     use super::*;
     use trunkline_model::facts::{Agent, Role};
     use trunkline_model::samples;
+
+    #[test]
+    fn a_secret_after_a_change_of_a_person_outdates_no_plan() {
+        let mut it = Directory::default();
+        for (revision, fact) in [
+            (1, DirectoryFact::QueueDefined(samples::queue("main"))),
+            (2, DirectoryFact::PersonDefined(samples::person("anna", Role::Agent))),
+        ] {
+            it.take(&DirectoryFact::RevisionApplied {
+                revision,
+                author: String::new(),
+                effective_at: Default::default(),
+                source_sha256: String::new(),
+            });
+            it.take(&fact);
+        }
+        it.take(&DirectoryFact::SecretRemoved {
+            name: "inb_mail.password".to_owned(),
+            author: "anna".to_owned(),
+        });
+        assert_eq!(it.configured_revision, 1);
+    }
 
     #[test]
     fn a_change_counts_in_the_cells_that_it_can_reach() {
