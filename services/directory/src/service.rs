@@ -319,22 +319,35 @@ impl Api {
         }
     }
 
-    fn note_applied(&self, audited: bool, author: &str, result: &mut ApplyResult) {
-        if std::mem::take(&mut result.unaudited) {
-            self.note(audited, "configuration_applied", author, result.revision, &result.changes);
-        }
-    }
-
     async fn run_job(
         &self,
         mut sent: SubmittedDocument,
         mode: Mode,
-        unanswered: impl FnOnce(&mut ApplyResult) + Send + 'static,
+        audited: bool,
     ) -> Result<ApplyResult, Status> {
         // Each attempt has a trace of its own. Only a plan has no author.
         let (api, traceparent) = (self.clone(), std::mem::take(&mut sent.traceparent));
-        let digest = BuildHasherDefault::<DefaultHasher>::default().hash_one(&sent);
-        let work = async move { api.order(SubmittedDocument { traceparent, ..sent }, mode).await };
+        // A kept plan is outdated by any change. A kept apply has made one.
+        let change_count = match mode {
+            Mode::Plan => self.gate.inspect(|it| it.directory().change_count()).await?,
+            Mode::Apply => 0,
+        };
+        let digest = BuildHasherDefault::<DefaultHasher>::default().hash_one((&sent, change_count));
+        let (auditor, author) = (self.clone(), sent.author.clone());
+        let note = move |it: &mut ApplyResult| {
+            if matches!(mode, Mode::Apply) && std::mem::take(&mut it.unaudited) {
+                auditor.note(false, "configuration_applied", &author, it.revision, &it.changes);
+            }
+        };
+        // No gateway audits a revision that comes after the request's deadline.
+        let unanswered = note.clone();
+        let work = async move {
+            let mut result = api.order(SubmittedDocument { traceparent, ..sent }, mode).await?;
+            if !audited {
+                note(&mut result);
+            }
+            Ok(result)
+        };
         let done =
             self.document_jobs.run(digest, Box::pin(work), |it| it.as_mut().map_or((), unanswered)).await;
         done.ok_or_else(|| Status::internal("reading the document did not end"))?
@@ -434,7 +447,7 @@ impl DirectoryService for Api {
             author: String::new(),
             traceparent: String::new(),
         };
-        let came = self.run_job(sent, Mode::Plan, |_| ()).await?;
+        let came = self.run_job(sent, Mode::Plan, false).await?;
         let ApplyResult { revision: base_revision, changes, problems, notices, .. } = came;
         Ok(Response::new(pb::PlanDirectoryResponse { base_revision, changes, problems, notices }))
     }
@@ -445,7 +458,6 @@ impl DirectoryService for Api {
     ) -> Result<Response<pb::ApplyDirectoryResponse>, Status> {
         let (traceparent, audited) = (telemetry::extract(&request), request.metadata().contains_key(AUDITED));
         let it = request.into_inner();
-        let author = it.author.clone();
         let sent = SubmittedDocument {
             author: author_of(&it.author)?,
             forced: it.forced,
@@ -458,11 +470,7 @@ impl DirectoryService for Api {
             base_revision: it.base_revision,
             traceparent,
         };
-        let (api, late_author) = (self.clone(), author.clone());
-        // No gateway audits a revision that comes after the request's deadline.
-        let unanswered = move |it: &mut ApplyResult| api.note_applied(false, &late_author, it);
-        let mut came = self.run_job(sent, Mode::Apply, unanswered).await?;
-        self.note_applied(audited, &author, &mut came);
+        let came = self.run_job(sent, Mode::Apply, audited).await?;
         let ApplyResult { revision, changes, problems, notices, .. } = came;
         Ok(Response::new(pb::ApplyDirectoryResponse { revision, changes, problems, notices }))
     }
