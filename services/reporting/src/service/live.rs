@@ -57,7 +57,7 @@ pub(super) fn serves(agent: &Agent, queue: &Queue, directory: &Directory, at: Ti
             .all(|clause| clause.holds(|skill_id| level_of(&agent.skills, skill_id)))
 }
 
-/// Of each queue of a company, the agents who can serve it, by id.
+/// Of each queue of a company, the agents that can serve it, by id.
 fn teams(
     directory: &Directory,
     company_id: &CompanyId,
