@@ -4,7 +4,7 @@
 //! that it is about, because the caller prints the meta beside it. The texts may change with any version, so no program
 //! may parse them.
 
-use trunkline_model::facts::AnyFact;
+use trunkline_model::facts::{AnyFact, MoveStep};
 use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
 
 mod agents;
@@ -78,4 +78,9 @@ fn in_cell(cell: Cell) -> String {
 /// Words from a name in code: `media_lost` becomes `media lost`.
 fn words(name: &str) -> String {
     name.replace('_', " ")
+}
+
+fn move_step(step: &MoveStep) -> String {
+    let fact_count: usize = step.records.iter().map(|it| it.facts.len()).sum();
+    format!("move: {}, facts copied: {fact_count}", step.stage.as_str())
 }

@@ -72,13 +72,23 @@ impl InputBatch {
     const RECORD_COUNT_MAX: usize = 512;
     /// The records of an import have hundreds of facts each.
     const FACT_COUNT_MAX: usize = 4_096;
+    /// About so many copies fill a step of a move.
+    const MOVE_STEP_FACT_COUNT: usize = 512;
 
     pub fn push(&mut self, input: Input) {
         self.fact_count += with_record!(&input, |_, record| record.outcome.facts.len());
+        if let Input::Threads(_, record) = &input {
+            let steps =
+                record.outcome.facts.iter().filter(|it| matches!(it.fact, ThreadFact::MoveAdvanced { .. }));
+            self.fact_count += steps.count() * Self::MOVE_STEP_FACT_COUNT;
+        }
         if let Input::Campaigns(_, record) = &input {
-            // A row of a call list is as large as a fact.
-            let row_count =
-                |fact: &_| if let CampaignFact::LeadsAdded { rows, .. } = fact { rows.len() } else { 0 };
+            let row_count = |fact: &_| match fact {
+                // A row of a call list is as large as a fact.
+                CampaignFact::LeadsAdded { rows, .. } => rows.len(),
+                CampaignFact::MoveAdvanced { .. } => Self::MOVE_STEP_FACT_COUNT,
+                _ => 0,
+            };
             self.fact_count += record.outcome.facts.iter().map(|it| row_count(&it.fact)).sum::<usize>();
         }
         self.inputs.push(input);
@@ -282,6 +292,11 @@ impl Sources {
         }
     }
 
+    /// The newest epoch of a lane in a partition, as far as that is read.
+    pub(crate) fn epoch(&self, partition: (LogName, Cell), lane: &str) -> Option<Epoch> {
+        self.readers.iter().find(|it| it.partition() == partition)?.epoch(lane)
+    }
+
     /// Sets how soon the readers see new records.
     pub fn pace(&mut self, pace: Pace) {
         self.readers.iter_mut().for_each(|reader| reader.pace(pace));
@@ -326,6 +341,10 @@ impl Reader {
             F::LOG
         }
         each!(self, (cell, of, _input) => (log_of(of), *cell))
+    }
+
+    fn epoch(&self, lane: &str) -> Option<Epoch> {
+        each!(self, (_cell, of, _input) => Some(of.fence().lane(lane)?.epoch))
     }
 
     fn mark(&self) -> Option<Mark> {

@@ -27,12 +27,13 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 27 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 28 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
     ContractRestored { contract_id }
     RevisionCommented { comment }
+    CompanyMoved { company_id }
     AudioStored { sha256, samples }
     SecretStored { name, sealed, author | stored_at as stored_at_ms }
     SecretRemoved { name, author }
@@ -99,6 +100,7 @@ facts! {
 /// Version 25: agents have public names, and the parties of invoices have Russian details; an older directory would drop them.
 /// Version 26: people save views of the portal; an older reader does not know these facts.
 /// Version 27: a record is a part of a revision, whatever its facts; an older reader would apply it alone.
+/// Version 28: a company moves with its data; an older reader would serve it without.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -108,6 +110,7 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::CompanyMoved { .. } => 28,
         DirectoryFact::ViewSaved { .. } | DirectoryFact::ViewDeleted { .. } => 26,
         DirectoryFact::AgentDefined(it) if !it.public_name.is_empty() => 25,
         DirectoryFact::OperatorDefined(it) if it.sellers.iter().any(|it| it.extended()) => 25,

@@ -6,7 +6,7 @@ use super::WireEnum;
 use crate::threads::v1 as wire;
 
 facts! {
-    ThreadFact as thread_fact, body Threads, schema version 2 by version_of;
+    ThreadFact as thread_fact, body Threads, schema version 3 by version_of;
     ThreadOpened { thread_id, company_id, inbox_id, customer_id }
     MessageAdded {
         thread_id, company_id, inbox_id, number, message_id, kind, agent_id, byte_count, file_count, dedup_digest,
@@ -24,10 +24,13 @@ facts! {
     ThreadErased { thread_id, company_id }
     AgentMessageSent { agent_id, number, command_id, text, author }
     AgentMessageRead { agent_id, number }
+    ThreadInterrupted { thread_id, company_id, next_contact_id, queue_id, agent_id | enqueued_at as enqueued_at_ms }
+    MoveAdvanced { company_id, cell, step }
 }
 
 fn version_of(fact: &ThreadFact) -> u32 {
     match fact {
+        ThreadFact::ThreadInterrupted { .. } | ThreadFact::MoveAdvanced { .. } => 3,
         ThreadFact::AgentMessageSent { .. } | ThreadFact::AgentMessageRead { .. } => 2,
         _ => 1,
     }

@@ -37,6 +37,7 @@ pub(super) fn campaign(fact: &Fact) -> String {
                 file.added_count
             )
         }
+        Fact::MoveAdvanced { step, .. } => super::move_step(step),
         Fact::OperatorListRestored { .. } => "the operator's do-not-call list restored".to_owned(),
         Fact::RegistryNumbersAdded { registry, number_digests, .. } => {
             format!("{} numbers added to the registry {registry}", number_digests.len())

@@ -139,6 +139,7 @@ pub(super) fn directory(fact: &Fact) -> String {
         Fact::PromptDefined(it) => {
             format!("{} {} defined", if it.music { "music" } else { "prompt" }, it.name)
         }
+        Fact::CompanyMoved { company_id } => format!("{company_id} moves to another cell"),
         Fact::RevisionCommented { .. } => "the author commented on the revision".to_owned(),
         Fact::AudioStored { samples, .. } => format!("{} of audio stored", seconds(samples.length())),
         Fact::DefinitionRetired { kind, key } => {

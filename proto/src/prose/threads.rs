@@ -25,6 +25,10 @@ pub(super) fn thread(fact: &Fact) -> String {
             format!("opted {} at {}", if *opted_out { "out" } else { "in" }, short(inbox_id))
         }
         Fact::InboxAdvanced { position, .. } => format!("read up to {position}"),
+        Fact::ThreadInterrupted { next_contact_id, .. } => {
+            format!("goes on in another cell as {}", short(next_contact_id))
+        }
+        Fact::MoveAdvanced { step, .. } => super::move_step(step),
         Fact::ThreadErased { .. } => "erased".to_owned(),
         Fact::AgentMessageSent { number, .. } => format!("was sent message {number}"),
         Fact::AgentMessageRead { number, .. } => format!("read message {number}"),

@@ -79,6 +79,10 @@ impl<K: Eq + Hash + Clone, V: Clone> Cache<K, V> {
         generations[0].insert(key, value);
     }
 
+    fn clear(&self) {
+        self.0.lock().iter_mut().for_each(HashMap::clear);
+    }
+
     fn remove(&self, key: &K) {
         for generation in self.0.lock().iter_mut() {
             generation.remove(key);
@@ -258,6 +262,12 @@ impl ContentStore {
     /// A message that was used lately.
     pub fn message_in_memory(&self, message_id: &MessageId) -> Option<MessageContent> {
         self.messages.get(&message_id.to_string())
+    }
+
+    pub fn clear_caches(&self) {
+        self.keys.clear();
+        self.customers.clear();
+        self.messages.clear();
     }
 
     fn cache(&self, message_id: &MessageId, content: &MessageContent) {

@@ -53,6 +53,10 @@ pub(crate) async fn repeat_recorded(port: Port) {
 /// Does this cell's part of an erasure, from the record alone. Returns how many threads were not erased before.
 pub(crate) async fn finish(port: &Port, erasure: &Erasure) -> Result<usize, PortError> {
     let Ok(company_id) = CompanyId::parse(&erasure.company_id) else { return Ok(0) };
+    // The cell that takes the company on repeats its erasures.
+    if !port.moves(|it| it.holds(&company_id))? {
+        return Ok(0);
+    }
     let thread_ids = port.read(|index| covered_threads(index, &company_id, erasure))?;
     let erased_count = erase(port, &company_id, &thread_ids).await?;
     Box::pin(purge(port)).await?;
@@ -128,10 +132,12 @@ async fn delete_named(port: &Port, company_id: &CompanyId, erasure: &Erasure) ->
 
 async fn apply_retention(port: &Port) -> Result<(), PortError> {
     purge(port).await?;
-    let due: Vec<(CompanyId, Timestamp)> = port.context().with_directory(|directory, now| {
-        let companies = directory.last_companies(now);
-        companies.filter_map(|it| Some((it.company_id.clone(), it.personal_data_kept_from(now)?))).collect()
-    });
+    let due: Vec<(CompanyId, Timestamp)> = port.moves(|moves| {
+        let companies = moves.directory.last_companies(moves.now).filter(|it| moves.serves(&it.company_id));
+        companies
+            .filter_map(|it| Some((it.company_id.clone(), it.personal_data_kept_from(moves.now)?)))
+            .collect()
+    })?;
     for (company_id, before) in due {
         // A thread with a live contact stays, and so stays at the front of the list.
         let mut staying_count = 0;
@@ -164,11 +170,18 @@ async fn erase(port: &Port, company_id: &CompanyId, thread_ids: &[ThreadId]) -> 
 }
 
 /// Deletes the keys and objects of all erased threads, and forgets the customers that have no thread left.
-async fn purge(port: &Port) -> Result<(), PortError> {
+pub(crate) async fn purge(port: &Port) -> Result<(), PortError> {
     loop {
-        let threads: Vec<ThreadRecord> =
-            port.read(|index| index.unpurged(BATCH_LEN).iter().filter_map(|id| index.thread(id)).collect())?;
-        if threads.is_empty() {
+        // Rows that a move has left incomplete cannot tell whether a customer is in use. The cell that holds the company purges for it.
+        let (threads, of_others): (Vec<ThreadRecord>, Vec<_>) = port.moves(|moves| {
+            let index = Index(moves.rows);
+            index
+                .unpurged(BATCH_LEN)
+                .iter()
+                .filter_map(|id| index.thread(id))
+                .partition(|it| moves.holds(&it.company_id))
+        })?;
+        if threads.is_empty() && of_others.is_empty() {
             return Ok(());
         }
         let mut deletions = Vec::new();
@@ -183,7 +196,8 @@ async fn purge(port: &Port) -> Result<(), PortError> {
             }
         }
         port.platform().telemetry.counter(names::THREADS_ERASED, &[]).add(threads.len() as u64);
-        port.act(move |it| threads.iter().for_each(|thread| it.purged(&thread.thread_id))).await?;
+        port.act(move |it| threads.iter().chain(&of_others).for_each(|thread| it.purged(&thread.thread_id)))
+            .await?;
     }
 }
 

@@ -21,6 +21,7 @@ mod erasure;
 mod inboxes;
 mod intake;
 mod lost_threads;
+mod moves;
 mod opt_outs;
 mod outbox;
 mod port;

@@ -26,10 +26,10 @@ pub(crate) async fn destroy_due(
     cleaned: &mut BTreeSet<CompanyId>,
 ) -> Result<(), PortError> {
     let Some(recovery) = recovery(port) else { return Ok(()) };
-    let mut companies: Vec<(CompanyId, bool)> = port.context().with_directory(|directory, _| {
-        let here = directory.last_companies(now).filter(|it| it.cell == port.cell());
+    let mut companies: Vec<(CompanyId, bool)> = port.moves(|moves| {
+        let here = moves.directory.last_companies(now).filter(|it| moves.serves(&it.company_id));
         here.map(|it| (it.company_id.clone(), is_due(it, recovery, now))).collect()
-    });
+    })?;
     port.read(|index| companies.retain(|(it, _)| !index.is_swept(it, Timestamp(recovery.at_ms))))?;
     for (company_id, due) in companies {
         if due {
@@ -91,12 +91,18 @@ async fn lost_customers(
     Ok(customer_ids)
 }
 
-/// Whether the id of a thread or a customer was generated in this cell before the recovery.
+/// Whether the id of a thread or a customer was generated before the recovery, in a cell whose threads this one has.
 fn began_here(port: &Port, company_id: &CompanyId, recovery: &Recovery, id: &str) -> bool {
     let Some(at) = time_of(id).filter(|at| at.0 <= recovery.at_ms) else { return false };
-    port.context().with_directory(|directory, _| match directory.last_company(company_id, at) {
-        // A company that has moved left its threads in the log of the other cell.
-        Some(company) => company.cell == port.cell(),
+    port.context().with_directory(|directory, now| match directory.last_company(company_id, at) {
+        // A move of an earlier release left the threads in the log of the other cell.
+        Some(company) => {
+            company.cell == port.cell()
+                || directory
+                    .moves(LogName::Threads, company_id, now)
+                    .iter()
+                    .any(|it| it.from == company.cell && (at..=now).contains(&it.at))
+        }
         None => at.0 > recovery.known_until_ms,
     })
 }

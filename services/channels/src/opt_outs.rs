@@ -37,7 +37,7 @@ impl Port {
             let mut ids = other_ids.iter().chain([&opt_out.customer_id]);
             ids.any(|id| index.lacks_opt_out(&OptOut { customer_id: id.clone(), ..opt_out.clone() }))
         })?;
-        if !lacking {
+        if !lacking || !self.moves(|it| it.holds(&opt_out.company_id))? {
             return Ok(());
         }
         if let Some(digest) = digest.filter(|_| !other_ids.is_empty()) {
@@ -53,7 +53,10 @@ impl Port {
         company_id: &CompanyId,
         customer_id: &CustomerId,
     ) -> Result<(), PortError> {
-        for Inbox { inbox_id, .. } in self.inboxes() {
+        let inboxes: Vec<Inbox> = self.context().with_directory(|it, now| {
+            it.inboxes(now).filter(|it| it.company_id == *company_id).cloned().collect()
+        });
+        for Inbox { inbox_id, .. } in inboxes {
             let Some(recorded_at) = self.read(|index| index.opted_out_at(&inbox_id, customer_id))? else {
                 continue;
             };

@@ -1,5 +1,6 @@
 //! The handle through which requests and the tasks of inboxes reach a cell's owner. `intake.rs` and `outbox.rs` add the messages.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -8,7 +9,7 @@ use tokio::sync::{RwLock, watch};
 use tonic::{Request, Status};
 use trunkline_channels_rules::{Decision, Index, Rejection};
 use trunkline_model::facts::Inbox;
-use trunkline_model::vocabulary::{Epoch, InboxId};
+use trunkline_model::vocabulary::{CompanyId, Epoch, InboxId};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::cell_host::{CellPort, RequestError};
 use trunkline_runtime_host::platform::Platform;
@@ -113,6 +114,7 @@ struct TenureResources {
     outgoing: watch::Sender<u64>,
     customers: RwLock<()>,
     index_queue: IndexQueue,
+    sending: parking_lot::Mutex<BTreeMap<CompanyId, Arc<()>>>,
 }
 
 impl Deref for Port {
@@ -130,7 +132,14 @@ impl Port {
         let index_queue = IndexQueue::default();
         Self {
             host,
-            shared: Arc::new(TenureResources { content, watchers, outgoing, customers, index_queue }),
+            shared: Arc::new(TenureResources {
+                content,
+                watchers,
+                outgoing,
+                customers,
+                index_queue,
+                sending: Default::default(),
+            }),
         }
     }
 
@@ -199,11 +208,29 @@ impl Port {
         self.shared.outgoing.send_modify(|count| *count += 1);
     }
 
+    /// The inboxes whose tasks run in this cell; none while its rows cannot be read.
     pub fn inboxes(&self) -> Vec<Inbox> {
-        self.context().with_directory(|directory, now| {
-            let here = |inbox: &&Inbox| directory.is_in_cell(&inbox.company_id, self.cell(), now);
-            directory.inboxes(now).filter(here).cloned().collect()
-        })
+        let running = self.moves(|it| {
+            let runs = |of| it.serves(of) || self.is_sending(of) && it.holds(of);
+            it.directory.inboxes(it.now).filter(|inbox| runs(&inbox.company_id)).cloned().collect()
+        });
+        running.unwrap_or_default()
+    }
+
+    /// While the result lives, a company that moves waits in this cell. `None` once its move is due.
+    pub fn begin_sending(&self, company_id: &CompanyId) -> Option<Arc<()>> {
+        let guard = Arc::clone(self.shared.sending.lock().entry(company_id.clone()).or_default());
+        self.check_served(company_id).ok().map(|()| guard)
+    }
+
+    pub fn is_sending(&self, company_id: &CompanyId) -> bool {
+        self.shared.sending.lock().get(company_id).is_some_and(|it| Arc::strong_count(it) > 1)
+    }
+
+    /// For a request that searches all cells: whether this one answers with its rows of a company.
+    pub fn answers_for(&self, company_id: &CompanyId) -> Result<bool, PortError> {
+        let held = self.moves(|it| (!it.awaits(company_id)).then(|| it.holds(company_id)))?;
+        Ok(held.ok_or(RequestError::CompanyMoving)?)
     }
 
     /// An inbox as it was last defined.

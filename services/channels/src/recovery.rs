@@ -68,10 +68,14 @@ pub(crate) async fn apply_journal(port: Port) {
         let mut sms = inboxes.iter().filter(|it| it.kind() == InboxKind::Sms);
         port.read(|index| sms.any(|it| index.has_sent_since(&it.inbox_id, since))).unwrap_or(false)
     });
-    port.apply_journal(done, |entry| apply_entry(port.clone(), entry)).await;
+    apply_entries(&port, done).await;
 }
 
-async fn apply_entry(port: Port, entry: JournalEntry) -> Result<(), Status> {
+pub(crate) async fn apply_entries(port: &Port, done: bool) {
+    port.apply_journal(done, |entry, own| apply_entry(port.clone(), entry, own)).await;
+}
+
+async fn apply_entry(port: Port, entry: JournalEntry, own: bool) -> Result<(), Status> {
     for it in entry.opt_outs {
         let opt_out = OptOut {
             company_id: id(&it.company_id)?,
@@ -79,7 +83,9 @@ async fn apply_entry(port: Port, entry: JournalEntry) -> Result<(), Status> {
             customer_id: id(&it.customer_id)?,
             recorded_at: Timestamp(it.recorded_at_ms),
         };
-        Box::pin(port.complete_opt_out(opt_out, it.address_digest.as_deref())).await?;
+        if port.moves(|it| it.restores(&opt_out.company_id, own))? {
+            Box::pin(port.complete_opt_out(opt_out, it.address_digest.as_deref())).await?;
+        }
     }
     Ok(())
 }
@@ -89,8 +95,7 @@ pub(crate) async fn address_digests(port: &Port) -> Result<BTreeMap<String, Stri
     let (journal, mut digests) = (&port.platform().journal, BTreeMap::new());
     let names = journal.names(JournalKind::Suppression).await;
     let mut names = names.map_err(|error| Status::unavailable(error.to_string()))?;
-    let prefix = format!("channels-{}-", port.cell());
-    names.retain(|it| it.starts_with(&prefix));
+    names.retain(|it| it.starts_with("channels-"));
     for name in names {
         match journal.read::<JournalEntry>(JournalKind::Suppression, &name).await {
             Ok(entry) => digests.extend(

@@ -10,7 +10,7 @@ use trunkline_model::facts::{AgentFact, ContactFact, Recorded, ReleaseOutcome, T
 use trunkline_model::vocabulary::{CompanyId, LogName, Millis, Timestamp, is_sealed};
 use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_runtime_host::cell_host::{
-    CellPort, CellService, Command, Records, RequestError, ServiceSpec, Turn,
+    CellPort, CellService, Command, Records, RequestError, ServiceSpec, Turn, moves,
 };
 use trunkline_runtime_host::sources::Input;
 use trunkline_runtime_keys::KeyStore;
@@ -80,9 +80,17 @@ impl CellService for Context {
         let mut decision =
             Decision { state, rows, directory, now, seal: &seal, traceparent, outputs: Outputs::default() };
         command(&mut decision);
-        let Outputs { threads, contacts, effects, changed_threads, changed_desks } = decision.outputs;
+        let Outputs { threads, contacts, effects, changed_threads, changed_desks, met_moving_company: _ } =
+            decision.outputs;
         let outbox = count(&self.platform.telemetry, &threads).then_some(Effect::WakeOutbox);
-        records.push(threads);
+        // A company may arrive with more notices to hold back than fit a record. The next owner holds those that a crash leaves.
+        if threads.len() > recovery::NOTICE_COUNT_MAX
+            && matches!(threads[0].fact, ThreadFact::MoveAdvanced { .. })
+        {
+            threads.chunks(recovery::NOTICE_COUNT_MAX).for_each(|it| records.push(it.to_vec()));
+        } else {
+            records.push(threads);
+        }
         records.push(contacts);
         let topics =
             changed_threads.into_iter().map(Topic::Thread).chain(changed_desks.into_iter().map(Topic::Desk));
@@ -95,6 +103,10 @@ impl CellService for Context {
             .threads
             .iter()
             .any(|it| matches!(it.fact, ThreadFact::OptOutChanged { opted_out: true, .. }))
+    }
+
+    fn met_moving_company(decision: &Self::Decision<'_>) -> bool {
+        decision.outputs.met_moving_company
     }
 
     fn perform(port: &Port, effect: Effect) {
@@ -221,6 +233,7 @@ impl CellService for Context {
         workers.spawn(Box::pin(recovery::apply_journal(port.clone())));
         workers.spawn(Box::pin(opt_outs::migrate(port.clone())));
         workers.spawn(Box::pin(search::fill(port.clone())));
+        workers.spawn(Box::pin(moves::run::<Self>(port.clone())));
         workers.spawn(sweep(port.clone()));
         if let Some(webhooks) = port.context().webhooks.clone() {
             let (cell, tenure) = (port.cell(), port.grant().tenure.clone());
@@ -235,7 +248,9 @@ impl CellService for Context {
 
 async fn sweep(port: Port) {
     let [live, queued] = [names::DIGITAL_CONTACTS_LIVE, names::MESSAGES_QUEUED].map(|it| port.gauge(it));
-    while let Ok(counts) = port.act(|it| (it.state.live_count(), it.index().outgoing_count())).await {
+    while let Ok(counts) =
+        port.act(|it| (it.state.live_count(), it.index().outgoing_count(|of| it.moves().holds(of)))).await
+    {
         live.set(counts.0);
         queued.set(counts.1);
         port.watchers().sweep();

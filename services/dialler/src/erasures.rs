@@ -12,8 +12,12 @@ pub(crate) async fn repeat_recorded(port: Port) {
     keys.follow_erasures("close erased leads", None, |it| async move { finish(port, &it).await }).await;
 }
 
-async fn finish(port: &Port, erasure: &Erasure) -> Result<(), Status> {
+pub(crate) async fn finish(port: &Port, erasure: &Erasure) -> Result<(), Status> {
     let Ok(company_id) = CompanyId::parse(&erasure.company_id) else { return Ok(()) };
+    // The cell that takes the company on repeats its erasures.
+    if !port.moves(|it| it.holds(&company_id))? {
+        return Ok(());
+    }
     let erased_at = Timestamp(erasure.erased_at_ms);
     if erasure.everyone {
         return withdraw_lists(port, company_id, erased_at).await;

@@ -19,6 +19,7 @@ mod context;
 mod effects;
 mod erasures;
 mod lists;
+mod moves;
 mod other_calls;
 mod port;
 mod recovery;

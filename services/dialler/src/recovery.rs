@@ -129,7 +129,7 @@ pub(crate) async fn apply_journal(port: Port) {
     while port.cell() != Cell(0) && !done && !restored() {
         tokio::time::sleep(LOOK_EVERY).await;
     }
-    port.apply_journal(done, |entry| apply_entry(port.clone(), entry)).await;
+    apply_entries(&port, done).await;
     while port.cell() == Cell(0) && !restored() {
         // A cell may be added later.
         if port.context().platform.log.cell_count() > 1 {
@@ -139,9 +139,16 @@ pub(crate) async fn apply_journal(port: Port) {
     }
 }
 
-async fn apply_entry(port: Port, entry: JournalEntry) -> Result<(), Status> {
-    let changes: Vec<SuppressionChange> =
+pub(crate) async fn apply_entries(port: &Port, done: bool) {
+    port.apply_journal(done, |entry, own| apply_entry(port.clone(), entry, own)).await;
+}
+
+async fn apply_entry(port: Port, entry: JournalEntry, own: bool) -> Result<(), Status> {
+    let mut changes: Vec<SuppressionChange> =
         entry.suppressions.into_iter().map(TryInto::try_into).collect::<Result<_, _>>()?;
+    port.moves(|moves| {
+        changes.retain(|it| it.company_id.as_ref().map_or(own, |it| moves.restores(it, own)))
+    })?;
     let owner = port.without_journal_wait();
     for part in changes.chunks(RESTORED_COUNT_MAX) {
         let part = part.to_vec();

@@ -74,6 +74,7 @@ async fn scrub_all(port: &Port, sequence: u64) -> Result<bool, Status> {
         {
             numbers.entry(company_id).or_default().extend(own);
         }
+        port.moves(|moves| numbers.retain(|it, _| moves.holds(it)))?;
         for (company_id, numbers) in numbers {
             match pairs_of(port, &company_id, &numbers).await {
                 Ok(pairs) => _ = port.follow_operator_list(pairs).await?,

@@ -2,15 +2,15 @@
 
 use tokio::task::JoinSet;
 use trunkline_dialler_rules::{
-    Decision, DiallerState, Effect, Outputs, fold_agents, fold_campaigns, fold_contacts, fold_desk_agents,
-    fold_desk_contacts, fold_operator_list, fold_other_calls, fold_threads,
+    Decision, DiallerState, Effect, Outputs, fold_agents_record, fold_campaigns, fold_contacts_record,
+    fold_operator_list, fold_threads,
 };
 use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::kernel::rows::RowsMut;
 use trunkline_model::vocabulary::{LogName, Timestamp};
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::cell_host::{
-    CellPort, CellService, Command, Fold, Records, RequestError, ServiceSpec, Turn,
+    CellPort, CellService, Command, Fold, Records, RequestError, ServiceSpec, Turn, moves,
 };
 use trunkline_runtime_host::sources::Input;
 use trunkline_runtime_log::Pace;
@@ -48,15 +48,8 @@ impl CellService for Context {
             Input::Campaigns(_, record) => {
                 record.outcome.facts.iter().for_each(|it| fold_campaigns(rows, it))
             }
-            Input::Contacts(_, record) => {
-                record.outcome.facts.iter().for_each(|it| fold_contacts(rows, it));
-                fold_other_calls(rows, &record.outcome.facts);
-                record.outcome.facts.iter().for_each(|it| fold_desk_contacts(rows, it));
-            }
-            Input::Agents(_, record) => {
-                record.outcome.facts.iter().for_each(|it| fold_agents(rows, &it.fact));
-                record.outcome.facts.iter().for_each(|it| fold_desk_agents(rows, it));
-            }
+            Input::Contacts(_, record) => fold_contacts_record(rows, &record.outcome.facts),
+            Input::Agents(_, record) => fold_agents_record(rows, &record.outcome.facts),
             Input::Threads(_, record) => record.outcome.facts.iter().for_each(|it| fold_threads(rows, it)),
             // No other log is read.
             _ => {}
@@ -91,6 +84,10 @@ impl CellService for Context {
         decision.suppresses()
     }
 
+    fn met_moving_company(decision: &Self::Decision<'_>) -> bool {
+        decision.met_moving_company()
+    }
+
     fn perform(port: &Port, effect: Effect) {
         effects::carry_out(port, effect);
     }
@@ -103,6 +100,7 @@ impl CellService for Context {
         workers.spawn(Box::pin(recovery::keep_journal(port.clone())));
         workers.spawn(Box::pin(recovery::apply_journal(port.clone())));
         workers.spawn(Box::pin(erasures::repeat_recorded(port.clone())));
+        workers.spawn(Box::pin(moves::run::<Self>(port.clone())));
         workers.spawn(Box::pin(ticks::run(port.clone())));
         workers.spawn(Box::pin(other_calls::run(port.clone())));
         workers.spawn(Box::pin(sorting::run(port.clone())));

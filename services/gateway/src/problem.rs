@@ -9,9 +9,10 @@ use trunkline_runtime::grpc;
 use trunkline_runtime_host::owner_client::{away_service, not_installed};
 
 /// The reasons of UNAVAILABLE whose messages are written for clients. Other messages may name paths and addresses.
-const TOLD_REASONS: [&str; 6] = [
+const TOLD_REASONS: [&str; 7] = [
     "GATE_UNAVAILABLE",
     "JOURNAL_UNAVAILABLE",
+    "COMPANY_MOVING",
     "KEY_STORE_UNAVAILABLE",
     "THREADS_UNAVAILABLE",
     "RECORDING_UNREADABLE",

@@ -159,7 +159,7 @@ impl Follower {
 
     /// The newest epoch of the lane in a partition, as far as that is read.
     pub fn epoch(&self, partition: (LogName, Cell)) -> Option<Epoch> {
-        Some(self.sources.marks().0.get(&partition)?.fence.lane(&self.lane)?.epoch)
+        self.sources.epoch(partition, &self.lane)
     }
 
     /// The latest recovery that lost records. A standby may have passed the marker of one that ran after its start.

@@ -151,33 +151,35 @@ impl<S: CellService> CellPort<S> {
             .map_err(unavailable)
     }
 
-    /// The worker that passes each entry of this cell to `apply`, until all have succeeded. It has nothing to do without a recovery
+    /// The worker that passes each entry of the service to `apply`, with whether it is this cell's, until all have succeeded. It has nothing to do without a recovery
     /// that lost records, or if the log proves that an earlier owner was `done`.
     ///
     /// A damaged entry may name any person of the cell. So the others are applied, and the cell waits until an operator has repaired
     /// it or set it aside.
-    pub async fn apply_journal<E, F>(&self, done: bool, apply: impl Fn(E) -> F)
+    pub async fn apply_journal<E, F>(&self, done: bool, apply: impl Fn(E, bool) -> F)
     where
         E: DeserializeOwned,
         F: Future<Output = Result<(), Status>>,
     {
         let (journal, prefix) = (&self.context().platform.journal, self.entry_prefix());
+        let (service, done) = (format!("{}-", S::SPEC.name), done && !self.has_arrival_after_loss());
         let (mut outage, mut done) = (Outage::default(), done || self.lossy_recovery().is_none());
         let (progress, mut applied) = (&self.journal_progress().applied, BTreeSet::new());
         while !done {
             let result: Result<(), Status> = async {
                 let mut names = journal.names(JournalKind::Suppression).await.map_err(unavailable)?;
-                names.retain(|name| name.starts_with(&prefix) && !applied.contains(name));
+                names.retain(|name| name.starts_with(&service) && !applied.contains(name));
                 let mut damaged = None;
                 for name in names {
+                    let own = name.starts_with(&prefix);
                     let result = match journal.read(JournalKind::Suppression, &name).await {
-                        Ok(entry) => apply(entry).await,
+                        Ok(entry) => apply(entry, own).await,
                         Err(error) if error.damaged => Err(Status::invalid_argument(error.to_string())),
                         Err(error) => Err(unavailable(error)),
                     };
                     match result {
                         Err(status) if status.code() == Code::InvalidArgument => {
-                            damaged = damaged.or(Some(name))
+                            damaged = damaged.or(own.then_some(name))
                         }
                         Err(status) => return Err(status),
                         Ok(()) => {
@@ -197,6 +199,11 @@ impl<S: CellService> CellPort<S> {
             }
         }
         progress.send_replace(Applied::All);
+    }
+
+    /// Until [`CellPort::apply_journal`] has run again, the cell waits as at the start of its tenure.
+    pub(super) fn await_journal_again(&self) {
+        self.journal_progress().applied.send_replace(Applied::NotYet);
     }
 
     /// Whether the rows have every suppression that a recovery lost.

@@ -13,6 +13,7 @@
 //! | check those files for `trunkline verify` | `check.rs` |
 //! | a tenure's handle for requests and workers | `port.rs` |
 //! | keep suppressions in the journal, and apply them after a recovery | `journal.rs` |
+//! | hand a company over to another cell | `moves.rs`, `moves/copier.rs` |
 //! | what the request handlers of the services share | `request.rs` |
 //! | run a service in its own tests | `testing.rs` |
 
@@ -23,6 +24,7 @@ mod context;
 mod follower;
 mod journal;
 mod lane;
+pub mod moves;
 mod owner;
 mod port;
 pub mod request;
@@ -83,6 +85,11 @@ pub trait CellService: Deref<Target = ServiceContext> + Send + Sync + Sized + 's
 
     /// Whether a command has suppressed a person, or found that done. Its client then waits for the journal.
     fn awaits_journal(_: &Self::Decision<'_>) -> bool {
+        false
+    }
+
+    /// Whether a command was about a company that the cell does not hold, and so recorded nothing.
+    fn met_moving_company(_: &Self::Decision<'_>) -> bool {
         false
     }
 

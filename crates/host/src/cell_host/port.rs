@@ -16,7 +16,7 @@ use super::CellService;
 use super::journal::JournalProgress;
 use super::rows::RowDatabase;
 use crate::owner::Grant;
-use crate::owner_client::not_owned;
+use crate::owner_client::{COMPANY_MOVING, not_owned};
 
 #[derive(Debug, thiserror::Error)]
 pub enum RequestError {
@@ -28,6 +28,8 @@ pub enum RequestError {
     /// With the reason that the service gives its clients.
     #[error("the data cannot be read now")]
     Unreadable(&'static str),
+    #[error("the company is moving to another cell, which is still copying its data; try again")]
+    CompanyMoving,
     #[error(transparent)]
     TooLarge(LogError),
     #[error(
@@ -54,6 +56,9 @@ impl From<RequestError> for Status {
             | RequestError::JournalNotApplied
             | RequestError::JournalDamaged(_) => {
                 status_of(RejectionKind::Unavailable, "JOURNAL_UNAVAILABLE", error.to_string())
+            }
+            RequestError::CompanyMoving => {
+                status_of(RejectionKind::Unavailable, COMPANY_MOVING, error.to_string())
             }
             RequestError::TooLarge(_) => {
                 status_of(RejectionKind::ResourceExhausted, "TOO_LARGE", error.to_string())
@@ -216,11 +221,14 @@ impl<S: CellService> CellPort<S> {
             let result = command(decision);
             let accepted = result.is_ok();
             // The client may have gone.
-            let _ = sender.send((result, S::awaits_journal(decision)));
+            let _ = sender.send((result, S::awaits_journal(decision), S::met_moving_company(decision)));
             accepted
         });
         self.submit(decide).await?;
-        let (result, suppressed) = result.try_recv().map_err(|_| RequestError::Unconfirmed)?;
+        let (result, suppressed, moving) = result.try_recv().map_err(|_| RequestError::Unconfirmed)?;
+        if moving {
+            return Err(RequestError::CompanyMoving);
+        }
         if suppressed && self.awaits_journal {
             Box::pin(self.journaled()).await?;
         }

@@ -47,8 +47,8 @@ pub const NOT_OWNED: &str = "NOT_OWNED";
 /// The reason of an owner when the request concerns another cell.
 pub const OTHER_CELL: &str = "OTHER_CELL";
 /// The reasons of a process that lacks the lease that a request needs, or has only just got it. A hand-over may be under way.
-const NOT_HERE: [&str; 6] =
-    [NOT_OWNED, "NOT_CAUGHT_UP", "NOT_OWNER", "NOT_ISSUING", "NOT_RELEASING", "AUDIT_AWAY"];
+const NOT_HERE: [&str; 7] =
+    [NOT_OWNED, "NOT_CAUGHT_UP", "NOT_OWNER", "NOT_ISSUING", "NOT_RELEASING", "AUDIT_AWAY", COMPANY_MOVING];
 /// How long a request waits for a new owner. A standby takes over within 3 s, or 4 s with the default lease.
 const HAND_OVER_TIME_MAX: Duration = Duration::from_millis(4_500);
 /// The pause between two rounds over all processes, and the least time between two readings of the leases.
@@ -63,6 +63,14 @@ const READ_TIME_MAX: Duration = Duration::from_millis(500);
 /// The refusal of a process that does not own the cell. [`OwnerClient`] then asks another one.
 pub fn not_owned() -> Status {
     status_of(RejectionKind::Unavailable, NOT_OWNED, "this process does not own the cell now")
+}
+
+/// The reason of a refusal between a company's move and the end of its copy.
+pub const COMPANY_MOVING: &str = "COMPANY_MOVING";
+
+/// As [`ever_owned`], but also for a new cell: a company may have moved there, and the operator's do-not-call list holds there.
+pub async fn has_run(log: &SharedLog, name: LogName, cell: Cell) -> Result<bool, Status> {
+    Ok(ever_owned(log, name, cell).await? || cell != Cell(0) && ever_owned(log, name, Cell(0)).await?)
 }
 
 /// Whether the service that writes a log has ever owned the cell. A cluster need not run every service.
@@ -573,7 +581,7 @@ fn weight(status: &Status) -> u8 {
     match reason_of(status) {
         None => 0,
         // It may come from the holder of the lease, which waits for another cell.
-        Some("NOT_CAUGHT_UP") => 2,
+        Some("NOT_CAUGHT_UP" | COMPANY_MOVING) => 2,
         Some(_) if not_here(status) => 1,
         Some(_) => 3,
     }

@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 642116
+    checksum 115804
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -225,6 +225,7 @@ crate::canonical! {
             SkillDefined(it), CalendarDefined(it), QueueDefined(it), FlowDefined(it), NumberDefined(it), AgentDefined(it),
             ContractDefined(it), ApiKeyDefined(it), BlocklistEntryDefined(it), PersonDefined(it), ScriptDefined(it),
             InboxDefined(it), CannedReplyDefined(it), TeamDefined(it), PromptDefined(it), RevisionCommented { comment },
+            CompanyMoved { company_id },
             AudioStored { sha256, samples }, DefinitionRetired { kind, key }, RevisionWithdrawn { effective_at },
             ContractRestored { contract_id }, PassKeyMinted { secret, minted_at }, PassEnded { pass_id, expires_at },
             PersonSignedOut { login, signed_out_at }, ChangeProposed(it),

@@ -51,6 +51,10 @@ facts! {
             effective_at: Timestamp,
             source_sha256: String,
         },
+        /// The revision changes a company's cell, and the dialler's data follows it. Without this fact, that stayed behind.
+        CompanyMoved {
+            company_id: CompanyId,
+        },
         OperatorDefined(Operator),
         CompanyDefined(Company),
         SkillDefined(Skill),
@@ -526,6 +530,7 @@ impl DirectoryFact {
             Self::RevisionApplied { .. }
             | Self::RevisionWithdrawn { .. }
             | Self::RevisionCommented { .. }
+            | Self::CompanyMoved { .. }
             | Self::AudioStored { .. }
             | Self::PassKeyMinted { .. }
             | Self::SecretStored { .. }

@@ -77,9 +77,10 @@ impl Index<'_> {
         all
     }
 
-    /// The number of unsent messages of all inboxes, up to a limit.
-    pub fn outgoing_count(self) -> usize {
-        self.0.range("outbox/", &end_of("outbox/"), Ascending, OUTGOING_COUNT_MAX).len()
+    /// The number of unsent messages of the companies that `counts`, up to a limit.
+    pub fn outgoing_count(self, counts: impl Fn(&CompanyId) -> bool) -> usize {
+        let unsent: Vec<(ThreadId, u64)> = below(self.0, "outbox/", Ascending, OUTGOING_COUNT_MAX);
+        unsent.iter().filter_map(|it| self.thread(&it.0)).filter(|it| counts(&it.company_id)).count()
     }
 
     /// The customers' messages that an inbox's bot has not answered.

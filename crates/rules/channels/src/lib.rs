@@ -14,6 +14,7 @@
 //! | when a customer's wait begins | `clock.rs` |
 //! | STOP and START | `decision/opt_outs.rs` |
 //! | opt-outs for the journal, and notices after a recovery | `fold/recovery.rs`, `decision/recovery.rs` |
+//! | a company that leaves or joins the cell | `fold/moves.rs`, `decision/moves.rs` |
 //! | what a reply may contain; customers' addresses; a person's role in a message | `reply.rs`; `address.rs`; `parties.rs` |
 //! | what the search indexes, and what matches | `search.rs` |
 //! | the names that customers see | `names.rs` |
@@ -44,7 +45,7 @@ pub use decision::{
     TransferTarget, due_at, hex_digest,
 };
 pub use delivery::{DEFERRAL_MAX, SendWindow, split_sending_id};
-pub use fold::{fold_agents, fold_contacts, fold_threads};
+pub use fold::{fold_agents, fold_contacts, fold_threads, is_copied};
 pub use index::Index;
 pub use parties::{MessageParties, PartyRole};
 pub use records::{

@@ -199,7 +199,19 @@ pub struct Reservation {
     pub token: u64,
 }
 
+/// The contact with which a thread goes on after a move.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct NextContact {
+    pub contact_id: ContactId,
+    pub thread_id: ThreadId,
+    /// `None` while a bot has the thread.
+    pub queue_id: Option<QueueId>,
+    pub enqueued_at: Timestamp,
+    pub agent_id: Option<AgentId>,
+}
+
 trunkline_model::saved_records! {
+    NextContact { contact_id, thread_id, queue_id, enqueued_at, agent_id }
     ThreadRecord {
         thread_id, company_id, inbox_id, customer_id, opened_at, last_at, last_number, last_incoming_number, last_incoming_at,
         last_reply_number, unanswered_since, case_number, other_customer_ids, erased

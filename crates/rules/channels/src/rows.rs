@@ -80,6 +80,16 @@ pub(crate) mod key {
         bot(inbox_id: &InboxId) "bot/{}/";
         bot_item(inbox_id: &InboxId, contact_id: &ContactId) "bot/{}/{}";
         queue(queue_id: &QueueId) "waiting/{}/";
+        /// When and in which cell a thread got its newest contact.
+        assigned(thread_id: &ThreadId) "assigned/{}";
+        /// The time of the last fact that a company's contacts have in other cells.
+        last_copied_contact(company_id: &CompanyId) "copied-contact/{}";
+        copied_sequence(contact_id: &ContactId) "copied-sequence/{}";
+        /// A reply's last update, with its number in the contact's stream.
+        reply_state(thread_id: &ThreadId, number: u64) "reply-state/{}/{:020}";
+        interrupted_threads(company_id: &CompanyId) "interrupted/{}/";
+        /// A thread whose contact a move has ended.
+        interrupted(company_id: &CompanyId, thread_id: &ThreadId) "interrupted/{}/{}";
         reservation(offer_id: &OfferId) "reservation/{}";
     }
 

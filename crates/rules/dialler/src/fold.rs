@@ -5,7 +5,7 @@
 
 use sha2::{Digest as _, Sha256};
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, DialMode, ListRow, RowFate};
-use trunkline_model::facts::{self, AgentFact, ContactFact, Recorded};
+use trunkline_model::facts::{self, AgentFact, ContactFact, Meta, Recorded};
 use trunkline_model::kernel::canonical_v1;
 use trunkline_model::kernel::rows::{RowsMut, read, write};
 use trunkline_model::vocabulary::{
@@ -13,7 +13,7 @@ use trunkline_model::vocabulary::{
 };
 
 use crate::Place;
-use crate::desk::fold_link;
+use crate::desk::{fold_desk_agents, fold_desk_contacts, fold_link};
 use crate::do_not_call::{fold_entry, fold_file};
 use crate::gate::{fold_call_check, fold_renewal};
 use crate::holders::{EMAILS, HOLDERS};
@@ -21,6 +21,7 @@ use crate::index::{Index, key};
 use crate::journal::note_suppression;
 use crate::lead::{LeadEvent, LeadRecord};
 use crate::machines::fold_machine;
+use crate::other_calls::fold_other_calls;
 use crate::queue::{add_event, change_lead, store_leads};
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, ListRecord, MergedRow, PastCall,
@@ -58,11 +59,15 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
         return;
     }
     write(rows, &key::sequence(&meta.stream), &meta.sequence);
+    write(rows, key::LATEST, &meta.occurred_at);
+    apply(rows, meta, fact);
+}
+
+pub(crate) fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &CampaignFact) {
     let at = meta.occurred_at;
-    write(rows, key::LATEST, &at);
     note_suppression(rows, meta, fact);
     if let Some(company_key) = fact.company_id().map(key::company)
-        && !matches!(fact, CampaignFact::CampaignSwitched { .. })
+        && !matches!(fact, CampaignFact::CampaignSwitched { .. } | CampaignFact::MoveAdvanced { .. })
         && rows.get(&company_key).is_none()
     {
         write(rows, &company_key, &true);
@@ -70,7 +75,7 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
     match fact {
         CampaignFact::CampaignSwitched { campaign_id, company_id, running, alarm } => {
             write(rows, &key::switched(campaign_id), &(company_id.clone(), campaign_id.clone()));
-            if *running {
+            if *running && !Index(&*rows).any_started_since(at) {
                 write(rows, key::STARTED, &at);
             }
             let switch = CampaignSwitch { switched_at: at, running: *running, alarm: alarm.clone() };
@@ -103,6 +108,9 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
         CampaignFact::CallbackAgreed { lead_id, due_at, agent_id, personal, .. } => {
             let owner = personal.then(|| agent_id.clone());
             add_event(rows, lead_id, at, LeadEvent::CallbackAgreed { due_at: *due_at, owner });
+        }
+        CampaignFact::MoveAdvanced { company_id, step, .. } => {
+            crate::moves::fold_move(rows, company_id, step)
         }
         CampaignFact::ListConfigured { .. } => fold_settings(rows, at, fact),
         CampaignFact::LeadsRecycled { lead_ids, attempt_count, .. } => {
@@ -477,4 +485,17 @@ pub(crate) fn note_agent_fact(it: &mut CallProgress, fact: &AgentFact) {
         // Only the end of an agent's work matters.
         _ => {}
     }
+}
+
+/// All folds of a record of the contacts log.
+pub fn fold_contacts_record(rows: &mut dyn RowsMut, facts: &[Recorded<ContactFact>]) {
+    facts.iter().for_each(|it| fold_contacts(rows, it));
+    fold_other_calls(rows, facts);
+    facts.iter().for_each(|it| fold_desk_contacts(rows, it));
+}
+
+/// All folds of a record of the agents log.
+pub fn fold_agents_record(rows: &mut dyn RowsMut, facts: &[Recorded<AgentFact>]) {
+    facts.iter().for_each(|it| fold_agents(rows, &it.fact));
+    facts.iter().for_each(|it| fold_desk_agents(rows, it));
 }

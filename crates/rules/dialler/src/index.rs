@@ -125,6 +125,8 @@ pub(crate) mod key {
         codes(attempt_id: &AttemptId) "codes/{}";
         notice(attempt_id: &AttemptId) "notice/{}";
         failed_notice(attempt_id: &AttemptId) "failed/{}";
+        /// The company of a failed notice. A move may bring its attempt later.
+        notice_company(attempt_id: &AttemptId) "notice-company/{}";
         customer_thread(inbox_id: &InboxId, customer_id: &CustomerId, thread_id: &str) "customer/{}/{}/{}";
         opt_out(inbox_id: &InboxId, customer_id: &CustomerId) "opt-out/{}/{}";
         thread_notices(thread_id: &ThreadId) "thread/{}/";
@@ -151,6 +153,8 @@ pub(crate) mod key {
         file(list: &DoNotCallList, file_id: &str) "file/{}/{}";
         /// An entry whose only cause is a file.
         file_entry(file_id: &str, digest: &str) "file-entry/{}/{}";
+        /// A row that asks for work about a company which the cell does not hold.
+        postponed(company_id: &CompanyId, key: &str) "postponed/{}/{}";
         undoing(file_id: &str) "undoing/{}";
         copies(company_id: &CompanyId, registry: &str) "copies/{}/{}";
         /// `stream` is that of the facts: a company's id, or the operator's stream.

@@ -52,6 +52,7 @@ impl SuppressionChange {
             | F::SuppressionLifted { .. }
             | F::DoNotCallFileChanged { .. }
             | F::OperatorListRestored { .. }
+            | F::MoveAdvanced { .. }
             | F::RegistryLoaded { .. }
             | F::CampaignSwitched { .. }
             | F::LeadsAdded { .. }

@@ -17,6 +17,7 @@
 //! | a lead that rings back, or is called by hand | `desk/`, `decision/links.rs` |
 //! | preview; the agent's keys; objections during a call | `decision/desk.rs`; `decision/marks.rs`; `decision/objections.rs` |
 //! | suppressions for the journal; the pause and the journal after a recovery | `journal.rs`; `decision/recovery.rs` |
+//! | a company that leaves or joins the cell | `moves/`, `decision/moves.rs` |
 //! | answering machines | `machines.rs` |
 //! | everything in memory, for simulations | `engine.rs` |
 
@@ -34,6 +35,7 @@ mod lead;
 pub mod list;
 pub mod machines;
 mod matching;
+mod moves;
 mod notices;
 mod other_calls;
 mod place;
@@ -58,13 +60,14 @@ pub use do_not_call::{
     DigestPair, DoNotCallList, DoNotCallPreview, DoNotCallRow, Suppression, fold_operator_list,
 };
 pub use engine::{Dialler, Input, Output};
-pub use fold::{fold_agents, fold_campaigns, fold_contacts, hex};
+pub use fold::{fold_agents, fold_agents_record, fold_campaigns, fold_contacts, fold_contacts_record, hex};
 pub use gate::{CallCheck, CallRequest, GateRefusal};
 pub use index::Index;
 pub use journal::{SuppressionCause, SuppressionChange};
 pub use lead::{LeadClass, LeadRecord, LeadState, LeadTally};
 pub use list::NewRow;
 pub use matching::RowMatcher;
+pub use moves::{CALLS_FOLLOWED_FOR, is_copied};
 pub use notices::{NoticeDelivery, fold_threads};
 pub use other_calls::{OtherCall, fold_other_calls};
 pub use place::{Place, ZoneSource};

@@ -1,8 +1,9 @@
 //! What the threads log says about the notices of campaigns.
 
-use trunkline_model::facts::{DeliveryStatus, HELD_REASON, Recorded, ThreadFact};
+use trunkline_directory_rules::moves::fold_step;
+use trunkline_model::facts::{AnyFact, DeliveryStatus, HELD_REASON, Recorded, ThreadFact};
 use trunkline_model::kernel::rows::{Order, RowsMut, below, read, write};
-use trunkline_model::vocabulary::{AttemptId, CustomerId, InboxId, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{AttemptId, CustomerId, InboxId, LogName, ThreadId, Timestamp};
 
 use crate::index::{Index, key};
 
@@ -45,6 +46,7 @@ pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<T
         write(rows, &key::notice(attempt_id), &delivery);
         if status == DeliveryStatus::Failed {
             write(rows, &key::failed_notice(attempt_id), attempt_id);
+            fact.company_id().inspect(|it| write(rows, &key::notice_company(attempt_id), *it));
         }
     };
     match fact {
@@ -80,6 +82,14 @@ pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<T
             for attempt_id in below(&*rows, &key::thread_notices(thread_id), Order::Ascending, usize::MAX) {
                 if Index(&*rows).notice(&attempt_id).is_some_and(|it| it.waits()) {
                     set(rows, &attempt_id, DeliveryStatus::Failed, "erased");
+                }
+            }
+        }
+        ThreadFact::MoveAdvanced { company_id, step, .. } => {
+            fold_step(rows, LogName::Threads, company_id, step);
+            for Recorded { meta, fact } in step.records.iter().flat_map(|it| &it.facts) {
+                if let AnyFact::Threads(fact) = fact {
+                    fold_threads(rows, &Recorded { meta: meta.clone(), fact: fact.clone() });
                 }
             }
         }

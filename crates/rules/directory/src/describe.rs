@@ -293,6 +293,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
         | DirectoryFact::TrafficMoved { .. }
         | DirectoryFact::RevisionApplied { .. }
         | DirectoryFact::RevisionCommented { .. }
+        | DirectoryFact::CompanyMoved { .. }
         | DirectoryFact::AudioStored { .. }
         | DirectoryFact::DefinitionRetired { .. }
         | DirectoryFact::RevisionWithdrawn { .. }

@@ -1,6 +1,6 @@
 //! The fold of the directory log.
 
-mod cells;
+pub(crate) mod cells;
 pub(super) mod certifications;
 mod change_counts;
 mod contract_history;
@@ -45,6 +45,8 @@ pub struct Directory {
     /// The last revision that came from a document, or changed more than people and keys.
     pub(super) configured_revision: u64,
     change_counts: change_counts::ChangeCounts,
+    /// The first revision that moved a company with its data.
+    first_moves: BTreeMap<CompanyId, u64>,
     /// Every revision that was not withdrawn.
     revisions: SharedMap<u64, Revision>,
     /// The revision whose definitions are being folded.
@@ -429,6 +431,9 @@ impl Directory {
                 self.revisions.insert(*revision, Revision { effective_at, author, documented });
             }
             DirectoryFact::RevisionWithdrawn { effective_at } => self.withdraw(*effective_at, since.1),
+            DirectoryFact::CompanyMoved { company_id } => {
+                self.first_moves.entry(company_id.clone()).or_insert(since.1);
+            }
             DirectoryFact::ContractRestored { contract_id } => {
                 if let Some(history) = self.contracts.get_mut(contract_id) {
                     history.agreed.put(since, Some(()));

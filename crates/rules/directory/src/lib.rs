@@ -16,6 +16,7 @@ mod document;
 mod fixture;
 mod fold;
 mod invoice_fonts;
+pub mod moves;
 mod notices;
 mod permission;
 mod plan;

@@ -80,17 +80,20 @@ impl Directory {
         let held = after
             .hold_for_approval(order, (now, effective_at), withdrawn_at, &mut planned)
             .map_err(Rejection::Problems)?;
-        let Plan { changes, facts: planned } = planned;
+        let Plan { changes, facts: mut planned } = planned;
+        planned.extend(after.moves_by(&planned, effective_at));
         planned.iter().for_each(|fact| after.take(fact));
         facts.extend(planned);
-        let problems = self.broken_later(&after, effective_at, order.cell_count);
+        let mut problems = self.broken_later(&after, effective_at, order.cell_count);
+        problems.extend(self.undone_moves(&after, now));
         if !problems.is_empty() {
             return Err(Rejection::Problems(problems));
         }
         let notices =
             order.wanted.iter().flat_map(|it| after.changed_later(self, it, &changes, effective_at));
         let past = order.wanted.iter().flat_map(|it| past_holidays(it, self, effective_at));
-        let notices = notices.chain(held.notices).chain(past).collect();
+        let moves = order.wanted.iter().flat_map(|it| self.move_notices(it, effective_at));
+        let notices = notices.chain(held.notices).chain(past).chain(moves).collect();
         Ok(ChangePreview { effective_at, notices, changes, facts, proposals: held.proposals })
     }
 

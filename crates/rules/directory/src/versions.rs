@@ -234,8 +234,13 @@ impl<T: Rebase> Table<T> {
 
     /// Every version of a key with its effective time, planned ones included, oldest first.
     pub(super) fn dated(&self, key: &str) -> impl Iterator<Item = (Timestamp, &T)> {
+        self.keyed(key).map(|((since, _), definition)| (since, definition))
+    }
+
+    /// As [`Table::dated`], with each version's revision.
+    pub(super) fn keyed(&self, key: &str) -> impl Iterator<Item = (VersionKey, &T)> {
         let versions = self.by_key.get(key).into_iter().flat_map(|it| &it.counts);
-        versions.filter_map(|((since, _), definition)| Some((*since, definition.as_deref()?)))
+        versions.filter_map(|(since, definition)| Some((*since, definition.as_deref()?)))
     }
 
     /// As [`Table::last`], of every key.

@@ -92,6 +92,7 @@ metrics! {
     ITEMS_UNRATED "trunkline.billing.items.unrated" "Pieces of work without a price, by reason.";
     // dialler
     CAMPAIGN_ATTEMPTS "trunkline.dialler.attempts" "Settled attempts of campaigns, by outcome.";
+    COMPANIES_AWAITED "trunkline.host.companies.awaited" "Companies that have moved to a cell whose owner does not have their threads or campaigns yet, by resource and cell; 0 on a standby.";
     CAMPAIGN_ALARMS "trunkline.dialler.alarms" "Campaigns that the dialler has paused by an alarm, by cell; 0 on a standby.";
     CAMPAIGNS_OVER_LIMIT "trunkline.dialler.over_limit" "Running campaigns whose abandon rate is over their limit, by cell; 0 on a standby.";
     // webhooks

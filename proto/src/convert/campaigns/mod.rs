@@ -9,7 +9,7 @@ use trunkline_model::facts::campaigns::{
 use crate::campaigns::v1 as wire;
 
 facts! {
-    CampaignFact as campaign_fact, body Campaigns, schema version 5 by version_of;
+    CampaignFact as campaign_fact, body Campaigns, schema version 6 by version_of;
     CampaignSwitched { campaign_id, company_id, running, alarm }
     LeadsAdded { list_id, campaign_id, company_id, rows }
     ListImported { list_id, campaign_id, company_id, title, columns, taken_count, merged_count, refused_count }
@@ -51,14 +51,17 @@ facts! {
     }
     WrongPersonMarked { contact_id, lead_id, campaign_id, company_id, agent_id, number_digest }
     LeadNumberAdded { lead_id, campaign_id, company_id, agent_id, row }
+    MoveAdvanced { company_id, cell, step }
 }
 
 /// Version 2: notices are undelivered. A reader before it knows neither the fact nor the values.
 /// Version 3 has the decisions of the gate.
 /// Version 4 has the settings of lists, recycling, linked calls, and agents' corrections and own callbacks.
 /// Version 5 has do-not-call files, and the lists of campaigns and of the operator.
+/// Version 6 has the moves of companies.
 fn version_of(fact: &CampaignFact) -> u32 {
     match fact {
+        CampaignFact::MoveAdvanced { .. } => 6,
         CampaignFact::DoNotCallFileChanged { .. } | CampaignFact::OperatorListRestored { .. } => 5,
         CampaignFact::NumberSuppressed { file_id, .. } if !file_id.is_empty() => 5,
         CampaignFact::NumberSuppressed { scope, .. } | CampaignFact::SuppressionLifted { scope, .. }

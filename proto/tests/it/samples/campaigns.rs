@@ -458,6 +458,15 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
             CampaignFact::OperatorListRestored { recovered_at: DAY },
             "the operator's do-not-call list restored",
         ),
+        (
+            "",
+            CampaignFact::MoveAdvanced {
+                company_id: id("cmp_aurora"),
+                cell: trunkline_model::vocabulary::Cell(2),
+                step: super::threads::move_step(),
+            },
+            "move: copying, facts copied: 1",
+        ),
     ]
 }
 

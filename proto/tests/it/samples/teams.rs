@@ -120,6 +120,11 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
         ),
         (
             "",
+            DirectoryFact::CompanyMoved { company_id: id("cmp_aurora") },
+            "cmp_aurora moves to another cell",
+        ),
+        (
+            "",
             DirectoryFact::AlertsAcknowledged {
                 kind: trunkline_model::vocabulary::AlertKind::LongBreak,
                 queue_ids: Vec::new(),

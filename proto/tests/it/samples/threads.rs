@@ -1,6 +1,8 @@
 use trunkline_model::facts::{
-    CaseStatus, ContactFact, DeliveryStatus, MessageKind, OutgoingMessageRef, ThreadFact,
+    AnyFact, CaseStatus, ContactFact, CopiedRecord, DeliveryStatus, MessageKind, MoveStage, MoveStep,
+    OutgoingMessageRef, Recorded, ThreadFact,
 };
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position, Timestamp};
 
 use super::{NOON, Sample, id};
 
@@ -147,6 +149,23 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
             "was sent message 3",
         ),
         ("", ThreadFact::AgentMessageRead { agent_id: id("agt_anna"), number: 3 }, "read message 3"),
+        (
+            "",
+            ThreadFact::ThreadInterrupted {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                next_contact_id: id("ctc_two"),
+                queue_id: Some(id("que_chat")),
+                enqueued_at: NOON,
+                agent_id: Some(id("agt_anna")),
+            },
+            "goes on in another cell as ctc_two",
+        ),
+        (
+            "",
+            ThreadFact::MoveAdvanced { company_id: id("cmp_aurora"), cell: Cell(2), step: move_step() },
+            "move: copying, facts copied: 1",
+        ),
     ]
 }
 
@@ -158,4 +177,23 @@ pub fn assigned() -> Vec<Sample<ContactFact>> {
         message_number: 3,
     };
     vec![("", assigned, "belongs to thr_one at inb_site, from message 3")]
+}
+
+pub fn move_step() -> MoveStep {
+    let Recorded { meta, fact } = super::outcome(&assigned()[0]).facts.remove(0);
+    let record = CopiedRecord {
+        log: LogName::Contacts,
+        cell: Cell(1),
+        recovery_epoch: Epoch(3),
+        position: Position(40),
+        fact_number: 5,
+        facts: vec![Recorded { meta, fact: AnyFact::Contacts(fact) }],
+    };
+    MoveStep {
+        moved_at: NOON,
+        stage: MoveStage::Copying,
+        released_at: Timestamp(7),
+        cursor: b"[]".to_vec(),
+        records: vec![record],
+    }
 }

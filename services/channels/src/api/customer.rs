@@ -57,10 +57,8 @@ impl DeskCustomer {
         };
         let Some(call) = call else { return Ok(None) };
         let company_id: CompanyId = id(&call.company_id)?;
-        // An agent who was moved to another cell still finishes the former cell's calls.
-        if context.with_directory(|it, now| Some(it.last_company(&company_id, now)?.cell))
-            != Some(port.cell())
-        {
+        // An agent that was moved to another cell still finishes the former cell's calls.
+        if !port.moves(|it| it.serves(&company_id))? {
             return Ok(None);
         }
         let number = address::universal(&call.caller);

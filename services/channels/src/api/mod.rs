@@ -56,7 +56,9 @@ impl ChannelsApi {
     /// `unknown` is the answer when the configuration has no such company.
     fn of_company(&self, company_id: &CompanyId, unknown: Rejection) -> Result<Port, Status> {
         let cell = self.0.context().with_directory(|it, now| Some(it.last_company(company_id, now)?.cell));
-        self.0.port(self.0.known(cell, || refused(unknown))?)
+        let port = self.0.port(self.0.known(cell, || refused(unknown))?)?;
+        port.check_served(company_id)?;
+        Ok(port)
     }
 
     fn of_agent(&self, agent_id: &AgentId) -> Result<Port, Status> {

@@ -64,6 +64,12 @@ async fn send_work(
 ) -> Result<(), Status> {
     let mut desk = port.watchers().subscribe(Topic::Desk(agent_id.clone()));
     loop {
+        if port
+            .context()
+            .with_directory(|it, now| it.last_agent(agent_id, now).is_some_and(|it| it.cell != port.cell()))
+        {
+            return Err(not_owned());
+        }
         let (mut items, mut wake_at) = (Vec::new(), Instant::now() + SEND_EVERY);
         let contacts = port.read(|index| index.desk(agent_id))?;
         for contact in &contacts {
@@ -184,6 +190,7 @@ impl VisitorStream {
         let mut customer_id = self.find_customer().await?;
         let mut presence: Option<Presence> = None;
         loop {
+            port.check_served(&self.inbox.company_id)?;
             if self.identity.expires_at.is_some_and(|at| at <= port.platform().clock.now()) {
                 return Err(identity::refused("the identity token has expired"));
             }

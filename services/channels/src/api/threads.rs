@@ -244,7 +244,9 @@ impl ThreadService for ChannelsApi {
         let it = request.into_inner();
         let contact_id: ContactId = id(&it.contact_id)?;
         for port in self.0.ports() {
-            if let Some(thread) = thread_of_contact(&port, &contact_id)? {
+            if let Some(thread) = thread_of_contact(&port, &contact_id)?
+                && port.answers_for(&thread.company_id)?
+            {
                 let (thread, messages, truncated) =
                     views::transcript(&port, &thread, it.after_number, Audience::Staff).await?;
                 return Ok(Response::new(api::ReviewTranscriptResponse { thread, messages, truncated }));

@@ -211,7 +211,9 @@ impl VisitorService for ChannelsApi {
     ) -> Result<Response<api::GetCaseStatusResponse>, Status> {
         let digest = hex_digest(&request.get_ref().status_token);
         for port in self.0.ports() {
-            if let Some(record) = port.read(|index| index.case_by_token(&digest))? {
+            if let Some(record) = port.read(|index| index.case_by_token(&digest))?
+                && port.answers_for(&record.company_id)?
+            {
                 let case = views::case(&port, &record).await?;
                 return Ok(Response::new(api::GetCaseStatusResponse {
                     company_id: record.company_id.to_string(),

@@ -1,6 +1,7 @@
 //! Sends the queued replies of an inbox: in order within a thread, and several threads at once.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt as _;
@@ -99,10 +100,11 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
             if attempts.len() >= T::PARALLEL_COUNT || stopped {
                 break;
             }
-            if waiting.get(key).is_none_or(|(due_at, _)| *due_at <= now) && busy_threads.insert(key.0.clone())
-            {
+            if waiting.get(key).is_none_or(|(due_at, _)| *due_at <= now) && !busy_threads.contains(&key.0) {
+                let Some(sending) = task.port.begin_sending(&task.inbox.company_id) else { break };
+                busy_threads.insert(key.0.clone());
                 let progress = waiting.remove(key).map(|(_, progress)| progress).unwrap_or_default();
-                attempts.push(Box::pin(attempt(task, transport, key.clone(), progress)));
+                attempts.push(Box::pin(attempt(task, transport, key.clone(), progress, sending)));
             }
         }
         tokio::select! {
@@ -147,6 +149,7 @@ async fn attempt<T: Transport>(
     transport: &T,
     key: ReplyKey,
     mut progress: SendProgress,
+    _sending: Arc<()>,
 ) -> (ReplyKey, SendProgress, Result<(), ProviderError>) {
     let result = match Box::pin(send(task, transport, &key, &mut progress)).await {
         Ok(Some(report)) => record(task, &key, report).await,

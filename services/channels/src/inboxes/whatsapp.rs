@@ -58,7 +58,10 @@ pub(super) async fn receive_webhook(
     if !whatsapp::is_authentic(&app_secret, &request.signature, &request.body) {
         return Err(bad_signature());
     }
-    let inboxes = task.port.inboxes();
+    let inboxes: Vec<_> = task.port.context().with_directory(|it, now| {
+        it.inboxes(now).filter(|it| matches!(it.transport, InboxTransport::WhatsApp(_))).cloned().collect()
+    });
+    let mut answer = Ok(String::new());
     for (number_id, event) in whatsapp::read_webhook(&request.body) {
         let addressed = inboxes.iter().find_map(|inbox| match &inbox.transport {
             InboxTransport::WhatsApp(settings) if settings.phone_number_id == number_id => {
@@ -70,14 +73,19 @@ pub(super) async fn receive_webhook(
             addressed.map(|(inbox, settings)| (InboxTask { inbox: inbox.clone(), ..task.clone() }, settings));
         match addressed {
             Some((task, settings)) if task.secret("app_secret").await.map_err(post_again)? == app_secret => {
+                if let Err(error) = task.port.check_served(&task.inbox.company_id) {
+                    warn!(inbox_id = %task.inbox.inbox_id, "a WhatsApp event came to the webhook of another cell; Meta will post it again");
+                    answer = Err(error.into());
+                    continue;
+                }
                 Box::pin(WhatsApp { task: &task, settings }.store(event)).await.map_err(post_again)?;
             }
             _ => {
-                warn!(inbox_id = %task.inbox.inbox_id, number_id, "a WhatsApp event is for a number without an inbox of this app and cell")
+                warn!(inbox_id = %task.inbox.inbox_id, number_id, "a WhatsApp event is for a number without an inbox of this app")
             }
         }
     }
-    Ok(String::new())
+    answer
 }
 
 impl WhatsApp<'_> {

@@ -131,13 +131,15 @@ impl Indexer {
     /// Makes every day due when the cell has got a company.
     async fn follow_companies(&mut self) -> Result<(), Status> {
         let port = self.port.clone();
-        let mut here: BTreeSet<CompanyId> = port.context().with_directory(|directory, now| {
-            directory
-                .last_companies(now)
-                .filter(|it| it.cell == port.cell())
-                .map(|it| it.company_id.clone())
+        let mut here: BTreeSet<CompanyId> = port.moves(|moves| {
+            moves
+                .directory
+                .last_companies(moves.now)
+                .map(|it| &it.company_id)
+                .filter(|it| moves.serves(it))
+                .cloned()
                 .collect()
-        });
+        })?;
         self.lens.retain(|it, _| here.remove(it));
         if !here.is_empty() {
             let days = blocking(move || Ok(port.read(days_with_threads)?)).await?;

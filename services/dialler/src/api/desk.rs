@@ -200,7 +200,19 @@ impl CampaignDeskService for DiallerApi {
                 port.decide(move |it| it.choose_lead(&agent_id, &contact_id, &lead_id)).await
             }
             api::AttemptMark::Unspecified => Err(invalid("MARK_MISSING", "expected a mark")),
-        }?;
+        }
+        .map_err(|status| {
+            // The call may be of a company whose rows are still being copied.
+            let awaited = || {
+                port.moves(|moves| moves.directory.moved_companies().any(|it| moves.awaits(it)))
+                    .unwrap_or(false)
+            };
+            if status.code() == tonic::Code::NotFound && awaited() {
+                trunkline_runtime_host::cell_host::RequestError::CompanyMoving.into()
+            } else {
+                status
+            }
+        })?;
         Ok(Response::new(api::MarkAttemptResponse {}))
     }
 }

@@ -55,7 +55,9 @@ impl DiallerApi {
     /// A company, also a removed one, and the port of its cell.
     pub fn company(&self, company_id: &str) -> Result<(Port, CompanyId), Status> {
         let company_id = id(company_id)?;
-        Ok((self.cells.of_company(&company_id)?, company_id))
+        let port = self.cells.of_company(&company_id)?;
+        port.check_served(&company_id)?;
+        Ok((port, company_id))
     }
 
     pub fn campaign(

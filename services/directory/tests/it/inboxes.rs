@@ -87,13 +87,6 @@ fn a_plan_names_what_changes_and_an_inbox_keeps_its_kind() {
     assert!(changes.len() == 1 && format!("{changes:?}").contains("customer_idle 5m → 6m"), "{changes:?}");
     let refused = planned("telegram: {} }", "api: {} }").unwrap_err();
     assert_eq!(refused[0].reason, "this id has threads of kind telegram at cmp_delphi: choose a new id");
-    let refused = planned("  - id: cmp_delphi\n", "  - id: cmp_delphi\n    cell: 1\n").unwrap_err();
-    let stays = "a company with inboxes cannot move: their threads are in cell 0";
-    assert!(refused.iter().any(|it| it.reason == stays), "{refused:?}");
-    assert!(
-        refused.iter().any(|it| it.reason.ends_with("its leads and opt-outs are in cell 0")),
-        "{refused:?}"
-    );
 }
 
 #[test]

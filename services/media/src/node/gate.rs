@@ -16,7 +16,7 @@ use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owner_client::{OwnerClient, ever_owned};
+use trunkline_runtime_host::owner_client::{COMPANY_MOVING, OwnerClient, has_run};
 use trunkline_runtime_host::platform::Platform;
 
 use crate::node::Node;
@@ -78,15 +78,7 @@ impl GateClient {
     async fn ask(&self, platform: &Platform, query: &GateQuery<'_>) -> Result<Option<GateRefusal>, Status> {
         let GateQuery { call, cell, contact_id, .. } = query;
         if !self.cells.lock().contains(cell) {
-            let owned = |cell| ever_owned(&platform.log, LogName::Campaigns, cell);
-            let has_run = deadline::timeout(ASK_TIME_MAX, async {
-                match owned(*cell).await {
-                    // The operator's do-not-call list is in cell 0, and also holds for a cell that is new.
-                    Ok(false) if *cell != Cell(0) => owned(Cell(0)).await,
-                    found => found,
-                }
-            });
-            match has_run.await {
+            match deadline::timeout(ASK_TIME_MAX, has_run(&platform.log, LogName::Campaigns, *cell)).await {
                 // Only a dialler can have recorded an objection.
                 Ok(Ok(false)) => return Ok(None),
                 Ok(Ok(true)) => _ = self.cells.lock().insert(*cell),
@@ -130,7 +122,9 @@ impl Node {
             }
             Err(status) => {
                 warn!(%contact_id, stage, cause = status.message(), "could not check a call with the dialler");
-                match self.config.calls_without_dialler {
+                match self.config.calls_without_dialler
+                    && trunkline_runtime::grpc::reason_of(&status) != Some(COMPANY_MOVING)
+                {
                     true => ("unchecked", Ok(())),
                     false => ("unavailable", Err(NotPermitted::Unavailable)),
                 }

@@ -11,7 +11,7 @@ use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::LogName;
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owner_client::{OwnerClient, ever_owned};
+use trunkline_runtime_host::owner_client::{OwnerClient, has_run};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
@@ -46,7 +46,7 @@ impl LeadClient {
         address: &str,
         without_content: bool,
     ) -> Result<ExportLeadsResponse, Status> {
-        if !ever_owned(&self.log, LogName::Campaigns, company.cell).await? {
+        if !has_run(&self.log, LogName::Campaigns, company.cell).await? {
             return Ok(ExportLeadsResponse::default());
         }
         let ask = |channel: Channel, _: Duration| {
@@ -64,7 +64,7 @@ impl LeadClient {
 
     /// Closes the leads of an address, or else all leads of the company.
     pub async fn erase(&self, company: &Company, address: Option<&str>) -> Result<(), Status> {
-        if !ever_owned(&self.log, LogName::Campaigns, company.cell).await? {
+        if !has_run(&self.log, LogName::Campaigns, company.cell).await? {
             return Ok(());
         }
         let ask = |channel: Channel, _: Duration| {

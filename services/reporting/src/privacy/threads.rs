@@ -9,7 +9,7 @@ use trunkline_channels_api::v1::{EraseCustomerRequest, ExportCustomerRequest, Ex
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owner_client::{OwnerClient, ever_owned};
+use trunkline_runtime_host::owner_client::{OwnerClient, has_run};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
@@ -40,7 +40,7 @@ impl ThreadClient {
         cell: Cell,
         request: ExportCustomerRequest,
     ) -> Result<ExportCustomerResponse, Status> {
-        if !ever_owned(&self.log, LogName::Threads, cell).await? {
+        if !has_run(&self.log, LogName::Threads, cell).await? {
             return Ok(ExportCustomerResponse { exact: true, ..Default::default() });
         }
         let ask = |channel: Channel, time_max| {
@@ -53,7 +53,7 @@ impl ThreadClient {
     }
 
     pub async fn erase(&self, cell: Cell, request: EraseCustomerRequest) -> Result<(), Status> {
-        if !ever_owned(&self.log, LogName::Threads, cell).await? {
+        if !has_run(&self.log, LogName::Threads, cell).await? {
             return Ok(());
         }
         let ask = |channel: Channel, time_max| {

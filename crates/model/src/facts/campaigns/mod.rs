@@ -34,10 +34,10 @@ pub use do_not_call::*;
 pub use lead::*;
 pub use selection::*;
 
-use super::LogFact;
+use super::{LogFact, MoveStep};
 use crate::vocabulary::{
-    AgentId, AttemptId, CampaignId, CompanyId, ContactId, Epoch, LeadId, ListId, LogName, Millis, NodeId,
-    QueueId, Timestamp,
+    AgentId, AttemptId, CampaignId, Cell, CompanyId, ContactId, Epoch, LeadId, ListId, LogName, Millis,
+    NodeId, QueueId, Timestamp,
 };
 
 /// The stream of the facts without a company. They are in cell 0.
@@ -241,6 +241,7 @@ facts! {
         },
         /// An agent gave a lead another number. The row has neither a line nor cells.
         LeadNumberAdded { lead_id: LeadId, campaign_id: CampaignId, company_id: CompanyId, agent_id: AgentId, row: ListRow },
+        MoveAdvanced { company_id: CompanyId, cell: Cell, step: MoveStep },
     }
 
     some company_id: CompanyId;
@@ -256,6 +257,9 @@ impl LogFact for CampaignFact {
     }
 
     fn stream(&self) -> String {
+        if let Self::MoveAdvanced { company_id, cell, .. } = self {
+            return format!("{company_id}/{cell}");
+        }
         let owner = self.company_id().map_or(OPERATOR_STREAM, CompanyId::as_str);
         self.campaign_id().map_or(owner, CampaignId::as_str).to_owned()
     }

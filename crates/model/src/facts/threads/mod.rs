@@ -1,9 +1,9 @@
 //! The facts of the threads log, which channels writes. They hold ids, sizes, times and codes, and no customer's data in the clear.
 
-use super::LogFact;
+use super::{LogFact, MoveStep};
 use crate::vocabulary::{
-    AgentId, AttemptId, CommandId, CompanyId, ContactId, CustomerId, InboxId, LogName, MessageId, ThreadId,
-    Timestamp,
+    AgentId, AttemptId, Cell, CommandId, CompanyId, ContactId, CustomerId, InboxId, LogName, MessageId,
+    QueueId, ThreadId, Timestamp,
 };
 
 facts! {
@@ -68,6 +68,18 @@ facts! {
         /// A supervisor sent an agent a message. Its text is sealed.
         AgentMessageSent { agent_id: AgentId, number: u64, command_id: CommandId, text: String, author: String },
         AgentMessageRead { agent_id: AgentId, number: u64 },
+        /// A thread's contact ends because its company leaves the cell. The new cell opens the next one.
+        ThreadInterrupted {
+            thread_id: ThreadId,
+            company_id: CompanyId,
+            next_contact_id: ContactId,
+            /// `None` while a bot has the thread.
+            queue_id: Option<QueueId>,
+            enqueued_at: Timestamp,
+            /// The agent that served it.
+            agent_id: Option<AgentId>,
+        },
+        MoveAdvanced { company_id: CompanyId, cell: Cell, step: MoveStep },
     }
 }
 
@@ -87,6 +99,8 @@ impl ThreadFact {
             | Self::CustomerLinkChanged { company_id, .. }
             | Self::OptOutChanged { company_id, .. }
             | Self::InboxAdvanced { company_id, .. }
+            | Self::ThreadInterrupted { company_id, .. }
+            | Self::MoveAdvanced { company_id, .. }
             | Self::ThreadErased { company_id, .. } => Some(company_id),
             Self::AgentMessageSent { .. } | Self::AgentMessageRead { .. } => None,
         }
@@ -229,7 +243,9 @@ impl LogFact for ThreadFact {
             | Self::MessageAdded { thread_id, .. }
             | Self::MessageStatusChanged { thread_id, .. }
             | Self::CaseChanged { thread_id, .. }
+            | Self::ThreadInterrupted { thread_id, .. }
             | Self::ThreadErased { thread_id, .. } => thread_id.to_string(),
+            Self::MoveAdvanced { company_id, cell, .. } => format!("{company_id}/{cell}"),
             Self::CustomerLinkChanged { customer_id, .. } | Self::OptOutChanged { customer_id, .. } => {
                 customer_id.to_string()
             }

@@ -67,6 +67,7 @@ impl<'a> Decision<'a> {
     /// Brings the contacts log up to date with a thread's messages: each one joins the live contact, or opens the next.
     pub fn count_messages(&mut self, thread_id: &ThreadId) {
         let Ok(thread) = self.writable(thread_id) else { return };
+        self.open_next_contact(&thread);
         let counted_number = self.index().work(thread_id).counted_number;
         for message in self.index().messages(thread_id, counted_number, usize::MAX) {
             let live = self.index().live_of(thread_id);
@@ -102,12 +103,9 @@ impl<'a> Decision<'a> {
         let (directory, now) = (self.directory, self.now);
         let of_inbox = || directory.last_queue(&directory.last_inbox(&thread.inbox_id, now)?.queue_id, now);
         let Some(queue) = directory.queue(queue_id, now).or_else(of_inbox) else { return };
+        self.open_next_contact(&thread);
         if self.index().live_of(thread_id).is_none() {
-            let Some(message) = self.index().message(thread_id, number) else { return };
-            // A thread may return several times for one message.
-            let nth = self.index().thread_contacts(thread_id).len();
-            let name = format!("{}-r{nth}", name_of(message.message_id.as_str()));
-            let Ok(contact_id) = ContactId::from_name(&name) else { return };
+            let Some(contact_id) = self.returning_contact_id(thread_id, number) else { return };
             self.arrive_in_thread(&contact_id, (&thread, number), queue, now);
         }
         if let Ok(contact) = self.index().bot_contact(thread_id) {
@@ -119,7 +117,14 @@ impl<'a> Decision<'a> {
         }
     }
 
-    fn arrive_in_thread(
+    pub(super) fn returning_contact_id(&self, thread_id: &ThreadId, number: u64) -> Option<ContactId> {
+        let message = self.index().message(thread_id, number)?;
+        // A thread may return several times for one message.
+        let nth = self.index().thread_contacts(thread_id).len();
+        ContactId::from_name(&format!("{}-r{nth}", name_of(message.message_id.as_str()))).ok()
+    }
+
+    pub(super) fn arrive_in_thread(
         &mut self,
         contact_id: &ContactId,
         (thread, message_number): (&ThreadRecord, u64),
@@ -337,16 +342,7 @@ impl<'a> Decision<'a> {
         if visit.number != visit_number || self.is_being_accepted(&contact) {
             return;
         }
-        self.withdraw_offers(&contact, Party::System, ReleaseOutcome::Failed);
-        let flowed_out = ContactFact::ContactFlowedOut {
-            contact_id: contact_id.clone(),
-            company_id: contact.company_id.clone(),
-            queue_id: visit.queue_id.clone(),
-            visit: visit.number,
-            waited_ms: self.now.since(*since),
-            reason,
-        };
-        self.record_contact(&contact.company_id, vec![flowed_out]);
+        self.flow_out(&contact, &visit, *since, reason);
         match to {
             Destination::Queue(queue_id) if self.queue_of(&contact.company_id, queue_id).is_ok() => {
                 self.enqueue(
@@ -356,6 +352,25 @@ impl<'a> Decision<'a> {
             }
             _ => self.end(&contact, ContactEndCause::FlowedOut, Party::System),
         }
+    }
+
+    pub(super) fn flow_out(
+        &mut self,
+        contact: &LiveContact,
+        visit: &Visit,
+        since: Timestamp,
+        reason: FlowOutReason,
+    ) {
+        self.withdraw_offers(contact, Party::System, ReleaseOutcome::Failed);
+        let flowed_out = ContactFact::ContactFlowedOut {
+            contact_id: contact.contact_id.clone(),
+            company_id: contact.company_id.clone(),
+            queue_id: visit.queue_id.clone(),
+            visit: visit.number,
+            waited_ms: self.now.since(since),
+            reason,
+        };
+        self.record_contact(&contact.company_id, vec![flowed_out]);
     }
 
     /// Ends a contact wherever it is.
@@ -405,7 +420,7 @@ impl<'a> Decision<'a> {
     }
 
     /// `outcome` is `None` when agent-state has ended the reservation already.
-    fn disconnect(
+    pub(super) fn disconnect(
         &mut self,
         contact: &LiveContact,
         at: Timestamp,
@@ -442,7 +457,7 @@ impl<'a> Decision<'a> {
         }
     }
 
-    fn enqueue(&mut self, contact: &LiveContact, visit: Visit) {
+    pub(super) fn enqueue(&mut self, contact: &LiveContact, visit: Visit) {
         let queue = self.directory.last_queue(&visit.queue_id, self.now);
         // A queue's `last_agent` rule recognises a customer as it does a caller. The customer's id is random, so its digest is too.
         let thread = contact.thread_id().and_then(|thread_id| self.index().thread(thread_id));
@@ -513,7 +528,7 @@ impl<'a> Decision<'a> {
     }
 }
 
-fn ended(contact: &LiveContact, cause: ContactEndCause, by: Party) -> ContactFact {
+pub(super) fn ended(contact: &LiveContact, cause: ContactEndCause, by: Party) -> ContactFact {
     ContactFact::ContactEnded {
         contact_id: contact.contact_id.clone(),
         company_id: Some(contact.company_id.clone()),

@@ -9,6 +9,7 @@ mod contacts;
 mod deliveries;
 mod links;
 mod messages;
+mod moves;
 mod offers;
 mod opt_outs;
 mod recovery;
@@ -116,6 +117,8 @@ pub struct Outputs {
     pub effects: Vec<Effect>,
     pub changed_threads: BTreeSet<ThreadId>,
     pub changed_desks: BTreeSet<AgentId>,
+    /// Whether facts were left out, because the cell does not hold their company.
+    pub met_moving_company: bool,
 }
 
 pub struct Decision<'a> {
@@ -137,6 +140,11 @@ impl Decision<'_> {
     }
 
     fn record_thread(&mut self, fact: ThreadFact) {
+        if !matches!(fact, ThreadFact::MoveAdvanced { .. })
+            && fact.company_id().is_some_and(|it| !self.may_record(it))
+        {
+            return;
+        }
         let stream = fact.stream();
         // An inbox's name may be too long to be part of an event id.
         let name = format!("t-{}", &hex_digest(&stream)[..24]);
@@ -155,8 +163,14 @@ impl Decision<'_> {
 
     fn record_contact_at(&mut self, company_id: &CompanyId, at: Timestamp, facts: Vec<ContactFact>) {
         let Some(contact_id) = facts.first().map(|fact| fact.contact_id().clone()) else { return };
+        let before = self.index().live(&contact_id);
+        // A contact without a thread stays, and ends, in its cell.
+        if before.is_none() && !self.may_record(company_id) {
+            return;
+        }
         let name = format!("c-{}", name_of(contact_id.as_str()));
-        let first = self.index().sequence(contact_id.as_str()) + 1;
+        let first =
+            self.index().sequence(contact_id.as_str()).max(self.index().copied_sequence(&contact_id)) + 1;
         let mut record = Vec::with_capacity(facts.len());
         for (sequence, fact) in (first..).zip(facts) {
             let meta = self.meta(&name, sequence, contact_id.to_string());
@@ -167,7 +181,6 @@ impl Decision<'_> {
             recorded.meta.occurred_at = at;
             record.push(recorded);
         }
-        let before = self.index().live(&contact_id);
         fold_contacts(self.rows, &record);
         let after = self.index().live(&contact_id);
         for contact in before.iter().chain(&after) {

@@ -1,12 +1,12 @@
 //! Folds the digital contacts of the contacts log, and their reservations of the agents log.
 
 use trunkline_model::facts::{AgentFact, ContactFact, MessageAuthor, Recorded};
-use trunkline_model::vocabulary::{Channel, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{Cell, Channel, ThreadId, Timestamp};
 
 use super::{advance, compare_logs, deliveries};
 use crate::index::Index;
 use crate::records::{ContactRecord, LiveContact, OpenOffer, Phase, Reservation, ThreadWork, Visit};
-use crate::rows::{RowsMut, key, write};
+use crate::rows::{RowsMut, key, read, write};
 
 pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
     match fact {
@@ -47,7 +47,7 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, facts: &[Recorded<ContactFact>]) {
         evolve(&mut contact, meta.occurred_at, fact);
         if let Some(thread_id) = contact.thread_id() {
             deliveries::contact_fact(rows, thread_id, event);
-            fold_work(rows, thread_id, fact);
+            fold_work(rows, thread_id, event);
         }
         if matches!(fact, ContactFact::ContactEnded { .. }) {
             rows.remove(&key::live(&contact.contact_id));
@@ -144,23 +144,33 @@ fn evolve(contact: &mut LiveContact, at: Timestamp, fact: &ContactFact) {
     }
 }
 
-fn fold_work(rows: &mut dyn RowsMut, thread_id: &ThreadId, fact: &ContactFact) {
+pub(super) fn fold_work(
+    rows: &mut dyn RowsMut,
+    thread_id: &ThreadId,
+    Recorded { meta, fact }: &Recorded<ContactFact>,
+) {
     let (index, contact_id) = (Index(&*rows), fact.contact_id());
     let work = match fact {
         ContactFact::ContactThreadAssigned { message_number, .. } => {
             // The contact of a thread that returns begins at an earlier message.
             let before = index.work(thread_id);
             let counted_number = before.counted_number.max(*message_number);
-            let work = ThreadWork { contact_id: Some(contact_id.clone()), counted_number, ..before };
+            let mut work = ThreadWork { counted_number, ..before };
             let first = || ContactRecord { thread_id: thread_id.clone(), agent_ids: Vec::new() };
             let record = index.contact(contact_id).unwrap_or_else(first);
+            // Only the contacts of one cell come in their order.
+            let newest: Option<(Timestamp, Cell)> = read(&*rows, &key::assigned(thread_id));
+            if newest.is_none_or(|(at, cell)| cell == meta.cell || at < meta.recorded_at) {
+                work.contact_id = Some(contact_id.clone());
+                write(rows, &key::assigned(thread_id), &(meta.recorded_at, meta.cell));
+            }
             write(rows, &key::contact(contact_id), &record);
             write(rows, &key::thread_contact(thread_id, contact_id), contact_id);
             work
         }
         ContactFact::ContactMessageAdded { message_number, author, .. } => {
             let mut work = index.work(thread_id);
-            work.counted_number = *message_number;
+            work.counted_number = work.counted_number.max(*message_number);
             work.agent_replied |= *author == MessageAuthor::Agent;
             work.bot_replied |= *author == MessageAuthor::Bot;
             work

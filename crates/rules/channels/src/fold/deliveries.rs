@@ -46,37 +46,63 @@ pub(super) fn status_changed(
 
 /// Folds a fact of a thread's contact.
 pub(super) fn contact_fact(rows: &mut dyn RowsMut, thread_id: &ThreadId, event: &Recorded<ContactFact>) {
+    count_reply(rows, thread_id, event);
     let index = Index(&*rows);
     match &event.fact {
-        ContactFact::ContactMessageAdded { contact_id, queue_id, message_number, author, .. }
-            if *author != MessageAuthor::Customer =>
-        {
-            let (contact_id, queue_id) = (contact_id.clone(), queue_id.clone());
-            if index.undelivered_number(&contact_id).is_some() {
+        &ContactFact::ContactReplyUpdated { message_number, status, needs_agent, .. } => {
+            let Some(contact_id) = index.live_of(thread_id).map(|it| it.contact_id) else { return };
+            let settled = matches!(status, DeliveryStatus::Queued | DeliveryStatus::Sent);
+            if needs_agent {
+                write(rows, &key::undelivered(&contact_id), &message_number);
+            } else if settled && index.undelivered_number(&contact_id) == Some(message_number) {
                 rows.remove(&key::undelivered(&contact_id));
             }
-            let reply =
-                CountedReply { contact_id, queue_id, written_at: event.meta.occurred_at, state: None };
-            write(rows, &key::counted_reply(thread_id, *message_number), &reply);
         }
-        &ContactFact::ContactReplyUpdated { message_number, status, answered_at, needs_agent, .. } => {
-            let Some(reply) = index.counted_reply(thread_id, message_number) else { return };
-            if let Some(contact_id) = index.live_of(thread_id).map(|it| it.contact_id) {
-                let settled = matches!(status, DeliveryStatus::Queued | DeliveryStatus::Sent);
-                if needs_agent {
-                    write(rows, &key::undelivered(&contact_id), &message_number);
-                } else if settled && index.undelivered_number(&contact_id) == Some(message_number) {
-                    rows.remove(&key::undelivered(&contact_id));
-                }
-            }
-            let reply = CountedReply { state: Some(ReplyState { status, answered_at }), ..reply };
-            write(rows, &key::counted_reply(thread_id, message_number), &reply);
-            compare_logs(rows, thread_id);
+        ContactFact::ContactMessageAdded {
+            contact_id,
+            author: MessageAuthor::Agent | MessageAuthor::Bot,
+            ..
         }
-        ContactFact::ContactEnded { contact_id, .. } if index.undelivered_number(contact_id).is_some() => {
+        | ContactFact::ContactEnded { contact_id, .. }
+            if index.undelivered_number(contact_id).is_some() =>
+        {
             rows.remove(&key::undelivered(contact_id));
         }
         // No other fact is about a reply.
+        _ => {}
+    }
+}
+
+/// Folds a reply or its update. After a move they may be in different cells, and so come in any order.
+pub(super) fn count_reply(
+    rows: &mut dyn RowsMut,
+    thread_id: &ThreadId,
+    Recorded { meta, fact }: &Recorded<ContactFact>,
+) {
+    let last_update = |number| read::<(u64, ReplyState)>(&*rows, &key::reply_state(thread_id, number));
+    match fact {
+        ContactFact::ContactMessageAdded { contact_id, queue_id, message_number, author, .. }
+            if *author != MessageAuthor::Customer =>
+        {
+            let (contact_id, queue_id, state) =
+                (contact_id.clone(), queue_id.clone(), last_update(*message_number).map(|it| it.1));
+            let reply = CountedReply { contact_id, queue_id, written_at: meta.occurred_at, state };
+            write(rows, &key::counted_reply(thread_id, *message_number), &reply);
+        }
+        &ContactFact::ContactReplyUpdated { message_number, status, answered_at, .. }
+            if last_update(message_number).is_none_or(|it| it.0 <= meta.sequence) =>
+        {
+            let state = ReplyState { status, answered_at };
+            write(rows, &key::reply_state(thread_id, message_number), &(meta.sequence, state));
+            if let Some(reply) = Index(&*rows).counted_reply(thread_id, message_number) {
+                write(
+                    rows,
+                    &key::counted_reply(thread_id, message_number),
+                    &CountedReply { state: Some(state), ..reply },
+                );
+                compare_logs(rows, thread_id);
+            }
+        }
         _ => {}
     }
 }

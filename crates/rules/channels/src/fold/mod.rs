@@ -5,6 +5,7 @@
 
 mod contacts;
 mod deliveries;
+mod moves;
 mod recovery;
 mod threads;
 
@@ -12,6 +13,7 @@ use trunkline_model::facts::Meta;
 use trunkline_model::vocabulary::ThreadId;
 
 pub use self::contacts::{fold_agents, fold_contacts};
+pub use self::moves::is_copied;
 pub use self::threads::fold_threads;
 use crate::index::Index;
 use crate::rows::{RowsMut, key, write};

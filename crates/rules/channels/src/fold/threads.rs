@@ -1,18 +1,22 @@
 //! Folds the threads log.
 
-use trunkline_model::facts::{DeliveryStatus, MessageKind, Recorded, ThreadFact};
-use trunkline_model::vocabulary::{ThreadId, Timestamp};
+use trunkline_directory_rules::moves::fold_step;
+use trunkline_model::facts::{AnyFact, DeliveryStatus, MessageKind, Meta, Recorded, ThreadFact};
+use trunkline_model::vocabulary::{LogName, ThreadId, Timestamp};
 
 use super::{advance, compare_logs, deliveries};
 use crate::agent_messages::{self, AgentMessageRecord};
 use crate::index::Index;
-use crate::records::{CaseRecord, MessageRecord, ThreadRecord};
+use crate::records::{CaseRecord, MessageRecord, NextContact, ThreadRecord};
 use crate::rows::{RowsMut, key, write};
 
 pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<ThreadFact>) {
-    if !advance(rows, meta) {
-        return;
+    if advance(rows, meta) {
+        apply(rows, meta, fact);
     }
+}
+
+fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
     super::recovery::note_for_recovery(rows, meta, fact);
     let at = meta.occurred_at;
     match fact {
@@ -112,6 +116,45 @@ pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<T
             write(rows, &key::position(inbox_id), position)
         }
         ThreadFact::ThreadErased { thread_id, .. } => erased(rows, thread_id),
+        ThreadFact::ThreadInterrupted {
+            thread_id,
+            company_id,
+            next_contact_id,
+            queue_id,
+            enqueued_at,
+            agent_id,
+        } => {
+            let next = NextContact {
+                contact_id: next_contact_id.clone(),
+                thread_id: thread_id.clone(),
+                queue_id: queue_id.clone(),
+                enqueued_at: *enqueued_at,
+                agent_id: agent_id.clone(),
+            };
+            write(rows, &key::interrupted(company_id, thread_id), &next);
+        }
+        ThreadFact::MoveAdvanced { company_id, step, .. } => {
+            fold_step(rows, LogName::Threads, company_id, step);
+            for Recorded { meta, fact } in step.records.iter().flat_map(|it| &it.facts) {
+                let thread_id = match fact {
+                    // A recovery of the former cell may have used a number again.
+                    AnyFact::Threads(fact) => {
+                        advance(rows, meta);
+                        apply(rows, meta, fact);
+                        ThreadId::parse(&meta.stream).ok()
+                    }
+                    AnyFact::Contacts(fact) => super::moves::fold_former_contact(
+                        rows,
+                        company_id,
+                        &Recorded { meta: meta.clone(), fact: fact.clone() },
+                    ),
+                    // Channels copies no other log.
+                    _ => None,
+                };
+                // The former cell counts its messages before the company leaves.
+                thread_id.inspect(|it| rows.remove(&key::uncounted(it)));
+            }
+        }
         ThreadFact::AgentMessageSent { agent_id, number, command_id, text, author } => {
             let message = AgentMessageRecord {
                 number: *number,

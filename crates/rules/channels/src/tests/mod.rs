@@ -8,6 +8,7 @@ mod completion;
 mod contacts;
 mod crashes;
 mod deliveries;
+mod moves;
 mod recovery;
 mod texts;
 mod threads;

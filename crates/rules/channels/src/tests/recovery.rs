@@ -31,7 +31,7 @@ fn queued_notices_are_held_once_and_leave_when_released_unless_their_customer_op
     assert_eq!(queued, threads.clone().map(|it| (it, 1)));
     queued.iter().for_each(|(thread_id, number)| world.decide(|it| it.hold_notice(thread_id, *number)));
     assert_eq!(
-        (world.index().outgoing_count(), world.index().oldest_held_at(&inbox_id)),
+        (world.index().outgoing_count(|_| true), world.index().oldest_held_at(&inbox_id)),
         (1, Some(added_at))
     );
 

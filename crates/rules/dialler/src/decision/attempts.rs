@@ -140,6 +140,7 @@ impl Decision<'_> {
     /// Settles the attempts that are over, and returns the others.
     pub(super) fn settle_finished(&mut self) -> Vec<(AttemptRecord, CallProgress)> {
         let mut live = self.index().live();
+        live.retain(|it| self.moves().holds(&it.0.company_id));
         live.retain(|(attempt, progress)| {
             if let Some(delivery) = self.index().notice(&attempt.attempt_id) {
                 return !self.settle_notice(attempt, &delivery);

@@ -161,6 +161,9 @@ impl Decision<'_> {
     /// Lifts some of the entries whose only cause is a file that is being undone.
     pub fn lift_undone_entries(&mut self) {
         let Some((list, file_id)) = self.index().undoing_file() else { return };
+        if list.company_id.as_ref().is_some_and(|it| self.postpones(it, &key::undoing(&file_id))) {
+            return;
+        }
         let digests: Vec<String> =
             below(&*self.rows, &key::file_entry(&file_id, ""), Order::Ascending, LIFTED_COUNT_MAX);
         for digest in &digests {

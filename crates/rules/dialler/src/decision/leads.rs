@@ -159,6 +159,13 @@ impl Decision<'_> {
         let Some(list_id) = below::<ListId>(&*self.rows, key::WITHDRAWING, Order::Ascending, 1).pop() else {
             return;
         };
+        if self
+            .index()
+            .list(&list_id)
+            .is_some_and(|it| self.postpones(&it.company_id, &key::withdrawing(&list_id)))
+        {
+            return;
+        }
         let index = self.index();
         let groups = index.list(&list_id).map(|it| index.groups(&it.campaign_id)).unwrap_or_default();
         let waiting = groups

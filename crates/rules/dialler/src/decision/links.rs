@@ -12,7 +12,7 @@ use crate::{CampaignAt, DeskCall, LeadRecord};
 /// A call whose end is in no log after this time no longer locks its person.
 const LINKED_MS_MAX: Millis = Millis::from_secs(12 * 3_600);
 /// How long a new owner's campaigns wait for the numbers of the calls that it has missed.
-const MATCHING_WAIT_MAX: Millis = Millis::from_secs(30);
+pub(super) const MATCHING_WAIT_MAX: Millis = Millis::from_secs(30);
 /// The owner before had matched the calls that began this long before its last fact.
 const MATCHING_LAG_MAX: Millis = Millis::from_secs(60);
 
@@ -21,6 +21,9 @@ impl Decision<'_> {
     pub fn match_call(&mut self, opened: &DeskCall, number_digest: String) {
         let same = |it: &DeskCall| it.is_unmatched() && it.number == opened.number;
         let Some(before) = self.index().desk_call(&opened.contact_id).filter(same) else { return };
+        if before.work_key().is_some_and(|key| self.postpones(&before.company_id, &key)) {
+            return;
+        }
         let call = DeskCall { number_digest: Some(number_digest), ..before.clone() };
         // This is no fact: the next owner opens the number again, and finds the link.
         store_desk_call(self.rows, &before, &call);
@@ -81,7 +84,10 @@ impl Decision<'_> {
     }
 
     fn settle_link(&mut self, link: CallLink, call: Option<&DeskCall>) {
-        let Some(lead) = self.index().lead(&link.lead_id) else { return };
+        let Some(lead) = self.index().lead(&link.lead_id).filter(|it| self.moves().holds(&it.company_id))
+        else {
+            return;
+        };
         // A campaign that was removed during the call still settles it.
         let defined = |at| CampaignAt::of(self.directory, &lead.company_id, &lead.campaign_id, at);
         let Some(subject) =

@@ -8,6 +8,7 @@ mod leads;
 mod legacy;
 mod links;
 mod marks;
+mod moves;
 mod notices;
 mod numbers;
 mod objections;
@@ -133,6 +134,7 @@ pub struct Decision<'a> {
     /// Whether the clock is so far behind the latest fact that calling hours cannot be trusted.
     clock_behind: bool,
     suppresses: bool,
+    met_moving_company: bool,
     rows: &'a mut dyn RowsMut,
     record: Vec<Recorded<CampaignFact>>,
     outputs: Outputs,
@@ -154,6 +156,7 @@ impl<'a> Decision<'a> {
             now: now.max(latest),
             clock_behind,
             suppresses: false,
+            met_moving_company: false,
             rows,
             record: Vec::new(),
             outputs: Outputs::default(),
@@ -172,6 +175,9 @@ impl<'a> Decision<'a> {
 
     pub fn finish(mut self) -> Outputs {
         self.end_record();
+        if self.met_moving_company {
+            self.outputs.effects.clear();
+        }
         self.outputs
     }
 
@@ -209,6 +215,11 @@ impl<'a> Decision<'a> {
     }
 
     fn record(&mut self, fact: CampaignFact) {
+        // No request that was under way can add a fact that the new cell would miss.
+        if !matches!(fact, CampaignFact::MoveAdvanced { .. }) && !self.holds(fact.company_id()) {
+            self.met_moving_company = true;
+            return;
+        }
         self.suppresses |= SuppressionChange::of(&fact, self.now).is_some();
         let stream = fact.stream();
         let (name, sequence) = (short_name(&stream), self.index().sequence(&stream) + 1);

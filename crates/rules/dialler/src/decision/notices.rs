@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, CloseReason, SuppressionSource};
 use trunkline_model::facts::{DeliveryStatus, EXPIRED_REASON, OPTED_OUT_REASON, REVOKED_REASON};
-use trunkline_model::kernel::rows::{Order, below};
+use trunkline_model::kernel::rows::{Order, below, read};
 use trunkline_model::vocabulary::{AttemptId, Millis};
 
 use super::Decision;
@@ -50,6 +50,10 @@ impl Decision<'_> {
         let failed: Vec<AttemptId> =
             below(&*self.rows, key::FAILED_NOTICES, Order::Ascending, FAILED_COUNT_MAX);
         for attempt_id in failed {
+            let company_id = read(&*self.rows, &key::notice_company(&attempt_id));
+            if company_id.is_some_and(|it| self.postpones(&it, &key::failed_notice(&attempt_id))) {
+                continue;
+            }
             // This is no fact: rows that are rebuilt have the notice looked at again, and find it corrected.
             self.rows.remove(&key::failed_notice(&attempt_id));
             let delivery = self.index().notice(&attempt_id).filter(|it| it.status == DeliveryStatus::Failed);

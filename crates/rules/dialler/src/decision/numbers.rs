@@ -83,6 +83,9 @@ impl Decision<'_> {
     /// Counts a call that no campaign made towards the limits of its number. Without a digest, the call is only forgotten.
     pub fn count_other_call(&mut self, call: OtherCall, number_digest: Option<String>) {
         let key = call.key();
+        if self.postpones(&call.company_id, &key) {
+            return;
+        }
         // It may have been answered since it was read.
         let OtherCall { company_id, contact_id, called_at, connected, .. } =
             read(&*self.rows, &key).unwrap_or(call);

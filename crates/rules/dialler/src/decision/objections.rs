@@ -42,6 +42,9 @@ impl Decision<'_> {
         else {
             return;
         };
+        if self.postpones(&call.company_id, &key) {
+            return;
+        }
         // This is no fact: the next owner looks at the codes again, and finds their entry, also a lifted one.
         self.rows.remove(&key);
         let campaigns =
@@ -65,8 +68,15 @@ impl Decision<'_> {
     /// A STOP after a notice bars the number for the company. A START lifts an entry that has no other cause.
     pub(super) fn obey_opt_outs(&mut self) {
         for it in below::<NoticeOptOut>(&*self.rows, key::OPT_OUTS, Order::Ascending, OPT_OUT_COUNT_MAX) {
+            let (key, inbox) = (
+                key::opt_out(&it.inbox_id, &it.customer_id),
+                self.directory.last_inbox(&it.inbox_id, self.now),
+            );
+            if inbox.is_some_and(|it| self.postpones(&it.company_id, &key)) {
+                continue;
+            }
             // This is no fact: the next owner looks at it again, and finds it obeyed.
-            self.rows.remove(&key::opt_out(&it.inbox_id, &it.customer_id));
+            self.rows.remove(&key);
             let Some(attempt) = self.index().attempt(&it.attempt_id) else { continue };
             let (list, digest) = (DoNotCallList::of_company(&attempt.company_id), &attempt.number_digest);
             let own = self.index().entry(&list, digest).filter(|entry| entry.file_id == it.inbox_id.as_str());

@@ -266,7 +266,7 @@ impl CampaignPace {
 impl Decision<'_> {
     /// Settles what is over, and places the calls that are due. `nodes` are the media nodes' reports of this moment.
     pub fn tick(&mut self, nodes: Vec<NodeReport>) {
-        let (directory, now, cell) = (self.directory, self.now, self.state.cell);
+        let (directory, now) = (self.directory, self.now);
         (self.state.nodes, self.state.needs_nodes) = (nodes, false);
         let live = self.settle_finished();
         self.obey_other_calls_codes();
@@ -275,12 +275,17 @@ impl Decision<'_> {
         self.correct_failed_notices();
         self.close_withdrawn();
         let (mut demands, mut known) = (Vec::new(), std::mem::take(&mut self.state.campaigns));
-        for (company, campaign) in directory.campaigns(now).filter(|(company, _)| company.cell == cell) {
+        for (company, campaign) in directory.campaigns(now) {
+            if !self.paces(company) {
+                continue;
+            }
             let own: Vec<_> = live.iter().filter(|(it, _)| it.campaign_id == campaign.campaign_id).collect();
             let mut pace = known.remove(&campaign.campaign_id).unwrap_or_default();
             demands.extend(self.pace(CampaignAt { directory, company, campaign, at: now }, &own, &mut pace));
             self.state.campaigns.insert(campaign.campaign_id.clone(), pace);
         }
+        // A tick is for all companies, and has no client to refuse.
+        self.met_moving_company = false;
         let stale = now.since(self.state.demanded_at) >= SECOND && !demands.is_empty();
         if stale || demands != self.state.demands {
             (self.state.demands, self.state.demanded_at) = (demands.clone(), now);
@@ -366,7 +371,12 @@ impl Decision<'_> {
         };
         let switch = self.index().switch(&campaign.campaign_id, now);
         let (mut due_count, line_count_max) = (0, campaign.line_count_max as usize);
-        let (constraint, detail) = if switch.running {
+        let (constraint, detail) = if switch.running
+            && self
+                .has_left_by(&subject.company.company_id, if calls { rings_until } else { now + PERMIT_MS })
+        {
+            (Constraint::Rules, "the company moves to another cell".to_owned())
+        } else if switch.running {
             self.state.needs_nodes |= calls;
             let open = self.open_groups(subject);
             (pace.status.opens_at, pace.status.closes_at) = (open.opens_at, open.closes_at());

@@ -39,6 +39,7 @@ impl Decision<'_> {
         let defined =
             self.directory.campaigns(recovered_at).filter(|(company, _)| company.cell == self.state.cell);
         campaigns.extend(defined.map(|(company, it)| (company.company_id.clone(), it.campaign_id.clone())));
+        campaigns.retain(|it| self.moves().holds(&it.0));
         for (company_id, campaign_id) in campaigns {
             if self.index().switch(&campaign_id, self.now).switched_at < recovered_at {
                 let alarm = RECOVERY_ALARM.to_owned();

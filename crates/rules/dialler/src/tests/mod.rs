@@ -9,6 +9,7 @@ mod gate;
 mod legacy;
 mod lists;
 mod machines;
+mod moves;
 mod notices;
 mod recovery;
 mod steering;

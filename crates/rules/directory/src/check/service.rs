@@ -124,22 +124,6 @@ impl Check<'_> {
             let threshold = format!("{}.service_level_threshold", placed.path);
             self.span(threshold, company.service_level_threshold_ms, Millis(1), HOUR);
             self.share(&placed.path, &company.share);
-            let known = self.directory.last_company(&company.company_id, self.effective_at);
-            let moved = known.filter(|known| known.cell != company.cell);
-            if let Some(known) = moved.filter(|_| self.directory.has_had_inbox(&company.company_id)) {
-                let reason =
-                    format!("a company with inboxes cannot move: their threads are in cell {}", known.cell);
-                self.problem(format!("{}.cell", placed.path), reason);
-            }
-            if let Some(known) =
-                moved.filter(|_| self.directory.has_had_campaign(&company.company_id, self.effective_at))
-            {
-                let reason = format!(
-                    "a company with campaigns cannot move: its leads and opt-outs are in cell {}",
-                    known.cell
-                );
-                self.problem(format!("{}.cell", placed.path), reason);
-            }
         }
     }
 

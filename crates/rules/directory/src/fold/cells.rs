@@ -2,9 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
+use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Timestamp};
 
 use super::Directory;
+
+/// A change of a company's cell, which its data follows.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CompanyMove {
+    pub company_id: CompanyId,
+    pub at: Timestamp,
+    pub from: Cell,
+    pub to: Cell,
+}
 
 impl Directory {
     /// Whether the contacts of a company wait in a cell. An undefined company counts as being in every cell.
@@ -17,13 +26,41 @@ impl Directory {
         self.companies.until(company_id.as_str(), at).map(|company| company.cell).collect()
     }
 
-    pub(crate) fn has_had_campaign(&self, company_id: &CompanyId, at: Timestamp) -> bool {
+    pub fn has_had_campaign(&self, company_id: &CompanyId, at: Timestamp) -> bool {
         self.companies.until(company_id.as_str(), at).any(|company| !company.campaigns.is_empty())
     }
 
-    /// Whether a revision has ever defined an inbox of the company.
-    pub(crate) fn has_had_inbox(&self, company_id: &CompanyId) -> bool {
-        let mut inboxes = self.inboxes.versions().flat_map(|(key, _)| self.inboxes.stated(key));
-        inboxes.any(|inbox| inbox.company_id == *company_id)
+    pub(crate) fn has_had_inbox(&self, company_id: &CompanyId, at: Timestamp) -> bool {
+        self.inboxes.history(at).any(|(_, inbox)| inbox.company_id == *company_id)
+    }
+
+    /// The companies that may have [`Directory::moves`].
+    pub fn moved_companies(&self) -> impl Iterator<Item = &CompanyId> {
+        self.first_moves.keys()
+    }
+
+    /// The moves that take a company's facts of the threads or the campaigns log along, planned ones included, oldest first.
+    pub fn moves(&self, log: LogName, company_id: &CompanyId, now: Timestamp) -> Vec<CompanyMove> {
+        let Some(first_revision) = self.first_moves.get(company_id) else { return Vec::new() };
+        let versions: Vec<_> = self.companies.keyed(company_id.as_str()).collect();
+        // Of the versions of one instant, only the last is ever in force.
+        let in_force: Vec<_> = versions.chunk_by(|a, b| a.0.0 == b.0.0).filter_map(<[_]>::last).collect();
+        let mut moves = Vec::new();
+        for ((_, before), ((at, revision), after)) in
+            in_force.iter().copied().zip(in_force.iter().copied().skip(1))
+        {
+            // A planned inbox may still be withdrawn. Any company can have a do-not-call list.
+            let has_data =
+                || log != LogName::Threads || self.has_had_inbox(company_id, now.min(Timestamp(at.0 - 1)));
+            if before.cell != after.cell && revision >= first_revision && has_data() {
+                moves.push(CompanyMove {
+                    company_id: company_id.clone(),
+                    at: *at,
+                    from: before.cell,
+                    to: after.cell,
+                });
+            }
+        }
+        moves
     }
 }

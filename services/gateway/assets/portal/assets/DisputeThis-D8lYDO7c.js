@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-BF6uc8j2.js";

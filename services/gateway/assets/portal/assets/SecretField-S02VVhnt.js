@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-H8gS1qP5.js";
