@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use trunkline_model::facts::{ContactFact, ThreadFact};
-use trunkline_model::vocabulary::ContactId;
+use trunkline_model::vocabulary::{ContactId, Timestamp};
 use trunkline_spill::Partitioner;
 
 use super::{Invariant, Violation};
@@ -28,14 +28,14 @@ struct Threads {
 }
 
 enum Change {
-    Assigned(ContactId),
-    Ended(ContactId),
+    Assigned { contact_id: ContactId, at: Timestamp },
+    Ended { contact_id: ContactId, at: Timestamp },
     Counted(u64),
     Stored { number: u64, digest: String },
 }
 
 trunkline_model::saved_choices! {
-    Change { Assigned(it), Ended(it), Counted(it), Stored { number, digest } }
+    Change { Assigned { contact_id, at }, Ended { contact_id, at }, Counted(it), Stored { number, digest } }
 }
 
 #[derive(Default)]
@@ -54,17 +54,22 @@ impl Threads {
 
 impl Check for Threads {
     fn contact_fact(&mut self, seen: LocatedFact<'_, ContactFact>, _: &mut Vec<Violation>) {
+        let at = seen.meta.recorded_at;
         match seen.fact {
             ContactFact::ContactThreadAssigned { contact_id, thread_id, .. } => {
                 self.live.entry(contact_id.clone()).or_default().push(thread_id.to_string());
-                self.push(thread_id.as_str(), seen.place, Change::Assigned(contact_id.clone()));
+                self.push(
+                    thread_id.as_str(),
+                    seen.place,
+                    Change::Assigned { contact_id: contact_id.clone(), at },
+                );
             }
             ContactFact::ContactMessageAdded { thread_id, message_number, .. } => {
                 self.push(thread_id.as_str(), seen.place, Change::Counted(*message_number));
             }
             ContactFact::ContactEnded { contact_id, .. } => {
                 for thread_id in self.live.remove(contact_id).unwrap_or_default() {
-                    self.push(&thread_id, seen.place, Change::Ended(contact_id.clone()));
+                    self.push(&thread_id, seen.place, Change::Ended { contact_id: contact_id.clone(), at });
                 }
             }
             _ => {}
@@ -84,7 +89,22 @@ impl Check for Threads {
     fn finish(self: Box<Self>, _: &Summary, found: &mut Vec<Violation>) -> io::Result<()> {
         self.rows.for_each_part(|rows| {
             let mut threads: BTreeMap<String, Thread> = BTreeMap::new();
-            for (thread_id, place, change) in rows {
+            // Each cell keeps its order. Time orders the contacts that a moved thread has in different cells.
+            let (mut latest, mut timed) = (BTreeMap::new(), Vec::new());
+            for row in rows {
+                let at = match row.2 {
+                    Change::Assigned { at, .. } | Change::Ended { at, .. } => Some(
+                        *latest
+                            .entry((row.0.clone(), row.1.cell))
+                            .and_modify(|it| *it = at.max(*it))
+                            .or_insert(at),
+                    ),
+                    Change::Counted(_) | Change::Stored { .. } => None,
+                };
+                timed.push((at, row));
+            }
+            timed.sort_by_key(|it| it.0);
+            for (_, (thread_id, place, change)) in timed {
                 let wrong = threads.entry(thread_id.clone()).or_default().apply(change);
                 found.extend(wrong.map(|message| Violation::at(INVARIANT.name, place, thread_id, message)));
             }
@@ -96,11 +116,11 @@ impl Thread {
     /// Finds a second live contact, a message that is counted twice or stored twice, or a gap in the numbers.
     fn apply(&mut self, change: Change) -> Option<String> {
         match change {
-            Change::Assigned(contact_id) => {
+            Change::Assigned { contact_id, .. } => {
                 let live = self.live.replace(contact_id.clone()).filter(|it| *it != contact_id)?;
                 Some(format!("{contact_id} was opened while {live} was live"))
             }
-            Change::Ended(contact_id) => {
+            Change::Ended { contact_id, .. } => {
                 self.live.take_if(|it| *it == contact_id);
                 None
             }

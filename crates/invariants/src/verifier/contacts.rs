@@ -1,6 +1,6 @@
 //! Brings together all that the logs say about each contact.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use trunkline_billing_rules::Ledger;
@@ -57,6 +57,13 @@ trunkline_model::saved_choices! {
     Row { Contact(it), Routing(it), Agent(it), Billing(it), Campaign(it), Work(it), Unpriced(it) }
 }
 
+impl Row {
+    fn contact_fact(&self) -> Option<(Cell, &ContactFact)> {
+        let Self::Contact(StoredFact((cell, record))) = self else { return None };
+        Some((*cell, &record.outcome.facts.first()?.fact))
+    }
+}
+
 impl ContactRows {
     pub fn new(scratch: &Scratch) -> Self {
         Self(Partitioner::new(scratch, "contacts"))
@@ -108,7 +115,24 @@ impl ContactRows {
             let reporting = Reporting { agents: std::mem::take(&mut summary.agents), ..Reporting::default() };
             let (history, work, ledger, unpriced) = Default::default();
             let mut part = ContactPart { history, reporting, work, ledger, unpriced, summary };
-            rows.into_iter().for_each(|row| part.add(row));
+            // After a move, the new cell records what becomes of earlier replies. The report store of their contact never sees that.
+            let arrivals = rows
+                .iter()
+                .filter_map(Row::contact_fact)
+                .filter(|it| matches!(it.1, ContactFact::ContactArrived { .. }));
+            let cells: BTreeMap<_, _> =
+                arrivals.map(|(cell, fact)| (fact.contact_id().clone(), cell)).collect();
+            let mut late = Vec::new();
+            for row in rows {
+                let elsewhere = row.contact_fact().is_some_and(|(cell, fact)| {
+                    fact.may_follow_end() && cells.get(fact.contact_id()) != Some(&cell)
+                });
+                match row {
+                    Row::Contact(it) if elsewhere => late.push(it.0),
+                    row => part.add(row),
+                }
+            }
+            part.history.contacts.extend(late);
             each(&part);
             summary.agents = part.reporting.agents;
             summary.agents.work = WorkIndex::default();

@@ -15,7 +15,7 @@ use super::months::MonthRows;
 use super::work::{WorkReader, WorkRecord};
 use super::{Check, Checks, Context, RecordHead, Summary, Violation};
 use crate::history::{LocatedFact, RecordLocation, facts_of};
-use crate::logs::{Logs, for_each_record};
+use crate::logs::{Logs, campaign_step, for_each_in_move_order, for_each_record, thread_step};
 
 pub(super) struct Scanned<'a> {
     pub summary: Summary,
@@ -47,10 +47,10 @@ pub(super) fn scan<'a>(
         checks.each(|it, found| it.routing(RecordLocation::of(cell, &record), &record, found));
         facts_of(cell, &record).for_each(|seen| it.contacts.add_routing(seen));
     })?;
-    for_each_record(logs.threads, |cell, record| {
+    for_each_in_move_order(logs.threads, thread_step, |cell, record| {
         checks.facts(cell, &record, |it, seen, found| it.thread_fact(seen, found));
     })?;
-    for_each_record(logs.campaigns, |cell, record| {
+    for_each_in_move_order(logs.campaigns, campaign_step, |cell, record| {
         checks.facts(cell, &record, |it, seen, found| it.campaign_fact(seen, found));
         facts_of(cell, &record).for_each(|seen| it.contacts.add_campaign(seen));
     })?;

@@ -13,7 +13,6 @@ use support::sipp::call;
 use support::{DEADLINE, hold, now, until};
 use tempfile::TempDir;
 use trunkline_rig::Process;
-use trunkline_rig::http::Rest;
 
 use crate::kafka::{Kafka, topics};
 
@@ -58,18 +57,6 @@ fn has_calls(cluster: &Cluster, count: usize) {
     });
 }
 
-#[track_caller]
-fn owns_two_cells(cluster: &Cluster) {
-    let ops = Rest::new(&cluster.ops().to_string(), "");
-    until("the owner of the added cell", || {
-        let (_, metrics) =
-            now(async || ops.ask("GET", "/metrics", None).await).map_err(|it| it.to_string())?;
-        let owned: Vec<&str> =
-            metrics.lines().filter(|it| it.starts_with("trunkline_host_cells_owned")).collect();
-        hold(owned.contains(&"trunkline_host_cells_owned{resource=\"routing\"} 2"), owned)
-    });
-}
-
 /// The cells of a log's facts, without repeats.
 fn cells(data: &Path, log: &str) -> Vec<i64> {
     let mut cells: Vec<i64> = facts(data, log).unwrap().iter().map(|it| int(it, "cell")).collect();
@@ -86,9 +73,7 @@ fn a_company_moves_to_an_added_cell_and_back_with_its_agent_and_its_history() {
     let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
     call_beta(&cluster, dir.path(), 1);
 
-    let added = trunkline(&["topics", "create", "--cells", "2", "--data", &cluster.data()]);
-    assert_eq!(added.status.code(), Some(0), "{:?}", told(&added));
-    owns_two_cells(&cluster);
+    cluster.raise_cells_to(2);
     for (cell, count) in [(1, 2), (0, 3)] {
         move_beta(&cluster, dir.path(), cell);
         until("the end of the moved agent's session", || {
@@ -150,7 +135,7 @@ fn second_processes_take_half_of_the_cells_and_clients_see_all_cells_throughout(
     let cluster = Cluster::with_operator(&data, &[]);
     let added = topics("create", &data, &["--cells", "2"]);
     assert_eq!(added.0, Some(0), "{added:?}");
-    owns_two_cells(&cluster);
+    cluster.owns_cells(2);
     move_beta(&cluster, dir.path(), 1);
     let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
     call_beta(&cluster, dir.path(), 1);

@@ -336,3 +336,29 @@ async fn a_lead_that_rings_back_is_recognised_and_its_agent_calls_it_later_at_an
     }
     ends_with(cluster, &[("busy", "2")], 1);
 }
+
+#[tokio::test]
+async fn a_call_outlasts_the_move_of_its_company_and_the_new_cell_settles_it() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, mut carrier) = campaign(&dir, "mode: progressive, lines: 1", 1).await;
+    cluster.raise_cells_to(2);
+    let mut agent = at_work(&cluster).await;
+    agent.answers().await;
+    let called = carrier.answers().await;
+    has_fact(&cluster, "contacts", "ContactConnected");
+    let document = std::fs::read_to_string(dir.path().join("changed.yaml")).unwrap();
+    let document = document
+        .replace("    campaigns:", "    cell: 1\n    campaigns:")
+        .replace("name: One,", "name: One, cell: 1,");
+    cluster.apply_text(dir.path(), &document);
+    let in_new_cell = |words: &str| {
+        until(words, || {
+            let all = facts(&cluster.data, "campaigns")?;
+            hold(all.iter().any(|it| int(it, "cell") == 1 && it.to_string().contains(words)), all)
+        });
+    };
+    in_new_cell("move: arrived");
+    talks(&mut carrier, &called, &mut agent, 0x21).await;
+    in_new_cell("AttemptSettled");
+    ends_with(cluster, &[("connected", "1")], 1);
+}

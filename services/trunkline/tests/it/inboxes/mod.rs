@@ -6,6 +6,7 @@ mod deliveries;
 mod doctor;
 mod mail;
 mod messengers;
+mod moves;
 mod notices;
 #[path = "../../../../../crates/connectors/tests/peers/mod.rs"]
 mod peers;
@@ -60,9 +61,13 @@ impl Centre {
     }
 
     fn run_in(dir: TempDir) -> Self {
+        Self::run_with(dir, None)
+    }
+
+    fn run_with(dir: TempDir, setting: Option<&str>) -> Self {
         let secrets = format!("channels.secret_dir={}", dir.path().join("secrets").display());
         let settings = [secrets.as_str(), "channels.allowed_networks=127.0.0.1/32"];
-        let arguments: Vec<&str> = settings.into_iter().flat_map(|it| ["--set", it]).collect();
+        let arguments: Vec<&str> = settings.into_iter().chain(setting).flat_map(|it| ["--set", it]).collect();
         Self { cluster: Cluster::start(&dir.path().join("data"), &arguments), dir }
     }
 

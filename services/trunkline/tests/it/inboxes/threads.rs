@@ -18,7 +18,7 @@ const MESSAGES: &str = "/v1/companies/cmp_alpha/inboxes/inb_app/messages";
 const ANN: &str = "ann@example.com";
 const VISITOR: (&str, &str) = ("X-Visitor-Token", "the-token-of-one-visitor");
 
-fn start() -> Centre {
+pub(super) fn start() -> Centre {
     let inboxes = [
         "{ id: inb_app, name: App, queue: que_chat, api: {} }".to_owned(),
         "{ id: inb_site, name: Site, queue: que_chat, web_chat: { origins: [\"https://shop.example\"] } }"
@@ -27,18 +27,18 @@ fn start() -> Centre {
     Centre::start(&inboxes, &[])
 }
 
-fn post(gateway: SocketAddr, address: &str, id: &str) -> Result<Value, String> {
+pub(super) fn post(gateway: SocketAddr, address: &str, id: &str) -> Result<Value, String> {
     let body = json!({ "externalId": id, "address": address, "text": id });
     let (status, posted) = ask(gateway, "POST", MESSAGES, OPERATOR_KEY, Some(&body))?;
     hold(status == 200, &posted).map(|()| posted)
 }
 
-fn texts(thread: &Value) -> Vec<&str> {
+pub(super) fn texts(thread: &Value) -> Vec<&str> {
     list(thread, "messages").iter().map(|it| text(&it["content"], "text")).collect()
 }
 
 /// How many customers, cases and messages a search finds.
-fn found(centre: &Centre, query: &str) -> [usize; 3] {
+pub(super) fn found(centre: &Centre, query: &str) -> [usize; 3] {
     let answer = until("a complete index", || {
         let answer =
             centre.cluster.post("/v1/companies/cmp_alpha/threads:search", &json!({ "query": query }))?;

@@ -137,6 +137,30 @@ impl Cluster {
         verify(&data);
     }
 
+    #[track_caller]
+    pub fn raise_cells_to(&self, count: u32) {
+        let added = trunkline(&["topics", "create", "--cells", &count.to_string(), "--data", &self.data()]);
+        assert_eq!(added.status.code(), Some(0), "{:?}", told(&added));
+        self.owns_cells(count);
+    }
+
+    #[track_caller]
+    pub fn owns_cells(&self, count: u32) {
+        let ops = Rest::new(&self.ops().to_string(), "");
+        until("the owner of the added cell", || {
+            let (_, metrics) =
+                now(async || ops.ask("GET", "/metrics", None).await).map_err(|it| it.to_string())?;
+            let owned: Vec<&str> =
+                metrics.lines().filter(|it| it.starts_with("trunkline_host_cells_owned")).collect();
+            hold(
+                owned.contains(
+                    &format!("trunkline_host_cells_owned{{resource=\"routing\"}} {count}").as_str(),
+                ),
+                owned,
+            )
+        });
+    }
+
     pub fn data(&self) -> String {
         self.data.display().to_string()
     }
