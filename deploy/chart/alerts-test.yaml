@@ -374,6 +374,7 @@ tests:
   interval: 15s
   input_series:
   - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_host_companies_awaited{namespace="t", resource="dialler", cell="1"}', values: '0x8 1x32'}
   - {series: 'trunkline_dialler_alarms{namespace="t", cell="0"}', values: '0x16 1x24'}
   - {series: 'trunkline_dialler_over_limit{namespace="t", cell="0"}', values: '0x16 1x24'}
   - {series: 'trunkline_quality_speech_delay{namespace="t", cell="0", stage="transcript"}', values: '3500+15x40'}
@@ -384,6 +385,7 @@ tests:
   - expr: *firing
     eval_time: 8m
     exp_samples:
+    - {labels: '{alertname="TrunklineCompanyMoveUnfinished"}', value: 1}
     - {labels: '{alertname="TrunklineCampaignPausedByAlarm"}', value: 1}
     - {labels: '{alertname="TrunklineCampaignOverAbandonLimit"}', value: 1}
     - {labels: '{alertname="TrunklineSpeechAnalysisBehind"}', value: 1}

@@ -201,6 +201,11 @@ groups:
     for: 15m
     labels: {severity: warning}
     annotations: {summary: "{{ $value }} replies at {{ $labels.pod }} wait to be sent, and none has left"}
+  - alert: TrunklineCompanyMoveUnfinished
+    expr: sum by (namespace, resource, cell) (trunkline_host_companies_awaited) > 0
+    for: 3m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $value }} companies have moved to cell {{ $labels.cell }}, and {{ $labels.resource }} does not serve them yet"}
   - alert: TrunklineCampaignPausedByAlarm
     expr: sum by (namespace) (trunkline_dialler_alarms) > 0
     for: 1m
