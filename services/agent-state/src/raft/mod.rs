@@ -226,15 +226,17 @@ impl Consensus {
     /// The index of the last entry applied and, when it is wanted, the digest of the state at exactly that index, in
     /// hexadecimal; else an empty text.
     pub async fn applied(&self, hashed: bool) -> (u64, String) {
-        let (index, state) = {
-            let view = self.machine.view();
-            let state = hashed.then(|| view.machine.state().clone());
-            (view.last_applied.map_or(0, |log_id| log_id.index), state)
-        };
-        let Some(state) = state else { return (index, String::new()) };
+        let (machine, index_of) =
+            (self.machine.clone(), |it: Option<LogId>| it.map_or(0, |log_id| log_id.index));
+        if !hashed {
+            return (index_of(machine.view().last_applied), String::new());
+        }
         // Hashing walks the whole state and must not block other tasks.
-        let hash = tokio::task::spawn_blocking(move || state.hash().to_string()).await;
-        (index, hash.unwrap_or_default())
+        let hashing = tokio::task::spawn_blocking(move || {
+            let (last_applied, _, state) = machine.copy_state();
+            (index_of(last_applied), state.hash().to_string())
+        });
+        hashing.await.unwrap_or_default()
     }
 
     pub fn feature_level(&self) -> u32 {

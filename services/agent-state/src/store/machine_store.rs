@@ -7,14 +7,14 @@ use std::ops::Deref;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use futures::{Stream, TryStreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::watch;
-use trunkline_agent_state_rules::{DirtyKeys, Machine};
+use trunkline_agent_state_rules::{DirtyKeys, Machine, State};
 use trunkline_runtime::error_chain;
 
 use super::checkpointer::Checkpointer;
@@ -22,6 +22,7 @@ use super::disk::SharedDisk;
 use super::failure::Failure;
 use super::feed::Feed;
 use super::snapshot;
+use super::state_copy::StateCopy;
 use super::state_db::{Meta, StateDb};
 use super::wal::Progress;
 use super::{RaftStoreError, io_error, rows};
@@ -30,6 +31,8 @@ use crate::store::raft_types::{
     Applied, BareSnapshotMeta, Entry, LogId, Proposed, Snapshot, SnapshotData, SnapshotMeta,
     StoredMembership, TypeConfig,
 };
+
+const COPY_PAUSE: Duration = Duration::from_millis(1);
 
 /// The applied state. Cheap to clone; clones share their state.
 #[derive(Clone)]
@@ -121,13 +124,25 @@ impl MachineStore {
         self.0.snapshot_ms.load(Ordering::Relaxed)
     }
 
+    /// The state, with its last entry and its membership. It blocks, but lets entries be applied meanwhile.
+    pub fn copy_state(&self) -> (Option<LogId>, StoredMembership, State) {
+        // Neither a checkpoint nor another replica's snapshot takes the changed keys away meanwhile.
+        let _db = self.0.db();
+        let (mut view, mut copy) = (self.view(), StateCopy::default());
+        let earlier = std::mem::take(&mut view.unkept);
+        while copy.advance(view.machine.state()) {
+            // Without a pause, each waiter would get one turn for each part.
+            MutexGuard::unlocked_fair(&mut view, || std::thread::sleep(COPY_PAUSE));
+        }
+        let state = copy.finish(view.machine.state(), &view.unkept);
+        view.unkept.add(earlier);
+        (view.last_applied, view.membership.clone(), state)
+    }
+
     /// Writes the present state as a snapshot file, durable when this returns.
     pub(super) fn write_snapshot(&self) -> Result<(SnapshotMeta, Vec<u8>), RaftStoreError> {
         let began = Instant::now();
-        let (last_log_id, last_membership, state) = {
-            let view = self.view();
-            (view.last_applied, view.membership.clone(), view.machine.state().clone())
-        };
+        let (last_log_id, last_membership, state) = self.copy_state();
         let bytes = snapshot::encode_state(&state);
         let snapshot_id = snapshot::id(last_log_id, &bytes);
         let meta = SnapshotMeta { last_log_id, last_membership, snapshot_id };

@@ -20,6 +20,7 @@ mod machine_store;
 pub mod raft_types;
 mod rows;
 pub mod snapshot;
+mod state_copy;
 mod state_db;
 pub mod wal;
 
