@@ -1,9 +1,12 @@
 //! A client's copy of all agents' states, kept up to date from `WatchAgents`: all agents once, then the changes.
 
+mod desks;
+
 use tonic::{Status, Streaming};
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
 
+pub use self::desks::DeskStreams;
 use crate::agent_state_client::AgentStateClient;
 
 #[derive(Debug, Default)]

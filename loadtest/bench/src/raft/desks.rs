@@ -15,7 +15,7 @@ use tokio::task::JoinSet;
 use trunkline_agent_state_api::v1 as api;
 use trunkline_loadtest::floor::{Floor, Offer, decided, token};
 use trunkline_rig::{Bar, BenchVerdict, Cluster, DirectoryLock, Failure, Place, clear};
-use trunkline_runtime_host::agent_list::{AgentList, AgentStream};
+use trunkline_runtime_host::agent_list::{AgentList, DeskStreams};
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 use super::etcd::Etcd;
@@ -45,6 +45,7 @@ pub struct Options {
 
 struct Desk {
     client: AgentStateClient,
+    streams: Arc<DeskStreams>,
     session: api::KeepSessionRequest,
     watching: Arc<AtomicBool>,
 }
@@ -62,13 +63,13 @@ impl Desk {
 
     /// Reads the desk's stream for ever, and opens it again after a second, as the portal does.
     fn watch(&self) -> impl Future<Output = ()> + use<> {
-        let (client, watching) = (self.client.clone(), self.watching.clone());
+        let (streams, watching) = (self.streams.clone(), self.watching.clone());
         let agent_ids = vec![self.session.agent_id.clone()];
         let mut request = api::WatchAgentsRequest { agent_ids, ..Default::default() };
         async move {
             loop {
-                if let Ok(mut stream) = AgentStream::open(&client, request.clone()).await {
-                    while let Ok(message) = stream.message().await {
+                if let Ok(mut stream) = streams.watch(request.clone()).await {
+                    while let Some(Ok(message)) = stream.next().await {
                         request.after_index = message.raft_index;
                         watching.store(true, Ordering::Relaxed);
                     }
@@ -105,8 +106,10 @@ async fn cases(
     list.refresh(floor.client()).await.map_err(Failure::new)?;
     for agents in list.listed().agents.chunks(DESKS_PER_CLIENT) {
         let client = floor.other_client();
+        let streams = Arc::new(DeskStreams::new(client.clone()));
         desks.extend(agents.iter().cloned().map(|api::AgentView { agent_id, session_id, .. }| Desk {
             client: client.clone(),
+            streams: streams.clone(),
             watching: Arc::default(),
             session: api::KeepSessionRequest { agent_id, session_id, ..Default::default() },
         }));

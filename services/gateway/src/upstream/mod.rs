@@ -39,6 +39,7 @@ use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{DIRECTORY_ANSWER_BYTES_MAX, MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
 use trunkline_runtime::telemetry;
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::agent_list::DeskStreams;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::audit::AUDITED;
 use trunkline_runtime_host::owner_client::queues::QueueClient;
@@ -78,6 +79,7 @@ pub(crate) struct Upstreams {
     media: MediaNodes,
     channels: MediaNodes,
     agent_state: AgentStateClient,
+    desks: DeskStreams,
     agents: tokio::sync::Mutex<floor::AgentsCopy>,
     directory: SharedState<DirectoryCopy>,
     platform: Platform,
@@ -113,6 +115,7 @@ impl Upstreams {
             services: services.into(),
             media: MediaNodes::new(Identity::Media, agent_state.clone(), deadline),
             channels: MediaNodes::new(Identity::Channels, agent_state.clone(), deadline),
+            desks: DeskStreams::new(agent_state.clone()),
             agent_state,
             agents: tokio::sync::Mutex::default(),
             directory,
@@ -282,13 +285,19 @@ impl Upstreams {
             streaming(channel, request, path.clone(), DynamicCodec::decoding(route.rpc.output()))
         };
         let opened = Box::pin(async {
+            let output = route.rpc.output();
+            if route.rpc.name() == "WatchAgents"
+                && let Some(request) = message.transcode_to().ok().filter(DeskStreams::takes)
+            {
+                let watching = self.desks.watch(request).await?;
+                return Ok(Messages(watching.map(move |answer| dynamic(output.clone(), &answer?)).boxed()));
+            }
             if route.service != Service::Routing {
                 return Ok(Messages(self.ask(route, message, attempt).await?.boxed()));
             }
             let (company_id, after_position) = (text(message, "company_id"), text(message, "after_position"));
             let watching =
                 self.queue_client(traceparent, key)?.watch(WatchQueuesRequest { company_id, after_position });
-            let output = route.rpc.output();
             Ok(Messages(watching.await?.map(move |answer| dynamic(output.clone(), &answer?)).boxed()))
         });
         match deadline::timeout(time_max, opened).await {

@@ -6,10 +6,12 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use common::*;
+use futures::{Stream, StreamExt as _};
 use tonic::{Code, Status, Streaming};
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_runtime::grpc::channel;
+use trunkline_runtime_host::agent_list::DeskStreams;
 
 /// A client's view, maintained from a stream.
 #[derive(Default)]
@@ -51,13 +53,13 @@ impl Board {
     /// Takes messages until the board shows this of an agent.
     async fn until(
         &mut self,
-        stream: &mut Streaming<api::WatchAgentsResponse>,
+        stream: &mut (impl Stream<Item = Result<api::WatchAgentsResponse, Status>> + Unpin),
         agent: &str,
         activity: api::AgentActivity,
     ) {
         let shown = async {
             while self.agents.get(agent) != Some(&activity) {
-                let message = stream.message().await.unwrap().expect("a stream goes on");
+                let message = stream.next().await.expect("a stream goes on").unwrap();
                 self.take(message);
             }
         };
@@ -188,5 +190,30 @@ async fn a_desktop_gets_its_changes_without_waiting_for_a_keep_alive_message() {
         }
     };
     tokio::time::timeout(Duration::from_secs(100), shifts).await.unwrap();
+    group.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn desks_that_share_streams_hear_of_their_own_agents_through_a_change_of_the_leader() {
+    use api::AgentActivity::{NotReady, Ready, SignedOut};
+    let dir = tempfile::tempdir().unwrap();
+    let mut group = Group::start(dir.path(), 1_000).await;
+    group.client.define_roster(roster(1)).await.unwrap();
+    let (streams, mut desks) =
+        (DeskStreams::new(group.client.clone().with_time_max(Duration::from_secs(600))), Vec::new());
+    for agent in ["agt_anna", "agt_ben"].repeat(40) {
+        let request = api::WatchAgentsRequest { agent_ids: vec![agent.to_owned()], ..Default::default() };
+        let (mut desk, mut stream) = (Board::default(), streams.watch(request).await.unwrap());
+        desk.until(&mut stream, agent, SignedOut).await;
+        desks.push((desk, stream, agent));
+    }
+    group.client.sign_in(sign_in("agt_anna")).await.unwrap();
+    group.stop(group.leader().await).await;
+    until("the next leader", async || group.client.sign_in(sign_in("agt_ben")).await.ok()).await;
+    group.client.go_ready(go_ready("agt_anna")).await.unwrap();
+    for (mut desk, mut stream, agent) in desks {
+        desk.until(&mut stream, agent, if agent == "agt_anna" { Ready } else { NotReady }).await;
+        assert_eq!((desk.agents.len(), desk.whole_count), (1, 1));
+    }
     group.stop_all().await;
 }
