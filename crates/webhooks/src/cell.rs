@@ -1,6 +1,6 @@
 //! The webhooks of one cell: follows the directory, and keeps one task for each endpoint in force.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,14 +8,14 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::task::{AbortHandle, JoinSet};
 use trunkline_model::facts::{AgentFact, ContactFact, ThreadFact};
-use trunkline_model::vocabulary::{Cell, LogName, Timestamp, WebhookId};
+use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Timestamp, WebhookId};
 use trunkline_runtime::health::Vital;
 use trunkline_runtime_host::lease::Tenure;
 use trunkline_runtime_host::shared_directory::SharedDirectory;
 use trunkline_runtime_host::sources::Marks;
 use trunkline_webhooks_rules::Endpoints;
 
-use crate::checkpoints::Checkpoints;
+use crate::checkpoints::{Checkpoints, stored_before};
 use crate::endpoint::Endpoint;
 use crate::recoveries::Recoveries;
 use crate::store::StateFile;
@@ -59,17 +59,58 @@ impl CellHost {
         StateFile::new(&self.context, &self.tenure, name)
     }
 
-    /// Whether [`CellHost::marks_before`] answers at once.
+    /// Whether [`CellHost::complete_marks`] answers at once.
     pub fn checkpoints_ready(&self) -> bool {
         self.contacts.ready() && self.threads.ready() && self.agents.ready()
     }
 
     /// Marks in this cell's logs after which all facts from `since` on follow.
-    pub async fn marks_before(&self, since: Timestamp) -> Marks {
+    async fn marks_before(&self, since: Timestamp) -> Marks {
         let mut marks = self.contacts.before(since).await;
         marks.0.extend(self.threads.before(since).await.0);
         marks.0.extend(self.agents.before(since).await.0);
         marks
+    }
+
+    /// Adds the marks that are missing for a company's events from `since` on. Returns the cells to read, this one last.
+    pub async fn complete_marks(
+        &self,
+        company_id: &CompanyId,
+        since: Timestamp,
+        marks: &mut Marks,
+    ) -> Vec<Cell> {
+        let now = self.context.platform.clock.now();
+        let recent = self
+            .definitions
+            .lock()
+            .as_ref()
+            .map(|it| it.cells_since(company_id, since, now))
+            .unwrap_or_default();
+        let earlier: BTreeSet<Cell> =
+            marks.0.keys().map(|it| it.1).filter(|it| !recent.contains(it)).collect();
+        let mut cells: Vec<Cell> =
+            earlier.into_iter().chain(recent.iter().copied()).filter(|it| *it != self.cell).collect();
+        for cell in &cells {
+            for log in EVENT_LOGS {
+                if recent.contains(cell) && !marks.0.contains_key(&(log, *cell)) {
+                    let stored = stored_before(self.checkpoint_file(log, *cell), since).await;
+                    if self.recoveries.check(&stored).is_ok() {
+                        marks.0.extend(stored.0);
+                    }
+                }
+            }
+        }
+        if EVENT_LOGS.iter().any(|log| !marks.0.contains_key(&(*log, self.cell))) {
+            for (partition, mark) in self.marks_before(since).await.0 {
+                marks.0.entry(partition).or_insert(mark);
+            }
+        }
+        cells.push(self.cell);
+        cells
+    }
+
+    fn checkpoint_file(&self, log: LogName, cell: Cell) -> StateFile {
+        self.file(&format!("checkpoints-{log}-{cell}"))
     }
 
     pub async fn run(
@@ -77,7 +118,7 @@ impl CellHost {
         directory: &SharedDirectory<Endpoints>,
     ) -> Result<Infallible, TaskError> {
         let (log, cell) = (&self.context.platform.log, self.cell);
-        let file = |log: LogName| self.file(&format!("checkpoints-{log}-{cell}"));
+        let file = |log| self.checkpoint_file(log, cell);
         tokio::select! {
             biased;
             failed = self.supervise(directory) => failed,

@@ -42,8 +42,7 @@ impl Checkpoints {
     pub async fn before(&self, since: Timestamp) -> Marks {
         let mut series = self.0.subscribe();
         let Ok(known) = series.wait_for(Option::is_some).await else { return Marks::default() };
-        let found = known.iter().flatten().rfind(|(at, _)| *at + SKEW_MAX < since);
-        found.and_then(|(_, marks)| Marks::from_bytes(marks)).unwrap_or_default()
+        marks_before(known.as_deref().unwrap_or_default(), since)
     }
 
     /// Follows a partition, and takes a checkpoint every five minutes of its time.
@@ -88,6 +87,16 @@ impl Checkpoints {
             }
         }
     }
+}
+
+fn marks_before(series: &[(Timestamp, Vec<u8>)], since: Timestamp) -> Marks {
+    let found = series.iter().rfind(|(at, _)| *at + SKEW_MAX < since);
+    found.and_then(|(_, marks)| Marks::from_bytes(marks)).unwrap_or_default()
+}
+
+/// As [`Checkpoints::before`], from the file of another cell's owner. Without it, the partition is read from its start.
+pub(crate) async fn stored_before(file: StateFile, since: Timestamp) -> Marks {
+    marks_before(&file.load::<Series>().await.ok().flatten().unwrap_or_default(), since)
 }
 
 /// Whether marks do not fit the log, as after the restore of a backup.

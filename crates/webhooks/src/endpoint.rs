@@ -144,15 +144,10 @@ impl EndpointTask {
             marks = Marks::from_bytes(&stored.marks).filter(|_| marks_valid).unwrap_or_default();
         }
         self.host.recoveries.check(&marks)?;
-        let mut partitions: BTreeSet<_> = marks.0.keys().copied().collect();
-        partitions.extend(EVENT_LOGS.map(|log| (log, self.host.cell)));
-        if partitions.iter().any(|it| !marks.0.contains_key(it)) {
-            for (partition, mark) in self.host.marks_before(self.since.max(self.read_to - OVERLAP)).await.0 {
-                marks.0.entry(partition).or_insert(mark);
-            }
-        }
+        let cells =
+            self.host.complete_marks(&company_id, self.since.max(self.read_to - OVERLAP), &mut marks).await;
         *self.endpoint.outbox.lock() = Some(stored.map(|it| it.outbox).unwrap_or_default());
-        let partitions = Vec::from_iter(partitions);
+        let partitions = Vec::from_iter(cells.into_iter().flat_map(|cell| EVENT_LOGS.map(|log| (log, cell))));
         let mut sources = Sources::open(&self.host.context.platform.log, &partitions, &marks).await?;
         sources.pace(Pace::Unhurried);
         self.endpoint.blocked.lock().clear();

@@ -1,7 +1,5 @@
 //! The event feed. It reads the logs directly, and its cursor holds the position, so the server keeps nothing about a client.
 
-use std::collections::BTreeSet;
-
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use trunkline_model::facts::{AgentFact, ContactFact, ThreadFact};
@@ -63,14 +61,11 @@ impl Cursor {
     ) -> Result<Page, LogError> {
         let now = host.context.platform.clock.now();
         host.recoveries.check(&self.marks)?;
-        for (partition, mark) in host.marks_before(self.since.max(self.complete_at - OVERLAP)).await.0 {
-            self.marks.0.entry(partition).or_insert(mark);
-        }
-        // The cells that the company has left come first: they have its earlier events.
-        let former: BTreeSet<Cell> =
-            self.marks.0.keys().map(|(_, cell)| *cell).filter(|it| *it != host.cell).collect();
+        let cells = host
+            .complete_marks(company_id, self.since.max(self.complete_at - OVERLAP), &mut self.marks)
+            .await;
         let mut page = Page { events: Vec::new(), more: false };
-        for cell in former.into_iter().chain([host.cell]) {
+        for cell in cells {
             // Each log has its share of a page, so that a busy one cannot starve the others.
             self.read_log::<ThreadFact>(host, cell, company_id, size.div_ceil(2), &mut page).await?;
             self.read_log::<AgentFact>(host, cell, company_id, size - size / 4, &mut page).await?;

@@ -44,6 +44,16 @@ impl Endpoints {
         self.directory.company(company_id, now).map(|it| it.cell)
     }
 
+    /// The cells that a company has been in from `since` on, in the order in which it has last left them.
+    pub fn cells_since(&self, company_id: &CompanyId, since: Timestamp, now: Timestamp) -> Vec<Cell> {
+        let (mut cells, later) = (Vec::new(), self.changes.range(since.min(now)..=now).copied());
+        for cell in [since].into_iter().chain(later).filter_map(|at| self.cell_of(company_id, at)) {
+            cells.retain(|it| *it != cell);
+            cells.push(cell);
+        }
+        cells
+    }
+
     pub fn all(&self, now: Timestamp) -> impl Iterator<Item = (Cell, DefinedEndpoint)> {
         let agents_hidden = self.directory.operator(now).is_some_and(|it| it.agents_unnamed);
         self.directory.companies(now).flat_map(move |company| {

@@ -112,6 +112,17 @@ fn threads_and_cases_pass_through_three_cells_and_no_message_is_lost_or_doubled(
     );
     assert_eq!(centre.streams_with("contacts", "ContactMessageAdded").unwrap().len(), sent.len() + 2);
     assert_eq!(list(&centre.cluster.get("/v1/companies/cmp_alpha/cases").unwrap(), "cases").len(), 2);
+    let (mut page, mut events) = (json!({ "more": true, "cursor": "" }), String::new());
+    while page["more"] == true {
+        page = until("the feed", || {
+            centre.cluster.get(&format!("/v1/companies/cmp_alpha/events?after={}", text(&page, "cursor")))
+        });
+        events += &page["events"].to_string();
+    }
+    assert_eq!(
+        ["message.received", "case.changed"].map(|it| events.matches(it).count()),
+        [sent.len() + 1, 2]
+    );
     assert_eq!(found(&centre, "replace"), [0, 0, 1]);
     assert_eq!(ask(gateway, "GET", &status_page, "", None).unwrap().0, 200);
 
