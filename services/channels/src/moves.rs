@@ -10,13 +10,11 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, LogName, Millis, Timesta
 use trunkline_runtime_host::cell_host::moves::MovingService;
 
 use crate::context::Context;
-use crate::port::Port;
+use crate::port::{Port, SENDING_WAIT_MAX};
 use crate::{erasure, recovery};
 
 /// The most contacts that one record ends.
 const INTERRUPTED_COUNT_MAX: usize = 100;
-/// How long the answers of providers are awaited. The new cell treats a message without one as after a failover.
-const SENDING_WAIT_MAX: Millis = Millis::from_secs(30);
 
 impl MovingService for Context {
     const FOLLOWED_FOR: Millis = Millis::ZERO;

@@ -9,7 +9,7 @@ use tokio::sync::{RwLock, watch};
 use tonic::{Request, Status};
 use trunkline_channels_rules::{Decision, Index, Rejection};
 use trunkline_model::facts::Inbox;
-use trunkline_model::vocabulary::{CompanyId, Epoch, InboxId};
+use trunkline_model::vocabulary::{CompanyId, Epoch, InboxId, Millis};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::cell_host::{CellPort, RequestError};
 use trunkline_runtime_host::platform::Platform;
@@ -18,6 +18,9 @@ use crate::content::{ContentError, ContentStore};
 use crate::context::Context;
 use crate::search::IndexQueue;
 use crate::watchers::Watchers;
+
+/// How long a move awaits the answers of providers. The new cell treats a message without one as after a failover.
+pub(crate) const SENDING_WAIT_MAX: Millis = Millis::from_secs(30);
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PortError {
@@ -217,10 +220,14 @@ impl Port {
         running.unwrap_or_default()
     }
 
-    /// While the result lives, a company that moves waits in this cell. `None` once its move is due.
+    /// While the result lives, a company that moves waits in this cell. `None` from shortly before its move.
     pub fn begin_sending(&self, company_id: &CompanyId) -> Option<Arc<()>> {
         let guard = Arc::clone(self.shared.sending.lock().entry(company_id.clone()).or_default());
-        self.check_served(company_id).ok().map(|()| guard)
+        self.moves(|it| {
+            it.serves(company_id) && it.directory.is_in_cell(company_id, it.cell, it.now + SENDING_WAIT_MAX)
+        })
+        .ok()?
+        .then_some(guard)
     }
 
     pub fn is_sending(&self, company_id: &CompanyId) -> bool {
