@@ -79,6 +79,7 @@ pub(crate) fn refuse(name: &str, problems: &[PlacedProblem]) -> Failure {
 pub(crate) fn place(name: &str, it: &PlacedProblem) -> String {
     let name = it.file_name(name);
     match (it.line_number, it.column_number) {
+        (0, _) if name.is_empty() => it.reason.clone(),
         (0, _) => format!("{name}: {}", it.reason),
         (line, 0) => format!("{name}:{line}: {}", it.reason),
         (line, column) => format!("{name}:{line}:{column}: {}", it.reason),
