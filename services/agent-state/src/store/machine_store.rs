@@ -47,6 +47,8 @@ struct Owned {
 struct MachineStoreInner {
     view: Mutex<View>,
     db: Mutex<StateDb>,
+    /// Held while the state is copied, before the view.
+    copying: Mutex<()>,
     /// The size of the database on disk, in bytes, as last measured.
     state_bytes: AtomicU64,
     /// How long the last snapshot took to be written, in ms; zero before the first.
@@ -69,6 +71,8 @@ pub struct View {
     pub feed: Feed,
     /// The keys that changed since the last checkpoint.
     pub(super) unkept: DirtyKeys,
+    /// Those that changed during the present [`MachineStore::copy_state`]. Without them it begins again.
+    pub(super) uncopied: Option<DirtyKeys>,
 }
 
 impl MachineStore {
@@ -88,6 +92,7 @@ impl MachineStore {
         let shared = Arc::new(MachineStoreInner {
             view,
             db,
+            copying: Mutex::default(),
             state_bytes,
             snapshot_ms,
             disk,
@@ -126,16 +131,18 @@ impl MachineStore {
 
     /// The state, with its last entry and its membership. It blocks, but lets entries be applied meanwhile.
     pub fn copy_state(&self) -> (Option<LogId>, StoredMembership, State) {
-        // Neither a checkpoint nor another replica's snapshot takes the changed keys away meanwhile.
-        let _db = self.0.db();
+        let _copying = self.0.copying.lock();
         let (mut view, mut copy) = (self.view(), StateCopy::default());
-        let earlier = std::mem::take(&mut view.unkept);
+        view.uncopied = Some(DirtyKeys::default());
         while copy.advance(view.machine.state()) {
             // Without a pause, each waiter would get one turn for each part.
             MutexGuard::unlocked_fair(&mut view, || std::thread::sleep(COPY_PAUSE));
+            if view.uncopied.is_none() {
+                (copy, view.uncopied) = (StateCopy::default(), Some(DirtyKeys::default()));
+            }
         }
-        let state = copy.finish(view.machine.state(), &view.unkept);
-        view.unkept.add(earlier);
+        let changed = view.uncopied.take().unwrap_or_default();
+        let state = copy.finish(view.machine.state(), &changed);
         (view.last_applied, view.membership.clone(), state)
     }
 
@@ -253,6 +260,9 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
             // The refused commands of a removed agent earlier are no news.
             let listed = |it: &&_| touched.roster || machine.state().roster.agents.contains_key(*it);
             feed.note(index, touched.seen.iter().filter(listed).cloned());
+            if let Some(uncopied) = &mut view.uncopied {
+                uncopied.add(touched.clone());
+            }
             view.unkept.add(touched);
             index
         };
@@ -284,7 +294,7 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
         let mut db = self.0.db();
         let mut view = self.view();
         db.replace(&state, &stored).map_err(|error| self.fail(error))?;
-        view.unkept = DirtyKeys::default();
+        (view.unkept, view.uncopied) = (DirtyKeys::default(), None);
         view.machine = Machine::from_state(state);
         view.last_applied = stored.last_applied;
         view.membership = stored.membership;

@@ -189,6 +189,7 @@ impl Store {
             last_applied: meta.last_applied,
             membership: meta.membership,
             feed: Feed::beginning_at(meta.last_applied.map_or(0, |log_id| log_id.index)),
+            uncopied: None,
             unkept,
         };
         let failure = wal.failure().clone();
