@@ -154,7 +154,7 @@ impl<S: CellService> CellPort<S> {
     /// The worker that passes each entry of the service to `apply`, with whether it is this cell's, until all have succeeded. It has nothing to do without a recovery
     /// that lost records, or if the log proves that an earlier owner was `done`.
     ///
-    /// A damaged entry may name any person of the cell. So the others are applied, and the cell waits until an operator has repaired
+    /// A damaged entry may name any person, also of a company whose move was lost. So the others are applied, and the cell waits until an operator has repaired
     /// it or set it aside.
     pub async fn apply_journal<E, F>(&self, done: bool, apply: impl Fn(E, bool) -> F)
     where
@@ -179,7 +179,7 @@ impl<S: CellService> CellPort<S> {
                     };
                     match result {
                         Err(status) if status.code() == Code::InvalidArgument => {
-                            damaged = damaged.or(own.then_some(name))
+                            damaged = damaged.or(Some(name))
                         }
                         Err(status) => return Err(status),
                         Ok(()) => {
