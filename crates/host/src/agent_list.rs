@@ -77,6 +77,16 @@ impl AgentStream {
         Box::pin(client.open_stream(request.stale_ok, attempt)).await.map(Self)
     }
 
+    /// Without waiting for a turn: a group of desks gets no changes meanwhile.
+    async fn open_at_once(
+        client: &AgentStateClient,
+        request: api::WatchAgentsRequest,
+    ) -> Result<Self, Status> {
+        let attempt =
+            |voter, _| async { AgentStateServiceClient::new(voter).watch_agents(request.clone()).await };
+        Box::pin(client.follow(attempt)).await.map(Self)
+    }
+
     /// The next message. The stream has no regular end.
     pub async fn message(&mut self) -> Result<api::WatchAgentsResponse, Status> {
         self.0.message().await?.ok_or_else(|| Status::unavailable("the voter ended the stream"))

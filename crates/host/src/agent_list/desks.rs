@@ -90,7 +90,7 @@ async fn serve(client: AgentStateClient, mut joining: mpsc::UnboundedReceiver<De
         while !group.desks.is_empty() {
             group.desks.extend(std::iter::from_fn(|| joining.try_recv().ok()));
             let opened_at = Instant::now();
-            let failure = match AgentStream::open(&client, group.request()).await {
+            let failure = match AgentStream::open_at_once(&client, group.request()).await {
                 Ok(stream) => {
                     let Err(status) = group.relay(stream, &mut joining).await else { continue };
                     failure_count =
@@ -159,7 +159,7 @@ impl DeskGroup {
         self.desks.retain_mut(|desk| {
             // After a recovery the indexes begin again, and they never fall within a stream. A new leader only needs a moment.
             if message.raft_index < desk.index {
-                return !message.whole;
+                return !message.whole && !to_all;
             }
             let new = std::mem::replace(&mut desk.index, message.raft_index) < message.raft_index;
             let agents: Vec<_> =
