@@ -230,7 +230,7 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
         S: Stream<Item = Result<EntryResponder<TypeConfig>, io::Error>> + Unpin + OptionalSend,
     {
         let entries: Vec<_> = entries.try_collect().await?;
-        let mut answers = Vec::with_capacity(entries.len());
+        let (mut answers, mut unreadable) = (Vec::with_capacity(entries.len()), None);
         let index = {
             let mut view = self.view();
             for (entry, responder) in entries {
@@ -240,9 +240,13 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
                     EntryPayload::Blank => {}
                     EntryPayload::Normal(Proposed(batch)) => {
                         // An unreadable entry must stop this replica: skipping it would make the replicas diverge.
-                        let commands = convert::commands(&batch).map_err(|source| {
-                            self.fail(RaftStoreError::Entry { index: log_id.index, source })
-                        })?;
+                        let commands = match convert::commands(&batch) {
+                            Ok(commands) => commands,
+                            Err(source) => {
+                                unreadable = Some(RaftStoreError::Entry { index: log_id.index, source });
+                                break;
+                            }
+                        };
                         for command in commands {
                             replies.push(view.machine.apply(log_id.index, log_id.leader_id.term, command));
                         }
@@ -266,6 +270,10 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
             view.unkept.add(touched);
             index
         };
+        // Only now: a last checkpoint must have the rows of the entries before it.
+        if let Some(error) = unreadable {
+            return Err(self.fail(error));
+        }
         self.0.applied.send_replace(index);
         // A majority has the entries on disk, so they survive any failure here.
         for (responder, answer) in answers {
