@@ -8,7 +8,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::task::{AbortHandle, JoinSet};
 use trunkline_model::facts::{AgentFact, ContactFact, ThreadFact};
-use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Timestamp, WebhookId};
+use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Millis, Timestamp, WebhookId};
 use trunkline_runtime::health::Vital;
 use trunkline_runtime_host::lease::Tenure;
 use trunkline_runtime_host::shared_directory::SharedDirectory;
@@ -23,6 +23,9 @@ use crate::{Context, TaskError};
 
 /// How often the definitions are looked at without a new fact: a scheduled revision takes effect silently.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// For so long after a move, a call may go on in the former cell.
+const CALL_TIME_MAX: Millis = Millis::from_secs(12 * 3_600);
 
 pub(crate) const EVENT_LOGS: [LogName; 3] = [LogName::Contacts, LogName::Threads, LogName::Agents];
 
@@ -61,7 +64,10 @@ impl CellHost {
 
     /// Whether [`CellHost::complete_marks`] answers at once.
     pub fn checkpoints_ready(&self) -> bool {
-        self.contacts.ready() && self.threads.ready() && self.agents.ready()
+        self.definitions.lock().is_some()
+            && self.contacts.ready()
+            && self.threads.ready()
+            && self.agents.ready()
     }
 
     /// Marks in this cell's logs after which all facts from `since` on follow.
@@ -84,7 +90,7 @@ impl CellHost {
             .definitions
             .lock()
             .as_ref()
-            .map(|it| it.cells_since(company_id, since, now))
+            .map(|it| it.cells_since(company_id, since - CALL_TIME_MAX, now))
             .unwrap_or_default();
         let earlier: BTreeSet<Cell> =
             marks.0.keys().map(|it| it.1).filter(|it| !recent.contains(it)).collect();
