@@ -89,11 +89,11 @@ fn threads_and_cases_pass_through_three_cells_and_no_message_is_lost_or_doubled(
         hold(centre.cluster.agents()?["agt_1"] == "signed_out", "signed in")
     });
     centre.go_to_work();
-    centre.reply(&thread, json!({ "commandId": "reply-1", "text": "We replace it" })).unwrap();
+    until("the reply", || centre.reply(&thread, json!({ "commandId": "reply-1", "text": "We replace it" })));
     let of_ben = centre.thread_with("line 0");
     assert_eq!(int(&open_case(&centre, &of_ben), "case_number"), 2);
 
-    // The second move begins before the first has ended, and the process dies during both.
+    // Neither the second move nor the kill waits for the move before.
     centre.move_to(2);
     centre.move_to(0);
     let centre = centre.restart(|| {});
@@ -111,7 +111,10 @@ fn threads_and_cases_pass_through_three_cells_and_no_message_is_lost_or_doubled(
         [vec!["my lamp is broken", "We replace it"], sent.iter().map(String::as_str).collect()]
     );
     assert_eq!(centre.streams_with("contacts", "ContactMessageAdded").unwrap().len(), sent.len() + 2);
-    assert_eq!(list(&centre.cluster.get("/v1/companies/cmp_alpha/cases").unwrap(), "cases").len(), 2);
+    assert_eq!(
+        list(&until("the cases", || centre.cluster.get("/v1/companies/cmp_alpha/cases")), "cases").len(),
+        2
+    );
     let (mut page, mut events) = (json!({ "more": true, "cursor": "" }), String::new());
     while page["more"] == true {
         page = until("the feed", || {
