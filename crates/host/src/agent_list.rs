@@ -77,13 +77,13 @@ impl AgentStream {
         Box::pin(client.open_stream(request.stale_ok, attempt)).await.map(Self)
     }
 
-    /// Without waiting for a turn: a group of desks gets no changes meanwhile.
-    async fn open_at_once(
+    async fn open_for_group(
         client: &AgentStateClient,
         request: api::WatchAgentsRequest,
     ) -> Result<Self, Status> {
         let attempt =
             |voter, _| async { AgentStateServiceClient::new(voter).watch_agents(request.clone()).await };
+        let _turn = client.group_turn().await?;
         Box::pin(client.follow(attempt)).await.map(Self)
     }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::{Mutex, MutexGuard};
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, SemaphorePermit};
 use tonic::transport::Channel;
 use tonic::{Code, Request, Response, Status};
 use trunkline_agent_state_api::v1 as api;
@@ -37,6 +37,12 @@ const SEARCH_POLL: Duration = Duration::from_millis(50);
 /// How many streams a client opens at once. A change of leader ends every desk's stream. If all were opened again together, their
 /// attempts would delay Raft's heartbeats and cause the next election.
 const OPENING_COUNT_MAX: usize = 16;
+const GROUP_OPENING_COUNT_MAX: usize = 4;
+/// How many heartbeats a client sends at once: usually, and for [`SLOW_START_LASTS`] after an attempt has failed. Those of 100,000
+/// desks pile up by 2,200 a second during an election. Their retries would delay the votes, and their burst would depose the winner.
+const HEARTBEAT_COUNT_MAX: u32 = 256;
+const SLOW_START_COUNT_MAX: u32 = 4;
+const SLOW_START_LASTS: Duration = Duration::from_secs(5);
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(25), Duration::from_millis(400));
 
 /// Sends requests to the current leader. Cheap to clone; clones share connections.
@@ -57,6 +63,9 @@ struct AgentStateClientInner {
     openings: Semaphore,
     /// Streams that any voter may serve do not wait behind those that need a leader.
     stale_openings: Semaphore,
+    /// Nor does a group of desks wait behind single ones, because it gets no changes meanwhile.
+    group_openings: Semaphore,
+    heartbeats: Semaphore,
 }
 
 #[derive(Default)]
@@ -68,6 +77,7 @@ struct LeaderCache {
     channels: BTreeMap<String, UnaryChannel>,
     /// No search for the leader begins before this, however many calls wait.
     next_search: Option<Deadline>,
+    slow_start_end: Option<Deadline>,
 }
 
 impl LeaderCache {
@@ -153,8 +163,6 @@ macro_rules! calls {
 }
 calls! {
     sign_in(SignInRequest) -> SignInResponse;
-    /// The heartbeat of the session's desktop.
-    keep_session(KeepSessionRequest) -> KeepSessionResponse;
     sign_out(SignOutRequest) -> SignOutResponse;
     go_ready(GoReadyRequest) -> GoReadyResponse;
     go_not_ready(GoNotReadyRequest) -> GoNotReadyResponse;
@@ -198,6 +206,8 @@ impl AgentStateClient {
             known: Mutex::default(),
             openings: Semaphore::new(OPENING_COUNT_MAX),
             stale_openings: Semaphore::new(OPENING_COUNT_MAX),
+            group_openings: Semaphore::new(GROUP_OPENING_COUNT_MAX),
+            heartbeats: Semaphore::new(HEARTBEAT_COUNT_MAX as usize),
         };
         Self { shared: Arc::new(shared), time_max: CALL_TIME_MAX, traceparent: String::new() }
     }
@@ -254,9 +264,38 @@ impl AgentStateClient {
         F: Future<Output = Result<Response<A>, Status>>,
     {
         let openings = if stale_ok { &self.shared.stale_openings } else { &self.shared.openings };
-        let turn = deadline::timeout(self.time_max, openings.acquire()).await;
-        let _turn = turn.map_err(|_| Status::unavailable("agent-state did not answer in time"))?;
+        let _turn = self.turn(openings, 1).await?;
         self.follow(attempt).await
+    }
+
+    /// The heartbeat of the session's desktop.
+    pub async fn keep_session(
+        &self,
+        request: api::KeepSessionRequest,
+    ) -> Result<api::KeepSessionResponse, Status> {
+        let _turn = self.heartbeat_turn().await?;
+        self.call(request, |mut voter, request| async move { voter.keep_session(request).await }).await
+    }
+
+    /// The permit to send the heartbeat of a desk.
+    ///
+    /// # Errors
+    /// UNAVAILABLE after the time of a call.
+    pub async fn heartbeat_turn(&self) -> Result<SemaphorePermit<'_>, Status> {
+        let slow = self.known().slow_start_end.is_some_and(|it| !it.passed());
+        let weight = if slow { HEARTBEAT_COUNT_MAX / SLOW_START_COUNT_MAX } else { 1 };
+        self.turn(&self.shared.heartbeats, weight).await
+    }
+
+    pub(crate) async fn group_turn(&self) -> Result<SemaphorePermit<'_>, Status> {
+        self.turn(&self.shared.group_openings, 1).await
+    }
+
+    async fn turn<'a>(&self, permits: &'a Semaphore, weight: u32) -> Result<SemaphorePermit<'a>, Status> {
+        let turn = deadline::timeout(self.time_max, permits.acquire_many(weight)).await;
+        turn.ok()
+            .and_then(Result::ok)
+            .ok_or_else(|| Status::unavailable("agent-state did not answer in time"))
     }
 
     async fn ask_leader<A, F>(&self, attempt: impl Fn(UnaryChannel, Duration) -> F) -> Result<A, Status>
@@ -302,6 +341,9 @@ impl AgentStateClient {
                     false
                 }
             };
+            if !followed {
+                self.known().slow_start_end = Some(Deadline::after(SLOW_START_LASTS));
+            }
             // A leader that was just named is asked after the shortest pause, other voters with a growing backoff. An overloaded
             // leader is asked when it says, but no sooner than the others.
             let pause = backoff.next_pause();

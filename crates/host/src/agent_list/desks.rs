@@ -90,7 +90,7 @@ async fn serve(client: AgentStateClient, mut joining: mpsc::UnboundedReceiver<De
         while !group.desks.is_empty() {
             group.desks.extend(std::iter::from_fn(|| joining.try_recv().ok()));
             let opened_at = Instant::now();
-            let failure = match AgentStream::open_at_once(&client, group.request()).await {
+            let failure = match AgentStream::open_for_group(&client, group.request()).await {
                 Ok(stream) => {
                     let Err(status) = group.relay(stream, &mut joining).await else { continue };
                     failure_count =

@@ -180,6 +180,10 @@ impl Upstreams {
                 let stale_ok = message.get_field_by_name("stale_ok").and_then(|it| it.as_bool());
                 return self.agent_state.open_stream(stale_ok == Some(true), attempt).await;
             }
+            let _turn = match route.rpc.name() {
+                "KeepSession" => Some(self.agent_state.heartbeat_turn().await?),
+                _ => None,
+            };
             return self.agent_state.follow(attempt).await;
         }
         let owners = self.owners(route.service)?;
