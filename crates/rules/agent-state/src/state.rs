@@ -111,8 +111,12 @@ impl DirtyKeys {
     }
 
     pub fn add(&mut self, later: Self) {
-        let Self { roster, agents, seen, leases, answers, outbox } = later;
+        let Self { roster, mut agents, seen, leases, answers, outbox } = later;
         self.roster |= roster;
+        // An election changes all of them.
+        if agents.len() > self.agents.len() {
+            std::mem::swap(&mut agents, &mut self.agents);
+        }
         self.agents.extend(agents);
         self.seen.extend(seen);
         self.leases.extend(leases);

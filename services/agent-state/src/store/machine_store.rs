@@ -2,6 +2,7 @@
 //!
 //! Code that needs both the database and the view locks the database first.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::ops::Deref;
 use std::path::PathBuf;
@@ -15,6 +16,7 @@ use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::watch;
 use trunkline_agent_state_rules::{DirtyKeys, Machine, State};
+use trunkline_model::vocabulary::AgentId;
 use trunkline_runtime::error_chain;
 
 use super::checkpointer::Checkpointer;
@@ -22,7 +24,7 @@ use super::disk::SharedDisk;
 use super::failure::Failure;
 use super::feed::Feed;
 use super::snapshot;
-use super::state_copy::StateCopy;
+use super::state_copy::{PART_LEN, StateCopy};
 use super::state_db::{Meta, StateDb};
 use super::wal::Progress;
 use super::{RaftStoreError, io_error, rows};
@@ -33,6 +35,10 @@ use crate::store::raft_types::{
 };
 
 const COPY_PAUSE: Duration = Duration::from_millis(1);
+/// More changed agents than this are not copied or encoded under one lock. An election changes every agent at a desk.
+const BULK_COUNT: usize = 16 * PART_LEN;
+/// How often they are gone through in parts. That ends the work also while agents change faster than it proceeds.
+const PASS_COUNT_MAX: usize = 3;
 
 /// The applied state. Cheap to clone; clones share their state.
 #[derive(Clone)]
@@ -132,18 +138,19 @@ impl MachineStore {
     /// The state, with its last entry and its membership. It blocks, but lets entries be applied meanwhile.
     pub fn copy_state(&self) -> (Option<LogId>, StoredMembership, State) {
         let _copying = self.0.copying.lock();
-        let (mut view, mut copy) = (self.view(), StateCopy::default());
-        view.uncopied = Some(DirtyKeys::default());
-        while copy.advance(view.machine.state()) {
-            // Without a pause, each waiter would get one turn for each part.
-            MutexGuard::unlocked_fair(&mut view, || std::thread::sleep(COPY_PAUSE));
-            if view.uncopied.is_none() {
-                (copy, view.uncopied) = (StateCopy::default(), Some(DirtyKeys::default()));
+        let mut view = self.view();
+        loop {
+            let mut copy = StateCopy::default();
+            view.uncopied = Some(DirtyKeys::default());
+            while view.uncopied.is_some() && copy.advance(view.machine.state()) {
+                let_entries_pass(&mut view);
+            }
+            drain_bulk(&mut view, |it| it.uncopied.as_mut(), |state, agent_id| copy.refresh(state, agent_id));
+            if let Some(changed) = view.uncopied.take() {
+                let state = copy.finish(view.machine.state(), &changed);
+                return (view.last_applied, view.membership.clone(), state);
             }
         }
-        let changed = view.uncopied.take().unwrap_or_default();
-        let state = copy.finish(view.machine.state(), &changed);
-        (view.last_applied, view.membership.clone(), state)
     }
 
     /// Writes the present state as a snapshot file, durable when this returns.
@@ -195,17 +202,45 @@ impl MachineStoreInner {
 
     /// Brings the database up to the applied state.
     fn keep(&self) -> Result<(), RaftStoreError> {
-        let mut db = self.db();
-        let (changes, meta) = {
+        let (mut db, mut changes) = (self.db(), BTreeMap::new());
+        let (latest, meta) = {
             let mut view = self.view();
+            drain_bulk(
+                &mut view,
+                |it| Some(&mut it.unkept),
+                |state, agent_id| changes.extend([rows::agent(state, agent_id)]),
+            );
             let unkept = std::mem::take(&mut view.unkept);
             let meta = Meta { last_applied: view.last_applied, membership: view.membership.clone() };
             (rows::changes(view.machine.state(), &unkept), meta)
         };
+        changes.extend(latest);
         // Wait for the log first: this replica's disk may lag behind the majority, and a state that is ahead of the log looks
         // like a lost log. A failed log ends the replica and reports its own error.
         if self.log.wait(self.log.taken()) { db.write(changes, &meta) } else { Ok(()) }
     }
+}
+
+/// Takes a bulk of changed agents out of `dirty`, and visits them in parts. Those that change meanwhile are in `dirty` again.
+fn drain_bulk(
+    view: &mut MutexGuard<'_, View>,
+    dirty: fn(&mut View) -> Option<&mut DirtyKeys>,
+    mut visit: impl FnMut(&State, &AgentId),
+) {
+    for _ in 0..PASS_COUNT_MAX {
+        let Some(keys) = dirty(view).filter(|it| it.agents.len() > BULK_COUNT) else { return };
+        for (nth, agent_id) in std::mem::take(&mut keys.agents).into_iter().enumerate() {
+            if nth % PART_LEN == 0 {
+                let_entries_pass(view);
+            }
+            visit(view.machine.state(), &agent_id);
+        }
+    }
+}
+
+/// Without a pause, each waiter would get one turn for each part.
+fn let_entries_pass(view: &mut MutexGuard<'_, View>) {
+    MutexGuard::unlocked_fair(view, || std::thread::sleep(COPY_PAUSE));
 }
 
 impl Deref for Owned {

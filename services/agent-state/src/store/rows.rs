@@ -89,9 +89,7 @@ pub fn changes(state: &State, touched: &DirtyKeys) -> Vec<(Vec<u8>, Option<Vec<u
     if touched.roster {
         rows.push((vec![ROSTER], Some(codec::encode(&state.roster))));
     }
-    for id in &touched.agents {
-        rows.push((key(AGENT, id.as_str().as_bytes()), state.agents.get(id).map(codec::encode_agent)));
-    }
+    rows.extend(touched.agents.iter().map(|id| agent(state, id)));
     for resource in &touched.leases {
         rows.push((key(LEASE, resource.as_bytes()), state.leases.get(resource).map(codec::encode)));
     }
@@ -104,6 +102,10 @@ pub fn changes(state: &State, touched: &DirtyKeys) -> Vec<(Vec<u8>, Option<Vec<u
         rows.push((key(OUTBOX, &name), state.outbox.get(place).map(codec::encode)));
     }
     rows
+}
+
+pub fn agent(state: &State, id: &AgentId) -> (Vec<u8>, Option<Vec<u8>>) {
+    (key(AGENT, id.as_str().as_bytes()), state.agents.get(id).map(codec::encode_agent))
 }
 
 /// The state that rows make up.

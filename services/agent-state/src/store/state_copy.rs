@@ -6,9 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
 use trunkline_agent_state_rules::{DirtyKeys, Roster, State};
+use trunkline_model::vocabulary::AgentId;
 
 /// The entries of each table that one step copies.
-const PART_LEN: usize = 256;
+pub(super) const PART_LEN: usize = 256;
 
 #[derive(Default)]
 pub(super) struct StateCopy(State);
@@ -24,7 +25,12 @@ impl StateCopy {
             | copy_part(&state.outbox, &mut copy.outbox)
     }
 
-    /// `changed` has the keys that have changed since the first step.
+    /// Copies a changed agent again, after the last step.
+    pub fn refresh(&mut self, state: &State, agent_id: &AgentId) {
+        update(&mut self.0.agents, &state.agents, agent_id);
+    }
+
+    /// `changed` has the keys that have changed since they were copied.
     pub fn finish(self, state: &State, changed: &DirtyKeys) -> State {
         let State { roster: Roster { agents: cells, channels, .. }, agents, answers, outbox, .. } = self.0;
         let Roster { revision, queues, reasons, .. } = &state.roster;
@@ -62,13 +68,15 @@ fn updated<K: Ord + Clone, V: Clone>(
     table: &BTreeMap<K, V>,
     changed: &BTreeSet<K>,
 ) -> BTreeMap<K, V> {
-    for key in changed {
-        match table.get(key) {
-            Some(value) => copy.insert(key.clone(), value.clone()),
-            None => copy.remove(key),
-        };
-    }
+    changed.iter().for_each(|key| update(&mut copy, table, key));
     copy
+}
+
+fn update<K: Ord + Clone, V: Clone>(copy: &mut BTreeMap<K, V>, table: &BTreeMap<K, V>, key: &K) {
+    match table.get(key) {
+        Some(value) => copy.insert(key.clone(), value.clone()),
+        None => copy.remove(key),
+    };
 }
 
 #[cfg(test)]

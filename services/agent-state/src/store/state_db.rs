@@ -17,6 +17,8 @@ use super::{RaftStoreError, io_error};
 use crate::store::raft_types::{LogId, StoredMembership, to_json};
 
 const META: &[u8] = b"meta";
+/// The meta row while rows are written one by one. Earlier releases take it for damage, and rebuild the state too.
+const UNFINISHED: &[u8] = b"unfinished";
 /// The disk space that the database may use regardless of the state's size, in bytes.
 const BYTES_FLOOR: u64 = 32 << 20;
 /// The disk space that it may use per byte of state.
@@ -26,6 +28,11 @@ const AMPLIFICATION_MAX: u64 = 16;
 /// fills, and frees a batch's copies only after its end. They leave holes in the heap, which cost a rebuilt replica 30 MiB until
 /// its next start.
 const FIRST_BATCH_LEN_MAX: usize = 256;
+/// The same for any other database, counting the rows that stay. sled applies a batch in random order, so that a large one reads each page many times.
+const BATCH_LEN_MAX: usize = 16_384;
+
+/// Rows by their keys; `None` removes one.
+type Changes = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 
 /// How long to wait for a lock that another process holds.
 pub(super) const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
@@ -64,6 +71,11 @@ impl StateDb {
             }
             Err(_) => return Err(damaged("sled could not recover it".to_owned())),
         };
+        if db.get(META).is_ok_and(|meta| meta.is_some_and(|it| it == UNFINISHED)) {
+            drop(db);
+            std::fs::remove_dir_all(dir).map_err(io_error("remove", dir))?;
+            return Self::open(dir);
+        }
         let mut state_db = Self { db, dir: dir.to_owned(), sum: 0, count: 0 };
         let mut rows = Vec::new();
         for row in state_db.db.iter() {
@@ -132,15 +144,11 @@ impl StateDb {
         Ok(Some((Meta { last_applied: stored.last_applied, membership }, state)))
     }
 
-    /// Writes what changed, in one batch; `None` removes a row.
+    /// Writes what changed. After a crash, the database has all of it, has none of it, or opens empty.
     ///
     /// # Errors
     /// When sled fails. The caller stops; the next start rebuilds.
-    pub fn write(
-        &mut self,
-        changes: Vec<(Vec<u8>, Option<Vec<u8>>)>,
-        meta: &Meta,
-    ) -> Result<(), RaftStoreError> {
+    pub fn write(&mut self, changes: Changes, meta: &Meta) -> Result<(), RaftStoreError> {
         self.try_write(changes, meta).map_err(|error| self.failed(error))
     }
 
@@ -149,10 +157,13 @@ impl StateDb {
         refusal("write state database", &path, &source).unwrap_or(RaftStoreError::State { path, source })
     }
 
-    fn try_write(&mut self, changes: Vec<(Vec<u8>, Option<Vec<u8>>)>, meta: &Meta) -> sled::Result<()> {
+    fn try_write(&mut self, changes: Changes, meta: &Meta) -> sled::Result<()> {
         let mut batch = sled::Batch::default();
-        // A crash in between leaves rows without meta, and the state is rebuilt as it was this time.
-        let one_by_one = self.count == 0 && changes.len() > FIRST_BATCH_LEN_MAX;
+        let len_max = if self.count == 0 { FIRST_BATCH_LEN_MAX } else { BATCH_LEN_MAX };
+        let one_by_one = changes.values().flatten().count() > len_max;
+        if one_by_one {
+            self.db.insert(META, UNFINISHED)?;
+        }
         for (key, value) in changes {
             let before = self.db.get(&key)?;
             if let Some(crc) = before.as_ref().and_then(|before| row_crc(before).ok()) {
@@ -183,18 +194,16 @@ impl StateDb {
         self.db.apply_batch(batch)
     }
 
-    /// Replaces everything, in one batch.
+    /// Replaces everything.
     pub fn replace(&mut self, state: &State, meta: &Meta) -> Result<(), RaftStoreError> {
-        let fresh: BTreeMap<_, _> = rows::rows(state).into_iter().collect();
-        let mut changes = Vec::new();
+        let mut changes: Changes =
+            rows::rows(state).into_iter().map(|(key, value)| (key, Some(value))).collect();
         for key in self.db.iter().keys() {
             let key = key.map_err(|error| self.failed(error))?;
-            // Each key once: what a batch changes twice would be counted twice.
-            if &*key != META && !fresh.contains_key(&*key) {
-                changes.push((key.to_vec(), None));
+            if &*key != META {
+                changes.entry(key.to_vec()).or_default();
             }
         }
-        changes.extend(fresh.into_iter().map(|(key, value)| (key, Some(value))));
         self.write(changes, meta)
     }
 }
@@ -309,11 +318,30 @@ mod tests {
     }
 
     #[test]
+    fn a_database_whose_bulk_write_was_cut_short_opens_empty() {
+        let dir = tempfile::tempdir().unwrap();
+        let (mut db, _) = StateDb::open(dir.path()).unwrap();
+        db.replace(&state(&["a"]), &Meta::default()).unwrap();
+        db.db.insert(META, UNFINISHED).unwrap();
+        drop(db);
+        let (db, found) = StateDb::open(dir.path()).unwrap();
+        assert!(found.is_none() && db.db.is_empty());
+    }
+
+    #[test]
     fn a_state_put_in_the_place_of_another_is_found_again() {
         let dir = tempfile::tempdir().unwrap();
-        let many: Vec<String> = (0..=FIRST_BATCH_LEN_MAX).map(|number| number.to_string()).collect();
+        let many: Vec<String> = (0..=BATCH_LEN_MAX).map(|number| number.to_string()).collect();
         let many: Vec<&str> = many.iter().map(String::as_str).collect();
-        for leases in [&many[..], &["a", "b", "c"], &["b", "c", "d", "e"], &[], &["a"], &["a"]] {
+        for leases in [
+            &many[..=FIRST_BATCH_LEN_MAX],
+            &["a", "b", "c"],
+            &many,
+            &["b", "c", "d", "e"],
+            &[],
+            &["a"],
+            &["a"],
+        ] {
             let wanted = state(leases);
             {
                 let (mut db, _) = StateDb::open(dir.path()).unwrap();

@@ -1,4 +1,5 @@
 //! What a desk keeps open: its session and its stream.
 
+mod election;
 mod heartbeats;
 mod watch;
