@@ -136,7 +136,9 @@ impl Consensus {
                 tokio::time::sleep(Duration::from_millis(1)).await;
                 continue;
             }
-            if self.wanted(&mut asker).await && self.clocks.trust().permits().is_ok() {
+            let wanted = self.wanted(&mut asker).await;
+            // On a busy machine, the last election may have been won meanwhile, here or elsewhere.
+            if wanted && self.silent() >= patience && self.clocks.trust().permits().is_ok() {
                 tracing::info!(silent_ms = self.pulse.silent().as_millis(), "stands for election");
                 if self.raft.trigger().elect(false).await.is_err() {
                     // Raft has stopped; other tasks detect that.
