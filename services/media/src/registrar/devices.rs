@@ -19,6 +19,8 @@ use crate::sip::stack::{Peer, Transport};
 
 /// How often flows and home nodes are checked.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+/// While this node's own flows are open, it searches the phones of the cluster only so often that this many fall on a check.
+const PHONES_PER_CHECK: usize = 1_000;
 /// The interval of keep-alives to phones behind a NAT. Many NATs forget a UDP binding after 30 s (RFC 5626 §4.4.2).
 const PING_INTERVAL: Duration = Duration::from_secs(20);
 /// How long a phone of a dead node may take to answer OPTIONS: three transmissions.
@@ -91,9 +93,17 @@ fn registered_uri(node: &Node, agent_id: &AgentId, device_id: &DeviceId) -> Opti
 /// Watches flows and home nodes until the node stops. Each check starts from the current state, so what fails is tried again.
 pub(crate) async fn monitor_flows(node: Arc<Node>) {
     let checks = async {
+        let mut skip_count = 0;
         loop {
             tokio::time::sleep(CHECK_INTERVAL).await;
-            for_each(&node, with_closed_flow(&node), Action::Unregister).await;
+            if skip_count > 0 && !has_closed_flow(&node) {
+                skip_count -= 1;
+            } else {
+                let phone_count = node.phones.read().all_registered(node.now()).count();
+                let closed = with_closed_flow(&node);
+                skip_count = if closed.is_empty() { phone_count / PHONES_PER_CHECK } else { 0 };
+                for_each(&node, closed, Action::Unregister).await;
+            }
             for_each(&node, displaced(&node), Action::Restore).await;
         }
     };
@@ -193,14 +203,20 @@ fn with_closed_flow(node: &Node) -> Vec<Device> {
     })
 }
 
+fn has_closed_flow(node: &Node) -> bool {
+    let closed = |phone: &Phone| !is_connectionless(&phone.contact_uri) && !flow_is_open(node, phone);
+    node.home_devices.lock().live(node.now()).any(|(_, it)| !it.displaced && closed(&it.phone))
+}
+
+fn flow_is_open(node: &Node, phone: &Phone) -> bool {
+    let flow = Binding::parse(&phone.contact_uri).filter(|it| !it.direct).and_then(|it| it.flow);
+    flow.is_none_or(|flow| node.stack.has_flow(&flow.peer()))
+}
+
 /// This node's devices that another node has unregistered although their flow is alive.
 fn displaced(node: &Node) -> Vec<Device> {
     let mut devices = node.home_devices.lock();
-    let alive = |phone: &Phone| {
-        let flow = Binding::parse(&phone.contact_uri).filter(|it| !it.direct).and_then(|it| it.flow);
-        flow.is_none_or(|flow| node.stack.has_flow(&flow.peer()))
-    };
-    let displaced = devices.live(node.now()).filter(|(_, it)| it.displaced && alive(&it.phone));
+    let displaced = devices.live(node.now()).filter(|(_, it)| it.displaced && flow_is_open(node, &it.phone));
     displaced
         .map(|(id, it)| Device {
             agent_id: it.agent_id.clone(),
