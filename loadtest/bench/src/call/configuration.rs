@@ -1,6 +1,6 @@
 //! Measures how long changes of a large configuration take, and what they do to the calls that arrive meanwhile.
 //!
-//! A small cluster grows to its full size with one revision. Each added agent also has a sign-in. No desk and no floor is open.
+//! A small cluster grows to its full size with one revision. Each added agent also has a sign-in. Desks and a floor are open only in the last case.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -12,12 +12,16 @@ use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::access_service_client::AccessServiceClient;
 use trunkline_directory_api::v1::configuration_service_client::ConfigurationServiceClient;
 use trunkline_rig::{Bar, BenchVerdict, Cluster, Failure, Shape, clear, spread};
+use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 use super::cells::{document, ratio, staff};
 use super::hops::{self, OfferTimeline};
 use super::{Case, PAUSE, Records, Stage, cast, say, stamping};
 use crate::Paths;
+use crate::raft::desks::Desks;
 
 const CELL_COUNT: usize = 8;
 /// The agents of the small cluster.
@@ -66,6 +70,7 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
     played.push(play(&stage, "large", rate, unchanged()).await?);
     played.push(play(&stage, "single-changes", rate, change(&cluster)).await?);
     played.push(play(&stage, "one-more-agent", rate / 5, apply(&cluster, &dir, agent_count + 1)).await?);
+    played.push(Box::pin(with_desks(&cluster, &stage, rate, verdict)).await?);
 
     let mib = |kib: Option<u64>| kib.unwrap_or(0) >> 10;
     let memory =
@@ -84,7 +89,7 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
             hops::spread(calls.ways.iter().map(OfferTimeline::whole)),
         );
         let p50_us = ours.p50_us as f64;
-        let latency = (name == "large").then(|| Bar::at_most("p50_us", p50_us, P50_US_MAX));
+        let latency = ["large", "desks"].contains(&name).then(|| Bar::at_most("p50_us", p50_us, P50_US_MAX));
         verdict.report(
             &format!("{name},agents={agent_count},calls_per_s={}", case.calls_per_s),
             json!({
@@ -120,6 +125,25 @@ async fn play(
     let changes = async { changes.await.inspect(|_| changed.set(true)) };
     let (changes, ()) = futures::future::try_join(Box::pin(changes), Box::pin(calls)).await?;
     Ok((name, Case { call_count, ..case }, changes))
+}
+
+/// Calls arrive during the desks' second heartbeats: only the first ones are logged.
+async fn with_desks(
+    cluster: &Cluster,
+    stage: &Stage,
+    rate: usize,
+    verdict: &mut BenchVerdict,
+) -> Result<(&'static str, Case, Value), Failure> {
+    let connect =
+        || AgentStateClient::new(&cluster.grpc("agent-state"), IdGenerator::system(Clock::system()));
+    let mut desks = Desks::lease(connect).await?;
+    desks.open().await;
+    let first = desks.work().await;
+    let (played, later) = tokio::join!(play(stage, "desks", rate, async { Ok(Value::Null) }), desks.work());
+    for (case, failed) in [("first-heartbeats", first), ("later-heartbeats", later)] {
+        verdict.report(case, json!({}), failed.map(|(figure, count)| Bar::at_most(figure, count, 0)));
+    }
+    played
 }
 
 /// Times `trunkline apply`, which plans first.

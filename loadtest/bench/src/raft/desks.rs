@@ -81,6 +81,54 @@ impl Desk {
     }
 }
 
+/// A desk for each agent that is signed in, and one floor.
+pub(crate) struct Desks {
+    all: Vec<Desk>,
+    streams: JoinSet<()>,
+    floor: AgentList,
+    floor_client: AgentStateClient,
+}
+
+impl Desks {
+    /// Gives each session a lease. `connect` makes the client of one gateway.
+    pub(crate) async fn lease(connect: impl Fn() -> AgentStateClient) -> Result<Self, Failure> {
+        let (mut floor, floor_client, mut all) = (AgentList::default(), connect(), Vec::new());
+        floor.refresh(&floor_client).await.map_err(Failure::new)?;
+        for agents in floor.listed().agents.chunks(DESKS_PER_CLIENT) {
+            let client = connect();
+            let streams = Arc::new(DeskStreams::new(client.clone()));
+            let signed_in = agents.iter().filter(|it| !it.session_id.is_empty()).cloned();
+            all.extend(signed_in.map(|api::AgentView { agent_id, session_id, .. }| Desk {
+                client: client.clone(),
+                streams: streams.clone(),
+                watching: Arc::default(),
+                session: api::KeepSessionRequest { agent_id, session_id, ..Default::default() },
+            }));
+        }
+        stream::iter(&all).map(Ok).try_for_each_concurrent(AT_ONCE, Desk::take_lease).await?;
+        Ok(Self { all, streams: JoinSet::new(), floor, floor_client })
+    }
+
+    /// Takes a period, so that the streams' keep-alive messages do not come in bursts.
+    pub(crate) async fn open(&mut self) {
+        paced(self.all.len(), |nth, _| std::future::ready(self.streams.spawn(self.all[nth].watch()))).await;
+    }
+
+    /// One period, in which each open desk sends a heartbeat. Returns the numbers of failures by their kind.
+    pub(crate) async fn work(&mut self) -> [(&'static str, usize); 3] {
+        let open = &self.all[..self.streams.len()];
+        let (heartbeats, failed_refresh_count) = tokio::join!(
+            paced(open.len(), |nth, _| open[nth].heartbeat()),
+            follow(&mut self.floor, &self.floor_client),
+        );
+        [
+            ("failed_heartbeats", heartbeats.iter().filter(|it| it.is_err()).count()),
+            ("failed_floor_requests", failed_refresh_count),
+            ("closed_streams", open.iter().filter(|it| !it.watching.load(Ordering::Relaxed)).count()),
+        ]
+    }
+}
+
 pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
     let _alone = DirectoryLock::in_dir(&paths.dir)?;
     clear(&paths.dir)?;
@@ -102,28 +150,14 @@ async fn cases(
     floor: &Floor,
     verdict: &mut BenchVerdict,
 ) -> Result<(), Failure> {
-    let (mut list, mut desks) = (AgentList::default(), Vec::new());
-    list.refresh(floor.client()).await.map_err(Failure::new)?;
-    for agents in list.listed().agents.chunks(DESKS_PER_CLIENT) {
-        let client = floor.other_client();
-        let streams = Arc::new(DeskStreams::new(client.clone()));
-        desks.extend(agents.iter().cloned().map(|api::AgentView { agent_id, session_id, .. }| Desk {
-            client: client.clone(),
-            streams: streams.clone(),
-            watching: Arc::default(),
-            session: api::KeepSessionRequest { agent_id, session_id, ..Default::default() },
-        }));
-    }
-    stream::iter(&desks).map(Ok).try_for_each_concurrent(AT_ONCE, Desk::take_lease).await?;
+    let mut desks = Desks::lease(|| floor.other_client()).await?;
     voters.published().await?;
-    beside_etcd(Etcd::start(&paths.dir.join("etcd"), &options.etcd).await?, &desks, verdict).await?;
+    beside_etcd(Etcd::start(&paths.dir.join("etcd"), &options.etcd).await?, &desks.all, verdict).await?;
 
-    let (mut streams, mut killed) = (JoinSet::new(), None);
+    let (agent_count, mut killed) = (desks.all.len(), None);
     for case in ["no_desks", "first_heartbeats", "later_heartbeats", "leader_killed"] {
-        let open = if case == "no_desks" { &[] } else { &desks[..] };
         if case == "first_heartbeats" {
-            // Over a period, so that the streams' keep-alive messages do not come in bursts.
-            paced(open.len(), |nth, _| std::future::ready(streams.spawn(open[nth].watch()))).await;
+            desks.open().await;
         }
         let term_before = term(voters).await;
         if case == "leader_killed" {
@@ -131,27 +165,20 @@ async fn cases(
             killed.insert(leader).kill().await?;
         }
         let offer =
-            |nth| Offer { agent: nth % desks.len(), name: format!("{}-{nth}", case.replace('_', "-")) };
+            |nth| Offer { agent: nth % agent_count, name: format!("{}-{nth}", case.replace('_', "-")) };
         let (began, cpu_before) = (Instant::now(), voters.cpu_ms());
-        let (reservations, heartbeats, failed_refresh_count) = tokio::join!(
-            paced(RESERVATION_COUNT, |nth, due| reserve(floor, offer(nth), due)),
-            paced(open.len(), |nth, _| open[nth].heartbeat()),
-            follow(&mut list, floor.client()),
-        );
+        let (reservations, failed) =
+            tokio::join!(paced(RESERVATION_COUNT, |nth, due| reserve(floor, offer(nth), due)), desks.work());
         let cpu_ms_per_s = (voters.cpu_ms() - cpu_before) / began.elapsed().as_secs();
         let mut latencies = histogram();
         reservations.iter().flatten().for_each(|took| latencies.saturating_record(micros(*took)));
-        let failed = [
-            ("failed_reservations", reservations.iter().filter(|it| it.is_none()).count()),
-            ("failed_heartbeats", heartbeats.iter().filter(|it| it.is_err()).count()),
-            ("failed_floor_requests", failed_refresh_count),
-            ("closed_streams", open.iter().filter(|it| !it.watching.load(Ordering::Relaxed)).count()),
-        ];
+        let failed_count = reservations.iter().filter(|it| it.is_none()).count();
+        let failed = failed.into_iter().chain([("failed_reservations", failed_count)]);
         let memory_kib =
             voters.processes.iter().filter_map(|it| it.memory_kib_max()).max().unwrap_or_default();
         let election_count = term(voters).await.saturating_sub(term_before);
         verdict.report(
-            &format!("{case}/agents={}", desks.len()),
+            &format!("{case}/agents={agent_count}"),
             json!({
                 "reserve": figures(&latencies, latencies.len(), PERIOD),
                 "voters_cpu_ms_per_s": cpu_ms_per_s,
@@ -161,7 +188,7 @@ async fn cases(
             failed.map(|(figure, count)| Bar::at_most(figure, count, 0)),
         );
     }
-    streams.shutdown().await;
+    desks.streams.shutdown().await;
     if let Some(voter) = killed {
         voter.start(&voters.program)?;
         voter.ready().await?;
