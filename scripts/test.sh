@@ -158,7 +158,7 @@ build_all() {
 lint_scripts() {
     local linters
     linters=$(target)/python-linters
-    shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready \
+    shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/{ready,release} \
         crates/connectors/tests/peers/ready crates/keys/tests/peers/ready crates/places/tests/peers/ready \
         services/quality/tests/peers/ready helm/trunkline/files/*.sh || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
@@ -295,7 +295,8 @@ need_long_chaos() {
     need_packages faketime iproute2 e2fsprogs nftables
     need_venv
     TRUNKLINE_PJSUA=$(chaos/rounds/peers/ready) || stop "no pjsua for the round real-phones"
-    export TRUNKLINE_PJSUA
+    TRUNKLINE_EARLIER=$(chaos/rounds/peers/release cfe5f6fc) || stop "no earlier release for the round upgrade"
+    export TRUNKLINE_PJSUA TRUNKLINE_EARLIER
     need_command chromium chromium
     need_command npm nodejs npm
     [[ -d services/gateway/web/node_modules ]] || (cd services/gateway/web && npm ci --silent) || stop "no Playwright for the round real-phones"
@@ -311,6 +312,7 @@ run_chaos() {
     # `all` leaves out what needs network namespaces or a small disk of its own.
     step 'cut off' closing_line rounds raft-partition raft-lose-site raft-fill-disk vanish-broker-leader lose-site cut-off-site cut-off-site-one-way "${times[@]}"
     step 'real phones' closing_line rounds real-phones
+    step 'upgrade' closing_line rounds upgrade
     step 'full disk' closing_line rounds fill-disk
     step 'thousand kills' closing_line rounds raft-kill-leader --times "$kill_count"
 }

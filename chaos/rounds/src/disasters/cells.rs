@@ -20,8 +20,8 @@ pub fn dialled(cell: usize) -> String {
     format!("+49302312561{cell}")
 }
 
-/// [`DOCUMENT`] with one more company and agent in each cell. The company with the invoices has moved out of the issuer's cell.
-fn document() -> String {
+/// A stage's document with one more company and agent in each cell. The company with the invoices has moved out of the issuer's cell.
+pub fn document(base: &str, cell_count: usize) -> String {
     let company = |n: usize| {
         format!(
             "  - {{ id: cmp_{n}, name: Company {n}, cell: {n}, service_level_threshold: 20s, \
@@ -38,8 +38,9 @@ fn document() -> String {
             "  - {{ id: agt_{n}, name: Agent {n}, cell: {cell}, skills: [skl_voice], sip_user: '{n}', sip_password: rescue-{n} }}\n"
         )
     };
-    let (companies, agents): (String, String) = (0..CELL_COUNT).map(|it| (company(it), agent(it))).unzip();
-    DOCUMENT.replacen("api_keys:", &format!("    cell: 5\n{companies}api_keys:"), 1) + &agents
+    let (companies, agents): (String, String) = (0..cell_count).map(|it| (company(it), agent(it))).unzip();
+    base.replacen("api_keys:", &format!("    cell: {}\n{companies}api_keys:", cell_count / 2 + 1), 1)
+        + &agents
 }
 
 /// Adds the cells with their companies, makes their agents ready, and starts all processes.
@@ -50,7 +51,7 @@ pub async fn add_cells(stage: &mut Stage) -> Result<(), Failure> {
         .await?;
     spread(&stage.cluster, CELL_COUNT, 1).await?;
     let file = stage.cluster.dir.join("operator.yaml");
-    std::fs::write(&file, document())?;
+    std::fs::write(&file, document(DOCUMENT, CELL_COUNT))?;
     stage.trunkline.demand(&["apply", "-f", &file.display().to_string(), "--author", "chaos"]).await?;
     for _ in 0..CELL_COUNT {
         stage.phones.push(Party::open(2_000).await?);

@@ -11,6 +11,7 @@ mod media_pools;
 mod one_process;
 mod owners;
 mod stage;
+mod upgrade;
 mod workloads;
 
 use std::path::Path;
@@ -46,6 +47,7 @@ enum Disaster {
     Channels,
     Cells,
     MediaPools,
+    Upgrade,
 }
 
 impl Disaster {
@@ -53,8 +55,9 @@ impl Disaster {
         matches!(self, Self::KeyStore | Self::Quality | Self::Workforce | Self::Dialler | Self::Channels)
     }
 
-    async fn play(self, stage: &mut Stage) -> Result<Value, Failure> {
+    async fn play(self, stage: &mut Stage, program: &Path) -> Result<Value, Failure> {
         match self {
+            Self::Upgrade => Box::pin(upgrade::play(stage, program)).await,
             Self::DataDirectory => Box::pin(one_process::restore_backup(stage)).await,
             Self::FullDisk => Box::pin(one_process::fill_disk(stage)).await,
             Self::Voters => Box::pin(kafka::lose_voters(stage)).await,
@@ -79,7 +82,7 @@ impl Disaster {
 }
 
 /// `break-channels` is the last, because it leaves a contact open.
-pub const ROUNDS: [Round; 13] = [
+pub const ROUNDS: [Round; 14] = [
     Round {
         name: "restore-backup",
         what: "back up during a call, lose the data directory, recover",
@@ -103,6 +106,12 @@ pub const ROUNDS: [Round; 13] = [
         what: "split the media nodes into two pools, and kill -9 three of them during calls",
         length: Length::Long,
         disaster: Disaster::MediaPools,
+    },
+    Round {
+        name: "upgrade",
+        what: "replace every process of an earlier release while three cells take calls",
+        length: Length::Long,
+        disaster: Disaster::Upgrade,
     },
     Round {
         name: "lose-voters",
@@ -164,8 +173,8 @@ impl Round {
     /// Whether one of the names on the command line chooses it.
     pub fn chosen(&self, names: &[String]) -> bool {
         names.iter().any(|name| match name.as_str() {
-            // A small disk needs a mount namespace.
-            "all" => self.disaster != Disaster::FullDisk,
+            // A small disk needs a mount namespace, and an upgrade an earlier release.
+            "all" => !matches!(self.disaster, Disaster::FullDisk | Disaster::Upgrade),
             name => name == self.name || Length::named(name) == Some(self.length),
         })
     }
@@ -179,7 +188,11 @@ pub async fn play(names: &[String], dir: &Path, program: &Path) -> Result<Vec<Ou
         let (began, disaster) = (Instant::now(), round.disaster);
         let alone = matches!(
             disaster,
-            Disaster::DataDirectory | Disaster::FullDisk | Disaster::Cells | Disaster::MediaPools
+            Disaster::DataDirectory
+                | Disaster::FullDisk
+                | Disaster::Cells
+                | Disaster::MediaPools
+                | Disaster::Upgrade
         );
         let mut stage = match on_kafka.take().filter(|it| it.carrier.is_some() == disaster.needs_key_store())
         {
@@ -192,6 +205,7 @@ pub async fn play(names: &[String], dir: &Path, program: &Path) -> Result<Vec<Ou
                 Box::pin(Stage::with_processes(&dir.join(round.name), program, 1, media_pools::NODE_COUNT))
                     .await?
             }
+            _ if disaster == Disaster::Upgrade => Box::pin(upgrade::stage(&dir.join(round.name))).await?,
             _ if alone => {
                 Stage::one_process(&dir.join(round.name), program, disaster == Disaster::FullDisk).await?
             }
@@ -201,7 +215,7 @@ pub async fn play(names: &[String], dir: &Path, program: &Path) -> Result<Vec<Ou
             _ => Stage::on_kafka(&dir.join(round.name), program).await?,
         };
         let calls_before = stage.call_count;
-        let (figures, failed) = match disaster.play(&mut stage).await {
+        let (figures, failed) = match disaster.play(&mut stage, program).await {
             Ok(figures) => (figures, Vec::new()),
             Err(failure) => (Value::Null, vec![("the cluster recovers", failure.to_string())]),
         };

@@ -66,12 +66,20 @@ pub async fn play<W: Workload>(stage: &Stage, mut workload: W) -> Result<Value, 
         };
         futures::future::try_join(writes, strike).await?;
     }
+    check_effects(stage, &workload).await?;
+    Ok(json!({"writes": WRITE_COUNT, "explained": stage.verify().await?}))
+}
+
+pub async fn check_effects<W: Workload>(stage: &Stage, workload: &W) -> Result<(), Failure> {
+    let rest = stage.cluster.rest(OPERATOR_KEY);
     until("one effect of each acknowledged write", async || {
         let counts = workload.effect_counts(&rest, stage).await?;
-        demand(counts == [1; WRITE_COUNT], format!("the writes took effect so often: {counts:?}"))
+        demand(
+            counts == [1; WRITE_COUNT],
+            format!("the writes to {} took effect so often: {counts:?}", W::SERVICE),
+        )
     })
-    .await?;
-    Ok(json!({"writes": WRITE_COUNT, "explained": stage.verify().await?}))
+    .await
 }
 
 impl OwnerFault {

@@ -87,7 +87,7 @@ pub struct Stage {
 }
 
 /// [`DOCUMENT`] with a campaign through the carrier, an inbox, an evaluation form and a staff group.
-fn document_with_back_office(carrier: &Sipp) -> String {
+pub fn document_with_back_office(carrier: &Sipp) -> String {
     let operator = format!(
         "  trunks: [{{ id: trk_carrier, address: '127.0.0.1:{}' }}]
   rule_sets: [{{ id: rul_any }}]
@@ -126,7 +126,7 @@ impl Stage {
         cluster.archive(KEPT_MS, Some(SNAPSHOT_EVERY))?;
         cluster.up().await?;
         let data = cluster.dir.clone();
-        Self::open(cluster, data, None).await
+        Self::open(cluster, data).await
     }
 
     /// As [`Stage::on_kafka`], with a key store, a message store, a carrier, and a standby for each of [`SERVICES`].
@@ -137,13 +137,19 @@ impl Stage {
         let added = SERVICES.iter().try_for_each(|service| cluster.add_standby(service));
         let cluster = cluster.hold();
         added?;
+        let mut stage = Self::with_back_office(dir, cluster).await?;
+        stage.bills_a_call().await.map(|_| stage)
+    }
+
+    /// Starts a cluster with an archive, a key store, a message store and a carrier.
+    pub async fn with_back_office(dir: &Path, cluster: ClusterGuard) -> Result<Self, Failure> {
         cluster.archive(KEPT_MS, Some(SNAPSHOT_EVERY))?;
         cluster.add_stores()?;
         cluster.up().await?;
         let carrier =
             Phone { user: "carrier", password: "", codec: ("PCMU", 0), plan: "0;0;0\n", site: None };
         let (carrier, data) = (carrier.listen(&dir.join("carrier")).await?, cluster.dir.clone());
-        Self::open(cluster, data, Some(carrier)).await
+        Self::configure(cluster, data, Some(carrier)).await
     }
 
     /// One voter, one broker, `media` media nodes, and `count` processes of each of [`CELL_OWNERS`]. Only the first of each runs.
@@ -161,7 +167,7 @@ impl Stage {
         CELL_OWNERS.repeat(count - 1).iter().try_for_each(|(service, _)| cluster.add_standby(service))?;
         first.leave();
         let data = cluster.dir.clone();
-        Self::open(cluster.hold(), data, None).await
+        Self::open(cluster.hold(), data).await
     }
 
     /// All services in one process, whose data directory holds nothing of the round's own.
@@ -184,10 +190,15 @@ impl Stage {
         if let Some(pid) = cluster.processes.first().and_then(Process::pid).filter(|_| small_disk) {
             data = PathBuf::from(format!("/proc/{pid}/root{}", data.display()));
         }
-        Self::open(cluster, data, None).await
+        Self::open(cluster, data).await
     }
 
-    async fn open(cluster: ClusterGuard, data: PathBuf, carrier: Option<Sipp>) -> Result<Self, Failure> {
+    async fn open(cluster: ClusterGuard, data: PathBuf) -> Result<Self, Failure> {
+        let mut stage = Self::configure(cluster, data, None).await?;
+        stage.bills_a_call().await.map(|_| stage)
+    }
+
+    async fn configure(cluster: ClusterGuard, data: PathBuf, carrier: Option<Sipp>) -> Result<Self, Failure> {
         let (trunkline, document) =
             (Trunkline { program: cluster.program.clone(), data }, cluster.dir.join("operator.yaml"));
         std::fs::write(
@@ -197,10 +208,8 @@ impl Stage {
         trunkline.demand(&["apply", "-f", &document.display().to_string(), "--author", "chaos"]).await?;
         let phones = vec![Party::open(2_000).await?, Party::open(2_100).await?];
         let caller = "+4917139200077";
-        let mut stage =
-            Self { cluster, trunkline, call_count: 0, silence_ms_max: 0, caller, carrier, phones };
+        let stage = Self { cluster, trunkline, call_count: 0, silence_ms_max: 0, caller, carrier, phones };
         stage.sign_in(true).await?;
-        stage.bills_a_call().await?;
         Ok(stage)
     }
 

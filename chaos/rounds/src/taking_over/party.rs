@@ -82,28 +82,38 @@ impl Party {
         dialled: &str,
         call_id: &str,
     ) -> Result<(), Failure> {
-        let local = self.line.local;
-        let mut dialog = Dialog {
+        // A caller that is refused tries again, as people do.
+        for _ in 0..CALLED_COUNT_MAX {
+            if self.call_once(server, number, dialled, call_id).await? {
+                return Ok(());
+            }
+            tokio::time::sleep(AGAIN).await;
+        }
+        Err(Failure::new(format!("{server} refused a call {CALLED_COUNT_MAX} times")))
+    }
+
+    /// Returns whether the call was answered, and not refused.
+    pub async fn call_once(
+        &self,
+        server: &str,
+        number: &str,
+        dialled: &str,
+        call_id: &str,
+    ) -> Result<bool, Failure> {
+        let (local, cseq) = (self.line.local, self.line.dialog().cseq + 1);
+        let dialog = Dialog {
             call_id: call_id.to_owned(),
             local: format!("<sip:{number}@{local}>;tag={}", local.port()),
             remote: format!("<sip:{dialled}@{server}>"),
             target: format!("sip:{dialled}@{server}"),
-            cseq: 1,
+            cseq,
             ..Dialog::default()
         };
         let (extra, body) = self.line.described(self.ear.port);
-        // A caller that is refused tries again, as people do.
-        for _ in 0..CALLED_COUNT_MAX {
-            let invite = self.line.request(&dialog, "INVITE", dialog.cseq, &extra, &body);
-            self.line.dialog().clone_from(&dialog);
-            self.line.insist(&invite, server, |dialog| dialog.answered || dialog.refused).await?;
-            if self.line.dialog().answered {
-                return Ok(());
-            }
-            dialog.cseq += 1;
-            tokio::time::sleep(AGAIN).await;
-        }
-        Err(Failure::new(format!("{server} refused a call {CALLED_COUNT_MAX} times")))
+        let invite = self.line.request(&dialog, "INVITE", cseq, &extra, &body);
+        *self.line.dialog() = dialog;
+        self.line.insist(&invite, server, |dialog| dialog.answered || dialog.refused).await?;
+        Ok(self.line.dialog().answered)
     }
 
     /// Hangs up.
