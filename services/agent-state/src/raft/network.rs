@@ -42,6 +42,8 @@ const CHUNK_BYTES: usize = 1 << 20;
 const DEADLINE_MIN: Duration = Duration::from_millis(500);
 /// A connection that has been silent for this long is reopened.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(2);
+/// How often a replica that needs a snapshot is asked whether it is back.
+const PROBE_EVERY: Duration = Duration::from_millis(200);
 
 /// How long a voter may be silent before that is logged. A late message or a quick restart is not worth a line.
 const SILENT_AFTER: Duration = Duration::from_secs(2);
@@ -132,6 +134,11 @@ impl Peer {
         self.result(&payload)
     }
 
+    async fn is_up(&mut self, option: &RPCOption) -> bool {
+        let request = api::IdentifyRequest { cluster: self.cluster.clone(), hashed: false };
+        self.client.identify(timed(request, option)).await.is_ok_and(|it| it.get_ref().node_id == self.target)
+    }
+
     /// Sends all parts of a snapshot, one after the other.
     async fn send_chunks(
         &mut self,
@@ -220,7 +227,14 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         option: RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
-        let sent = self.send_chunks(vote, snapshot, &option);
+        let sent = async {
+            let sent = self.send_chunks(vote, snapshot, &option).await;
+            // openraft reads the snapshot again for each attempt, and applies no entry meanwhile.
+            while sent.is_err() && !self.is_up(&option).await {
+                tokio::time::sleep(PROBE_EVERY).await;
+            }
+            sent
+        };
         tokio::select! {
             biased;
             closed = cancel => Err(closed.into()),
@@ -378,5 +392,21 @@ mod tests {
         let voters = reach.0.lock();
         let answered: Vec<_> = voters.values().map(|voter| voter.answered).collect();
         assert_eq!(answered, [false, true, false]);
+    }
+
+    #[tokio::test]
+    async fn a_snapshot_for_a_replica_that_is_down_waits_until_it_is_cancelled() {
+        // It is bound and does not listen, so it refuses connections.
+        let socket = tokio::net::TcpSocket::new_v4().unwrap();
+        socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+        let mut peers = Peers { cluster: String::new(), node_id: 1, reach: Reachability::default() };
+        let mut peer = peers.new_client(2, &BasicNode::new(socket.local_addr().unwrap())).await;
+        let cancel = async {
+            tokio::time::sleep(3 * PROBE_EVERY).await;
+            ReplicationClosed::new("deposed")
+        };
+        let snapshot = SnapshotMeta::default().with(vec![0]);
+        let sent = peer.full_snapshot(Vote::new(1, 1), snapshot, cancel, RPCOption::new(DEADLINE_MIN)).await;
+        assert!(matches!(sent, Err(StreamingError::Closed(_))), "{sent:?}");
     }
 }

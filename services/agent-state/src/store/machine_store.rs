@@ -23,7 +23,7 @@ use super::checkpointer::Checkpointer;
 use super::disk::SharedDisk;
 use super::failure::Failure;
 use super::feed::Feed;
-use super::snapshot;
+use super::snapshot::{self, Check};
 use super::state_copy::{PART_LEN, StateCopy};
 use super::state_db::{Meta, StateDb};
 use super::wal::Progress;
@@ -172,6 +172,37 @@ impl MachineStore {
             );
         }
         Ok((meta, bytes))
+    }
+
+    fn install(&self, snapshot: Snapshot) -> Result<(), RaftStoreError> {
+        let (meta, bytes) = SnapshotMeta::of(snapshot);
+        if !snapshot::fits(&meta, &bytes) {
+            return Err(RaftStoreError::SnapshotChanged { snapshot_id: meta.snapshot_id });
+        }
+        let machine = Machine::from_state(snapshot::decode_state(&bytes)?);
+        snapshot::write(&*self.0.disk, &self.0.snapshots, &meta, &bytes)?;
+        let stored = Meta { last_applied: meta.last_log_id, membership: meta.last_membership };
+        let mut db = self.0.db();
+        db.replace(machine.state(), &stored)?;
+        let mut view = self.view();
+        (view.unkept, view.uncopied) = (DirtyKeys::default(), None);
+        let replaced = std::mem::replace(&mut view.machine, machine);
+        (view.last_applied, view.membership) = (stored.last_applied, stored.membership);
+        let index = meta.last_log_id.map_or(0, |log_id| log_id.index);
+        view.feed.forget(index);
+        drop((view, db, replaced));
+        self.0.applied.send_replace(index);
+        Ok(())
+    }
+
+    /// Keeps work on a whole snapshot off the threads that answer Raft's heartbeats.
+    async fn blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Self) -> Result<T, RaftStoreError> + Send + 'static,
+    ) -> Result<T, io::Error> {
+        let store = self.clone();
+        let done = tokio::task::spawn_blocking(move || work(&store)).await;
+        done.map_err(io::Error::other)?.map_err(|error| self.fail(error))
     }
 
     /// Applies committed entries and discards their replies.
@@ -327,31 +358,16 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
         meta: &BareSnapshotMeta,
         snapshot: SnapshotData,
     ) -> Result<(), io::Error> {
-        let (meta, bytes) = SnapshotMeta::of(Snapshot { meta: meta.clone(), snapshot });
-        if !snapshot::fits(&meta, &bytes) {
-            return Err(self.fail(RaftStoreError::SnapshotChanged { snapshot_id: meta.snapshot_id }));
-        }
-        let state = snapshot::decode_state(&bytes).map_err(|error| self.fail(error.into()))?;
-        snapshot::write(&*self.0.disk, &self.0.snapshots, &meta, &bytes).map_err(|error| self.fail(error))?;
-        let stored = Meta { last_applied: meta.last_log_id, membership: meta.last_membership };
-        let mut db = self.0.db();
-        let mut view = self.view();
-        db.replace(&state, &stored).map_err(|error| self.fail(error))?;
-        (view.unkept, view.uncopied) = (DirtyKeys::default(), None);
-        view.machine = Machine::from_state(state);
-        view.last_applied = stored.last_applied;
-        view.membership = stored.membership;
-        let index = meta.last_log_id.map_or(0, |log_id| log_id.index);
-        view.feed.forget(index);
-        drop((view, db));
-        self.0.applied.send_replace(index);
-        Ok(())
+        let snapshot = Snapshot { meta: meta.clone(), snapshot };
+        self.blocking(|store| store.install(snapshot)).await
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, io::Error> {
-        let found = snapshot::newest(&*self.0.disk, &self.0.snapshots, &self.0.quarantine)
-            .map_err(|error| self.fail(error))?;
-        Ok(found.map(|(meta, state)| meta.with(state)))
+        // No entry is applied meanwhile, so it is not decoded again.
+        let read = |Self(store): &Self| {
+            snapshot::newest(&*store.disk, &store.snapshots, &store.quarantine, Check::Checksum)
+        };
+        Ok(self.blocking(read).await?.map(|(meta, state)| meta.with(state)))
     }
 }
 
@@ -359,9 +375,7 @@ impl RaftSnapshotBuilder<TypeConfig> for MachineStore {
     type SnapshotData = SnapshotData;
 
     async fn build_snapshot(&mut self) -> Result<Snapshot, io::Error> {
-        let store = self.clone();
-        let built = tokio::task::spawn_blocking(move || store.write_snapshot()).await;
-        let (meta, state) = built.map_err(io::Error::other)?.map_err(|error| self.fail(error))?;
+        let (meta, state) = self.blocking(Self::write_snapshot).await?;
         Ok(meta.with(state))
     }
 }

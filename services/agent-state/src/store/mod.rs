@@ -145,7 +145,7 @@ impl Store {
             opened => opened?,
         };
         snapshot::tidy(&*disk, &snapshots)?;
-        let snapshot = snapshot::newest(&*disk, &snapshots, dir)?;
+        let snapshot = snapshot::newest(&*disk, &snapshots, dir, snapshot::Check::Decoding)?;
         let (purged, last) = {
             let memory = wal.memory();
             (memory.head.purged, memory.last_log_id())

@@ -80,6 +80,13 @@ pub fn write(disk: &dyn Disk, dir: &Path, meta: &SnapshotMeta, state: &[u8]) -> 
     Ok(())
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Check {
+    /// Enough for a file that this process has written or decoded before.
+    Checksum,
+    Decoding,
+}
+
 /// The newest snapshot, as metadata and state bytes. A damaged one is quarantined and the previous one is used. One from a newer
 /// version stays in place, because its data may exist nowhere else.
 ///
@@ -89,6 +96,7 @@ pub fn newest(
     disk: &dyn Disk,
     dir: &Path,
     quarantine: &Path,
+    check: Check,
 ) -> Result<Option<(SnapshotMeta, Vec<u8>)>, RaftStoreError> {
     let mut looks = 0;
     'look: loop {
@@ -99,7 +107,7 @@ pub fn newest(
                 Err(error) if error.kind() == io::ErrorKind::NotFound && looks < LOOKS_MAX => continue 'look,
                 read => read.map_err(io_error("read", &path))?,
             };
-            match parse(&bytes) {
+            match parse(&bytes, check) {
                 Ok(found) => return Ok(Some(found)),
                 Err(Some(source)) if source.newer() => return Err(RaftStoreError::Newer { path, source }),
                 Err(_) => super::set_aside(disk, &path, quarantine, "snapshot")?,
@@ -114,7 +122,7 @@ const DAMAGED: Option<codec::CodecError> = None;
 
 /// # Errors
 /// `None` when the bytes are corrupt; the codec error when they are intact but cannot be decoded.
-fn parse(bytes: &[u8]) -> Result<(SnapshotMeta, Vec<u8>), Option<codec::CodecError>> {
+fn parse(bytes: &[u8], check: Check) -> Result<(SnapshotMeta, Vec<u8>), Option<codec::CodecError>> {
     let body = bytes.strip_prefix(MAGIC).ok_or(DAMAGED)?;
     let (crc, mut body) = body.split_at_checked(4).ok_or(DAMAGED)?;
     if crc != crc32c::crc32c(body).to_le_bytes() {
@@ -122,7 +130,9 @@ fn parse(bytes: &[u8]) -> Result<(SnapshotMeta, Vec<u8>), Option<codec::CodecErr
     }
     let head = codec::get_bytes(&mut body).map_err(|_| DAMAGED)?;
     let meta = serde_json::from_slice(head).map_err(|_| DAMAGED)?;
-    decode_state(body).map_err(Some)?;
+    if check == Check::Decoding {
+        decode_state(body).map_err(Some)?;
+    }
     Ok((meta, body.to_vec()))
 }
 

@@ -261,6 +261,7 @@ fn a_snapshot_that_a_newer_one_removes_while_it_is_looked_for_is_no_failure() {
     };
     snapshot::write(&RealDisk, dir.path(), &meta(1), &state).unwrap();
     let disk = RacingDisk { looked: AtomicBool::new(false), meta: meta(2), state: state.clone() };
-    let (found, _) = snapshot::newest(&disk, dir.path(), dir.path()).unwrap().unwrap();
+    let (found, _) =
+        snapshot::newest(&disk, dir.path(), dir.path(), snapshot::Check::Decoding).unwrap().unwrap();
     assert_eq!(found, meta(2));
 }

@@ -126,7 +126,7 @@ impl Oracle {
         let dir = place(ROOT.as_ref());
         let snapshots = dir.join("snapshots");
         snapshot::tidy(disk, &snapshots).map_err(refused)?;
-        let found = snapshot::newest(disk, &snapshots, &dir).map_err(refused)?;
+        let found = snapshot::newest(disk, &snapshots, &dir, snapshot::Check::Decoding).map_err(refused)?;
         let found_at = found.as_ref().and_then(|(meta, _)| meta.last_log_id);
         if found.is_some_and(|(_, bytes)| !self.known(found_at, &bytes)) {
             return Err(format!("the snapshot of {found_at:?} is what it never was"));
@@ -163,7 +163,8 @@ impl Oracle {
         self.id_fits(node_id)?;
         snapshot::tidy(&disk, &place(root).join("snapshots")).map_err(refused)?;
         let served =
-            snapshot::newest(&disk, &place(root).join("snapshots"), &place(root)).map_err(refused)?;
+            snapshot::newest(&disk, &place(root).join("snapshots"), &place(root), snapshot::Check::Decoding)
+                .map_err(refused)?;
         found.snapshot = served.and_then(|(meta, _)| meta.last_log_id);
         let term = self.memory().head.vote.map_or(0, |vote| vote.leader_id.term) + 1;
         let vote = vec![Record::Vote(Vote::new(term, 1))];
