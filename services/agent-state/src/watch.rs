@@ -196,13 +196,11 @@ fn parts(
     whole: bool,
     stale: bool,
 ) -> VecDeque<api::WatchAgentsResponse> {
-    let mut parts: VecDeque<_> = agents
-        .chunks(AGENT_COUNT_MAX)
-        .map(|agents| api::WatchAgentsResponse { agents: agents.to_vec(), stale, ..Default::default() })
+    let (part_count, mut agents) = (agents.len().div_ceil(AGENT_COUNT_MAX).max(1), agents.into_iter());
+    let mut parts: VecDeque<_> = (0..part_count)
+        .map(|_| agents.by_ref().take(AGENT_COUNT_MAX).collect())
+        .map(|agents| api::WatchAgentsResponse { agents, stale, ..Default::default() })
         .collect();
-    if parts.is_empty() {
-        parts.push_back(api::WatchAgentsResponse { stale, ..Default::default() });
-    }
     if let Some(first) = parts.front_mut() {
         first.whole = whole;
     }
