@@ -5,7 +5,7 @@ import { useSyncExternalStore } from 'react';
 
 import { api, body } from '../client';
 import { allAgents, type Agent } from '../operator';
-import { Problem } from '../problem';
+import { passing, Problem } from '../problem';
 import type { components } from '../schema';
 import { Watched, type Snapshot } from '../watched';
 import { WrapUpDrafts, type DraftOwner } from './wrapUpDrafts';
@@ -22,7 +22,7 @@ export type Note = Schemas['trunkline.reporting.v1.Note'];
 
 /** A desktop that is silent for so long gets no more contacts. Browsers let a page in the background act once a minute. */
 const LEASE_MS = 180_000;
-export const KEEP_MS = 45_000;
+const KEEP_MS = 45_000;
 
 const streams = new Map<string, Watched<Message, Agent>>();
 
@@ -79,11 +79,21 @@ export const callQueuesQuery = (agent: string) =>
     queryFn: ({ signal }) => body(api.GET('/v1/agents/{agent_id}/callQueues', { params: of(agent), signal })),
   });
 
+export const heartbeatQuery = (agent: string, sessionId: string) =>
+  queryOptions({
+    queryKey: ['keep', agent, sessionId],
+    queryFn: () => body(api.POST('/v1/agents/{agent_id}:keepSession', { params: of(agent), body: { sessionId } })),
+    enabled: sessionId !== '',
+    // A retry waits until the tab is visible, and holds back every later heartbeat.
+    retry: false,
+    refetchInterval: ({ state: { data, error } }) =>
+      data?.expiresAtMs !== '0' && (error && passing(error) ? KEEP_MS / 3 : KEEP_MS),
+    refetchIntervalInBackground: true,
+  });
+
 export const desk = {
   signIn: (agent: string) =>
     body(api.POST('/v1/agents/{agent_id}:signIn', { params: of(agent), body: { leaseMs: String(LEASE_MS) } })),
-  keep: (agent: string, sessionId: string) =>
-    body(api.POST('/v1/agents/{agent_id}:keepSession', { params: of(agent), body: { sessionId } })),
   signOut: (agent: string) =>
     body(api.POST('/v1/agents/{agent_id}:signOut', { params: of(agent), body: { reason: 'desk' } })),
   ready: (agent: string) => body(api.POST('/v1/agents/{agent_id}:goReady', { params: of(agent), body: {} })),

@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Link, useMatches } from '@tanstack/react-router';
 import { useEffect, type ReactNode } from 'react';
 
-import { desk, drafts, KEEP_MS, useAgent } from '../../api/desk/desk';
+import { drafts, heartbeatQuery, useAgent } from '../../api/desk/desk';
 import { RETRY_MS } from '../../api/desk/wrapUpDrafts';
 import { listeningQuery } from '../../api/floor';
 import { useText } from '../../i18n/text';
@@ -23,14 +23,7 @@ import { WorkAlerts } from './WorkAlerts';
 export function AgentSession({ agentId, hasPhone }: { agentId: string; hasPhone: boolean }): ReactNode {
   const t = useText();
   const { agent, error } = useAgent(agentId, useMay('supervise'));
-  const sessionId = agent?.sessionId ?? '';
-  useQuery({
-    queryKey: ['keep', agentId, sessionId],
-    queryFn: () => desk.keep(agentId, sessionId),
-    enabled: sessionId !== '',
-    refetchInterval: ({ state }) => (state.data?.expiresAtMs === '0' ? false : KEEP_MS),
-    refetchIntervalInBackground: true,
-  });
+  useQuery(heartbeatQuery(agentId, agent?.sessionId ?? ''));
   useEffect(() => {
     const timer = setInterval(() => drafts.retry(agentId), RETRY_MS);
     return () => clearInterval(timer);
