@@ -235,14 +235,21 @@ short() {
     step "uninstall" uninstall
 }
 
+upgrade_in_steps() {
+    local nth
+    for nth in 1 2 3 4 5 6 7; do
+        chart upgrade --set "image.tag=check-2,upgrade.from=check-1,upgrade.step=$nth" || return
+    done
+}
+
 # What happens to the cluster while calls come and go, in the order of a whole run.
 happenings=(upgrade drain kill power volume load)
 happens() {
     local machine
     case $1 in
     upgrade)
-        under_calls "upgrade" chart upgrade --set image.tag=check-2
-        under_calls "and back" inside helm rollback trunkline --namespace "$namespace" --wait --timeout 15m ;;
+        under_calls "upgrade" upgrade_in_steps
+        under_calls "and back" inside helm rollback trunkline 1 --namespace "$namespace" --wait --timeout 15m ;;
     drain)
         machine=$(kube get pod trunkline-media-0 -o 'jsonpath={.spec.nodeName}')
         under_calls "machine drained" drain "$machine" ;;

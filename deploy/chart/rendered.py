@@ -316,6 +316,21 @@ def check_restarts(chart: str) -> None:
         check(restarted == expected, f"{change} restarts `{restarted}`, not `{expected}`")
 
 
+def check_upgrade(chart: str) -> None:
+    """Each step of an upgrade replaces its own services, and the last leaves what a plain install has."""
+    for values, steps in [
+        ("one-site-values.yaml", ["gateway turn", "reporting routing", "billing", "dialler quality workforce", "media", "channels directory", "agent-state"]),
+        ("small-values.yaml", ["gateway", "routing", "", "", "media", "back-office", "agent-state"]),
+    ]:
+        before = workloads(render(chart, values, "--set", "image.tag=old"))
+        for step, expected in enumerate(steps, 1):
+            after = workloads(render(chart, values, "--set", f"image.tag=new,upgrade.from=old,upgrade.step={step}"))
+            replaced = " ".join(sorted(name for name in before if before[name] != after[name]))
+            check(replaced == expected, f"{values}: step {step} replaces `{replaced}`, not `{expected}`")
+            before = after
+        check(before == workloads(render(chart, values, "--set", "image.tag=new")), f"{values}: the last step leaves an earlier pod")
+
+
 def check_keys(chart: str) -> None:
     """Which pods have the master key, and the credentials of each store."""
     found = {name: secret_folders(pod["spec"]) for name, pod in workloads(render(chart, "small-values.yaml", "--set", "backOffice.enabled=false")).items()}
@@ -471,6 +486,7 @@ def main(chart, program):
     check_topology(chart, Path(chart, "ci/one-site-values.yaml"), "", "-f", str(Path(__file__).with_name("options-values.yaml")))
     check_wrong(chart)
     check_restarts(chart)
+    check_upgrade(chart)
     check_keys(chart)
     check_stopped(chart)
     check_options(chart)

@@ -9,6 +9,11 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []          # names of Secrets
 
+# An upgrade replaces the services in steps (docs/operate/kubernetes.md#upgrade).
+upgrade:
+  from: ""                 # the tag that the services of later steps keep
+  step: 1                  # 1 to 7
+
 # Partitions of each log. A cell is a set of companies and the agents that serve them; one is right up to thousands of agents.
 # An upgrade can add cells, and cannot remove any.
 cells: 1

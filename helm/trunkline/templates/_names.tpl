@@ -40,7 +40,15 @@ labels: {{- include "trunkline.labels" . | nindent 2 }}
 {{- end }}
 
 {{- define "trunkline.image" -}}
-{{ .root.Values.image.repository }}:{{ .tag | default .root.Values.image.tag | default .root.Chart.AppVersion }}
+{{ .root.Values.image.repository }}:{{ .tag | default (include "trunkline.earlierTag" .) | default .root.Values.image.tag | default .root.Chart.AppVersion }}
+{{- end }}
+
+{{/* The tag of a service that an upgrade has not reached. The readers of a log come before its writers, and tools with the first. */}}
+{{- define "trunkline.earlierTag" -}}
+{{- $steps := dict "gateway" 1 "routing" 2 "reporting" 2 "billing" 3 "dialler" 4 "quality" 4 "workforce" 4 "media" 5
+  "channels" 6 "directory" 6 "back-office" 6 "agent-state" 7 }}
+{{- $upgrade := .root.Values.upgrade | default dict }}
+{{- if and $upgrade.from .service }}{{ if lt (int $upgrade.step) (index $steps .service) }}{{ $upgrade.from }}{{ end }}{{ end }}
 {{- end }}
 
 {{- define "trunkline.brokers" -}}
