@@ -166,7 +166,6 @@ impl ReportingCells {
             platform: platform.clone(),
             cell,
             configuration: books.configuration.clone(),
-            catch_up_checkpoint_every: config.checkpoint_every(),
             tasks: tasks.clone(),
             component,
             book,

@@ -67,13 +67,12 @@ pub(crate) async fn host(
     cell: Cell,
     health: &CellHealth,
 ) -> DatabaseHost {
-    let cell_count = platform.log.cell_count();
     let spec = DatabaseSpec {
         path: store_path(&platform.data_dir, cell),
         cell: Some(cell),
-        copy_name: copy_name(cell, cell_count),
+        copy_name: copy_name(cell, platform.log.cell_count()),
         copy_every_count: config.copy_every_count,
-        checkpoint_every: config.checkpoint_every() * cell_count.min(CHECKPOINT_SHARES_MAX),
+        checkpoint_every: config.checkpoint_every(),
         health: health.store.clone(),
         rebuild_health: health.rebuild.clone(),
     };
@@ -119,8 +118,6 @@ pub(crate) struct HostedReports {
     pub platform: Platform,
     pub cell: Cell,
     pub configuration: SharedConfiguration,
-    /// The time between checkpoints while it catches up. Only a checkpoint frees the memory of ended contacts.
-    pub catch_up_checkpoint_every: Duration,
     /// Ends when the cell is closed.
     pub tasks: Shutdown,
     pub component: Component,
@@ -198,12 +195,13 @@ impl DatabaseService for HostedReports {
         store_now(&self.book).await
     }
 
+    /// A store that catches up keeps the full rate: only a checkpoint frees the memory of ended contacts.
+    fn checkpoint_factor(&self) -> u32 {
+        if self.book.is_current() { self.platform.log.cell_count().min(CHECKPOINT_SHARES_MAX) } else { 1 }
+    }
+
     async fn checkpoint_wanted(&self) {
-        if self.book.is_current() {
-            self.book.checkpoint_wanted().await;
-        } else {
-            let _ = tokio::time::timeout(self.catch_up_checkpoint_every, self.book.checkpoint_wanted()).await;
-        }
+        self.book.checkpoint_wanted().await;
     }
 
     async fn maintain(&self) {

@@ -61,6 +61,11 @@ pub trait DatabaseService: Send + Sync + 'static {
     /// at a time, and never drops one.
     fn checkpoint(&self) -> impl Future<Output = Result<(), DatabaseError<Self::Schema>>> + Send;
 
+    /// What [`DatabaseSpec::checkpoint_every`] is multiplied by at present.
+    fn checkpoint_factor(&self) -> u32 {
+        1
+    }
+
     /// Resolves when a checkpoint is needed before its time. Cancel-safe.
     fn checkpoint_wanted(&self) -> impl Future<Output = ()> + Send {
         std::future::pending()
@@ -270,7 +275,10 @@ impl<T: DatabaseService> HostedDatabase<T> {
                     self.spec.health.not_ready(reason);
                 }
             }
-            let pause = if failing { CHECKPOINT_RETRY } else { self.spec.checkpoint_every };
+            let pause = match failing {
+                true => CHECKPOINT_RETRY,
+                false => self.spec.checkpoint_every * service.checkpoint_factor(),
+            };
             tokio::select! {
                 () = tokio::time::sleep(pause) => {}
                 () = service.checkpoint_wanted() => {}

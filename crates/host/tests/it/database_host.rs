@@ -2,7 +2,7 @@
 
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use redb::{ReadableTable, TableDefinition, TableError, WriteTransaction};
@@ -61,7 +61,14 @@ fn stored<S: Schema>(path: &Path, number: u64) -> Result<(), DatabaseError<S>> {
 
 struct Counter {
     file: DatabaseFile<Version<2>>,
-    disk_full: Arc<AtomicBool>,
+    checkpoints: Arc<Checkpoints>,
+}
+
+#[derive(Default)]
+struct Checkpoints {
+    count: AtomicU32,
+    disk_full: AtomicBool,
+    rare: AtomicBool,
 }
 
 impl DatabaseService for Counter {
@@ -78,10 +85,15 @@ impl DatabaseService for Counter {
     }
 
     async fn checkpoint(&self) -> Result<(), DatabaseError<Version<2>>> {
-        if self.disk_full.load(Ordering::Relaxed) {
+        self.checkpoints.count.fetch_add(1, Ordering::Relaxed);
+        if self.checkpoints.disk_full.load(Ordering::Relaxed) {
             return Err(DatabaseError::file(Path::new("disk"), std::io::Error::other("it is full")));
         }
         self.file.sync()
+    }
+
+    fn checkpoint_factor(&self) -> u32 {
+        if self.checkpoints.rare.load(Ordering::Relaxed) { 1_000_000 } else { 1 }
     }
 
     async fn rebuild(&self, path: &Path, _: &Component) -> Result<(), DatabaseError<Version<2>>> {
@@ -116,7 +128,7 @@ fn platform(dir: &Path) -> Platform {
 async fn host(
     platform: &Platform,
     path: &Path,
-    test: impl AsyncFnOnce(DatabaseFile<Version<2>>, Arc<AtomicBool>),
+    test: impl AsyncFnOnce(DatabaseFile<Version<2>>, Arc<Checkpoints>),
 ) {
     let (shutdown, health) = (Shutdown::new(), platform.health.component("store"));
     let spec = DatabaseSpec {
@@ -129,9 +141,9 @@ async fn host(
         rebuild_health: health,
     };
     let host = DatabaseHost::prepare::<Version<2>>(platform, &shutdown, spec).await;
-    let (file, disk_full) = (DatabaseFile::open(path).unwrap(), Arc::<AtomicBool>::default());
-    let counter = Counter { file: file.clone(), disk_full: disk_full.clone() };
-    host.run(counter, test(file, disk_full)).await.unwrap();
+    let (file, checkpoints) = (DatabaseFile::open(path).unwrap(), Arc::<Checkpoints>::default());
+    let counter = Counter { file: file.clone(), checkpoints: checkpoints.clone() };
+    host.run(counter, test(file, checkpoints)).await.unwrap();
     shutdown.begin();
 }
 
@@ -174,12 +186,26 @@ async fn an_outdated_store_answers_until_its_rebuild_replaces_it_and_ends_its_se
 async fn a_service_is_not_ready_while_its_store_cannot_be_written() {
     let dir = tempfile::tempdir().unwrap();
     let platform = platform(dir.path());
-    host(&platform, &dir.path().join("store.redb"), async |_, disk_full| {
-        disk_full.store(true, Ordering::Relaxed);
+    host(&platform, &dir.path().join("store.redb"), async |_, checkpoints| {
+        checkpoints.disk_full.store(true, Ordering::Relaxed);
         until("the failure shows", || !platform.health.ready()).await;
         assert_eq!(platform.health.reasons()[0].1, "could not prepare disk: it is full");
-        disk_full.store(false, Ordering::Relaxed);
+        checkpoints.disk_full.store(false, Ordering::Relaxed);
         until("it is ready again", || platform.health.ready()).await;
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn an_open_store_follows_a_change_of_the_time_between_checkpoints() {
+    let dir = tempfile::tempdir().unwrap();
+    host(&platform(dir.path()), &dir.path().join("store.redb"), async |_, checkpoints| {
+        let count = || checkpoints.count.load(Ordering::Relaxed);
+        until("some checkpoints", || count() >= 3).await;
+        checkpoints.rare.store(true, Ordering::Relaxed);
+        let before = count();
+        tokio::time::sleep(Duration::from_millis(300)).await;
+        assert!(count() <= before + 1, "{} checkpoints after {before}", count());
     })
     .await;
 }

@@ -350,7 +350,6 @@ async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrad
             platform,
             cell: Cell(0),
             configuration: world.books.configuration.clone(),
-            catch_up_checkpoint_every: config.checkpoint_every(),
             tasks: shutdown,
             component: health.folds,
             book,
