@@ -145,7 +145,7 @@ async fn read<F: FigureFact>(
         }
         learn(cell, view, store, mark_of(&reader), records).await?;
     }
-    reader.pace(Pace::Unhurried);
+    reader.pace(Pace::Background);
     Ok(reader)
 }
 

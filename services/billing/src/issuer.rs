@@ -28,9 +28,9 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::LogError;
 use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::history::recoveries;
-use trunkline_runtime_log::{LogError, Pace};
 
 use crate::cells::BillingCells;
 use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
@@ -110,7 +110,6 @@ pub(crate) async fn own(
     view.lock().orders = Some(sender);
     tracing::info!(%epoch, "documents are issued here");
     ready();
-    log.reader.pace(Pace::Unhurried);
     let mut issuer = Issuer { platform, view, store, fonts, writer, log, skipped };
     let mut passed_count = 0;
     loop {

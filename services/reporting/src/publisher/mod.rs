@@ -142,7 +142,7 @@ async fn read(log: &SharedLog, cell: Cell, published: &Revisions) -> Stopped {
             }
         }
         published.end(cell);
-        reader.pace(Pace::Unhurried);
+        reader.pace(Pace::Background);
         loop {
             let delivered = reader.next().await?;
             published.take(cell, &delivered, reader.fence(), Durability::Immediate)?;

@@ -34,7 +34,8 @@ impl TailReader {
             Err(LogError::Gone { .. }) => (log.read(name, cell, ReadFrom::Start).await?, None),
             opened => (opened?, after),
         };
-        stream.pace(Pace::Unhurried);
+        // As the folds that it follows, so that the process fetches each record once.
+        stream.pace(Pace::Background);
         Ok(Self { log: name, cell, stream, read, epochs: BTreeMap::new() })
     }
 
