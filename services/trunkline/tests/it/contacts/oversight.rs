@@ -122,7 +122,6 @@ fn a_contact_waits_until_an_agent_has_passed_the_exam_and_the_client_judges_the_
     );
     apply(&cluster, dir.path(), &alpha, &[]);
     let (agent, ines) = (Browser::sign_in(&cluster, "one"), Browser::sign_in(&cluster, "ines"));
-    until("the agent in the roster", || hold(cluster.agents()?.contains_key("agt_1"), "not yet"));
     sign_in(&cluster, "agt_1");
     go_ready(&cluster, "agt_1");
     let open = json!({"queueId": "que_letters", "reference": "T-1", "subject": "A lamp", "author": "desk"});

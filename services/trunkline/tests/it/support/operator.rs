@@ -59,8 +59,10 @@ pub fn phone(cluster: &Cluster, dir: &Path, agent_id: &str, plan: Plan) -> Phone
     Phone::start(dir, cluster.sip(), &user, &format!("test-{user}"), plan)
 }
 
+/// Waits for the agent first: agent-state learns of a revision from the log, after `apply` has returned.
 #[track_caller]
 pub fn sign_in(cluster: &Cluster, agent_id: &str) {
+    until("the agent in the roster", || hold(cluster.agents()?.contains_key(agent_id), agent_id));
     let signed_in = cluster.post(&format!("/v1/agents/{agent_id}:signIn"), &json!({}));
     assert!(signed_in.is_ok(), "{signed_in:?}");
 }
