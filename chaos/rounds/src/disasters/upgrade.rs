@@ -50,9 +50,20 @@ pub async fn stage(dir: &Path) -> Result<Stage, Failure> {
         node.settings.extend(["media.drain_ms=60000", "process.drain_ms_max=75000"].map(str::to_owned));
     }
     let added = ["billing", "reporting"].iter().try_for_each(|service| cluster.add_standby(service));
+    cluster.processes.iter_mut().for_each(share_processors);
     let cluster = cluster.hold();
     added?;
     Stage::with_back_office(dir, cluster).await
+}
+
+/// Seventeen debug builds can take all of two cores. The voters come first and the calls next, as if they had cores of their own.
+fn share_processors(process: &mut Process) {
+    let niceness = match process.service.as_str() {
+        "agent-state" => "0",
+        "media" | "routing" => "4",
+        _ => "8",
+    };
+    process.wrap = ["env", "TOKIO_WORKER_THREADS=1", "nice", "-n", niceness].map(str::to_owned).into();
 }
 
 pub async fn play(stage: &mut Stage, program: &Path) -> Result<Value, Failure> {
