@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tonic::Request;
+use tonic::{Code, Request};
 use trunkline_backup::BackupConfig;
 use trunkline_directory_api::v1::store_identity_service_client::StoreIdentityServiceClient;
 use trunkline_directory_api::v1::{KeyFingerprint, RecordStoreRequest};
@@ -41,7 +41,10 @@ async fn send(directory: OwnerClient, StoreRecord { marker, keys }: StoreRecord)
         request.set_timeout(left);
         async move { StoreIdentityServiceClient::new(channel).record_store(request).await }
     });
-    Box::pin(sent).await.map(drop).map_err(|status| status.message().to_owned())
+    Box::pin(sent).await.map(drop).map_err(|status| match status.code() {
+        Code::Unimplemented => "directory is not upgraded yet".to_owned(),
+        _ => status.message().to_owned(),
+    })
 }
 
 /// The archive, checked against the log.
