@@ -1,7 +1,7 @@
 //! Measures what desks cost the voters. As in the portal, each desk watches its agent and sends a heartbeat every 45 s.
 //!
 //! Agents are reserved and released at a fixed rate: without desks, during the desks' first heartbeats, which are logged,
-//! during their second ones, and after a kill of the leader. A floor asks for the changes throughout. No gateway runs.
+//! during their second ones, after a kill of the leader, and after an outage. A floor asks for the changes throughout. No gateway runs.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -30,6 +30,8 @@ const LEASE_MS: i64 = 3_600_000;
 /// The desks of one gateway, which share its connection.
 const DESKS_PER_CLIENT: usize = 1_024;
 const RESERVATION_COUNT: usize = 50 * PERIOD.as_secs() as usize;
+/// How long two of the three voters are down. Each agent then gets the facts of an outage.
+const OUTAGE: Duration = Duration::from_secs(6);
 const FLOOR_EVERY: Duration = Duration::from_millis(400);
 const AT_ONCE: usize = 64;
 
@@ -154,15 +156,21 @@ async fn cases(
     voters.published().await?;
     beside_etcd(Etcd::start(&paths.dir.join("etcd"), &options.etcd).await?, &desks.all, verdict).await?;
 
-    let (agent_count, mut killed) = (desks.all.len(), None);
-    for case in ["no_desks", "first_heartbeats", "later_heartbeats", "leader_killed"] {
+    let (agent_count, mut killed) = (desks.all.len(), Vec::new());
+    for case in ["no_desks", "first_heartbeats", "later_heartbeats", "leader_killed", "after_outage"] {
         if case == "first_heartbeats" {
             desks.open().await;
         }
         let term_before = term(voters).await;
-        if case == "leader_killed" {
+        if ["leader_killed", "after_outage"].contains(&case) {
             let leader = voters.leader().await.ok_or_else(|| Failure::new("no voter leads"))?;
-            killed.insert(leader).kill().await?;
+            leader.kill().await?;
+            killed.push(leader);
+        }
+        if case == "after_outage" {
+            tokio::time::sleep(OUTAGE).await;
+            killed.iter().try_for_each(|it| it.start(&voters.program))?;
+            try_join_all(killed.iter().map(|it| it.ready())).await?;
         }
         let offer =
             |nth| Offer { agent: nth % agent_count, name: format!("{}-{nth}", case.replace('_', "-")) };
@@ -189,10 +197,6 @@ async fn cases(
         );
     }
     desks.streams.shutdown().await;
-    if let Some(voter) = killed {
-        voter.start(&voters.program)?;
-        voter.ready().await?;
-    }
     voters.agree().await.map(drop)
 }
 
