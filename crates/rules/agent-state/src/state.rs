@@ -111,18 +111,22 @@ impl DirtyKeys {
     }
 
     pub fn add(&mut self, later: Self) {
-        let Self { roster, mut agents, seen, leases, answers, outbox } = later;
+        let Self { roster, agents, seen, leases, answers, outbox } = later;
         self.roster |= roster;
-        // An election changes all of them.
-        if agents.len() > self.agents.len() {
-            std::mem::swap(&mut agents, &mut self.agents);
-        }
-        self.agents.extend(agents);
+        unite(&mut self.agents, agents);
         self.seen.extend(seen);
         self.leases.extend(leases);
         self.answers.extend(answers);
-        self.outbox.extend(outbox);
+        unite(&mut self.outbox, outbox);
     }
+}
+
+/// Inserts the smaller set into the larger: an election changes every agent, and an outage posts facts for each.
+fn unite<T: Ord>(set: &mut BTreeSet<T>, mut other: BTreeSet<T>) {
+    if other.len() > set.len() {
+        std::mem::swap(set, &mut other);
+    }
+    set.extend(other);
 }
 
 impl State {

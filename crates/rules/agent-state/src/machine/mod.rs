@@ -86,6 +86,18 @@ impl Machine {
         self.timers.next_timeout()
     }
 
+    /// How many agents and facts the command may have to visit beside those that it names.
+    pub fn may_visit(&self, term: u64, command: &Command) -> usize {
+        let all_agents = term > self.state.last_term
+            || self.next_deadline().is_some_and(|at| at <= command.proposed_at)
+            || matches!(
+                command.action,
+                Action::Resume { .. } | Action::BeginHistory { .. } | Action::DefineRoster(_)
+            );
+        let all_facts = matches!(command.action, Action::AdvancePublished { .. });
+        usize::from(all_agents) * self.state.agents.len() + usize::from(all_facts) * self.state.outbox.len()
+    }
+
     /// What changed since the last call.
     pub fn take_touched(&mut self) -> DirtyKeys {
         std::mem::take(&mut self.touched)

@@ -2,6 +2,7 @@
 
 use super::{ApplyContext, DueTimer, Machine};
 use crate::agent::{Agent, Reservation};
+use crate::state::{OutboxFact, OutboxKey, State};
 use crate::{
     Action, FEATURE_LEVEL_HEARTBEATS, FEATURE_LEVEL_OUTAGES, FEATURE_LEVEL_PAUSED_WRAP_UPS,
     FEATURE_LEVEL_PAUSES, LOST_SESSION_LEN_MAX, OUTAGE_AFTER,
@@ -96,15 +97,24 @@ impl Machine {
         }
     }
 
-    /// Posts a fact for each agent that is signed in.
+    /// Posts a fact for each agent that is signed in. Not through [`Machine::change`], which for 100,000 agents takes so long that
+    /// the next command would find another outage.
     fn post_for_sessions(&mut self, turn: &mut ApplyContext, fact: impl Fn(AgentId) -> AgentFact) {
-        let signed_in = self.state.agents.values().filter(|it| it.session.is_some());
         turn.traceparent.clear();
-        for agent_id in signed_in.map(|it| it.agent_id.clone()).collect::<Vec<_>>() {
-            self.change(turn, &agent_id, self.state.now, |_, moment| {
-                moment.unseen = true;
-                moment.facts.push(fact(agent_id.clone()));
-            });
+        let State { agents, outbox, fact_count, now, .. } = &mut self.state;
+        let (mut agent_ids, mut posted) = (Vec::new(), Vec::new());
+        for agent in agents.values_mut().filter(|it| it.session.is_some()) {
+            agent.sequence += 1;
+            let (cell, sequence, fact) = (agent.cell, agent.sequence, fact(agent.agent_id.clone()));
+            posted.push((
+                OutboxKey { index: turn.index, ordinal: *fact_count },
+                OutboxFact { cell, sequence, occurred_at: *now, traceparent: String::new(), fact },
+            ));
+            *fact_count += 1;
+            agent_ids.push(agent.agent_id.clone());
         }
+        self.touched.agents.append(&mut agent_ids.into_iter().collect());
+        self.touched.outbox.append(&mut posted.iter().map(|(key, _)| *key).collect());
+        outbox.append(&mut posted.into_iter().collect());
     }
 }

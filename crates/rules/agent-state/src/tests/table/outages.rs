@@ -33,6 +33,23 @@ fn an_election_is_no_outage_and_a_long_time_without_a_leader_is_one() {
 }
 
 #[test]
+fn a_command_may_visit_every_agent_after_an_election_a_gap_or_a_deadline() {
+    let mut world = World::after(&[(100, sign_in_for("anna", 5_000)), (200, sign_in("ben"))]);
+    let (term, fact_count) = (world.term, world.machine.state().outbox.len());
+    for (term, at, action, expected) in [
+        (term, 5_099, go_ready("ben"), 0),
+        (term, 5_100, go_ready("ben"), 2),
+        (term + 1, 300, go_ready("ben"), 2),
+        (term, 300, RESTART, 2),
+        (term, 300, Action::AdvancePublished { through: 2, term }, fact_count),
+    ] {
+        world.now = at;
+        let command = world.command("next", action);
+        assert_eq!(world.machine.may_visit(term, &command), expected, "{command:?}");
+    }
+}
+
+#[test]
 fn the_lease_of_channels_outlasts_an_outage_by_the_time_that_it_had_left() {
     for term in [1, 2] {
         let mut world = World::after(&[(1_000, acquire("channels/0", "nod_c")), (2_000, Action::Expire)]);
