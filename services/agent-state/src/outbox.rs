@@ -9,6 +9,7 @@
 //! however old the log is.
 
 use std::collections::BTreeMap;
+use std::ops::Bound;
 use std::time::Duration;
 
 use tokio::sync::watch;
@@ -19,7 +20,7 @@ use trunkline_agent_state_rules::{FEATURE_LEVEL_OUTAGES, OutboxFact, OutboxKey, 
 use trunkline_model::facts::{AgentFact, Outcome};
 use trunkline_model::vocabulary::{Cell, Epoch, EventId, Position};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime::error_chain;
+use trunkline_runtime::{error_chain, long_work};
 use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::history::{self, AGENTS_LANE as LANE};
 use trunkline_runtime_log::tail::{self, Fenced};
@@ -157,7 +158,7 @@ impl Outbox {
         loop {
             self.renew(leading, leading.lane_epoch_every).await?;
             applied.borrow_and_update();
-            let taken = take(leading, behind);
+            let taken = take(leading, behind).await;
             if let Some(through) = taken.last().map(|(key, _)| key.index) {
                 let until = *held_until.get_or_insert_with(|| Instant::now() + HELD_MAX);
                 if taken.iter().all(|(_, waiting)| waiting.fact.may_wait()) && Instant::now() < until {
@@ -199,14 +200,15 @@ impl Outbox {
         let unpublished =
             taken.iter().filter(|(key, it)| self.cells.get(&it.cell).is_none_or(|cell| cell.through < *key));
         let mut tickets: Vec<(Cell, AppendTicket)> = Vec::new();
-        for (cell, record) in records(unpublished, fact_count) {
+        for (cell, record) in long_work::run_for(taken.len(), || records(unpublished, fact_count)) {
             let published = self.cells.get_mut(&cell);
             let published = published.ok_or(LogError::UnknownPartition { log: AGENTS, cell })?;
             let now = leading.consensus.clocks().now();
-            let facts = record.iter().map(|(key, waiting)| waiting.recorded(*key, now)).collect();
+            let recorded = || record.iter().map(|(key, waiting)| waiting.recorded(*key, now)).collect();
+            let facts = long_work::run_for(record.len(), recorded);
             let outcome = Outcome { epoch: published.writer.epoch(), consumed: Vec::new(), facts };
             loop {
-                match published.writer.append(&outcome) {
+                match long_work::run_for(record.len(), || published.writer.append(&outcome)) {
                     Ok(ticket) => {
                         tickets.push((cell, ticket));
                         break;
@@ -300,17 +302,20 @@ fn holds_published(leading: &Leading, behind: u64) -> bool {
     view.machine.state().outbox.keys().next().is_some_and(|first| first.index <= behind)
 }
 
-/// The next batch of facts; never splits a Raft index.
-fn take(leading: &Leading, behind: u64) -> Vec<(OutboxKey, OutboxFact)> {
-    let view = leading.consensus.machine().view();
-    let from = OutboxKey { index: behind + 1, ordinal: 0 };
-    let mut taken: Vec<(OutboxKey, OutboxFact)> = Vec::new();
-    for (key, fact) in view.machine.state().outbox.range(from..) {
-        let full = taken.len() >= TAKE_COUNT_MAX;
-        if full && taken.last().is_some_and(|(last, _)| last.index != key.index) {
-            break;
-        }
-        taken.push((*key, fact.clone()));
+/// The next batch of facts; never splits a Raft index. The many facts of an outage are copied in parts, and entries applied in between.
+async fn take(leading: &Leading, behind: u64) -> Vec<KeyedFact> {
+    let part = |from: Bound<OutboxKey>, to: Bound<OutboxKey>| -> Vec<KeyedFact> {
+        let view = leading.consensus.machine().view();
+        let facts = view.machine.state().outbox.range((from, to)).take(TAKE_COUNT_MAX);
+        facts.map(|(key, fact)| (*key, fact.clone())).collect()
+    };
+    let mut taken = part(Bound::Included(OutboxKey { index: behind + 1, ordinal: 0 }), Bound::Unbounded);
+    let mut more = taken.len() == TAKE_COUNT_MAX;
+    while let Some((last, _)) = taken.last().filter(|_| more) {
+        tokio::task::yield_now().await;
+        let rest = part(Bound::Excluded(*last), Bound::Included(OutboxKey { ordinal: u32::MAX, ..*last }));
+        more = rest.len() == TAKE_COUNT_MAX;
+        taken.extend(rest);
     }
     taken
 }

@@ -2,4 +2,5 @@
 
 mod election;
 mod heartbeats;
+mod outage;
 mod watch;
