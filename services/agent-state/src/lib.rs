@@ -161,6 +161,10 @@ async fn replicate(
         .add_service(consensus.server(&closing).into_service())
         .add_service(consensus.admin().into_service());
     let routes = platform.audit_direct_calls("agent-state", routes, &shutdown);
+    // A task of its own: the others below wait for the machine's lock, and heartbeats must not.
+    let candidate = consensus.clone();
+    let campaign =
+        OwnedTask(spawn_vital("agent-state elections", async move { match candidate.campaign().await {} }));
     let ended = tokio::select! {
         biased;
         served = platform.serve(listener, routes, &closing) => served.map_err(Into::into),
@@ -169,11 +173,11 @@ async fn replicate(
         never = Box::pin(gate.check_as_follower(&consensus, &platform.log)) => match never {},
         ended = form(&config, &consensus) => ended,
         never = clocks::keep(&config, &consensus, &health.clock) => match never {},
-        never = consensus.campaign() => match never {},
         never = leave(&consensus, &shutdown, &closing) => match never {},
     };
     // Connections outlive their server while they have an open call, and keep the data in use.
     closing.begin();
+    campaign.end().await;
     consensus.stop().await;
     // openraft may report a consequence before the store reports its cause.
     match (ended, failure.seen()) {
@@ -255,7 +259,7 @@ async fn watch(
     let telemetry = &platform.telemetry;
     // The term in which this replica led at the last check, and its leader tasks.
     let mut led: Option<Option<u64>> = None;
-    let mut duties: Option<LeaderTasks> = None;
+    let mut duties: Option<OwnedTask> = None;
     loop {
         let permitted = trusted.borrow_and_update().permits();
         let seen = consensus.glance(LAG_MAX);
@@ -309,7 +313,7 @@ async fn watch(
                         address: config.advertise.clone(),
                         lane_epoch_every: config.lane_epoch_every,
                     };
-                    duties = Some(LeaderTasks(spawn_vital("agent-state leader", Box::pin(leading.run()))));
+                    duties = Some(OwnedTask(spawn_vital("agent-state leader", Box::pin(leading.run()))));
                 }
                 // Only the leader publishes.
                 None => {
@@ -367,22 +371,22 @@ async fn watch(
     }
 }
 
-/// The leader's duties, which end when this is dropped.
-struct LeaderTasks(tokio::task::JoinHandle<()>);
+/// A task that ends when this is dropped.
+struct OwnedTask(tokio::task::JoinHandle<()>);
 
-impl LeaderTasks {
-    /// Stops the tasks and waits for them, so that none acts or reports on the outbox afterwards.
+impl OwnedTask {
+    /// Stops the task and waits for it, so that it neither acts nor reports afterwards.
     async fn end(mut self) {
         self.0.abort();
         if let Err(error) = (&mut self.0).await
             && error.is_panic()
         {
-            tracing::error!(%error, "a duty of the leader panicked");
+            tracing::error!(%error, "a task of agent-state panicked");
         }
     }
 }
 
-impl Drop for LeaderTasks {
+impl Drop for OwnedTask {
     fn drop(&mut self) {
         self.0.abort();
     }

@@ -62,6 +62,7 @@ impl Service {
     async fn ask(&self, name: &'static str, from: Origin, action: Logged) -> Result<CommandResult, Status> {
         let Origin { party, traceparent } = from;
         self.pass_gate().await?;
+        self.consensus.machine().unblocked().await;
         let proposed_at_ms = self.consensus.stamp().map_err(|error| unanswered(&error))?.0;
         let traced = !traceparent.is_empty();
         let span = traced.then(|| self.telemetry.server_span(names::span::RAFT_APPLY, &traceparent));
@@ -97,15 +98,17 @@ impl Service {
     /// Makes sure that the local state may be served: a majority confirms that there is no newer one, unless a stale read is
     /// allowed. Returns the leader's address when it is another replica.
     async fn confirmed(&self, stale_ok: bool) -> Result<Option<String>, Status> {
-        match self.consensus.standing().leader.elsewhere() {
-            other if stale_ok => Ok(other),
-            Some(leader) => Err(unanswered(&ProposeError::NotLeader { leader })),
+        let other = match self.consensus.standing().leader.elsewhere() {
+            other if stale_ok => other,
+            Some(leader) => return Err(unanswered(&ProposeError::NotLeader { leader })),
             None => {
                 self.consensus.linearizable().await.map_err(|error| unanswered(&error))?;
                 self.pass_gate().await?;
-                Ok(None)
+                None
             }
-        }
+        };
+        self.consensus.machine().unblocked().await;
+        Ok(other)
     }
 
     /// Refuses until the state is known to continue the log.

@@ -104,6 +104,7 @@ impl Watcher {
             if let Some(message) = self.waiting.pop_front() {
                 return Ok(message);
             }
+            self.consensus.machine().unblocked().await;
             let stale = self.stale()?;
             if self.look(stale) {
                 continue;

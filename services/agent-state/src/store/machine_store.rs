@@ -2,7 +2,7 @@
 //!
 //! Code that needs both the database and the view locks the database first.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Deref;
 use std::path::PathBuf;
@@ -12,32 +12,31 @@ use std::time::{Duration, Instant};
 
 use futures::{Stream, TryStreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
-use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
+use openraft::{OptionalSend, RaftSnapshotBuilder};
 use parking_lot::{Mutex, MutexGuard};
-use tokio::sync::watch;
+use tokio::sync::{RwLock, watch};
 use trunkline_agent_state_rules::{DirtyKeys, Machine, State};
-use trunkline_model::vocabulary::AgentId;
-use trunkline_runtime::error_chain;
+use trunkline_runtime::{error_chain, long_work};
 
+use super::applied::{DecodedEntry, View};
 use super::checkpointer::Checkpointer;
 use super::disk::SharedDisk;
 use super::failure::Failure;
-use super::feed::Feed;
 use super::snapshot::{self, Check};
 use super::state_copy::{PART_LEN, StateCopy};
 use super::state_db::{Meta, StateDb};
 use super::wal::Progress;
 use super::{RaftStoreError, io_error, rows};
-use crate::convert;
 use crate::store::raft_types::{
-    Applied, BareSnapshotMeta, Entry, LogId, Proposed, Snapshot, SnapshotData, SnapshotMeta,
-    StoredMembership, TypeConfig,
+    BareSnapshotMeta, Entry, LogId, Snapshot, SnapshotData, SnapshotMeta, StoredMembership, TypeConfig,
 };
 
 const COPY_PAUSE: Duration = Duration::from_millis(1);
-/// More changed agents than this are not copied or encoded under one lock. An election changes every agent at a desk.
+/// A longer wait for the view leaves the worker's other tasks, such as Raft's, to another thread.
+const LOCK_WAIT_MAX: Duration = Duration::from_millis(10);
+/// More rows than this are not copied or encoded under one lock, nor changed on a worker. An election changes every agent at a desk.
 const BULK_COUNT: usize = 16 * PART_LEN;
-/// How often they are gone through in parts. That ends the work also while agents change faster than it proceeds.
+/// How often they are gone through in parts. That ends the work also while rows change faster than it proceeds.
 const PASS_COUNT_MAX: usize = 3;
 
 /// The applied state. Cheap to clone; clones share their state.
@@ -53,6 +52,8 @@ struct Owned {
 struct MachineStoreInner {
     view: Mutex<View>,
     db: Mutex<StateDb>,
+    /// Held while entries are applied that may take long, before the view.
+    long_apply: RwLock<()>,
     /// Held while the state is copied, before the view.
     copying: Mutex<()>,
     /// The size of the database on disk, in bytes, as last measured.
@@ -65,20 +66,6 @@ struct MachineStoreInner {
     applied: watch::Sender<u64>,
     log: Progress,
     failure: Failure,
-}
-
-/// The state at one index.
-pub struct View {
-    pub machine: Machine,
-    pub last_applied: Option<LogId>,
-    /// The cluster's membership as of that entry.
-    pub membership: StoredMembership,
-    /// Which agents changed lately.
-    pub feed: Feed,
-    /// The keys that changed since the last checkpoint.
-    pub(super) unkept: DirtyKeys,
-    /// Those that changed during the present [`MachineStore::copy_state`]. Without them it begins again.
-    pub(super) uncopied: Option<DirtyKeys>,
 }
 
 impl MachineStore {
@@ -98,6 +85,7 @@ impl MachineStore {
         let shared = Arc::new(MachineStoreInner {
             view,
             db,
+            long_apply: RwLock::default(),
             copying: Mutex::default(),
             state_bytes,
             snapshot_ms,
@@ -118,6 +106,11 @@ impl MachineStore {
     /// Locks the current state. Hold it briefly: it blocks the application of entries.
     pub fn view(&self) -> MutexGuard<'_, View> {
         self.0.shared.view()
+    }
+
+    /// Waits while entries are applied that may take long. Requests do so before they lock the view, or each would need a thread.
+    pub async fn unblocked(&self) {
+        drop(self.0.long_apply.read().await);
     }
 
     /// Follows the last index applied.
@@ -145,7 +138,16 @@ impl MachineStore {
             while view.uncopied.is_some() && copy.advance(view.machine.state()) {
                 let_entries_pass(&mut view);
             }
-            drain_bulk(&mut view, |it| it.uncopied.as_mut(), |state, agent_id| copy.refresh(state, agent_id));
+            drain_bulk(
+                &mut view,
+                |it| Some(&mut it.uncopied.as_mut()?.agents),
+                |state, id| copy.refresh_agent(state, id),
+            );
+            drain_bulk(
+                &mut view,
+                |it| Some(&mut it.uncopied.as_mut()?.outbox),
+                |state, key| copy.refresh_fact(state, *key),
+            );
             if let Some(changed) = view.uncopied.take() {
                 let state = copy.finish(view.machine.state(), &changed);
                 return (view.last_applied, view.membership.clone(), state);
@@ -224,7 +226,7 @@ impl MachineStore {
 
 impl MachineStoreInner {
     fn view(&self) -> MutexGuard<'_, View> {
-        self.view.lock()
+        self.view.try_lock_for(LOCK_WAIT_MAX).unwrap_or_else(|| long_work::run(|| self.view.lock()))
     }
 
     fn db(&self) -> MutexGuard<'_, StateDb> {
@@ -238,8 +240,13 @@ impl MachineStoreInner {
             let mut view = self.view();
             drain_bulk(
                 &mut view,
-                |it| Some(&mut it.unkept),
+                |it| Some(&mut it.unkept.agents),
                 |state, agent_id| changes.extend([rows::agent(state, agent_id)]),
+            );
+            drain_bulk(
+                &mut view,
+                |it| Some(&mut it.unkept.outbox),
+                |state, key| changes.extend([rows::fact(state, *key)]),
             );
             let unkept = std::mem::take(&mut view.unkept);
             let meta = Meta { last_applied: view.last_applied, membership: view.membership.clone() };
@@ -252,19 +259,19 @@ impl MachineStoreInner {
     }
 }
 
-/// Takes a bulk of changed agents out of `dirty`, and visits them in parts. Those that change meanwhile are in `dirty` again.
-fn drain_bulk(
+/// Takes a bulk of changed keys out of `dirty`, and visits them in parts. Those that change meanwhile are in `dirty` again.
+fn drain_bulk<K>(
     view: &mut MutexGuard<'_, View>,
-    dirty: fn(&mut View) -> Option<&mut DirtyKeys>,
-    mut visit: impl FnMut(&State, &AgentId),
+    dirty: fn(&mut View) -> Option<&mut BTreeSet<K>>,
+    mut visit: impl FnMut(&State, &K),
 ) {
     for _ in 0..PASS_COUNT_MAX {
-        let Some(keys) = dirty(view).filter(|it| it.agents.len() > BULK_COUNT) else { return };
-        for (nth, agent_id) in std::mem::take(&mut keys.agents).into_iter().enumerate() {
+        let Some(keys) = dirty(view).filter(|it| it.len() > BULK_COUNT) else { return };
+        for (nth, key) in std::mem::take(keys).into_iter().enumerate() {
             if nth % PART_LEN == 0 {
                 let_entries_pass(view);
             }
-            visit(view.machine.state(), &agent_id);
+            visit(view.machine.state(), &key);
         }
     }
 }
@@ -296,45 +303,23 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
         S: Stream<Item = Result<EntryResponder<TypeConfig>, io::Error>> + Unpin + OptionalSend,
     {
         let entries: Vec<_> = entries.try_collect().await?;
-        let (mut answers, mut unreadable) = (Vec::with_capacity(entries.len()), None);
-        let index = {
-            let mut view = self.view();
-            for (entry, responder) in entries {
-                let log_id = entry.log_id;
-                let mut replies = Vec::new();
-                match entry.payload {
-                    EntryPayload::Blank => {}
-                    EntryPayload::Normal(Proposed(batch)) => {
-                        // An unreadable entry must stop this replica: skipping it would make the replicas diverge.
-                        let commands = match convert::commands(&batch) {
-                            Ok(commands) => commands,
-                            Err(source) => {
-                                unreadable = Some(RaftStoreError::Entry { index: log_id.index, source });
-                                break;
-                            }
-                        };
-                        for command in commands {
-                            replies.push(view.machine.apply(log_id.index, log_id.leader_id.term, command));
-                        }
-                    }
-                    EntryPayload::Membership(membership) => {
-                        view.membership = StoredMembership::new(Some(log_id), membership);
-                    }
+        let (mut decoded, mut unreadable) = (Vec::with_capacity(entries.len()), None);
+        for (entry, responder) in entries {
+            match DecodedEntry::new(entry) {
+                Ok(entry) => decoded.push((entry, responder)),
+                // An unreadable entry must stop this replica: skipping it would make the replicas diverge.
+                Err(error) => {
+                    unreadable = Some(error);
+                    break;
                 }
-                view.last_applied = Some(log_id);
-                answers.extend(responder.map(|responder| (responder, Applied(replies))));
             }
-            let touched = view.machine.take_touched();
-            let index = view.last_applied.map_or(0, |log_id| log_id.index);
-            let View { machine, feed, .. } = &mut *view;
-            // The refused commands of a removed agent earlier are no news.
-            let listed = |it: &&_| touched.roster || machine.state().roster.agents.contains_key(*it);
-            feed.note(index, touched.seen.iter().filter(listed).cloned());
-            if let Some(uncopied) = &mut view.uncopied {
-                uncopied.add(touched.clone());
-            }
-            view.unkept.add(touched);
-            index
+        }
+        let (entries, responders): (Vec<_>, Vec<_>) = decoded.into_iter().unzip();
+        let (index, answers) = if self.view().may_visit(&entries) > BULK_COUNT {
+            let _long = self.0.long_apply.write().await;
+            long_work::run(|| self.view().apply(entries))
+        } else {
+            self.view().apply(entries)
         };
         // Only now: a last checkpoint must have the rows of the entries before it.
         if let Some(error) = unreadable {
@@ -342,8 +327,10 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
         }
         self.0.applied.send_replace(index);
         // A majority has the entries on disk, so they survive any failure here.
-        for (responder, answer) in answers {
-            responder.send(answer);
+        for (responder, answer) in responders.into_iter().zip(answers) {
+            if let Some(responder) = responder {
+                responder.send(answer);
+            }
         }
         self.0.keeper.due();
         Ok(())

@@ -9,6 +9,7 @@
 //! ```
 //! All files except sled's own go through [`disk`], and `tests/it/crash_points.rs` ends them at every step.
 
+mod applied;
 mod checkpointer;
 pub mod codec;
 pub mod disk;
@@ -29,11 +30,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+pub use self::applied::View;
 use self::disk::{Disk, RealDisk, SharedDisk, make_durably};
 use self::failure::Failure;
 use self::feed::Feed;
 use self::identity::Identity;
-pub use self::machine_store::{MachineStore, View};
+pub use self::machine_store::MachineStore;
 pub use self::state_db::StateDb;
 use self::state_db::{Meta, UNLOCKED_WITHIN};
 use self::wal::memory::Memory;

@@ -96,12 +96,13 @@ pub fn changes(state: &State, touched: &DirtyKeys) -> Vec<(Vec<u8>, Option<Vec<u
     for id in &touched.answers {
         rows.push((key(ANSWER, id.as_str().as_bytes()), state.answers.get(id).map(codec::encode)));
     }
-    for place in &touched.outbox {
-        let mut name = place.index.to_be_bytes().to_vec();
-        name.extend_from_slice(&place.ordinal.to_be_bytes());
-        rows.push((key(OUTBOX, &name), state.outbox.get(place).map(codec::encode)));
-    }
+    rows.extend(touched.outbox.iter().map(|place| fact(state, *place)));
     rows
+}
+
+pub fn fact(state: &State, place: OutboxKey) -> (Vec<u8>, Option<Vec<u8>>) {
+    let name = [&place.index.to_be_bytes()[..], &place.ordinal.to_be_bytes()].concat();
+    (key(OUTBOX, &name), state.outbox.get(&place).map(codec::encode))
 }
 
 pub fn agent(state: &State, id: &AgentId) -> (Vec<u8>, Option<Vec<u8>>) {

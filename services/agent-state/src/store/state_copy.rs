@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
-use trunkline_agent_state_rules::{DirtyKeys, Roster, State};
+use trunkline_agent_state_rules::{DirtyKeys, OutboxKey, Roster, State};
 use trunkline_model::vocabulary::AgentId;
 
 /// The entries of each table that one step copies.
@@ -26,8 +26,12 @@ impl StateCopy {
     }
 
     /// Copies a changed agent again, after the last step.
-    pub fn refresh(&mut self, state: &State, agent_id: &AgentId) {
+    pub fn refresh_agent(&mut self, state: &State, agent_id: &AgentId) {
         update(&mut self.0.agents, &state.agents, agent_id);
+    }
+
+    pub fn refresh_fact(&mut self, state: &State, key: OutboxKey) {
+        update(&mut self.0.outbox, &state.outbox, &key);
     }
 
     /// `changed` has the keys that have changed since they were copied.

@@ -1,4 +1,4 @@
-//! An election changes every agent at a desk, and the store follows in parts.
+//! An election or an outage changes every agent at a desk. The store follows in parts, and Raft's tasks go on meanwhile.
 
 use openraft::EntryPayload;
 use prost::Message as _;
@@ -8,15 +8,16 @@ use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action;
 use trunkline_agent_state_rules::{FEATURE_LEVEL, Machine};
+use trunkline_model::facts::LogFact as _;
 
 use crate::crash::commands::fold;
 
 const AGENT_COUNT: usize = 5_000;
 
-/// Each entry is of a new term.
-fn entry(index: u64, actions: impl IntoIterator<Item = Action>) -> Entry {
+/// Each entry is of a new term, and `gap_ms` after the one before.
+fn entry(index: u64, gap_ms: i64, actions: impl IntoIterator<Item = Action>) -> Entry {
     let command = |action| api::LoggedCommand {
-        proposed_at_ms: 1_000 * (index.cast_signed() + 1),
+        proposed_at_ms: gap_ms * (index.cast_signed() + 1),
         traceparent: String::new(),
         action: Some(action),
     };
@@ -53,14 +54,40 @@ fn sign_ins() -> impl Iterator<Item = Action> {
 
 #[tokio::test]
 async fn copies_and_the_checkpoint_have_every_session_as_the_elections_left_it() {
+    assert_eq!(compare_with_model(1_000).await, 0);
+}
+
+#[tokio::test]
+async fn copies_and_the_checkpoint_have_every_fact_of_the_outages() {
+    assert_eq!(compare_with_model(6_000).await, 4 * 2 * AGENT_COUNT);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn the_only_worker_goes_on_while_a_task_waits_for_the_state() {
+    let dir = tempfile::tempdir().unwrap();
+    let machine = Store::open(dir.path(), 1 << 24, 1).unwrap().machine;
+    let (reader, (sender, receiver)) = (machine.clone(), std::sync::mpsc::channel());
+    let view = machine.view();
+    let waiting = tokio::spawn(async move {
+        tokio::spawn(async move { sender.send("heartbeat") });
+        reader.view().last_applied
+    });
+    let received = receiver.recv_timeout(std::time::Duration::from_secs(60));
+    drop(view);
+    assert_eq!((received, waiting.await.unwrap()), (Ok("heartbeat"), None));
+}
+
+/// Applies four elections, and returns how many facts of outages they posted.
+async fn compare_with_model(gap_ms: i64) -> usize {
     let dir = tempfile::tempdir().unwrap();
     let (mut store, mut model) = (Store::open(dir.path(), 1 << 24, 1).unwrap(), Machine::default());
     for index in 0..5 {
         let tick = Action::DeadlineTick(api::DeadlineTick {
             command_id: "cmd_tick".to_owned(),
+            resumes: true,
             ..Default::default()
         });
-        let entry = if index == 0 { entry(index, sign_ins()) } else { entry(index, [tick]) };
+        let entry = if index == 0 { entry(index, gap_ms, sign_ins()) } else { entry(index, gap_ms, [tick]) };
         let before = model.state().clone();
         fold(&mut model, &entry);
         let changed = model.state().agents.iter().filter(|(id, it)| before.agents.get(*id) != Some(*it));
@@ -83,4 +110,5 @@ async fn copies_and_the_checkpoint_have_every_session_as_the_elections_left_it()
     drop(store);
     let store = Store::open(dir.path(), 1 << 24, 1).unwrap();
     assert!(store.machine.view().machine.state() == model.state());
+    model.state().outbox.values().filter(|it| it.fact.name().starts_with("Outage")).count()
 }
