@@ -41,6 +41,7 @@ pub struct Leading {
     pub consensus: Consensus,
     pub term: u64,
     pub log: SharedLog,
+    pub directory: SharedDirectory,
     pub codes: Codes,
     /// Ids for the leader's own commands.
     pub mint: IdGenerator,
@@ -249,7 +250,7 @@ impl Leading {
     }
 
     async fn follow(&self) -> Result<(), LogError> {
-        let mut reader = SharedDirectory::<Directory>::default().reader(&self.log).await?;
+        let mut reader = self.directory.reader(&self.log).await?;
         let mut lines = DeviceOwners::default();
         loop {
             let (now, cell_count) = (self.consensus.clocks().now(), self.log.cell_count());

@@ -34,7 +34,9 @@ use trunkline_runtime::health::{Component, spawn_vital};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::shared_directory::SharedDirectory;
 
+use crate::admission::Admission;
 use crate::clocks::{ClockFactory, Clocks};
 use crate::codes::Codes;
 pub use crate::config::Config;
@@ -260,6 +262,8 @@ async fn watch(
     // The term in which this replica led at the last check, and its leader tasks.
     let mut led: Option<Option<u64>> = None;
     let mut duties: Option<OwnedTask> = None;
+    // It outlasts a term, so that frequent elections do not each fold the directory.
+    let directory = SharedDirectory::default();
     loop {
         let permitted = trusted.borrow_and_update().permits();
         let seen = consensus.glance(LAG_MAX);
@@ -306,6 +310,7 @@ async fn watch(
                         consensus: consensus.clone(),
                         term,
                         log: platform.log.clone(),
+                        directory: directory.clone(),
                         codes: codes.clone(),
                         mint: platform.mint.clone(),
                         health: health.outbox.clone(),
