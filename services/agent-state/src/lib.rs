@@ -3,6 +3,7 @@
 //! The rules are in `trunkline_agent_state_rules`. This crate adds the disk ([`store`]), the replicas ([`raft`]), the
 //! check of requests ([`door`]), and the duties of the leader: time, the outbox, the directory.
 
+mod admission;
 pub mod clocks;
 mod codes;
 mod config;
@@ -147,6 +148,8 @@ async fn replicate(
     let gate = Gate::new(shared_log, platform.telemetry.gauge(names::HISTORY_MISMATCH, &[]));
     let leadership = tokio::sync::watch::Sender::new((Leader::Unknown, false));
     let service = Service {
+        heartbeats: Admission::for_heartbeats(),
+        streams: Admission::for_streams(),
         leadership: leadership.subscribe(),
         keys: platform.keys.clone(),
         consensus: consensus.clone(),

@@ -20,6 +20,7 @@ use trunkline_runtime_host::agent_state_client::{AGAIN_AFTER_KEY, LEADER_KEY, OV
 use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::SharedLog;
 
+use crate::admission::Admission;
 use crate::codes::Codes;
 use crate::convert;
 use crate::history::{Gate, LOG_MISMATCH, VOTERS_MISMATCH};
@@ -31,6 +32,8 @@ use crate::watch;
 /// Answers on the leader; a follower names the leader.
 pub struct Service {
     pub consensus: Consensus,
+    pub heartbeats: Admission,
+    pub streams: Admission,
     /// Ids for requests without one.
     pub mint: IdGenerator,
     pub telemetry: Telemetry,
@@ -136,6 +139,12 @@ impl Service {
                 "the voters are not compared with the log yet",
             ),
         })
+    }
+
+    async fn admit(&self, admission: &Admission) {
+        // In this order, or all that have gathered during a long entry would go on together.
+        self.consensus.machine().unblocked().await;
+        admission.admit().await;
     }
 
     /// Answers a heartbeat from memory if it can. Every refusal is left to the command.
@@ -270,6 +279,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::KeepSessionRequest>,
     ) -> Result<Response<api::KeepSessionResponse>, Status> {
+        self.admit(&self.heartbeats).await;
         if let Some(expires_at) = self.hear(request.get_ref()) {
             return Ok(Response::new(api::KeepSessionResponse { expires_at_ms: expires_at.0 }));
         }
@@ -421,6 +431,7 @@ impl AgentStateService for Service {
     ) -> Result<Response<Self::WatchAgentsStream>, Status> {
         let mut request = request.into_inner();
         request.after_index = watch::after(&self.consensus, request.after_index).await;
+        self.admit(&self.streams).await;
         let messages = watch::watch(&self.consensus, self.leadership.clone(), &self.shutdown, &request)?;
         Ok(naming(self.consensus.standing().leader.elsewhere(), messages.boxed()))
     }
