@@ -38,9 +38,9 @@ fn a_command_may_visit_every_agent_after_an_election_a_gap_or_a_deadline() {
     let (term, fact_count) = (world.term, world.machine.state().outbox.len());
     for (term, at, action, expected) in [
         (term, 5_099, go_ready("ben"), 0),
-        (term, 5_100, go_ready("ben"), 2),
-        (term + 1, 300, go_ready("ben"), 2),
-        (term, 300, RESTART, 2),
+        (term, 5_100, go_ready("ben"), 3),
+        (term + 1, 300, go_ready("ben"), 3),
+        (term, 300, RESTART, 3),
         (term, 300, Action::AdvancePublished { through: 2, term }, fact_count),
     ] {
         world.now = at;
