@@ -322,7 +322,6 @@ async fn own(
             }
         };
         (backoff, first) = (BACKOFF, false);
-        node.neighbours.lock().note_renewed_since(node.now());
         node.set_writer(Some(Arc::clone(&writer)));
         if !kept.is_empty() {
             info!(kept_count = kept.len(), "goes on with the contacts of an earlier run of this node");
@@ -367,7 +366,6 @@ async fn own(
                 () = tenure.becomes(!valid) => {
                     valid = !valid;
                     if valid {
-                        node.neighbours.lock().note_renewed_since(node.now());
                         info!("the lease was renewed: this media node takes new calls again");
                         ready.ready();
                     } else {

@@ -1,13 +1,13 @@
 //! The owner of a resource, and the epoch that fences the ownership.
 
-use crate::FEATURE_LEVEL_CHANNELS_LEASE;
+use crate::{FEATURE_LEVEL_CHANNELS_LEASE, FEATURE_LEVEL_OWN_RENEWALS};
 use trunkline_model::vocabulary::{Cell, Epoch, NodeId, Timestamp};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Lease {
     /// The current holder, if any.
     pub holding: Option<Holding>,
-    /// The time of the last grant or renewal, to any holder.
+    /// The time of the last grant or renewal that [shows life](shows_life).
     pub renewed_at: Option<Timestamp>,
     /// The last renewal before the current or latest grant.
     pub previous_renewed_at: Option<Timestamp>,
@@ -36,6 +36,13 @@ impl Lease {
 pub fn cell_of_resource(resource: &str) -> Cell {
     let number = resource.rsplit_once('/').and_then(|(_, name)| name.parse().ok());
     Cell(number.unwrap_or_default())
+}
+
+/// Whether a grant or renewal shows that the resource's contacts were still served. Those of a dead media node were not, however
+/// many other nodes hold its lease in turn.
+pub(super) fn shows_life(resource: &str, holder: &NodeId, feature_level: u32) -> bool {
+    feature_level < FEATURE_LEVEL_OWN_RENEWALS
+        || resource.strip_prefix("media/").is_none_or(|node_id| node_id == holder.as_str())
 }
 
 pub(super) fn routing_resource(cell: Cell) -> String {

@@ -41,7 +41,7 @@ use trunkline_model::vocabulary::{Millis, RINGS_MAX};
 /// The highest feature level that this version supports. A rule that changes the outcome of an existing command applies only
 /// from a given level, which a command in the log raises. So a log is replayed under the rules that decided it, and replicas of
 /// two versions never diverge. Level 0 has the rules of the first version.
-pub const FEATURE_LEVEL: u32 = 16;
+pub const FEATURE_LEVEL: u32 = 17;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
@@ -108,6 +108,9 @@ pub const FEATURE_LEVEL_HEARTBEATS: u32 = 15;
 
 /// From this level on, the log has the changes of the roster, and not all agents again.
 pub const FEATURE_LEVEL_ROSTER_CHANGES: u32 = 16;
+
+/// From this level on, the lease of a media node keeps that node's last renewal while others take its contacts over.
+pub const FEATURE_LEVEL_OWN_RENEWALS: u32 = 17;
 
 /// A longer gap before [`Action::Resume`] is an outage. An election is shorter, and an idle leader ticks more often.
 pub const OUTAGE_AFTER: Millis = Millis::from_secs(5);

@@ -43,11 +43,7 @@ pub(crate) async fn take_over(node: &Arc<Node>, standby: &Standby, from: &NodeId
     let lanes = standby.fence(&lane, lease.epoch).await;
     let contacts: Vec<_> = lanes.into_iter().flat_map(|mut live| live.take().collect::<Vec<_>>()).collect();
     // Where its last renewal is not known, the node lived at least until its newest fact.
-    let renewed_at = node.neighbours.lock().last_alive_at(
-        from,
-        lease.previous_renewed_at,
-        Millis(node.config.lease_ttl_ms),
-    );
+    let renewed_at = node.neighbours.lock().last_alive_at(from, lease.previous_renewed_at);
     let alive_at = renewed_at.or_else(|| contacts.iter().map(|(_, it)| it.last_at).max());
     let (mut under_way, mut taken) = (Vec::new(), BTreeSet::new());
     let mut contacts = sealed::open_each(node, contacts);

@@ -2,7 +2,7 @@
 
 use super::{ApplyContext, DueTimer, Machine};
 use crate::agent::Agent;
-use crate::lease::{Holding, Lease, node_of_resource};
+use crate::lease::{Holding, Lease, node_of_resource, shows_life};
 use crate::reply::{CommandResult, Rejection, Reply};
 use crate::state::OutboxKey;
 use crate::{FEATURE_LEVEL_ONE_GRANT, LEASE_COUNT_MAX, LEASE_TTL};
@@ -44,7 +44,10 @@ impl Machine {
             return Err(over);
         }
         let lease = self.state.leases.entry(resource.clone()).or_default();
-        lease.previous_renewed_at = lease.renewed_at.replace(now);
+        lease.previous_renewed_at = lease.renewed_at;
+        if shows_life(&resource, &holder, self.state.feature_level) {
+            lease.renewed_at = Some(now);
+        }
         let previous_renewed_at = lease.previous_renewed_at;
         let (epoch, expires_at) = (Epoch(turn.index), now + ttl);
         let holding = Holding { holder: holder.clone(), epoch, expires_at, address: address.clone() };
@@ -83,7 +86,9 @@ impl Machine {
         self.owned(&resource, holder, epoch)?;
         let lease = self.state.leases.entry(resource.clone()).or_default();
         let expires_at = now + ttl;
-        lease.renewed_at = Some(now);
+        if shows_life(&resource, holder, self.state.feature_level) {
+            lease.renewed_at = Some(now);
+        }
         if let Some(holding) = &mut lease.holding {
             holding.expires_at = expires_at;
         }

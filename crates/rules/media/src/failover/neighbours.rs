@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use trunkline_model::facts::AgentFact;
-use trunkline_model::vocabulary::{Millis, NodeId, Timestamp};
+use trunkline_model::vocabulary::{NodeId, Timestamp};
 
 use super::absence::LeaseEnd;
 
@@ -12,8 +12,6 @@ use super::absence::LeaseEnd;
 pub struct Neighbours {
     nodes: BTreeMap<NodeId, Neighbour>,
     takeovers: Takeovers,
-    /// Since when agent-state has renewed this node's own lease in time.
-    renewed_since: Option<Timestamp>,
 }
 
 /// When other nodes last had each node's lease: from their first grant until its own next one. Snapshots keep this, because it
@@ -35,8 +33,6 @@ struct Neighbour {
     stopped: bool,
     /// The node's last renewal, once a take-over has learnt it.
     alive_at: Option<Timestamp>,
-    /// When the node's own lease ran out.
-    lapsed_at: Option<Timestamp>,
 }
 
 /// The end of a period that goes on.
@@ -73,17 +69,14 @@ impl Neighbours {
                 (neighbour.held, neighbour.serving) = (true, own);
                 if own {
                     neighbour.address.clone_from(address);
-                    (neighbour.stopped, neighbour.alive_at, neighbour.lapsed_at) = (false, None, None);
+                    (neighbour.stopped, neighbour.alive_at) = (false, None);
                 }
                 None
             }
-            AgentFact::LeaseLapsed { resource, holder, .. } => {
+            AgentFact::LeaseLapsed { resource, .. } => {
                 let node_id = node_of(resource)?;
                 let neighbour = self.nodes.entry(node_id.clone()).or_default();
                 (neighbour.held, neighbour.serving) = (false, false);
-                if *holder == node_id {
-                    neighbour.lapsed_at = Some(at);
-                }
                 Some(node_id)
             }
             AgentFact::LeaseReleased { resource, holder, .. } => {
@@ -139,32 +132,18 @@ impl Neighbours {
         }
     }
 
-    /// `renewed_at`, unless a node that was taking this one over made that renewal. Agent-state does not say whose it was.
+    /// `renewed_at`, unless a node that was taking this one over made that renewal. Agent-state names such a one below feature
+    /// level 17, and after a recovery.
     pub fn own_renewal(&self, node_id: &NodeId, renewed_at: Option<Timestamp>) -> Option<Timestamp> {
         let taken = self.takeovers.0.get(node_id);
         renewed_at.filter(|at| !taken.is_some_and(|(from, to)| (from..to).contains(&at)))
     }
 
-    /// Notes that this node has got its lease, or a renewal after it was in doubt.
-    pub fn note_renewed_since(&mut self, at: Timestamp) {
-        self.renewed_since = Some(at);
-    }
-
-    /// When a lost node last renewed its lease, if that is known. `renewed_at` is what agent-state says at a take-over. Only the
-    /// answer to the first take-over counts: a later one is about the take-over before, and counts `ttl` back from the lapse instead.
-    pub fn last_alive_at(
-        &mut self,
-        node_id: &NodeId,
-        renewed_at: Option<Timestamp>,
-        ttl: Millis,
-    ) -> Option<Timestamp> {
+    /// When a lost node last renewed its lease, if that is known. `renewed_at` is what agent-state says at a take-over.
+    pub fn last_alive_at(&mut self, node_id: &NodeId, renewed_at: Option<Timestamp>) -> Option<Timestamp> {
         let renewed_at = self.own_renewal(node_id, renewed_at);
         let neighbour = self.nodes.entry(node_id.clone()).or_default();
-        // An outage of agent-state delays the lapse.
-        let lapsed_at =
-            neighbour.lapsed_at.filter(|at| self.renewed_since.is_some_and(|since| since <= *at - ttl));
-        let renewed_at = renewed_at.filter(|at| lapsed_at.is_none_or(|lapsed_at| *at < lapsed_at));
-        neighbour.alive_at = neighbour.alive_at.or(renewed_at).or(lapsed_at.map(|at| at - ttl));
+        neighbour.alive_at = neighbour.alive_at.or(renewed_at);
         neighbour.alive_at
     }
 
@@ -187,7 +166,6 @@ mod tests {
     use trunkline_model::vocabulary::Epoch;
 
     const AT: Timestamp = Timestamp(1);
-    const TTL: Millis = Millis(3_000);
 
     fn lapsed(resource: &str, holder: &str) -> AgentFact {
         AgentFact::LeaseLapsed { resource: resource.to_owned(), holder: id(holder), epoch: Epoch(1) }
@@ -203,15 +181,15 @@ mod tests {
         };
         let mut neighbours = Neighbours::default();
         assert_eq!((neighbours.leased(&a), neighbours.lease_end(&a)), (false, LeaseEnd::Lapsed));
-        assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(5)), TTL), Some(Timestamp(5)));
+        assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(5))), Some(Timestamp(5)));
         neighbours.fold(AT, &released("nod_b"));
         assert_eq!(neighbours.lease_end(&a), LeaseEnd::Lapsed);
-        assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(3_600_000)), TTL), Some(Timestamp(5)));
+        assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(3_600_000))), Some(Timestamp(5)));
         neighbours.fold(AT, &leased(&a, 2, "a:1"));
         assert!(neighbours.leased(&a));
         neighbours.fold(AT, &released("nod_a"));
         assert_eq!(neighbours.lease_end(&a), LeaseEnd::Released);
-        assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(9)), TTL), Some(Timestamp(9)));
+        assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(9))), Some(Timestamp(9)));
     }
 
     #[test]
@@ -226,32 +204,13 @@ mod tests {
                 &AgentFact::LeaseGranted { resource, holder, epoch, expires_at, address },
             );
             if at == 200 {
-                assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(130)), TTL), None);
+                assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(130))), None);
             }
         }
         let own = [99, 100, 299, 300].map(|at| neighbours.own_renewal(&a, Some(Timestamp(at))).is_some());
         assert_eq!(own, [true, false, false, true]);
         let started = Neighbours::after(restored(&saved(&neighbours.takeovers)).unwrap());
         assert_eq!(started.own_renewal(&a, Some(Timestamp(130))), None, "from a snapshot");
-    }
-
-    #[test]
-    fn a_later_turn_dates_the_last_renewal_by_the_lapse_unless_agent_state_was_away() {
-        for (renewed_since, told, alive_at) in
-            [(0, 6_900, Some(6_900)), (0, 10_100, Some(7_000)), (8_000, 10_100, None)]
-        {
-            let mut neighbours = Neighbours::default();
-            neighbours.note_renewed_since(Timestamp(renewed_since));
-            neighbours.fold(Timestamp(10_000), &lapsed("media/nod_a", "nod_a"));
-            let (resource, holder, address) = ("media/nod_a".to_owned(), id("nod_b"), String::new());
-            let granted =
-                AgentFact::LeaseGranted { resource, holder, epoch: Epoch(2), expires_at: OPEN, address };
-            neighbours.fold(Timestamp(10_100), &granted);
-            assert_eq!(
-                neighbours.last_alive_at(&id("nod_a"), Some(Timestamp(told)), TTL),
-                alive_at.map(Timestamp)
-            );
-        }
     }
 
     #[test]

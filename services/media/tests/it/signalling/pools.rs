@@ -116,11 +116,12 @@ async fn each_pool_takes_its_own_callers_over_from_a_node_of_all_cells() {
         callers.push((ua, sound, node_of(&world, cell).await));
     }
     lost.served.abort();
-    // Later than the calls' last facts. Agent-state does not name this renewal, as for a pool that has the second turn.
+    // Later than the calls' last facts.
     let renewed_at = Clock::system().now();
+    world.agent_state.renewed_at_ms.store(renewed_at.0, std::sync::atomic::Ordering::Release);
     let (resource, holder) = (format!("media/{}", world.node_id), world.node_id.clone());
     let lapsed = AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) };
-    world.agent_state.tell_at(renewed_at.0 + world.config().lease_ttl_ms, lapsed).await;
+    world.agent_state.tell_at(renewed_at.0 + 2 * world.config().lease_ttl_ms, lapsed).await;
     for (cell, (ua, _, next)) in (0..).zip(&callers) {
         // A node that waited for the regular comparison would take five minutes.
         let again = ua.request(Method::Invite).await;

@@ -142,6 +142,29 @@ fn the_same_owner_may_acquire_again_and_gets_a_new_epoch() {
 }
 
 #[test]
+fn every_node_that_takes_a_dead_one_over_learns_its_last_renewal() {
+    let level = crate::FEATURE_LEVEL_OWN_RENEWALS;
+    for (level, resource, expected) in [
+        (level, "media/nod_a", [1_000, 1_000, 1_000, 31_000]),
+        (level, "channels/0", [1_000, 11_000, 21_000, 31_000]),
+        (level - 1, "media/nod_a", [1_000, 11_000, 21_000, 31_000]),
+    ] {
+        let mut world = World { machine: Machine::default(), index: 0, term: 1, now: 0 };
+        world.apply(Action::RaiseFeatureLevel { level }).unwrap();
+        let mut told = Vec::new();
+        for (at, holder) in (0..).step_by(10_000).zip(["nod_a", "nod_b", "nod_c", "nod_a", "nod_b"]) {
+            let reply = world.at(at, acquire_for(resource, holder, 3_000));
+            let Ok(CommandResult::LeaseAcquired { epoch, previous_renewed_at, .. }) = reply else {
+                panic!("{reply:?}")
+            };
+            told.extend(previous_renewed_at);
+            world.at(at + 1_000, renew(resource, holder, epoch.0)).unwrap();
+        }
+        assert_eq!(told, expected.map(Timestamp), "{resource} at level {level}");
+    }
+}
+
+#[test]
 fn a_lease_may_be_neither_too_short_nor_too_long() {
     check(
         &[],
