@@ -83,7 +83,7 @@ impl AgentStream {
     ) -> Result<Self, Status> {
         let attempt =
             |voter, _| async { AgentStateServiceClient::new(voter).watch_agents(request.clone()).await };
-        let _turn = client.group_turn().await?;
+        let _turn = client.group_turn(request.stale_ok).await?;
         Box::pin(client.follow(attempt)).await.map(Self)
     }
 

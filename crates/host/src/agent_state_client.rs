@@ -65,6 +65,7 @@ struct AgentStateClientInner {
     stale_openings: Semaphore,
     /// Nor does a group of desks wait behind single ones, because it gets no changes meanwhile.
     group_openings: Semaphore,
+    stale_group_openings: Semaphore,
     heartbeats: Semaphore,
 }
 
@@ -207,6 +208,7 @@ impl AgentStateClient {
             openings: Semaphore::new(OPENING_COUNT_MAX),
             stale_openings: Semaphore::new(OPENING_COUNT_MAX),
             group_openings: Semaphore::new(GROUP_OPENING_COUNT_MAX),
+            stale_group_openings: Semaphore::new(GROUP_OPENING_COUNT_MAX),
             heartbeats: Semaphore::new(HEARTBEAT_COUNT_MAX as usize),
         };
         Self { shared: Arc::new(shared), time_max: CALL_TIME_MAX, traceparent: String::new() }
@@ -287,8 +289,9 @@ impl AgentStateClient {
         self.turn(&self.shared.heartbeats, weight).await
     }
 
-    pub(crate) async fn group_turn(&self) -> Result<SemaphorePermit<'_>, Status> {
-        self.turn(&self.shared.group_openings, 1).await
+    pub(crate) async fn group_turn(&self, stale_ok: bool) -> Result<SemaphorePermit<'_>, Status> {
+        let openings = if stale_ok { &self.shared.stale_group_openings } else { &self.shared.group_openings };
+        self.turn(openings, 1).await
     }
 
     async fn turn<'a>(&self, permits: &'a Semaphore, weight: u32) -> Result<SemaphorePermit<'a>, Status> {

@@ -149,7 +149,7 @@ async fn replicate(
     let leadership = tokio::sync::watch::Sender::new((Leader::Unknown, false));
     let service = Service {
         heartbeats: Admission::for_heartbeats(),
-        streams: Admission::for_streams(),
+        streams: std::array::from_fn(|_| Admission::for_streams()),
         leadership: leadership.subscribe(),
         keys: platform.keys.clone(),
         consensus: consensus.clone(),

@@ -33,7 +33,8 @@ use crate::watch;
 pub struct Service {
     pub consensus: Consensus,
     pub heartbeats: Admission,
-    pub streams: Admission,
+    /// For streams of all agents, of one and of several, so that no floor or group of desks waits behind single desks.
+    pub streams: [Admission; 3],
     /// Ids for requests without one.
     pub mint: IdGenerator,
     pub telemetry: Telemetry,
@@ -431,7 +432,7 @@ impl AgentStateService for Service {
     ) -> Result<Response<Self::WatchAgentsStream>, Status> {
         let mut request = request.into_inner();
         request.after_index = watch::after(&self.consensus, request.after_index).await;
-        self.admit(&self.streams).await;
+        self.admit(&self.streams[request.agent_ids.len().min(2)]).await;
         let messages = watch::watch(&self.consensus, self.leadership.clone(), &self.shutdown, &request)?;
         Ok(naming(self.consensus.standing().leader.elsewhere(), messages.boxed()))
     }

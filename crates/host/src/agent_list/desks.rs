@@ -1,7 +1,7 @@
-//! Lets many desks share a stream from agent-state's leader (docs/adr/0097-heartbeats-in-memory.md).
+//! Lets many desks share a stream from agent-state (docs/adr/0097-heartbeats-in-memory.md).
 //!
-//! A desk gets its first message from the leader itself, so it sees all that was acknowledged before. Then it joins a group. The group's
-//! stream is opened again for each new desk and each new leader, and the desks' own streams stay open meanwhile.
+//! A desk's first message comes from a stream that was opened after its request, so it sees all that was acknowledged before. A group's
+//! stream is opened again for new desks and for each new leader, and the desks' own streams stay open meanwhile.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,6 +12,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio::time::{Instant, sleep, sleep_until};
 use tonic::Status;
 use trunkline_agent_state_api::v1::{WatchAgentsRequest, WatchAgentsResponse};
+use trunkline_model::vocabulary::AgentId;
 use trunkline_runtime::deadline;
 
 use super::AgentStream;
@@ -29,45 +30,75 @@ const RETRY_AFTER: Duration = Duration::from_millis(100);
 const UNREAD_COUNT_MAX: usize = 64;
 
 type Update = Result<WatchAgentsResponse, Status>;
+type Updates = mpsc::Receiver<Box<Update>>;
 
 pub struct DeskStreams {
     client: AgentStateClient,
-    /// The way into each group, and its free places.
-    groups: Mutex<Vec<(mpsc::UnboundedSender<Desk>, Arc<Semaphore>)>>,
+    /// The groups that need the leader, and those that any voter may serve.
+    groups: [Mutex<Vec<GroupHandle>>; 2],
 }
+
+/// The way into a group, and its free places.
+type GroupHandle = (mpsc::UnboundedSender<Desk>, Arc<Semaphore>);
 
 struct Desk {
     agent_id: String,
     /// The desk has every change up to this Raft index.
     index: u64,
+    /// Whether it waits for its first message.
+    resuming: bool,
     updates: mpsc::Sender<Box<Update>>,
     _place: OwnedSemaphorePermit,
 }
 
 impl DeskStreams {
     pub fn new(client: AgentStateClient) -> Self {
-        Self { client, groups: Mutex::default() }
+        Self { client, groups: Default::default() }
     }
 
-    /// Whether a request is that of a desk: for one agent, from the leader.
+    /// Whether a request is that of a desk: for one agent. A malformed id would fail the stream of a whole group.
     pub fn takes(request: &WatchAgentsRequest) -> bool {
-        request.agent_ids.len() == 1 && !request.stale_ok
+        matches!(&request.agent_ids[..], [agent_id] if AgentId::parse(agent_id).is_ok())
     }
 
     /// As `WatchAgents`, for a request that it [takes](Self::takes).
     pub async fn watch(&self, request: WatchAgentsRequest) -> Result<BoxStream<'static, Update>, Status> {
-        let agent_id = request.agent_ids.concat();
-        let first = AgentStream::open(&self.client, request).await?.message().await?;
-        let ((updates, mut received), (group, place)) = (mpsc::channel(UNREAD_COUNT_MAX), self.find_place());
-        // A group ends only after `self`.
-        group.send(Desk { agent_id, index: first.raft_index, updates, _place: place }).ok();
+        let (first, mut received) = if let Some(resumed) = self.resume(&request).await {
+            resumed?
+        } else {
+            let first = AgentStream::open(&self.client, request.clone()).await?.message().await?;
+            let received = self.join(&request, first.raft_index, false);
+            (first, received)
+        };
         let rest = stream::poll_fn(move |cx| received.poll_recv(cx)).map(|it| *it);
         let end = stream::once(async { Err(Status::unavailable("the voter ended the stream")) });
         Ok(stream::iter([Ok(first)]).chain(rest).chain(end).boxed())
     }
 
-    fn find_place(&self) -> (mpsc::UnboundedSender<Desk>, OwnedSemaphorePermit) {
-        let mut groups = self.groups.lock();
+    /// Takes the first message from a group, because all desks return together after an outage. `None` for a desk without an index,
+    /// which would make its group fetch all its agents, and for one whose index the voter has not reached.
+    async fn resume(
+        &self,
+        request: &WatchAgentsRequest,
+    ) -> Option<Result<(WatchAgentsResponse, Updates), Status>> {
+        let mut received =
+            (request.after_index > 0).then(|| self.join(request, request.after_index, true))?;
+        let first = *received.recv().await?;
+        Some(first.map(|first| (first, received)))
+    }
+
+    fn join(&self, request: &WatchAgentsRequest, index: u64, resuming: bool) -> Updates {
+        let ((updates, received), (group, place)) =
+            (mpsc::channel(UNREAD_COUNT_MAX), self.find_place(request.stale_ok));
+        // A group ends only after `self`.
+        group
+            .send(Desk { agent_id: request.agent_ids.concat(), index, resuming, updates, _place: place })
+            .ok();
+        received
+    }
+
+    fn find_place(&self, stale_ok: bool) -> (mpsc::UnboundedSender<Desk>, OwnedSemaphorePermit) {
+        let mut groups = self.groups[usize::from(stale_ok)].lock();
         loop {
             let free = groups
                 .iter()
@@ -77,20 +108,20 @@ impl DeskStreams {
                 return (group.clone(), place);
             }
             let (group, joining) = mpsc::unbounded_channel();
-            tokio::spawn(Box::pin(serve(self.client.clone(), joining)));
+            tokio::spawn(Box::pin(serve(self.client.clone(), stale_ok, joining)));
             groups.push((group, Arc::new(Semaphore::new(GROUP_LEN))));
         }
     }
 }
 
-async fn serve(client: AgentStateClient, mut joining: mpsc::UnboundedReceiver<Desk>) {
+async fn serve(client: AgentStateClient, stale_ok: bool, mut joining: mpsc::UnboundedReceiver<Desk>) {
     while let Some(first) = joining.recv().await {
         let mut group = DeskGroup { desks: vec![first], keep_alive_at: Instant::now() + KEEP_ALIVE_EVERY };
         let mut failure_count = 0;
         while !group.desks.is_empty() {
             group.desks.extend(std::iter::from_fn(|| joining.try_recv().ok()));
             let opened_at = Instant::now();
-            let failure = match AgentStream::open_for_group(&client, group.request()).await {
+            let failure = match AgentStream::open_for_group(&client, group.request(stale_ok)).await {
                 Ok(stream) => {
                     let Err(status) = group.relay(stream, &mut joining).await else { continue };
                     failure_count =
@@ -115,10 +146,10 @@ struct DeskGroup {
 }
 
 impl DeskGroup {
-    fn request(&self) -> WatchAgentsRequest {
+    fn request(&self, stale_ok: bool) -> WatchAgentsRequest {
         WatchAgentsRequest {
             after_index: self.desks.iter().map(|it| it.index).min().unwrap_or(0),
-            stale_ok: false,
+            stale_ok,
             agent_ids: self.desks.iter().map(|it| it.agent_id.clone()).collect(),
         }
     }
@@ -159,12 +190,13 @@ impl DeskGroup {
         self.desks.retain_mut(|desk| {
             // After a recovery the indexes begin again, and they never fall within a stream. A new leader only needs a moment.
             if message.raft_index < desk.index {
-                return !message.whole && !to_all;
+                return !message.whole && !to_all && !desk.resuming;
             }
             let new = std::mem::replace(&mut desk.index, message.raft_index) < message.raft_index;
             let agents: Vec<_> =
                 message.agents.iter().filter(|it| it.agent_id == desk.agent_id).cloned().collect();
-            if !(to_all || new && (message.whole || !agents.is_empty())) {
+            if !(std::mem::take(&mut desk.resuming) || to_all || new && (message.whole || !agents.is_empty()))
+            {
                 return !desk.updates.is_closed();
             }
             desk.updates.try_send(Box::new(Ok(WatchAgentsResponse { agents, ..*message }))).is_ok()
@@ -182,7 +214,8 @@ mod tests {
     fn a_desk_gets_only_what_is_new_about_its_agent_and_ends_when_the_indexes_begin_again() {
         let ((updates, mut received), place) =
             (mpsc::channel(9), Arc::new(Semaphore::new(1)).try_acquire_owned().unwrap());
-        let desks = vec![Desk { agent_id: "anna".to_owned(), index: 5, updates, _place: place }];
+        let desks =
+            vec![Desk { agent_id: "anna".to_owned(), index: 5, resuming: false, updates, _place: place }];
         let mut group = DeskGroup { desks, keep_alive_at: Instant::now() };
         for (raft_index, whole, names, expected) in [
             (4, false, "anna", None),

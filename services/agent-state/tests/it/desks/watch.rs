@@ -217,3 +217,36 @@ async fn desks_that_share_streams_hear_of_their_own_agents_through_a_change_of_t
     }
     group.stop_all().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn desks_that_return_together_get_what_they_missed_in_their_first_message() {
+    use api::AgentActivity::{NotReady, Ready, SignedOut};
+    let dir = tempfile::tempdir().unwrap();
+    let mut group = Group::start(dir.path(), 1_000).await;
+    group.client.define_roster(roster(1)).await.unwrap();
+    let left_at = group.client.list_agents(api::ListAgentsRequest::default()).await.unwrap().raft_index;
+    group.client.sign_in(sign_in("agt_anna")).await.unwrap();
+    let streams = DeskStreams::new(group.client.clone().with_time_max(Duration::from_secs(600)));
+    // The third has an index from before a recovery.
+    let kinds = [
+        ("agt_anna", left_at, false, Some(NotReady)),
+        ("agt_ben", left_at, false, None),
+        ("agt_ben", u64::MAX, false, Some(SignedOut)),
+        ("agt_ben", left_at, true, None),
+    ];
+    let desks = kinds.repeat(40).into_iter().map(async |(agent, after_index, stale_ok, missed)| {
+        let request = api::WatchAgentsRequest { agent_ids: vec![agent.to_owned()], after_index, stale_ok };
+        let (mut desk, mut stream) = (Board::default(), streams.watch(request).await.unwrap());
+        desk.take(stream.next().await.unwrap().unwrap());
+        assert_eq!(desk.agents.values().copied().collect::<Vec<_>>(), missed.as_slice());
+        assert_eq!(desk.whole_count, usize::from(after_index > left_at));
+        (desk, stream, agent)
+    });
+    let desks = futures::future::join_all(desks).await;
+    group.client.go_ready(go_ready("agt_anna")).await.unwrap();
+    group.client.sign_in(sign_in("agt_ben")).await.unwrap();
+    for (mut desk, mut stream, agent) in desks {
+        desk.until(&mut stream, agent, if agent == "agt_anna" { Ready } else { NotReady }).await;
+    }
+    group.stop_all().await;
+}
