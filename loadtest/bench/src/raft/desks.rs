@@ -33,6 +33,7 @@ const RESERVATION_COUNT: usize = 50 * PERIOD.as_secs() as usize;
 /// How long two of the three voters are down. Each agent then gets the facts of an outage.
 const OUTAGE: Duration = Duration::from_secs(6);
 const FLOOR_EVERY: Duration = Duration::from_millis(400);
+const STALE_TIME_MAX: Duration = Duration::from_secs(10);
 const AT_ONCE: usize = 64;
 
 #[derive(Debug, clap::Args)]
@@ -63,21 +64,28 @@ impl Desk {
         self.client.keep_session(self.session.clone()).await.map(drop).map_err(Failure::new)
     }
 
-    /// Reads the desk's stream for ever, and opens it again after a second, as the portal does.
+    /// Reads the desk's stream for ever, as the portal does: from any voter for a while when the leader does not answer.
     fn watch(&self) -> impl Future<Output = ()> + use<> {
         let (streams, watching) = (self.streams.clone(), self.watching.clone());
         let agent_ids = vec![self.session.agent_id.clone()];
         let mut request = api::WatchAgentsRequest { agent_ids, ..Default::default() };
         async move {
             loop {
+                let (began, mut heard) = (Instant::now(), false);
                 if let Ok(mut stream) = streams.watch(request.clone()).await {
                     while let Some(Ok(message)) = stream.next().await {
-                        request.after_index = message.raft_index;
-                        watching.store(true, Ordering::Relaxed);
+                        (request.after_index, heard) = (message.raft_index, true);
+                        watching.store(!message.stale, Ordering::Relaxed);
+                        if message.stale && began.elapsed() > STALE_TIME_MAX {
+                            break;
+                        }
                     }
                 }
                 watching.store(false, Ordering::Relaxed);
-                tokio::time::sleep(Duration::from_secs(1)).await;
+                request.stale_ok = !request.stale_ok && !heard;
+                if !request.stale_ok {
+                    tokio::time::sleep(Duration::from_secs(1)).await;
+                }
             }
         }
     }
@@ -119,8 +127,12 @@ impl Desks {
     /// One period, in which each open desk sends a heartbeat. Returns the numbers of failures by their kind.
     pub(crate) async fn work(&mut self) -> [(&'static str, usize); 3] {
         let open = &self.all[..self.streams.len()];
+        // The gateways take turns, as the desks of each send their heartbeats throughout the period.
+        let in_turn: Vec<_> = (0..DESKS_PER_CLIENT)
+            .flat_map(|first| open.iter().skip(first).step_by(DESKS_PER_CLIENT))
+            .collect();
         let (heartbeats, failed_refresh_count) = tokio::join!(
-            paced(open.len(), |nth, _| open[nth].heartbeat()),
+            paced(open.len(), |nth, _| in_turn[nth].heartbeat()),
             follow(&mut self.floor, &self.floor_client),
         );
         [
