@@ -28,7 +28,14 @@ impl ContactTask {
         };
         let (directory, now, leg_id) =
             (self.node.directory.read(), self.node.now(), self.node.platform.mint.leg());
-        let context = ControlContext { directory: &directory, now, leg_id, availability, has_device };
+        let context = ControlContext {
+            directory: &directory,
+            now,
+            cell: self.stream.cell,
+            leg_id,
+            availability,
+            has_device,
+        };
         self.engine.decide(agent_id, command, &context).inspect_err(|why| {
             info!(contact_id = %self.stream.contact_id, %agent_id, reason = why.code(), "refused a call control command");
         })

@@ -12,7 +12,7 @@ use crate::output::LegRef;
 use crate::refusal::CallRefusal;
 use trunkline_directory_rules::Directory;
 use trunkline_model::vocabulary::{
-    AgentId, Channel, LegId, Millis, MonitorMode, Owner, PhoneNumber, QueueId, Timestamp,
+    AgentId, Cell, Channel, LegId, Millis, MonitorMode, Owner, PhoneNumber, QueueId, Timestamp,
 };
 
 /// How long an external number rings after a blind transfer.
@@ -67,6 +67,8 @@ impl CallControl {
 pub struct ControlContext<'a> {
     pub directory: &'a Directory,
     pub now: Timestamp,
+    /// The contact's cell.
+    pub cell: Cell,
     /// An unused id, in case the command dials.
     pub leg_id: LegId,
     /// The state of the agent that the command [rings](CallControl::rings).
@@ -117,7 +119,7 @@ impl Contact {
             CallControl::StopMonitoring => Ok(Input::MonitorEnded { supervisor_id }),
             CallControl::TakeOver => {
                 self.takeover_refusal(agent_id).map_or_else(device, Err)?;
-                self.check_certified(agent_id, context)?;
+                self.check_routable(agent_id, context)?;
                 let ready = context.availability == Availability::Ready;
                 ready.then_some(Input::TakeOver { supervisor_id }).ok_or(CallRefusal::SupervisorNotReady)
             }
@@ -186,7 +188,7 @@ impl Contact {
             }
             Target::Agent(colleague_id) => {
                 context.check_colleague(agent_id, colleague_id)?;
-                self.check_certified(colleague_id, context)?;
+                self.check_routable(colleague_id, context)?;
                 Ok((
                     back,
                     Some(Owner { agent_id: colleague_id.clone(), until: context.now + TRANSFER_WAIT_MAX }),
@@ -211,7 +213,7 @@ impl Contact {
             Target::Queue(queue_id) => self.open_queue(&queue_id, context).map(ConsultedParty::Queue),
             Target::Agent(colleague_id) => {
                 context.check_colleague(agent_id, &colleague_id)?;
-                self.check_certified(&colleague_id, context)?;
+                self.check_routable(&colleague_id, context)?;
                 let free = !context.availability.on_call();
                 free.then_some(ConsultedParty::Agent(colleague_id)).ok_or(CallRefusal::Busy)
             }
@@ -222,7 +224,17 @@ impl Contact {
         }
     }
 
-    /// Routing would never offer the contact to an uncertified agent; the refusal says so at once.
+    /// Refuses at once an agent that routing would never offer the contact. Agents that have moved with the company still serve
+    /// its former cell.
+    fn check_routable(&self, agent_id: &AgentId, context: &ControlContext<'_>) -> Result<(), CallRefusal> {
+        let ControlContext { directory, now, cell, .. } = *context;
+        let company_cell = self.company_id().and_then(|it| directory.company(it, now)).map(|it| it.cell);
+        if directory.agent(agent_id, now).is_some_and(|it| it.cell != cell && Some(it.cell) != company_cell) {
+            return Err(CallRefusal::OtherCell);
+        }
+        self.check_certified(agent_id, context)
+    }
+
     fn check_certified(&self, agent_id: &AgentId, context: &ControlContext<'_>) -> Result<(), CallRefusal> {
         let certified =
             self.company_id().is_none_or(|it| context.directory.certified(agent_id, it, context.now));

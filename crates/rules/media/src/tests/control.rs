@@ -55,8 +55,14 @@ fn refusal(
     availability: Availability,
 ) -> Option<&'static str> {
     let (directory, now) = (directory(), Timestamp(2_000));
-    let context =
-        ControlContext { directory: &directory, now, leg_id: id("leg_new"), availability, has_device: true };
+    let context = ControlContext {
+        directory: &directory,
+        now,
+        cell: Cell(0),
+        leg_id: id("leg_new"),
+        availability,
+        has_device: true,
+    };
     contact.decide(&id(agent), command, &context).err().map(CallRefusal::code)
 }
 
@@ -85,19 +91,27 @@ fn a_target_that_cannot_take_the_call_is_refused_at_once() {
 }
 
 #[test]
-fn an_uncertified_colleague_gets_no_transfer_or_consultation_and_takes_no_call_over() {
-    use trunkline_model::facts::Company;
+fn a_colleague_without_a_certificate_or_of_another_cell_gets_no_transfer_or_consultation_and_takes_no_call_over()
+ {
+    use trunkline_model::facts::{Agent, Company};
     let (contact, mut directory) = (talking(RecordingRule::Never, []), directory());
     let company = Company { exam: Some(Box::new(samples::exam("acme"))), ..samples::company("acme") };
     let certification = samples::certification("ben", "acme", Timestamp(9_000));
-    for (fact, code) in [
-        (DirectoryFact::CompanyDefined(company), Some("NOT_CERTIFIED")),
-        (DirectoryFact::CertificationGranted(certification), None),
+    let other = Some("OTHER_CELL");
+    for (fact, codes) in [
+        (DirectoryFact::CompanyDefined(company.clone()), [Some("NOT_CERTIFIED"); 4]),
+        (DirectoryFact::CertificationGranted(certification), [None; 4]),
+        (
+            DirectoryFact::AgentDefined(Agent { cell: Cell(1), ..samples::agent("ben") }),
+            [other, other, other, None],
+        ),
+        (DirectoryFact::CompanyDefined(Company { cell: Cell(1), ..company }), [None; 4]),
     ] {
         directory.evolve(&fact);
         let context = ControlContext {
             directory: &directory,
             now: Timestamp(2_000),
+            cell: Cell(0),
             leg_id: id("leg_new"),
             availability: Availability::Ready,
             has_device: true,
@@ -112,7 +126,7 @@ fn an_uncertified_colleague_gets_no_transfer_or_consultation_and_takes_no_call_o
         let found = commands.map(|(agent, command)| {
             contact.decide(&id(agent), command, &context).err().map(CallRefusal::code)
         });
-        assert_eq!(found, [code; 4]);
+        assert_eq!(found, codes);
     }
 }
 

@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-BY3f7NMn.js";

@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-BF6uc8j2.js";

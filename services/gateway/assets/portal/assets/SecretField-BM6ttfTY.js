@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-DCX3uK9z.js";

@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-H8gS1qP5.js";

@@ -1,0 +1,1 @@
+export{t as Timeline}from"./Timeline-D5AcMBF8.js";
