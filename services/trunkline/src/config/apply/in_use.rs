@@ -122,7 +122,7 @@ async fn first<T>(
     Err(why)
 }
 
-fn unanswered(address: &str, status: &Status) -> String {
+pub(super) fn unanswered(address: &str, status: &Status) -> String {
     match status.code() {
         tonic::Code::Unimplemented => format!("{address} answers for other services only"),
         _ => format!("{address}: {}", status.message()),

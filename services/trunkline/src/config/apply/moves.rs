@@ -9,6 +9,7 @@ use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClien
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
 use trunkline_runtime::tls::Identity;
 
+use super::in_use::unanswered;
 use crate::Failure;
 use crate::endpoints::Target;
 use crate::key::Key;
@@ -33,7 +34,10 @@ pub(super) async fn refuse_open_callbacks(
             Ok(0) => continue,
             Ok(count) => format!("it has open callbacks ({count}), which no agent would make"),
             Err(status) => {
-                format!("reporting did not say whether it has open callbacks: {}", status.message())
+                format!(
+                    "reporting did not say whether it has open callbacks: {}",
+                    unanswered(&reporting.address, &status)
+                )
             }
         };
         return Err(Failure::usage(format!(
