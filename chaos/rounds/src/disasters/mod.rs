@@ -104,7 +104,7 @@ pub const ROUNDS: [Round; 14] = [
     Round {
         name: "kill-pooled-media",
         what: "split the media nodes into two pools, and kill -9 three of them during calls",
-        length: Length::Long,
+        length: Length::Extended,
         disaster: Disaster::MediaPools,
     },
     Round {
