@@ -224,12 +224,9 @@ impl Contact {
         }
     }
 
-    /// Refuses at once an agent that routing would never offer the contact. Agents that have moved with the company still serve
-    /// its former cell.
+    /// Refuses at once an agent that routing would never offer the contact.
     fn check_routable(&self, agent_id: &AgentId, context: &ControlContext<'_>) -> Result<(), CallRefusal> {
-        let ControlContext { directory, now, cell, .. } = *context;
-        let company_cell = self.company_id().and_then(|it| directory.company(it, now)).map(|it| it.cell);
-        if directory.agent(agent_id, now).is_some_and(|it| it.cell != cell && Some(it.cell) != company_cell) {
+        if context.directory.agent(agent_id, context.now).is_some_and(|it| it.cell != context.cell) {
             return Err(CallRefusal::OtherCell);
         }
         self.check_certified(agent_id, context)
@@ -249,6 +246,14 @@ impl Contact {
         context: &ControlContext<'_>,
     ) -> Result<Box<QueueTerms>, CallRefusal> {
         let (directory, now) = (context.directory, context.now);
+        // The contact stays in its cell, which the agents of a moved company have left.
+        if self
+            .company_id()
+            .and_then(|it| directory.company(it, now))
+            .is_some_and(|it| it.cell != context.cell)
+        {
+            return Err(CallRefusal::OtherCell);
+        }
         let queue = directory.queue(queue_id, now).filter(|it| Some(&it.company_id) == self.company_id());
         let queue = queue.filter(|it| it.plan.channel == Channel::Voice).ok_or(CallRefusal::UnknownQueue)?;
         let flows = directory.flows(now).filter(|flow| flow.queue_id == *queue_id);

@@ -97,15 +97,18 @@ fn a_colleague_without_a_certificate_or_of_another_cell_gets_no_transfer_or_cons
     let (contact, mut directory) = (talking(RecordingRule::Never, []), directory());
     let company = Company { exam: Some(Box::new(samples::exam("acme"))), ..samples::company("acme") };
     let certification = samples::certification("ben", "acme", Timestamp(9_000));
-    let other = Some("OTHER_CELL");
+    let (lacking, other) = (Some("NOT_CERTIFIED"), Some("OTHER_CELL"));
     for (fact, codes) in [
-        (DirectoryFact::CompanyDefined(company.clone()), [Some("NOT_CERTIFIED"); 4]),
-        (DirectoryFact::CertificationGranted(certification), [None; 4]),
+        (DirectoryFact::CompanyDefined(company.clone()), [lacking, lacking, lacking, lacking, None]),
+        (DirectoryFact::CertificationGranted(certification), [None; 5]),
         (
             DirectoryFact::AgentDefined(Agent { cell: Cell(1), ..samples::agent("ben") }),
-            [other, other, other, None],
+            [other, other, other, None, None],
         ),
-        (DirectoryFact::CompanyDefined(Company { cell: Cell(1), ..company }), [None; 4]),
+        (
+            DirectoryFact::CompanyDefined(Company { cell: Cell(1), ..company }),
+            [other, other, other, None, other],
+        ),
     ] {
         directory.evolve(&fact);
         let context = ControlContext {
@@ -122,6 +125,10 @@ fn a_colleague_without_a_certificate_or_of_another_cell_gets_no_transfer_or_cons
             ("agt_anna", CallControl::Consult(ben)),
             ("agt_ben", CallControl::TakeOver),
             ("agt_ben", CallControl::Monitor(MonitorMode::ToBoth)),
+            (
+                "agt_anna",
+                CallControl::Transfer { target: Target::Queue(id("que_open")), note: String::new() },
+            ),
         ];
         let found = commands.map(|(agent, command)| {
             contact.decide(&id(agent), command, &context).err().map(CallRefusal::code)
