@@ -48,6 +48,10 @@ pub async fn kill_nodes(stage: &mut Stage) -> Result<Value, Failure> {
     .await?;
     let sites = stage.trunkline.demand(&["sites"]).await?;
     demand(sites.contains("no media node takes: 0, 1, 2, 3\n"), sites)?;
+    let (moved, document) = (stage.cluster.dir.join("moved.yaml"), stage.cluster.dir.join("operator.yaml"));
+    std::fs::write(&moved, std::fs::read_to_string(document)?.replace("cell: 6", "cell: 2"))?;
+    let said = stage.trunkline.run(&["apply", "--dry-run", "-f", &moved.display().to_string()]).await?.stderr;
+    demand(said.contains("cmp_6 leaves its media pool: no media node takes the calls of cell 2"), said)?;
     talk(stage, "media-4", 5).await?.hang_up().await?;
     check_counted_once(stage, &[0, 1, 0, 0, 1, 1, 1, 1]).await?;
     Ok(json!({"explained": stage.verify().await?}))

@@ -174,6 +174,11 @@ impl Cluster {
         if let Ok(Ok(unheard)) = unheard.await {
             unheard.iter().for_each(|it| eprintln!("notice: {}", place(&file_name, it)));
         }
+        // A named server may belong to another cluster than the data directory.
+        if args.server.is_none() {
+            let notices = moves::pool_notices(&plan.changes, &args.data).await;
+            notices.unwrap_or_else(|it| vec![it.message]).iter().for_each(|it| eprintln!("notice: {it}"));
+        }
         // Current use says nothing about a later day.
         if effective_at_ms == 0 && args.withdraw.is_none() {
             let in_use = in_use::notices(&plan.changes, args.server.as_ref(), &args.data, &self.key).await;

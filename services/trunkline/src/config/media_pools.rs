@@ -1,4 +1,4 @@
-//! The media pools in the output of `trunkline sites`.
+//! The media pools in the output of `trunkline sites` and `trunkline apply`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -49,6 +49,23 @@ impl<'a> MediaPools<'a> {
         text
     }
 
+    /// Where a company's calls must go after a move, if a node that takes them now will refuse them.
+    pub fn move_notice(&self, from: Cell, to: Cell) -> Option<String> {
+        let serving = |cell| -> Vec<_> {
+            self.nodes
+                .values()
+                .flatten()
+                .copied()
+                .filter(|it| MediaPool::of(&it.cells).serves(cell))
+                .collect()
+        };
+        let next = serving(to);
+        serving(from).iter().any(|it| !next.contains(it)).then(|| match next[..] {
+            [] => format!("no media node takes the calls of cell {to}"),
+            _ => format!("direct its numbers and SIP phones to {}", sip_addresses(&next).join(" ")),
+        })
+    }
+
     pub fn add_to(&self, json: &mut Value) {
         let pools = self.nodes.iter().map(|((cells, site), nodes)| {
             json!({"cells": cells, "site": site, "contact_count": contact_count(nodes), "sip_addresses": sip_addresses(nodes)})
@@ -88,5 +105,14 @@ mod tests {
                      cells whose calls no media node takes: 2, 3\n";
         assert_eq!(MediaPools::new(&nodes, &leases).text(), table);
         assert_eq!(MediaPools::new(&[node(&[], "a:1", true)], &leases).text(), "");
+
+        let nodes = [&nodes[..], &[node(&[3], "d:1", true)]].concat();
+        for (to, notice) in [
+            (1, None),
+            (2, Some("no media node takes the calls of cell 2")),
+            (3, Some("direct its numbers and SIP phones to d:1")),
+        ] {
+            assert_eq!(MediaPools::new(&nodes, &leases).move_notice(Cell(0), Cell(to)).as_deref(), notice);
+        }
     }
 }

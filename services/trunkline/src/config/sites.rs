@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use futures::future::join_all;
 use serde_json::json;
 use tonic::service::interceptor::InterceptedService;
-use trunkline_agent_state_api::v1::ListLeasesRequest;
+use trunkline_agent_state_api::v1::{LeaseView, ListLeasesRequest};
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::traffic_service_client::TrafficServiceClient;
 use trunkline_media::describe_node;
@@ -22,7 +22,7 @@ use crate::endpoints::Target;
 use crate::key::Key;
 use crate::live::span;
 use crate::raft::voters_by_site;
-use crate::voters::VoterArgs;
+use crate::voters::{Group, VoterArgs};
 use crate::{Failure, table};
 
 /// How long a question is tried: an election may be under way.
@@ -172,15 +172,22 @@ async fn change(
     show(&pace.cluster, false).await
 }
 
-async fn show(cluster: &ClusterArgs, json: bool) -> Result<(), Failure> {
-    let group = cluster.group.read()?;
-    let traffic = traffic(&mut cluster.directory()?).await?;
+/// The answer of each media node that holds a lease, and all leases.
+pub(super) async fn describe_nodes(
+    group: &Group,
+) -> Result<(Vec<Option<DescribeNodeResponse>>, Vec<LeaseView>), Failure> {
     let asked = ListLeasesRequest { stale_ok: true };
     let leases = group.client(ASK_TIME_MAX).list_leases(asked).await;
     let leases = leases.map_err(|status| group.failure("ask which media nodes there are", &status))?.leases;
     let nodes = leases.iter().filter(|it| it.resource.starts_with("media/"));
     let ask = |address: String| async move { describe_node(&address, NODE_TIME_MAX).await };
-    let told = join_all(nodes.map(|it| ask(it.address.clone()))).await;
+    Ok((join_all(nodes.map(|it| ask(it.address.clone()))).await, leases))
+}
+
+async fn show(cluster: &ClusterArgs, json: bool) -> Result<(), Failure> {
+    let group = cluster.group.read()?;
+    let traffic = traffic(&mut cluster.directory()?).await?;
+    let (told, leases) = describe_nodes(&group).await?;
     let silent_count = told.iter().filter(|it| it.is_none()).count();
     let nodes: Vec<_> = told.into_iter().flatten().collect();
     let rows = rows(&traffic, &nodes, &voters_by_site(&group).await);
