@@ -24,9 +24,7 @@ impl DocumentSource {
         let (folder, mut paths) = (file.parent().unwrap_or(file), BTreeSet::new());
         for entry in includes.iter().flat_map(|it| &it.include) {
             let (path, mut found) = (path_of(entry).map_err(|it| vec![it])?, Vec::new());
-            if let Err(error) = list(folder, path, &mut found) {
-                return Err(vec![problem(entry, format!("could not read {path}: {error}"))]);
-            }
+            list(folder, path, &mut found).map_err(|why| vec![problem(entry, why)])?;
             if found.is_empty() {
                 return Err(vec![problem(entry, format!("the folder {path} has no .yaml or .yml file"))]);
             }
@@ -49,13 +47,14 @@ impl DocumentSource {
 }
 
 /// A file, or the YAML files below a folder. Hidden names are left out: editors and Kubernetes keep copies under them.
-fn list(folder: &Path, path: &str, found: &mut Vec<String>) -> io::Result<()> {
-    if fs::metadata(folder.join(path))?.is_file() {
+fn list(folder: &Path, path: &str, found: &mut Vec<String>) -> Result<(), String> {
+    let unreadable = |error: io::Error| format!("could not read {path}: {error}");
+    if fs::metadata(folder.join(path)).map_err(unreadable)?.is_file() {
         found.push(path.to_owned());
         return Ok(());
     }
-    for entry in fs::read_dir(folder.join(path))? {
-        let entry = entry?;
+    for entry in fs::read_dir(folder.join(path)).map_err(unreadable)? {
+        let entry = entry.map_err(unreadable)?;
         let (name, file) = (entry.file_name().to_string_lossy().into_owned(), entry.path());
         if name.starts_with('.') || found.len() > FILE_COUNT_MAX {
             continue;
@@ -64,7 +63,7 @@ fn list(folder: &Path, path: &str, found: &mut Vec<String>) -> io::Result<()> {
             .extension()
             .is_some_and(|it| it.eq_ignore_ascii_case("yaml") || it.eq_ignore_ascii_case("yml"));
         // A broken link is an error, and so is a cycle of links in the end.
-        if fs::metadata(&file)?.is_dir() || yaml {
+        if yaml || fs::metadata(&file).ok().is_none_or(|it| it.is_dir()) {
             list(folder, &format!("{path}/{name}"), found)?;
         }
     }

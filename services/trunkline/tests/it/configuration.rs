@@ -57,6 +57,17 @@ fn included_files_are_applied_with_their_document_as_one_revision() {
 }
 
 #[test]
+fn a_broken_link_in_an_included_folder_is_named() {
+    let dir = TempDir::new().unwrap();
+    std::fs::create_dir(dir.path().join("staff")).unwrap();
+    std::os::unix::fs::symlink("nowhere", dir.path().join("staff/east")).unwrap();
+    let main = dir.path().join("main.yaml").display().to_string();
+    std::fs::write(&main, "include: [staff]\n").unwrap();
+    let (code, _, stderr) = told(&trunkline(&["check", &main]));
+    assert!(code == Some(64) && stderr.contains("could not read staff/east: "), "{stderr}");
+}
+
+#[test]
 fn the_reference_is_printed_and_a_number_is_refused_in_plain_words() {
     let (code, stdout, _) = told(&trunkline(&["reference"]));
     assert_eq!((code, stdout.as_str()), (Some(0), include_str!("../../../../docs/reference.md")));
