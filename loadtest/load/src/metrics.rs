@@ -95,7 +95,8 @@ impl Sample {
             command_count: total("trunkline_agent_state_command_duration_seconds_count"),
             raft_term: total("trunkline_agent_state_raft_term"),
             owner_restart_count: total("trunkline_host_owner_restarts_total"),
-            sip_refusal_count: refusals.find(|it| it.0.contains("\"unavailable\"")).map_or(0.0, |it| it.1),
+            sip_refusal_count: refusals.find(|it| it.0.contains("\"unavailable\"")).map_or(0.0, |it| it.1)
+                - total("trunkline_media_other_pool_requests_total"),
         })
     }
 }
@@ -204,7 +205,8 @@ trunkline_log_append_duration_seconds_count{log="agents"} 4
 trunkline_log_append_duration_seconds_count{log="a b"} 3
 trunkline_log_spool_records_other 9
 trunkline_media_sip_messages_refused_total{reason="malformed"} 5
-trunkline_media_sip_messages_refused_total{reason="unavailable"} 2
+trunkline_media_sip_messages_refused_total{reason="unavailable"} 5
+trunkline_media_other_pool_requests_total{cell="3",method="INVITE"} 3
 process_cpu_seconds_total NaN
 "#,
         );
