@@ -104,9 +104,9 @@ impl ReportState {
         Self { store, ..Self::default() }
     }
 
-    /// How many records were read, over all logs.
+    /// How many records were read, over all logs. Ten facts count as one at least, because a record of an import has hundreds.
     pub fn record_count(&self) -> u64 {
-        self.watermarks.values().map(|mark| mark.position.0 + 1).sum()
+        self.watermarks.values().map(|mark| (mark.position.0 + 1).max(mark.fact_count / 10)).sum()
     }
 
     /// Applies a record. `fence` is the reader's fencing state after it.

@@ -331,6 +331,19 @@ mod tests {
         }
     }
 
+    #[test]
+    fn a_large_record_counts_as_several_towards_the_next_copy() {
+        for (fact_count, record_count) in [(1, 1), (500, 50)] {
+            let outcome =
+                samples::record(0, 0, (0..fact_count).map(|it| signed_in(&id(&format!("agt_{it}")))));
+            let record =
+                trunkline_model::facts::Delivered { position: Position(0), lane: String::new(), outcome };
+            let mut book = crate::book::ReportState::default();
+            book.take(Cell(0), &record, &trunkline_runtime_log::FenceState::new());
+            assert_eq!(book.record_count(), record_count);
+        }
+    }
+
     /// Agents of a year ago have booked 90,000 quarter-hours, which are read within a moment.
     #[tokio::test]
     async fn a_long_past_does_not_fill_the_memory() {
