@@ -10,6 +10,7 @@ use futures::{Stream, StreamExt as _};
 use tonic::{Code, Status, Streaming};
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_runtime::grpc::channel;
 use trunkline_runtime_host::agent_list::DeskStreams;
 
@@ -222,7 +223,8 @@ async fn desks_that_share_streams_hear_of_their_own_agents_through_a_change_of_t
 async fn desks_that_return_together_get_what_they_missed_in_their_first_message() {
     use api::AgentActivity::{NotReady, Ready, SignedOut};
     let dir = tempfile::tempdir().unwrap();
-    let mut group = Group::start(dir.path(), 1_000).await;
+    // One voter, because a new leader may answer before it has applied the sign-in.
+    let mut group = Group::start_at(dir.path(), 1_000, &[FEATURE_LEVEL]).await;
     group.client.define_roster(roster(1)).await.unwrap();
     let left_at = group.client.list_agents(api::ListAgentsRequest::default()).await.unwrap().raft_index;
     group.client.sign_in(sign_in("agt_anna")).await.unwrap();
