@@ -15,6 +15,9 @@
 //! <backup>/locks/                 the command that works on it
 //! ```
 
+#[macro_use(print, println)]
+extern crate trunkline_runtime;
+
 mod acknowledged;
 mod age;
 mod backup;

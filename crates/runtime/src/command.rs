@@ -1,5 +1,7 @@
 //! What the commands of the program share.
 
+use std::io::{ErrorKind, Write as _};
+
 /// The data directory used when none is named.
 pub const DATA_DIR: &str = "data/dev";
 /// Wrong usage or configuration, as BSD's sysexits has it.
@@ -34,4 +36,28 @@ impl From<std::io::Error> for Failure {
 pub fn author(named: Option<&String>) -> String {
     let login = || ["USER", "LOGNAME"].iter().find_map(|name| std::env::var(name).ok());
     named.cloned().or_else(login).unwrap_or_else(|| "unknown".to_owned())
+}
+
+/// Writes to the standard output. When the reader has left, as `head` does, the command still finishes its work. Any other failure
+/// ends the process, because a file would be incomplete.
+pub fn print(text: std::fmt::Arguments<'_>) {
+    if let Err(error) = std::io::stdout().write_fmt(text)
+        && error.kind() != ErrorKind::BrokenPipe
+    {
+        eprintln!("trunkline: could not write to the standard output: {error}");
+        std::process::exit(1);
+    }
+}
+
+/// Replaces `std::print!`, which panics, with [`command::print`](crate::command::print).
+#[macro_export]
+macro_rules! print {
+    ($($argument:tt)*) => {{ $crate::command::print(format_args!($($argument)*)); }};
+}
+
+/// As [`print!`], with a line break.
+#[macro_export]
+macro_rules! println {
+    () => { $crate::print!("\n") };
+    ($($argument:tt)*) => {{ $crate::print!("{}\n", format_args!($($argument)*)); }};
 }

@@ -1,5 +1,8 @@
 //! The command line of Trunkline.
 
+#[macro_use(print, println)]
+extern crate trunkline_runtime;
+
 mod accept_loss;
 mod allocator;
 mod billing;
@@ -241,7 +244,9 @@ fn main() -> ExitCode {
             Command::Erlang(args) => reports::erlang::run(&args),
             Command::Forecast(args) => reports::forecast::run(&args),
             Command::Completions { shell } => {
-                clap_complete::generate(shell, &mut Cli::command(), "trunkline", &mut std::io::stdout());
+                let mut script = Vec::new();
+                clap_complete::generate(shell, &mut Cli::command(), "trunkline", &mut script);
+                print!("{}", String::from_utf8_lossy(&script));
                 Ok(())
             }
         }

@@ -1,6 +1,5 @@
 //! `trunkline get`: prints the configuration as a document, or its history.
 
-use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
@@ -65,11 +64,8 @@ pub(crate) async fn run(args: GetArgs) -> Result<(), Failure> {
             }
         }
     }
-    match std::io::stdout().write_all(text.as_bytes()) {
-        // A reader that has seen enough.
-        Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => Ok(()),
-        done => Ok(done?),
-    }
+    print!("{text}");
+    Ok(())
 }
 
 fn described(it: &pb::Revision, json: bool) -> String {

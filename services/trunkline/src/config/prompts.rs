@@ -47,11 +47,8 @@ pub(crate) fn run(args: &PromptsArgs) -> Result<(), Failure> {
             println!("{language}: {made} prompts made, {kept} were there");
         }
     }
-    match std::io::stdout().write_all(listed.as_bytes()) {
-        // A reader that has seen enough.
-        Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => Ok(()),
-        done => Ok(done?),
-    }
+    print!("{listed}");
+    Ok(())
 }
 
 /// Has a file made. It gets its name once it is whole.

@@ -26,6 +26,28 @@ fn completions_are_printed_for_every_shell() {
 }
 
 #[test]
+fn a_command_finishes_without_a_reader_and_fails_when_its_output_does_not_fit() {
+    let dir = TempDir::new().unwrap();
+    let [data, backup] = ["data", "backup"].map(|it| dir.path().join(it).display().to_string());
+    let run = |args: &[&str], stdout: Stdio| {
+        let (code, _, stderr) = told(&Command::new(TRUNKLINE).args(args).stdout(stdout).output().unwrap());
+        (code, stderr)
+    };
+    for args in [
+        &["topics", "--data", &data, "create"][..],
+        &["topics", "--data", &data, "check"],
+        &["backup", "--data", &data, "--to", &backup],
+        &["completions", "bash"],
+    ] {
+        let (_, closed) = std::io::pipe().unwrap();
+        let (code, stderr) = run(args, closed.into());
+        assert_eq!(code, Some(0), "{args:?}: {stderr}");
+    }
+    let (code, stderr) = run(&["reference"], std::fs::File::create("/dev/full").unwrap().into());
+    assert!(code == Some(1) && stderr.contains("could not write to the standard output: "), "{stderr}");
+}
+
+#[test]
 fn topics_are_created_once_with_their_cells_and_checked() {
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data").display().to_string();
