@@ -6,6 +6,9 @@
 //! sent may still reach the log, but only as an unbroken prefix: the broker refuses a batch whose predecessor it does
 //! not have.
 //!
+//! A broker checks that only for a producer that it knows in the partition. From any other it takes every sequence number, and
+//! librdkafka then reports the refused earlier records as delivered. So a producer sends one record alone until it is known.
+//!
 //! A producer has up to [`WINDOW`] unacknowledged records, sent one by one. Further records wait here until none is
 //! under way, and then go in one burst. librdkafka would not send them earlier, and its thread would meanwhile ask
 //! again and again whether it may. That takes a whole core for each partition and slows the broker down further.
@@ -37,6 +40,9 @@ const CROWD: usize = 32;
 
 /// How long a record may wait for its acknowledgement before the broker counts as slow.
 const SLOW_AFTER: Duration = Duration::from_millis(10);
+
+/// How long after an acknowledgement the brokers still know the producer. They forget it after their `producer.id.expiration.ms`.
+const KNOWN_FOR: Duration = Duration::from_secs(60);
 
 const APPEND: &str = "append to the end";
 
@@ -71,6 +77,8 @@ enum Phase {
 struct State {
     phase: Phase,
     line: Option<ProducerHandle>,
+    /// Until when the brokers check the order of this producer's records; `None` before its first acknowledgement.
+    known_until: Option<Instant>,
     /// All whose acknowledgement is awaited, in order; the first `handed_count` of them are with the producer.
     in_flight: VecDeque<InFlight>,
     handed_count: usize,
@@ -98,6 +106,7 @@ impl Partition {
         let state = State {
             phase: Phase::Open,
             line: None,
+            known_until: None,
             in_flight: VecDeque::new(),
             handed_count: 0,
             waiting: VecDeque::new(),
@@ -159,6 +168,7 @@ impl Partition {
     fn hand(self: &Arc<Self>, state: &mut State) -> Result<(), LogError> {
         let slow = || state.in_flight.front().is_some_and(|first| first.since.elapsed() >= SLOW_AFTER);
         let handed_max = match state.handed_count {
+            _ if state.known_until.is_none_or(|until| until <= Instant::now()) => 1,
             0 => usize::MAX,
             _ if state.in_flight.len() >= CROWD && !slow() => usize::MAX,
             // Passed one by one, each waiting record would become its own batch.
@@ -218,11 +228,17 @@ impl Partition {
 
     /// Handles the delivery report of one append.
     pub fn report(self: &Arc<Self>, number: usize, outcome: Result<i64, KafkaError>) {
-        let offset = match outcome {
+        // librdkafka names no offset when it only concludes from a later acknowledgement that a record has arrived.
+        let unconfirmed = |_| {
+            let reason = "the broker acknowledged only a later record".to_owned();
+            LogError::Io { log: self.log, cell: self.cell, action: APPEND, reason }
+        };
+        let outcome = outcome.map_err(|error| self.refusal(&error));
+        let offset = match outcome.and_then(|offset| u64::try_from(offset).map_err(unconfirmed)) {
             Ok(offset) => offset,
             Err(error) => {
                 if self.awaits(number) {
-                    self.fail(self.refusal(&error));
+                    self.fail(error);
                 }
                 return;
             }
@@ -236,10 +252,10 @@ impl Partition {
         let Some(acknowledged) = state.in_flight.pop_front() else { return };
         state.pending_bytes -= acknowledged.size;
         state.handed_count = state.handed_count.saturating_sub(1);
+        state.known_until = Some(acknowledged.since + KNOWN_FOR);
         let handed = self.hand(&mut state);
         drop(state);
-        // An acknowledged record has an offset.
-        acknowledged.completion.resolve(Ok(Position(offset.max(0) as u64)));
+        acknowledged.completion.resolve(Ok(Position(offset)));
         if let Err(error) = handed {
             self.fail(error);
         }
@@ -281,7 +297,7 @@ impl Partition {
         let mut state = self.state();
         let failed = std::mem::take(&mut state.in_flight);
         let line = state.line.take();
-        (state.pending_bytes, state.handed_count) = (0, 0);
+        (state.pending_bytes, state.handed_count, state.known_until) = (0, 0, None);
         state.waiting.clear();
         state.interrupted.extend(failed.iter().map(|append| append.lane.clone()));
         drop(state);
@@ -321,7 +337,7 @@ impl Partition {
         let mut state = self.state();
         if state.in_flight.is_empty() && state.line.is_some() {
             // Without a producer, the next append makes one or reports why it cannot.
-            state.line = self.spare.take(self).ok();
+            (state.line, state.known_until) = (self.spare.take(self).ok(), None);
         }
     }
 
@@ -372,5 +388,60 @@ impl Partition {
     pub fn crash(&self) {
         self.state().phase = Phase::Closed;
         self.fail(LogError::Closed { log: self.log, cell: self.cell });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+
+    use trunkline_model::vocabulary::Epoch;
+
+    use super::*;
+
+    /// A partition whose broker never answers, so that the test gives the delivery reports.
+    fn partition() -> (Arc<Partition>, TcpListener) {
+        let silent = TcpListener::bind("127.0.0.1:0").unwrap();
+        let options = Arc::new(KafkaOptions::new(silent.local_addr().unwrap().to_string(), "test", 1));
+        let spare = Arc::new(SpareProducer::new(options.clone()).unwrap());
+        (Arc::new(Partition::new(LogName::Routing, Cell(0), options, spare)), silent)
+    }
+
+    fn append(partition: &Arc<Partition>, sequence: u64) -> Result<AppendTicket, LogError> {
+        let (lane, payload) = ("a".to_owned(), Bytes::new());
+        partition.append(Record { lane, epoch: Epoch(1), sequence, headers: Vec::new(), payload })
+    }
+
+    #[test]
+    fn a_producer_that_the_brokers_may_not_know_sends_one_record_alone() {
+        let forgetting: [fn(&Arc<Partition>); 4] = [
+            |_| {},
+            Partition::renew_idle_producer,
+            |it| it.state().known_until = Some(Instant::now()),
+            |it| it.fail(LogError::Closed { log: it.log, cell: it.cell }),
+        ];
+        let (partition, _silent) = partition();
+        for (first, forget) in (0..).step_by(4).zip(forgetting) {
+            forget(&partition);
+            (0..4).for_each(|sequence| drop(append(&partition, sequence).unwrap()));
+            assert_eq!(partition.state().handed_count, 1, "from {first}");
+            // As if appended in the future, so that no pause outlasts `KNOWN_FOR`.
+            partition.state().in_flight.iter_mut().for_each(|it| it.since += 100 * KNOWN_FOR);
+            partition.report(first, Ok(7));
+            assert_eq!(partition.state().handed_count, 3, "from {first}");
+            (1..4).for_each(|nth| partition.report(first + nth, Ok(7)));
+        }
+    }
+
+    #[tokio::test]
+    async fn a_delivery_without_an_offset_fails_the_records_under_way() {
+        let (partition, _silent) = partition();
+        let tickets = [0, 1, 2].map(|sequence| append(&partition, sequence).unwrap());
+        for (number, offset) in [7, -1001, 8].into_iter().enumerate() {
+            partition.report(number, Ok(offset));
+        }
+        let positions = futures::future::join_all(tickets).await;
+        assert!(matches!(positions[..], [Ok(Position(7)), Err(_), Err(_)]), "{positions:?}");
+        assert!(matches!(append(&partition, 3).map(drop), Err(LogError::Interrupted { .. })));
     }
 }
