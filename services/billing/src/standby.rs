@@ -64,7 +64,7 @@ pub(crate) struct LedgerStandby {
     pending: Vec<PendingWork>,
     /// Whether work was dropped that an owner has yet to write something for.
     dropped_work: bool,
-    saved_at: Instant,
+    save_at: Instant,
     due_at: Instant,
     refreshes: mpsc::UnboundedReceiver<oneshot::Sender<()>>,
 }
@@ -99,7 +99,7 @@ impl LedgerStandby {
                 figures: Figures::open(log, cell, view, &store).await,
                 pending: Vec::new(),
                 dropped_work: false,
-                saved_at: Instant::now(),
+                save_at: Instant::now() + KEPT_EVERY,
                 due_at: Instant::now(),
                 refreshes,
             });
@@ -108,6 +108,8 @@ impl LedgerStandby {
         });
         let mut standby = reopen_after(&store, begun.await).await?;
         standby.due_at = Instant::now() + BATCH_EVERY / 4;
+        // The cell may come to this process soon, and a tenure folds again whatever was not saved.
+        standby.save_at = Instant::now();
         standby.inputs.unhurried();
         standby.ledger.reader.pace(Pace::Background);
         view.lock().meters.insert(cell, standby.inputs.meter.clone());
@@ -214,10 +216,10 @@ impl LedgerStandby {
 
     async fn save_when_due(&mut self) -> Result<(), Stopped> {
         let settled = self.pending.is_empty() && self.looking_back.is_none() && !self.terms.has_look_backs();
-        if settled && !self.dropped_work && self.saved_at.elapsed() >= KEPT_EVERY {
+        if settled && !self.dropped_work && self.save_at <= Instant::now() {
             let (cell, open_work) = (self.cell, self.inputs.open_work(self.terms.mark()));
             self.store.run(move |store| store.save_open_work(cell, open_work)).await?;
-            self.saved_at = Instant::now();
+            self.save_at = Instant::now() + KEPT_EVERY;
         }
         Ok(())
     }

@@ -42,6 +42,8 @@ async fn a_standby_has_the_owners_ledger_and_bills_a_call_that_spans_the_hand_ov
     let mut standby = LedgerStandby::begin(&world.platform, Cell(0), &view, &store, elsewhere).await.unwrap();
     // Without a contract, the talk time and the work time have no price.
     follow(&mut standby, (&view, &bills), 0, 2).await;
+    let saved = store.open_work(Cell(0)).unwrap().expect("the first batch saves the open work");
+    assert!(saved.marks.0.contains_key(&(LogName::Contacts, Cell(0))));
 
     // The contracts are retroactive.
     world.define(60_000).await;
