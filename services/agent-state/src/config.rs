@@ -14,7 +14,7 @@ use trunkline_runtime::grpc::address_error;
 pub struct Config {
     /// The name of the Raft cluster; replicas with a different name are rejected.
     pub cluster: String,
-    /// Where the other replicas and clients reach this one, as `host:port`; its listener's address when empty.
+    /// Where the other replicas and clients reach this one, as `host:port`. Required with `peers`; a voter alone defaults to its listener's address.
     pub advertise: String,
     /// Every voter that forms the cluster, this one included, in the same order everywhere. Empty for one voter alone.
     pub peers: Vec<String>,
