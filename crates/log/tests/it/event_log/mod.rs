@@ -11,6 +11,7 @@ mod embedded;
 mod full_disk;
 mod kafka;
 mod kafka_faults;
+mod kafka_order;
 mod kafka_secure;
 mod support;
 mod tools;
