@@ -33,6 +33,8 @@ const CLOSED_COUNT_MAX: usize = 2_000;
 /// The most agent quarter-hours in memory before a fold that is catching up waits for a checkpoint. Years of them are read in
 /// seconds, and each needs almost a kilobyte.
 const QUARTER_COUNT_MAX: usize = 10_000;
+/// The same limit for changed contacts. Billing's facts are read far faster than the rows of their contacts are rewritten.
+pub(crate) const CHANGED_COUNT_MAX: usize = 20_000;
 
 /// How far one partition was folded.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -383,10 +385,12 @@ impl ReportState {
         self.audio.iter().chain(self.unwritten(past).into_iter().flat_map(|it| &it.audio))
     }
 
-    /// Whether a checkpoint should flush booked time before more is added. While the store cannot be written, memory has to hold
-    /// it.
+    /// Whether a checkpoint should flush booked time and changed contacts before more are added. While the store cannot be
+    /// written, memory has to hold them.
     pub fn is_full(&self) -> bool {
-        self.store.is_some() && !self.refused && self.reporting.agents.quarters().len() >= QUARTER_COUNT_MAX
+        let at_limit = self.reporting.agents.quarters().len() >= QUARTER_COUNT_MAX
+            || self.changed.contacts.len() >= CHANGED_COUNT_MAX;
+        at_limit && self.store.is_some() && !self.refused
     }
 
     /// Work that ended an hour ago for contacts that never appeared.

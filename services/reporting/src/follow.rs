@@ -99,7 +99,7 @@ impl SharedBook {
         self.0.written.notify_waiters();
     }
 
-    /// Waits for a checkpoint when the book has reached its limit of booked time.
+    /// Waits for a checkpoint when the book has reached its limit of booked time or changed contacts.
     async fn room(&self) {
         let mut written = std::pin::pin!(self.0.written.notified());
         written.as_mut().enable();
@@ -256,6 +256,7 @@ mod tests {
     use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
 
     use super::*;
+    use crate::book::CHANGED_COUNT_MAX;
     use crate::hosting::store_now;
     use crate::store::Store;
     use trunkline_work::BACKLOG_MAX;
@@ -342,6 +343,35 @@ mod tests {
             book.take(Cell(0), &record, &trunkline_runtime_log::FenceState::new());
             assert_eq!(book.record_count(), record_count);
         }
+    }
+
+    #[tokio::test]
+    async fn a_log_that_is_only_indexed_waits_for_a_checkpoint_too() {
+        const RECORD_LEN: usize = 500;
+        let dir = tempfile::tempdir().unwrap();
+        let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.path().join("log"), "test", 1)).unwrap();
+        let (log, mut pen): (SharedLog, _) = (Arc::new(log), FactRecorder::default());
+        let (mut writer, _) = FactWriter::open(&log, Cell(0), "routing", Epoch(1)).await.unwrap();
+        for first in (0..=CHANGED_COUNT_MAX).step_by(RECORD_LEN) {
+            let facts = (first..first + RECORD_LEN).map(|it| samples::call(&format!("c{it}")).queued());
+            writer.append(&pen.outcome(0, facts)).unwrap().await.unwrap();
+        }
+
+        let (_store, book) = Store::open(&dir.path().join("store.redb")).unwrap();
+        let book = SharedBook::new(book);
+        let catch_up = CatchUp::new(Health::new().component("reporting"), [(LogName::Routing, Cell(0))]);
+        let fold = follow::<RoutingFact>(log, Cell(0), book.clone(), catch_up.clone(), Telemetry::off());
+        let fold = tokio::spawn(fold);
+        tokio::select! {
+            () = book.checkpoint_wanted() => {}
+            () = catch_up.done() => {}
+        }
+        assert_eq!(book.lock().stories.len(), CHANGED_COUNT_MAX);
+
+        store_now(&book).await.unwrap();
+        catch_up.done().await;
+        fold.abort();
+        assert_eq!(book.lock().stories.len(), CHANGED_COUNT_MAX + RECORD_LEN);
     }
 
     /// Agents of a year ago have booked 90,000 quarter-hours, which are read within a moment.
