@@ -32,10 +32,13 @@ function probe(hz) {
 
   let inCall = false;
   setInterval(() => {
-    const buttons = [...document.querySelectorAll('[aria-label="Browser phone"] button')];
-    const button = (name) => buttons.find((it) => it.textContent === name);
-    button('Answer')?.click();
-    if (inCall !== Boolean(button('Hang up'))) window.report((inCall = !inCall) ? 'connected' : 'ended');
+    [...document.querySelectorAll('button.main')].find((it) => it.textContent.startsWith('Answer'))?.click();
+    // The desk's buttons show what the gateway knows. This line shows the state of the phone itself.
+    const status = document.querySelector('[aria-label="Browser phone"] p')?.textContent ?? '';
+    if (status.startsWith(inCall ? 'Ready in this tab' : 'In a call')) window.report((inCall = !inCall) ? 'connected' : 'ended');
+    // The desk wants a second click if the first one is not from a mouse.
+    window.hangingUp &&= inCall;
+    if (window.hangingUp) document.querySelector('button.hang-up')?.click();
     const track = connection?.getReceivers()[0]?.track;
     if (!track || !analyser) return;
     if (track !== heardTrack) {
@@ -78,7 +81,6 @@ await phone.getByText('Ready in this tab').waitFor();
 await page.evaluate(() => (document.body.style.display = 'none'));
 report('registered');
 for await (const command of createInterface({ input: process.stdin })) {
-  const hangUp = page.locator('[aria-label="Browser phone"] button', { hasText: 'Hang up' });
-  if (command === 'hang-up') await hangUp.evaluateAll((buttons) => buttons[0]?.click());
+  if (command === 'hang-up') await page.evaluate(() => (window.hangingUp = true));
 }
 await browser.close();
