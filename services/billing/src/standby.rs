@@ -108,7 +108,7 @@ impl LedgerStandby {
         });
         let mut standby = reopen_after(&store, begun.await).await?;
         standby.due_at = Instant::now() + BATCH_EVERY / 4;
-        // The cell may come to this process soon, and a tenure folds again whatever was not saved.
+        // The cell may come to this process soon, and a tenure folds all unsaved inputs again.
         standby.save_at = Instant::now();
         standby.inputs.unhurried();
         standby.ledger.reader.pace(Pace::Background);
