@@ -16,8 +16,10 @@ pub const PROBATION_COUNT: u32 = 3;
 ///    send [`PROBATION_COUNT`] valid packets in a row, with one SSRC and a sequence that rises by one to three. A
 ///    phone behind a NAT does this. The packets before the last of them are dropped.
 /// 4. After the window, rule 3 holds only for sources with the IP address that the signalling came from.
-/// 5. Only signalling ends a latch: a new address starts again at rule 1. The same address changes nothing, except at the
-///    end of a hold, during which a NAT may have forgotten its mapping.
+/// 5. The signalled address replaces another latched source with its first valid packet. That source may be a party of an
+///    earlier call that still sends to this port.
+/// 6. Otherwise only signalling ends a latch: a new address starts again at rule 1. The same address changes nothing, except
+///    at the end of a hold, during which a NAT may have forgotten its mapping.
 ///
 /// A valid packet is RTP with an agreed payload type. The caller of [`Latch::check_source`] checks that first.
 #[derive(Debug, Clone)]
@@ -87,8 +89,10 @@ impl Latch {
 
     pub fn check_source(&mut self, now: Instant, source: SocketAddr, ssrc: u32, sequence: u16) -> Verdict {
         let Some(signalled) = self.signalled else { return Verdict::Drop };
-        if let Some(latched) = self.latched {
-            return if source == latched { Verdict::Accept } else { Verdict::Drop };
+        match self.latched {
+            Some(latched) if source == latched => return Verdict::Accept,
+            Some(_) if source != signalled => return Verdict::Drop,
+            _ => {}
         }
         if source == signalled || Some(source) == self.previous {
             return self.lock(source);
@@ -183,7 +187,7 @@ mod tests {
 
     #[test]
     fn another_source_latches_with_the_third_packet_in_a_row_while_the_window_is_open() {
-        check("signal A, X1@0, X2@0, X3@0, X4@0, S1@0", "..La.");
+        check("signal A, X1@0, X2@0, X3@0, X4@0, Y1@0, Y2@0, Y3@0", "..La...");
         check("signal A, X65534@0, X65535@0, X0@0", "..L");
         check("signal A, X1@0, Y1@0, X2@0, Y2@0, X3@0, Y3@0", "......");
         check("signal A, X1@0, X1@0, X1@0, X9@0, X10@0, X11@0", ".....L");
@@ -192,6 +196,13 @@ mod tests {
     #[test]
     fn the_signalled_address_wins_over_a_source_on_probation() {
         check("signal A, X1@0, X2@0, S1@0, X3@0, S2@0", "..L.a");
+    }
+
+    #[test]
+    fn the_signalled_address_replaces_a_latched_source_for_good() {
+        check("signal A, X1@0, X2@0, X3@0, S1@0, X4@0, X5@0, X6@0, S2@0", "..LL...a");
+        check("from 192.0.2.1, signal A, X1@0, X2@0, X3@0, S1@99, X4@99, X5@99, X6@99", "..LL...");
+        check("signal A, X1@0, X2@0, X3@0, resume, X4@61, S1@61, X5@61", "..LLL.");
     }
 
     #[test]

@@ -329,6 +329,23 @@ async fn audio_goes_to_where_the_peer_really_is_once_it_is_settled() {
 }
 
 #[tokio::test]
+async fn a_party_of_an_earlier_call_that_still_sends_does_not_keep_the_audio() {
+    let mut fixture = Fixture::new();
+    let leg = fixture.plane.allocate(HOST).unwrap();
+    let (mut earlier, mut caller) = (Peer::new(leg.local, Codec::Pcmu), Peer::new(leg.local, Codec::Pcmu));
+    fixture.plane.set_remote(leg.handle, RemoteMedia::new(caller.address(), Codec::Pcmu)).unwrap();
+    fixture.plane.stats(leg.handle).await.unwrap();
+    for _ in 0..latch::PROBATION_COUNT {
+        earlier.say(&[1; 160]);
+    }
+    assert_eq!(fixture.event().await, PlaneEvent::Latched { leg: leg.handle, source: earlier.address() });
+    caller.say(&[1; 160]);
+    assert_eq!(fixture.event().await, PlaneEvent::Latched { leg: leg.handle, source: caller.address() });
+    fixture.plane.play(leg.handle, "short").await.unwrap();
+    assert_eq!(caller.hear().1.len(), 160);
+}
+
+#[tokio::test]
 async fn a_freed_leg_is_unknown_and_its_ports_are_closed() {
     let fixture = Fixture::new();
     let host = IpAddr::from([127, 83, 71, 12]); // no other test can take the ports that became free here
