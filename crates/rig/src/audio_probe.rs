@@ -29,6 +29,13 @@ pub struct AudioProbe {
     task: JoinHandle<()>,
 }
 
+/// A probe that went on sending would reach the port of a later call.
+impl Drop for AudioProbe {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
 impl AudioProbe {
     /// Opens a socket and begins to listen.
     pub async fn open(tone_hz: u32) -> std::io::Result<Self> {
@@ -56,7 +63,6 @@ impl AudioProbe {
 
     /// Stops the probe and returns the received audio.
     pub fn close(self) -> ReceivedAudio {
-        self.task.abort();
         self.heard()
     }
 }
@@ -197,5 +203,12 @@ mod tests {
         let keepalives =
             [(0, 0), (0, 1), (650, 0)].map(|(hz, count)| is_keepalive(&tone_packet(&tone(hz), hz, count)));
         assert_eq!(keepalives, [true, false, false]);
+    }
+
+    #[tokio::test]
+    async fn a_dropped_probe_stops() {
+        let task = AudioProbe::open(400).await.unwrap().task.abort_handle();
+        let stopped = async || if task.is_finished() { Ok(()) } else { Err("it runs") };
+        crate::until("the end of the probe", stopped).await.unwrap();
     }
 }
