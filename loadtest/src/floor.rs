@@ -61,6 +61,7 @@ impl Floor {
             holder: NODE.to_owned(),
             ttl_ms: LEASE_MS,
             address: String::new(),
+            sent_at_ms: 0,
         };
         let routing = lease(routing_resource());
         let routing_epoch = decided(|| client.acquire_lease(routing.clone())).await?.epoch;

@@ -314,8 +314,14 @@ impl Client {
         match call {
             LeaseCall::Acquire => {
                 let address = String::new();
-                let request =
-                    api::AcquireLeaseRequest { command_id, resource, holder, ttl_ms: TTL_MS, address };
+                let request = api::AcquireLeaseRequest {
+                    command_id,
+                    resource,
+                    holder,
+                    ttl_ms: TTL_MS,
+                    address,
+                    sent_at_ms: 0,
+                };
                 match via.acquire_lease(request).await {
                     Ok(it) => Ok((Reply::Epoch(it.epoch), Some(Index::Entry(it.epoch)))),
                     Err(status) => self.refusal(&status),

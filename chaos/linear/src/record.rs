@@ -137,6 +137,7 @@ async fn prepare(patient: &AgentStateClient, number: u32, width: Width) -> Resul
             holder: holder.to_owned(),
             ttl_ms: TTL_MS,
             address: String::new(),
+            sent_at_ms: 0,
         };
         patient.acquire_lease(request).await.map(|granted| granted.epoch).map_err(unprepared)
     };

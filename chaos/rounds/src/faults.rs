@@ -23,9 +23,8 @@ const SITE_AWAY: Duration = Duration::from_secs(16);
 
 /// The setting that starts a process with its clock an hour ahead.
 const AN_HOUR_AHEAD: &str = "process.clock_offset_ms=3600000";
-/// How long that clock lasts. A media node learns of it with its lease, which another node first holds for the take-over: the
-/// lease lapses in 3 s, and sipp leaves the re-INVITEs unanswered for 5 s.
-const WRONG: Duration = Duration::from_secs(15);
+/// How long that clock lasts.
+const WRONG: Duration = Duration::from_secs(8);
 
 pub struct Fault {
     pub name: &'static str,

@@ -30,7 +30,11 @@ use crate::agent_state_client::{AgentStateClient, CALL_TIME_MAX};
 pub const TTL_DEFAULT: Millis = Millis(3_000);
 /// The reason in agent-state's rejection when another process holds the lease.
 pub const LEASE_HELD: &str = "LEASE_HELD";
-/// The metadata key under which such a refusal names the lease holder.
+/// The reason in agent-state's rejection of a candidate whose clock is ahead.
+const CLOCK_AHEAD: &str = "CLOCK_AHEAD";
+/// The metadata key for how far that clock is ahead, in ms.
+const AHEAD_KEY: &str = "trunkline-clock-ahead-ms";
+/// The metadata key under which [`LEASE_HELD`] names the lease holder.
 const HOLDER_KEY: &str = "trunkline-lease-holder";
 /// The metadata key for the time left on the lease unless it is renewed, in ms. It is a duration because the waiting client's
 /// clock may differ.
@@ -54,6 +58,23 @@ pub fn tell_holder(refusal: &mut Status, holder: &NodeId, left: Millis) {
     refusal.metadata_mut().insert(LEFT_KEY, MetadataValue::from(left.0));
 }
 
+/// Refuses a candidate whose clock read `sent_at` before agent-state's read `now`. For the service that grants leases.
+///
+/// A grant counts as a sign of life, even if it is given back. The earlier holder's work would then seem to go on.
+///
+/// # Errors
+/// When the candidate's clock is too far ahead.
+pub fn check_clock(sent_at: Timestamp, now: Timestamp) -> Result<(), Status> {
+    let by = sent_at.since(now);
+    if by <= AHEAD_MAX {
+        return Ok(());
+    }
+    let message = AcquireError::Ahead { by }.to_string();
+    let mut refusal = grpc::status_of(grpc::RejectionKind::FailedPrecondition, CLOCK_AHEAD, message);
+    refusal.metadata_mut().insert(AHEAD_KEY, MetadataValue::from(by.0));
+    Err(refusal)
+}
+
 /// Why an attempt to acquire the lease failed.
 #[derive(Debug, Clone)]
 pub enum AcquireError {
@@ -64,7 +85,7 @@ pub enum AcquireError {
         /// The time left unless it is renewed, if agent-state gave it.
         left: Option<Millis>,
     },
-    /// The lease would be granted, but the local clock is ahead of agent-state's by this much.
+    /// The local clock is ahead of agent-state's by this much.
     Ahead { by: Millis },
     /// No replica that can decide has answered.
     Unanswered(Box<Status>),
@@ -125,18 +146,20 @@ impl Candidate<'_> {
     /// When there is no lease.
     pub async fn ask(&self) -> Result<Lease, AcquireError> {
         let ttl = self.standalone.ttl(self.ttl.max(TTL_MIN));
+        let sent_at = self.clock.now();
         let request = AcquireLeaseRequest {
             command_id: String::new(),
             resource: self.resource.to_owned(),
             holder: self.holder.to_string(),
             ttl_ms: ttl.0,
             address: self.address.to_owned(),
+            sent_at_ms: sent_at.0,
         };
-        let sent_at = self.clock.now();
         let granted = match self.client.with_time_max(call_time_max(ttl)).acquire_lease(request).await {
             Ok(granted) => granted,
             Err(status) => return Err(AcquireError::from(status)),
         };
+        // The voters of earlier releases do not check the clock.
         if let Some(by) = ahead(sent_at, granted.expires_at_ms, ttl) {
             self.give_back(Epoch(granted.epoch)).await;
             return Err(AcquireError::Ahead { by });
@@ -224,13 +247,15 @@ impl From<Status> for AcquireError {
         if never(&status) {
             return Self::Never(Box::new(status));
         }
-        if grpc::reason_of(&status) != Some(LEASE_HELD) {
-            return Self::Unanswered(Box::new(status));
-        }
         let said = |key| status.metadata().get(key).and_then(|value| value.to_str().ok());
-        Self::Held {
-            holder: said(HOLDER_KEY).and_then(|text| NodeId::parse(text).ok()),
-            left: said(LEFT_KEY).and_then(|text| text.parse().ok()).map(Millis),
+        let span = |key| said(key).and_then(|text| text.parse().ok()).map(Millis);
+        match (grpc::reason_of(&status), span(AHEAD_KEY)) {
+            (Some(LEASE_HELD), _) => Self::Held {
+                holder: said(HOLDER_KEY).and_then(|text| NodeId::parse(text).ok()),
+                left: span(LEFT_KEY),
+            },
+            (Some(CLOCK_AHEAD), Some(by)) => Self::Ahead { by },
+            _ => Self::Unanswered(Box::new(status)),
         }
     }
 }

@@ -17,6 +17,7 @@ use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, extract, names};
 use trunkline_runtime_host::agent_state_client::{AGAIN_AFTER_KEY, LEADER_KEY, OVERLOADED};
+use trunkline_runtime_host::lease::check_clock;
 use trunkline_runtime_keys::KeyStore;
 use trunkline_runtime_log::SharedLog;
 
@@ -520,8 +521,13 @@ impl AgentStateService for Service {
 
     async fn acquire_lease(
         &self,
-        request: Request<api::AcquireLeaseRequest>,
+        mut request: Request<api::AcquireLeaseRequest>,
     ) -> Result<Response<api::AcquireLeaseResponse>, Status> {
+        // The state machine does not need it, so it stays out of the Raft log.
+        let sent_at = Timestamp(std::mem::take(&mut request.get_mut().sent_at_ms));
+        if matches!(self.consensus.standing().leader, Leader::Me { .. }) {
+            check_clock(sent_at, self.consensus.stamp().map_err(|error| unanswered(&error))?)?;
+        }
         command!(self, request, AcquireLease, "acquire_lease",
         CommandResult::LeaseAcquired { epoch, expires_at, previous_renewed_at } => api::AcquireLeaseResponse {
             epoch: epoch.0,

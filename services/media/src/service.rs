@@ -286,6 +286,7 @@ async fn own(
         let (resource, holder, doubt) = (lane.as_str(), &node.platform.node_id, ExpiryPolicy::Lasts);
         let candidate = Candidate { client, clock, resource, holder, address, ttl, standalone, doubt };
         let told = |denied: &AcquireError| {
+            node.clock_ahead.store(matches!(denied, AcquireError::Ahead { .. }), Ordering::Relaxed);
             ready.not_ready(format!("agent-state does not grant the lease {lane}: {denied}"))
         };
         let lease = match candidate.wait(shutdown, told).await {
@@ -293,6 +294,7 @@ async fn own(
             Err(LeaseError::ShuttingDown { .. }) => return Ok(()),
             Err(error) => return Err(error.into()),
         };
+        node.clock_ahead.store(false, Ordering::Relaxed);
         pause_writer(node, &mut paused).await;
         // After a failure, the health text keeps the reason until the next ownership has begun.
         if backoff == BACKOFF {

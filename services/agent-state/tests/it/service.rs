@@ -10,6 +10,7 @@ use trunkline_agent_state::store::raft_types::{Entry, Proposed};
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state_api::v1 as api;
 use trunkline_runtime::grpc::reason_of;
+use trunkline_runtime_host::lease::AcquireError;
 
 /// Anna serves one contact, from sign-in to ready again. Leaves [`STORY`] in cell 1.
 async fn one_contact(replica: &Replica) {
@@ -125,6 +126,22 @@ async fn a_lease_is_listed_with_its_fence_for_as_long_as_it_is_held() {
     let given_back = api::ReleaseLeaseRequest { command_id: String::new(), resource, holder, epoch };
     client.release_lease(given_back).await.unwrap();
     assert_eq!(resources(&list().await), "billing/0");
+    replica.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_holder_whose_clock_is_ahead_is_refused_and_renews_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(&dir.path().join("log"));
+    let replica = Replica::start(dir.path(), log, Config::default(), 1_000).ready().await;
+    let client = &replica.client;
+    let at = |sent_at_ms| api::AcquireLeaseRequest { sent_at_ms, ..acquire("media/nod_m", "nod_m") };
+    let first = client.acquire_lease(at(1_000)).await.unwrap();
+    let refused = AcquireError::from(client.acquire_lease(at(3_601_000)).await.unwrap_err());
+    assert_eq!(refused.to_string(), "this clock is 3600.0 s ahead of agent-state's");
+    let leases = client.list_leases(api::ListLeasesRequest::default()).await.unwrap().leases;
+    assert_eq!((leases[0].epoch, leases[0].expires_at_ms), (first.epoch, first.expires_at_ms));
+    assert!(client.acquire_lease(at(6_000)).await.unwrap().epoch > first.epoch);
     replica.stop().await;
 }
 

@@ -2,7 +2,7 @@
 //!
 //! The lapse of a lease starts a take-over at once. No node may be there to see it, and a take-over may fail, so every node also
 //! compares the lanes that have live contacts with the leases, again and again. A node that answers keeps its contacts: it only
-//! could not reach agent-state.
+//! could not reach agent-state. The exception is a node that was started again with a wrong clock.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -162,6 +162,9 @@ impl AbsentNode {
                 Some(address) => describe_node(&address, ANSWER_TIME_MAX).await,
                 None => None,
             };
+            // It has none of its calls, and cannot take them back until its clock is set.
+            let described = described
+                .filter(|it| !(it.node_id == from.as_str() && it.clock_ahead && it.contact_count == 0));
             let contacts = standby.contacts_of(from);
             if node.neighbours.lock().leased(from) || (contacts.is_empty() && !unread) {
                 return None;

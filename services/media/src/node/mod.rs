@@ -106,6 +106,8 @@ pub(crate) struct Node {
     pub neighbours: Mutex<Neighbours>,
     pub trunks: Mutex<Trunks>,
     pub draining: AtomicBool,
+    /// Whether the last request for the lease was refused, because this node's clock is ahead.
+    pub clock_ahead: AtomicBool,
     pub browsers: browsers::Browsers,
     pub sites: Mutex<Sites>,
     pub recordings: RecordingStore,
@@ -176,6 +178,7 @@ impl Node {
             neighbours: Mutex::default(),
             trunks: Mutex::default(),
             draining: AtomicBool::new(false),
+            clock_ahead: AtomicBool::new(false),
             browsers: browsers::Browsers::default(),
             recordings,
             arrivals: Arc::new(Semaphore::new(ARRIVING_COUNT_MAX)),

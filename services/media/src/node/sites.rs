@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -41,6 +42,7 @@ impl Node {
             site: self.config.site.clone(),
             cells: self.config.cells.clone(),
             takes_calls,
+            clock_ahead: self.clock_ahead.load(Ordering::Relaxed),
             up_ms: if takes_calls { up.0 } else { 0 },
             contact_count: u32::try_from(self.contact_count()).unwrap_or(u32::MAX),
             sip_address: sip.to_string(),

@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use support::ua::Ua;
 use support::*;
 use trunkline_media::MediaConfig;
-use trunkline_media_api::v1::ScheduleCallbackRequest;
+use trunkline_media_api::v1::{DescribeNodeRequest, ScheduleCallbackRequest};
 use trunkline_model::facts::*;
 use trunkline_model::samples::{Call, FactRecorder, call, leased};
 use trunkline_model::vocabulary::*;
@@ -111,6 +111,25 @@ async fn a_new_node_at_the_address_of_a_lost_one_is_not_taken_for_it() {
     let facts = world.ended(1).await;
     assert_eq!(names(&facts), ["ContactArrived", "VoicemailBegun", "ContactEnded"]);
     assert_eq!(facts[2].meta.occurred_at, Timestamp(LAST_FACT_AT));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_is_back_with_a_wrong_clock_loses_its_calls_although_it_answers() {
+    let world = World::new().await;
+    let lost = call_at("nod_lost", "talking");
+    leave(&world, "nod_lost", vec![lost.arrived(), lost.requested(), lost.connected()]).await;
+    *world.agent_state.clock_ahead.lock().unwrap() = Some(lost.node_id.to_string());
+    let mut back = world.start_as(&lost.node_id, world.config()).await;
+    while !back.rpc.describe_node(DescribeNodeRequest {}).await.unwrap().into_inner().clock_ahead {
+        tokio::task::yield_now().await;
+    }
+    world.agent_state.tell(leased(&lost.node_id, 1, &back.grpc)).await;
+    world.agent_state.renewed_at_ms.store(LAST_FACT_AT + 7_000, Ordering::Release);
+    world.lapse(&lost.node_id).await;
+    let _next = world.start(impatient(&world)).await;
+    let facts = world.ended(1).await;
+    assert_eq!(causes(&facts), [ContactEndCause::MediaLost]);
+    assert_eq!(facts.last().unwrap().meta.occurred_at, Timestamp(LAST_FACT_AT + 7_000));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

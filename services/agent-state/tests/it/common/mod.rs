@@ -332,6 +332,7 @@ pub fn acquire(resource: &str, holder: &str) -> api::AcquireLeaseRequest {
         holder: holder.to_owned(),
         ttl_ms: 300_000,
         address: String::new(),
+        sent_at_ms: 0,
     }
 }
 

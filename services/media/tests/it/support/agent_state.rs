@@ -32,6 +32,8 @@ pub struct FakeAgentState {
     pub renews: AtomicBool,
     /// The node whose renewals find no leader.
     pub cut_off: std::sync::Mutex<Option<String>>,
+    /// The node whose clock it finds an hour ahead.
+    pub clock_ahead: std::sync::Mutex<Option<String>>,
     /// How many holds and releases it refuses for lack of room before it takes one.
     pub busy: AtomicU64,
     /// The beginning and end of every hold, and every release, in order.
@@ -60,6 +62,7 @@ impl FakeAgentState {
             grants: AtomicBool::new(true),
             renews: AtomicBool::new(true),
             cut_off: std::sync::Mutex::default(),
+            clock_ahead: std::sync::Mutex::default(),
             busy: AtomicU64::new(0),
             heard: watch::Sender::default(),
             retrieved: watch::Sender::default(),
@@ -227,7 +230,13 @@ impl AgentStateService for Service {
         if !self.0.renews.load(Ordering::Acquire) {
             return Err(Status::unavailable("no leader"));
         }
-        let AcquireLeaseRequest { resource, holder, .. } = request.into_inner();
+        let AcquireLeaseRequest { resource, holder, sent_at_ms, .. } = request.into_inner();
+        if self.0.clock_ahead.lock().unwrap().as_ref() == Some(&holder) {
+            trunkline_runtime_host::lease::check_clock(
+                Timestamp(sent_at_ms),
+                Timestamp(sent_at_ms - 3_600_000),
+            )?;
+        }
         if *self.0.holders.lock().await.entry(resource).or_insert_with(|| holder.clone()) != holder {
             return Err(status_of(RejectionKind::Conflict, LEASE_HELD, "another node holds the lease"));
         }

@@ -229,7 +229,12 @@ impl World {
         let sip_tls = media.sip_tls_port().map(|port| SocketAddr::new(sip.ip(), port));
         let served = tokio::spawn(media.serve(listener, shutdown.clone()));
         let mut ready = health.watch();
-        tokio::time::timeout(PATIENCE, ready.wait_for(|ready| *ready)).await.expect("ready in time").unwrap();
+        if self.agent_state.clock_ahead.lock().unwrap().as_deref() != Some(node_id.as_str()) {
+            tokio::time::timeout(PATIENCE, ready.wait_for(|ready| *ready))
+                .await
+                .expect("ready in time")
+                .unwrap();
+        }
         let channel = tonic::transport::Endpoint::from_shared(rpc).unwrap().connect_lazy();
         let (rpc, voicemail) =
             (MediaServiceClient::new(channel.clone()), VoicemailServiceClient::new(channel.clone()));
