@@ -3,6 +3,8 @@
 //! Every request has a deadline and every response a size limit. Redirects are not followed: they would lead to a server that the
 //! operator did not name.
 
+mod retry_after;
+
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
@@ -22,6 +24,8 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::{ClientConfig, RootCertStore};
 use tower::util::BoxCloneSyncService;
+
+pub use self::retry_after::retry_after;
 
 type Resolver = BoxCloneSyncService<Name, std::vec::IntoIter<SocketAddr>, io::Error>;
 type AddressCheck = Arc<dyn Fn(IpAddr) -> io::Result<()> + Send + Sync>;

@@ -14,12 +14,12 @@ use trunkline_runtime::paging::{self, PageSizes, Pager};
 use trunkline_runtime_host::owner_client::not_owned;
 use trunkline_webhooks_rules::{Delivery, DeliveryState, Event};
 
-use crate::Webhooks;
 use crate::cell::CellHost;
 use crate::checkpoints::{KEPT_FOR, of_another_log};
 use crate::courier::{Credential, credential};
 use crate::endpoint::{Command, Endpoint};
 use crate::feed::Cursor;
+use crate::{TaskError, Webhooks};
 
 const FEED_DEFAULT_SPAN: Millis = Millis::from_secs(86_400);
 const PAGE_SIZES: PageSizes = PageSizes::new(100, 1_000);
@@ -150,7 +150,7 @@ impl WebhookService for Webhooks {
             return Err(starting());
         }
         let page = cursor.read(&host, &company_id, pager.size()).await.map_err(|error| {
-            if of_another_log(&error) {
+            if matches!(&error, TaskError::Log(error) if of_another_log(error)) {
                 return pager.after().map_or_else(bad_cursor, |_| paging::malformed_token());
             }
             tracing::warn!(%company_id, error = error_chain(&error), "events cannot be read");

@@ -19,7 +19,7 @@ use crate::checkpoints::{Checkpoints, stored_before};
 use crate::endpoint::Endpoint;
 use crate::recoveries::Recoveries;
 use crate::store::StateFile;
-use crate::{Context, TaskError};
+use crate::{Context, TaskError, ThreadLookup};
 
 /// How often the definitions are looked at without a new fact: a scheduled revision takes effect silently.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -33,6 +33,7 @@ pub(crate) struct CellHost {
     pub context: Arc<Context>,
     pub cell: Cell,
     pub recoveries: Recoveries,
+    pub threads_of_contacts: Arc<dyn ThreadLookup>,
     tenure: Tenure,
     /// `None` until the directory log has been read.
     pub definitions: Mutex<Option<Arc<Endpoints>>>,
@@ -43,12 +44,19 @@ pub(crate) struct CellHost {
 }
 
 impl CellHost {
-    pub fn new(context: Arc<Context>, cell: Cell, tenure: Tenure, recoveries: Recoveries) -> Self {
+    pub fn new(
+        context: Arc<Context>,
+        cell: Cell,
+        tenure: Tenure,
+        recoveries: Recoveries,
+        threads_of_contacts: Arc<dyn ThreadLookup>,
+    ) -> Self {
         let (definitions, endpoints) = Default::default();
         Self {
             context,
             cell,
             recoveries,
+            threads_of_contacts,
             tenure,
             definitions,
             endpoints,

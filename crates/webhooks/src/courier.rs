@@ -89,9 +89,15 @@ pub(crate) async fn deliver(
             }
         }
     };
+    let pause = answer.as_ref().err().and_then(|it| it.retry_after);
+    let pause = pause.map(|it| Millis(i64::try_from(it.as_millis()).unwrap_or(i64::MAX)));
     let (status, failure) = answer.map_or_else(|it| (it.status, it.reason), |status| (status, String::new()));
     let attempt = Attempt { at, duration_ms: clock.now().since(at), status, failure };
-    Ok(Sent { result: AttemptResult::Made(attempt), reference })
+    let result = match pause {
+        Some(pause) => AttemptResult::Throttled(attempt, pause),
+        None => AttemptResult::Made(attempt),
+    };
+    Ok(Sent { result, reference })
 }
 
 async fn payload(context: &Context, endpoint: &DefinedEndpoint, event: &Event) -> Result<Value, Postponed> {
@@ -151,6 +157,10 @@ async fn contact(
     event: &Event,
 ) -> Result<Option<ContactRecord>, Postponed> {
     let Ok(contact_id) = event.value("contactId").parse::<ContactId>() else { return Ok(None) };
+    // A message or a case has the values of its thread, and need not wait for reporting.
+    if event.of_thread() && event.event_type() != Some(EventType::MessageFailed) {
+        return Ok(None);
+    }
     let found = context.personal_data.contact(&endpoint.company_id, &contact_id).await;
     match found.map_err(Postponed::because)? {
         None if context.platform.clock.now() < event.at + REPORTING_LAG_MAX => {

@@ -5,22 +5,21 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::{StreamExt as _, stream};
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
-use trunkline_model::facts::Delivered;
-use trunkline_model::vocabulary::{Cell, CompanyId, EventId, Millis, Timestamp};
-use trunkline_proto::convert::WireFact;
+use trunkline_model::vocabulary::{CompanyId, EventId, Millis, Timestamp};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::telemetry::{Telemetry, names};
-use trunkline_runtime_host::sources::{Input, Marks, Sources};
-use trunkline_runtime_log::Pace;
-use trunkline_webhooks_rules::{AttemptResult, DefinedEndpoint, Event, EventSource, Outbox};
+use trunkline_runtime_host::sources::Marks;
+use trunkline_webhooks_rules::{AttemptResult, DefinedEndpoint, Event, Outbox};
 
-use crate::cell::{CellHost, EVENT_LOGS};
+use crate::cell::CellHost;
 use crate::checkpoints::of_another_log;
 use crate::courier::{self, Postponed, Sent};
+use crate::reader::{EventReader, EventRecord};
 use crate::store::StateFile;
 use crate::{RESTART_AFTER, TaskError};
 
@@ -71,6 +70,8 @@ struct EndpointTask {
     gauges: Gauges,
     since: Timestamp,
     read_to: Timestamp,
+    /// The endpoint has asked for no request before this time.
+    throttled_until: Timestamp,
 }
 
 /// An endpoint's metrics. They return to zero when the endpoint is removed or moves to another process.
@@ -94,6 +95,7 @@ impl Endpoint {
             commands: receiver,
             since,
             read_to: since,
+            throttled_until: Timestamp(0),
         };
         (endpoint, task.run())
     }
@@ -134,7 +136,7 @@ impl EndpointTask {
     }
 
     /// Loads the stored state, and opens the logs after it. A company that has moved has events in its former cells too.
-    async fn open(&mut self, marks_valid: bool) -> Result<Sources, TaskError> {
+    async fn open(&mut self, marks_valid: bool) -> Result<(EventReader, Marks), TaskError> {
         let company_id = self.endpoint.definition().company_id;
         let stored = self.file.load::<StoredEndpoint>().await?;
         let stored = stored.filter(|it| it.company_id == company_id && it.since >= self.since);
@@ -147,15 +149,16 @@ impl EndpointTask {
         let cells =
             self.host.complete_marks(&company_id, self.since.max(self.read_to - OVERLAP), &mut marks).await;
         *self.endpoint.outbox.lock() = Some(stored.map(|it| it.outbox).unwrap_or_default());
-        let partitions = Vec::from_iter(cells.into_iter().flat_map(|cell| EVENT_LOGS.map(|log| (log, cell))));
-        let mut sources = Sources::open(&self.host.context.platform.log, &partitions, &marks).await?;
-        sources.pace(Pace::Unhurried);
+        let reader = EventReader::open(&self.host, (&company_id, self.since), (&cells, &marks), true).await?;
         self.endpoint.blocked.lock().clear();
-        Ok(sources)
+        Ok((reader, marks))
     }
 
     async fn deliver(&mut self, marks_valid: bool) -> Result<Infallible, TaskError> {
-        let mut sources = self.open(marks_valid).await?;
+        let (reader, mut marks) = self.open(marks_valid).await?;
+        // As a stream, a read goes on where the loop has left it.
+        let mut records =
+            stream::unfold(reader, |mut it| async { Some((it.next().await.transpose()?, it)) }).boxed();
         let clock = self.host.context.platform.clock.clone();
         let (mut attempts, mut busy) = (JoinSet::new(), BTreeSet::new());
         let (mut changed, mut moved, mut saved_at) = (false, false, Instant::now());
@@ -173,14 +176,14 @@ impl EndpointTask {
                 _ = ticks.tick() => {
                     self.gauges.show(&self.endpoint, clock.now());
                     if changed || (moved && saved_at.elapsed() >= SAVE_POSITION_EVERY) {
-                        self.save(sources.marks()).await?;
+                        self.save(&marks).await?;
                         (changed, moved, saved_at) = (false, false, Instant::now());
                     }
                 }
                 Some((command, reply)) = self.commands.recv() => {
                     let known = self.apply(command, clock.now());
-                    self.save(sources.marks()).await?;
-                    (plan_again, paused_until) = (true, None);
+                    self.save(&marks).await?;
+                    (plan_again, paused_until, self.throttled_until) = (true, None, Timestamp(0));
                     _ = reply.send(known);
                 }
                 Some(Ok((event, sent))) = attempts.join_next() => {
@@ -193,13 +196,8 @@ impl EndpointTask {
                 }
                 () = tokio::time::sleep_until(paused_until.unwrap_or(saved_at)), if paused_until.is_some() => paused_until = None,
                 () = clock.sleep_until(due_at.filter(|_| !plan_again)) => plan_again = true,
-                input = sources.next(), if has_room => {
-                    let added = match input? {
-                        Input::Contacts(cell, record) => self.read(cell, &record, clock.now()),
-                        Input::Threads(cell, record) => self.read(cell, &record, clock.now()),
-                        Input::Agents(cell, record) => self.read(cell, &record, clock.now()),
-                        _ => false,
-                    };
+                Some(record) = records.next(), if has_room => {
+                    let added = self.add(record?, &mut marks, clock.now());
                     (moved, changed, plan_again) = (true, changed || added, plan_again || added);
                 }
             }
@@ -207,12 +205,13 @@ impl EndpointTask {
     }
 
     /// Adds the wanted events of a record to the outbox; returns whether there were any.
-    fn read<F: WireFact + EventSource>(&mut self, cell: Cell, record: &Delivered<F>, now: Timestamp) -> bool {
+    fn add(&mut self, record: EventRecord, marks: &mut Marks, now: Timestamp) -> bool {
         let definition = self.endpoint.definition.lock();
         let mut added = false;
-        self.read_to = record.outcome.facts.iter().map(|it| it.meta.recorded_at).fold(self.read_to, Ord::max);
-        for event in self.host.recoveries.events(cell, record, &definition.company_id) {
-            if event.at >= self.since && event.event_type().is_some_and(|it| definition.webhook.wants(it)) {
+        self.read_to = self.read_to.max(record.recorded_at);
+        marks.0.extend(record.mark);
+        for event in record.events {
+            if event.event_type().is_some_and(|it| definition.webhook.wants(it)) {
                 self.endpoint.with_outbox(|it| it.push(event, now));
                 added = true;
             }
@@ -227,6 +226,9 @@ impl EndpointTask {
         busy: &mut BTreeSet<String>,
     ) -> Option<Timestamp> {
         let now = self.host.context.platform.clock.now();
+        if now < self.throttled_until {
+            return Some(self.throttled_until);
+        }
         let (due, next_at) = self.endpoint.with_outbox(|outbox| {
             let due = outbox.schedule(busy).filter(|(at, _)| *at <= now).take(CONCURRENT_MAX - busy.len());
             let due: Vec<_> =
@@ -247,7 +249,7 @@ impl EndpointTask {
     }
 
     /// Applies the result of an attempt; returns how long to pause when none could be made.
-    fn settle(&self, event: &Event, sent: Result<Sent, Postponed>) -> Option<Duration> {
+    fn settle(&mut self, event: &Event, sent: Result<Sent, Postponed>) -> Option<Duration> {
         let Sent { result, reference } = match sent {
             Ok(sent) => sent,
             Err(Postponed { reason, pause }) => {
@@ -256,7 +258,10 @@ impl EndpointTask {
             }
         };
         self.endpoint.blocked.lock().clear();
-        if let AttemptResult::Made(attempt) = &result {
+        if let AttemptResult::Throttled(attempt, pause) = &result {
+            self.throttled_until = self.throttled_until.max(attempt.at + attempt.duration_ms + *pause);
+        }
+        if let AttemptResult::Made(attempt) | AttemptResult::Throttled(attempt, _) = &result {
             let outcome = if attempt.failure.is_empty() { "delivered" } else { "failed" };
             self.gauges
                 .0
@@ -290,7 +295,7 @@ impl EndpointTask {
         })
     }
 
-    async fn save(&self, marks: Marks) -> Result<(), TaskError> {
+    async fn save(&self, marks: &Marks) -> Result<(), TaskError> {
         let encoded = StateFile::encode(&StoredEndpoint {
             company_id: self.endpoint.definition().company_id,
             since: self.since,

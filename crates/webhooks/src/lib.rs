@@ -12,6 +12,7 @@ mod courier;
 mod endpoint;
 mod feed;
 mod lookup;
+mod reader;
 mod recoveries;
 mod sender;
 mod signature;
@@ -63,6 +64,13 @@ pub trait PersonalData: Send + Sync + 'static {
     ) -> Result<Option<MessageContent>, String>;
 }
 
+/// The facts of a contact do not repeat its thread, so the cell's owner is asked for it.
+#[async_trait]
+pub trait ThreadLookup: Send + Sync + 'static {
+    /// The thread of a contact that is in the log; `None` if it has none. An error is a reason for the operator.
+    async fn thread_of(&self, contact_id: &ContactId) -> Result<Option<ThreadId>, String>;
+}
+
 #[async_trait]
 pub trait SecretSource: Send + Sync + 'static {
     /// The secret with a name such as `whk_crm.secret`. An error names it, and is a reason for the operator.
@@ -96,6 +104,8 @@ enum TaskError {
         #[source]
         source: PlaceError,
     },
+    #[error("could not find the thread of a contact: {0}")]
+    Threads(String),
     #[error("the lease of the cell has expired")]
     LeaseExpired,
 }
@@ -117,18 +127,29 @@ impl Webhooks {
 
     /// Delivers the events of a cell until the future is dropped. It begins again after a failure, so that webhooks never end the
     /// tenure of their host.
-    pub async fn run(&self, cell: Cell, tenure: Tenure) -> std::convert::Infallible {
+    pub async fn run(
+        &self,
+        cell: Cell,
+        tenure: Tenure,
+        threads: Arc<dyn ThreadLookup>,
+    ) -> std::convert::Infallible {
         loop {
-            let Err(error) = Box::pin(self.run_once(cell, &tenure)).await;
+            let Err(error) = Box::pin(self.run_once(cell, &tenure, Arc::clone(&threads))).await;
             tracing::warn!(%cell, error = error_chain(&error), "webhooks begin again");
             tokio::time::sleep(RESTART_AFTER).await;
         }
     }
 
-    async fn run_once(&self, cell: Cell, tenure: &Tenure) -> Result<std::convert::Infallible, TaskError> {
+    async fn run_once(
+        &self,
+        cell: Cell,
+        tenure: &Tenure,
+        threads: Arc<dyn ThreadLookup>,
+    ) -> Result<std::convert::Infallible, TaskError> {
         // A recovery ends every tenure, so there is no further one during this call.
         let recoveries = Recoveries::read(&self.context.platform.log).await?;
-        let host = Arc::new(CellHost::new(Arc::clone(&self.context), cell, tenure.clone(), recoveries));
+        let host =
+            Arc::new(CellHost::new(Arc::clone(&self.context), cell, tenure.clone(), recoveries, threads));
         self.cells.lock().insert(cell, Arc::clone(&host));
         let _registration = Registration(self, cell);
         host.run(&self.directory).await

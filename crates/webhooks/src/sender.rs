@@ -10,23 +10,28 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use http::header::{CONTENT_TYPE, USER_AGENT};
-use http::{Request, Response};
-use trunkline_https::{HttpClient, HttpError};
+use http::{HeaderMap, Request, Response};
+use trunkline_https::{HttpClient, HttpError, retry_after};
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::network::{Network, is_public};
 
+use crate::bitrix24::PortalLimits;
 use crate::signature::Secrets;
 
 const TIMEOUT: Duration = Duration::from_secs(15);
 /// The longest response body that is read.
 const RESPONSE_BYTES_MAX: usize = 64 << 10;
+/// The pause after a 429 without `Retry-After`, and the shortest with it.
+const LIMIT_PAUSE: Duration = Duration::from_secs(5);
+const PAUSE_MIN: Duration = Duration::from_secs(1);
 
 /// The HTTP client for webhooks. It follows no redirect. Cheap to clone.
 #[derive(Clone)]
 pub struct Sender {
     tls: HttpClient,
     cleartext: HttpClient,
+    pub(crate) portal_limits: Arc<PortalLimits>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,12 +52,24 @@ pub struct Failure {
     /// The HTTP status; zero without a response.
     pub status: u16,
     pub reason: String,
+    /// The pause that the server asks for.
+    pub retry_after: Option<Duration>,
 }
 
 impl Failure {
+    pub(crate) fn new(status: u16, reason: String) -> Self {
+        Self { status, reason, retry_after: None }
+    }
+
+    /// The same failure with the pause that its response asks for. A `limited` server gets one without asking.
+    pub(crate) fn with_pause(self, headers: &HeaderMap, limited: bool) -> Self {
+        let pause = retry_after(headers).or(limited.then_some(LIMIT_PAUSE));
+        Self { retry_after: pause.map(|it| it.max(PAUSE_MIN)), ..self }
+    }
+
     pub(crate) fn of_status(status: u16) -> Self {
         let hint = if (300..400).contains(&status) { ", and redirects are not followed" } else { "" };
-        Self { status, reason: format!("the endpoint answered {status}{hint}") }
+        Self::new(status, format!("the endpoint answered {status}{hint}"))
     }
 }
 
@@ -63,7 +80,7 @@ impl Sender {
             let allowed = Arc::clone(&allowed);
             HttpClient::restricted(move |ip| may_connect(&allowed, ip, tls)).map_err(io::Error::other)
         };
-        Ok(Self { tls: client(true)?, cleartext: client(false)? })
+        Ok(Self { tls: client(true)?, cleartext: client(false)?, portal_limits: Arc::default() })
     }
 
     /// Posts a JSON body with the headers of Standard Webhooks, and waits 15 s at most. `webhook_id` is the same in every attempt.
@@ -80,11 +97,16 @@ impl Sender {
             .header("webhook-id", webhook_id)
             .header("webhook-timestamp", seconds)
             .header("webhook-signature", secrets.sign(webhook_id, seconds, &body));
-        match self.send(request, body).await.map(|response| response.status().as_u16()) {
-            Ok(status @ 200..300) => Outcome::Delivered { status },
-            Ok(410) => Outcome::Gone,
-            Ok(status) => Outcome::Failed(Failure::of_status(status)),
-            Err(failure) => Outcome::Failed(failure),
+        let response = match self.send(request, body).await {
+            Ok(response) => response,
+            Err(failure) => return Outcome::Failed(failure),
+        };
+        match response.status().as_u16() {
+            status @ 200..300 => Outcome::Delivered { status },
+            410 => Outcome::Gone,
+            status => {
+                Outcome::Failed(Failure::of_status(status).with_pause(response.headers(), status == 429))
+            }
         }
     }
 
@@ -94,7 +116,7 @@ impl Sender {
         request: http::request::Builder,
         body: Bytes,
     ) -> Result<Response<Bytes>, Failure> {
-        let unanswered = |reason: String| Failure { status: 0, reason };
+        let unanswered = |reason: String| Failure::new(0, reason);
         let request =
             request.header(CONTENT_TYPE, "application/json").header(USER_AGENT, "Trunkline").body(body);
         let request = request.map_err(|error| unanswered(format!("the request is malformed: {error}")))?;

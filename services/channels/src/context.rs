@@ -8,6 +8,7 @@ use std::time::Duration;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 use trunkline_channels_api::v1::MessageContent;
+use trunkline_channels_rules::Index;
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, MessageId, ThreadId};
 use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_reporting_api::v1::{
@@ -20,11 +21,12 @@ use trunkline_runtime_host::owner_client::{OwnerClient, addresses};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::search_index::SearchIndex;
 use trunkline_runtime_places::Place;
-use trunkline_webhooks::{PersonalData, SecretSource, Sender, Webhooks};
+use trunkline_webhooks::{PersonalData, SecretSource, Sender, ThreadLookup, Webhooks};
 
 use crate::config::ChannelsConfig;
 use crate::content::ContentStore;
 use crate::inboxes::Inboxes;
+use crate::port::Port;
 use crate::secrets::SecretReader;
 
 /// How long a timeline waits for a customer's calls.
@@ -145,6 +147,19 @@ async fn look_up_contact(
     match Box::pin(reporting.ask(cell, DEADLINE_DEFAULT, ask)).await {
         Err(status) if status.code() == Code::NotFound => Ok(None),
         answer => Ok(answer?.contact),
+    }
+}
+
+#[tonic::async_trait]
+impl ThreadLookup for Port {
+    async fn thread_of(&self, contact_id: &ContactId) -> Result<Option<ThreadId>, String> {
+        let find = |index: Index<'_>, id: &ContactId| index.contact(id).map(|it| it.thread_id);
+        if let Ok(Some(thread_id)) = self.read(|index| find(index, contact_id)) {
+            return Ok(Some(thread_id));
+        }
+        // A reader of the log may see a record before the rows have it.
+        let contact_id = contact_id.clone();
+        self.act(move |it| find(it.index(), &contact_id)).await.map_err(|error| error.to_string())
     }
 }
 

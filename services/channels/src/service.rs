@@ -1,5 +1,6 @@
 //! Channels as the host runs it.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::task::JoinSet;
@@ -237,7 +238,8 @@ impl CellService for Context {
         workers.spawn(sweep(port.clone()));
         if let Some(webhooks) = port.context().webhooks.clone() {
             let (cell, tenure) = (port.cell(), port.grant().tenure.clone());
-            workers.spawn(async move { match Box::pin(webhooks.run(cell, tenure)).await {} });
+            let threads = Arc::new(port.clone());
+            workers.spawn(async move { match Box::pin(webhooks.run(cell, tenure, threads)).await {} });
         }
     }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::{
     AgentFact, ContactFact, DeliveryStatus, EventType, MessageKind, Meta, Recorded, ThreadFact,
 };
-use trunkline_model::vocabulary::{CompanyId, EventId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, EventId, ThreadId, Timestamp};
 
 /// The type of the event that an administrator sends to try an endpoint.
 pub const TEST_EVENT: &str = "webhook.test";
@@ -18,7 +18,7 @@ pub struct Event {
     /// The name of an [`EventType`], or [`TEST_EVENT`].
     pub type_name: String,
     pub at: Timestamp,
-    /// The contact or thread whose events are delivered in order.
+    /// The thread whose events are delivered in order, or the contact if it has none.
     pub subject: String,
     /// The values, by their keys in payloads.
     pub data: BTreeMap<String, String>,
@@ -52,6 +52,23 @@ impl Event {
         self
     }
 
+    /// The event of a contact that works on a thread.
+    pub fn in_thread(self, thread_id: &ThreadId) -> Self {
+        Self { subject: thread_id.to_string(), ..self }.with("threadId", thread_id)
+    }
+
+    /// Whether it is about a message or a case.
+    pub fn of_thread(&self) -> bool {
+        use EventType::{CaseChanged, MessageFailed, MessageReceived, MessageSent};
+        matches!(self.event_type(), Some(MessageReceived | MessageSent | MessageFailed | CaseChanged))
+    }
+
+    /// Whether it is the message that opens its contact, which is named after it.
+    pub fn opens_contact(&self) -> bool {
+        let name = |key| self.value(key).split_once('_').map(|it| it.1);
+        self.event_type() == Some(EventType::MessageReceived) && name("contactId") == name("messageId")
+    }
+
     fn of(meta: &Meta, event_type: EventType, company_id: &CompanyId) -> Self {
         Self {
             id: meta.event_id.clone(),
@@ -74,6 +91,20 @@ impl Event {
             None => self,
         }
     }
+}
+
+/// Sorts events by their time. Those of one contact keep their order whatever their times say, and so do those of one thread.
+pub fn sort_by_time(events: Vec<Event>) -> Vec<Event> {
+    let mut latest: BTreeMap<String, Timestamp> = BTreeMap::new();
+    let keyed = events.into_iter().map(|event| {
+        let stream = event.value(if event.of_thread() { "threadId" } else { "contactId" });
+        let at = latest.entry(stream.to_owned()).or_insert(event.at);
+        *at = event.at.max(*at);
+        (*at, event)
+    });
+    let mut keyed: Vec<(Timestamp, Event)> = keyed.collect();
+    keyed.sort_by_key(|(at, _)| *at);
+    keyed.into_iter().map(|(_, event)| event).collect()
 }
 
 impl EventSource for ContactFact {
@@ -130,7 +161,9 @@ impl EventSource for ThreadFact {
         if recorded.fact.company_id() != Some(wanted) {
             return None;
         }
-        let begin = |event_type| Event::of(&recorded.meta, event_type, wanted);
+        let contact_id = recorded.meta.correlation_id.as_ref();
+        let begin =
+            |event_type| Event::of(&recorded.meta, event_type, wanted).with_any("contactId", contact_id);
         Some(match &recorded.fact {
             Self::MessageAdded { thread_id, inbox_id, number, message_id, kind, agent_id, .. } => {
                 let event_type = match kind {

@@ -9,6 +9,6 @@ mod retry;
 mod tests;
 
 pub use endpoints::{DefinedEndpoint, Endpoints};
-pub use event::{Event, EventSource, TEST_EVENT};
+pub use event::{Event, EventSource, TEST_EVENT, sort_by_time};
 pub use outbox::{Attempt, AttemptResult, Delivery, DeliveryState, Outbox, PENDING_MAX};
 pub use retry::retry_delay;

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use crate::event::{Event, TEST_EVENT};
-use crate::retry::retry_delay;
+use crate::retry::{retry_delay, throttled_delay};
 use trunkline_model::facts::EventType;
 use trunkline_model::vocabulary::{EventId, Millis, Timestamp};
 
@@ -67,6 +67,8 @@ pub struct Attempt {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AttemptResult {
     Made(Attempt),
+    /// It failed, and the endpoint asks for this pause. It uses up no retry.
+    Throttled(Attempt, Millis),
     /// The event is of no use to the endpoint, as a chat is to a telephony connector.
     Skipped,
 }
@@ -146,7 +148,11 @@ impl Outbox {
 
     pub fn settle(&mut self, event_id: &EventId, result: AttemptResult) {
         let Some(index) = self.pending.iter().position(|it| it.event.id == *event_id) else { return };
-        let AttemptResult::Made(attempt) = result else { return self.finish(index, None) };
+        let (attempt, asked_pause) = match result {
+            AttemptResult::Made(attempt) => (attempt, None),
+            AttemptResult::Throttled(attempt, pause) => (attempt, Some(pause)),
+            AttemptResult::Skipped => return self.finish(index, None),
+        };
         let (began_at, now) = (attempt.at, attempt.at + attempt.duration_ms);
         let (status, delivered) = (attempt.status, attempt.failure.is_empty());
         let was_down = std::mem::replace(&mut self.down, matches!(status, 0 | 502..=504));
@@ -168,9 +174,13 @@ impl Outbox {
         } else if status == 410 {
             self.disabled = true;
         } else if began_at >= delivery.due_at {
-            delivery.failure_count += 1;
+            delivery.failure_count += u32::from(asked_pause.is_none());
             let failing_since = *delivery.first_failed_at.get_or_insert(began_at);
-            match retry_delay(delivery.failure_count, event_id.as_str()) {
+            let delay = match asked_pause {
+                Some(pause) => throttled_delay(pause, now.since(failing_since)),
+                None => retry_delay(delivery.failure_count, event_id.as_str()),
+            };
+            match delay {
                 Some(delay) => delivery.due_at = now + delay,
                 None => {
                     // The endpoint has accepted nothing for three days. Its other events keep their attempts.

@@ -14,3 +14,10 @@ pub fn retry_delay(failure_count: u32, webhook_id: &str) -> Option<Millis> {
     let jitter = webhook_id.bytes().fold(0, |sum, byte| (sum * 257 + i64::from(byte)) % 1_009);
     Some(delay + Millis(delay.0 * jitter / 10_090))
 }
+
+/// The wait after an endpoint has asked for a pause; `None` after three days. It grows with the time for which the delivery has
+/// failed, because an endpoint that is down may ask for one second for ever.
+pub(crate) fn throttled_delay(asked: Millis, failing_for: Millis) -> Option<Millis> {
+    let grown = Millis(failing_for.0 / 10).min(Millis::from_secs(HOUR));
+    (failing_for < Millis::from_secs(72 * HOUR)).then(|| asked.max(grown))
+}

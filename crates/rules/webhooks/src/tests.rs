@@ -36,7 +36,11 @@ fn run(outbox: &mut Outbox, until: i64, answer: impl Fn(i64, &str) -> u16) -> Ve
         let status = answer(now, event_id.as_str());
         let failure = if status == 200 { "" } else { "refused" }.to_owned();
         let attempt = Attempt { at: Timestamp(now), duration_ms: Millis::ZERO, status, failure };
-        outbox.settle(&event_id, AttemptResult::Made(attempt));
+        let result = match status {
+            429 => AttemptResult::Throttled(attempt, Millis(2_000)),
+            _ => AttemptResult::Made(attempt),
+        };
+        outbox.settle(&event_id, result);
         made.push((now, event_id.to_string()));
     }
 }
@@ -69,6 +73,40 @@ fn an_endpoint_that_accepts_nothing_for_three_days_is_disabled_and_keeps_its_oth
     assert!(outbox.retry(&id("evt_a1"), Timestamp(0)) && !outbox.retry(&id("evt_none"), Timestamp(0)));
     run(&mut outbox, 0, |_, _| 200);
     assert_eq!(count(&outbox, DeliveryState::Delivered), 2);
+}
+
+#[test]
+fn a_pause_that_the_endpoint_asks_for_uses_up_no_retry_and_ends_after_three_days() {
+    let mut limited = outbox(&[("a1", "a")]);
+    let made = run(&mut limited, HOUR, |at, _| {
+        [429, 500, 200][(at / 20_000).min(1) as usize + usize::from(at > 20_000)]
+    });
+    assert_eq!((made[1].0, made[10].0, made.len()), (2_000, 20_000, 12));
+    assert!((25_000..25_500).contains(&made[11].0), "{made:?}");
+
+    let mut down = outbox(&[("a1", "a")]);
+    let made = run(&mut down, 1_000 * HOUR, |_, _| 429);
+    assert!(
+        down.disabled && made.len() < 200 && (72 * HOUR..73 * HOUR).contains(&made[made.len() - 1].0),
+        "{made:?}"
+    );
+}
+
+#[test]
+fn a_contact_that_arrives_late_is_listed_at_its_time_and_keeps_its_order() {
+    let of = |name: &str, contact: &str, at| {
+        let data = [("contactId".to_owned(), contact.to_owned())].into();
+        Event { at: Timestamp(at), data, ..event(name, "") }
+    };
+    let sorted = sort_by_time(vec![
+        of("a1", "a", 5),
+        of("a2", "a", 9),
+        of("b1", "b", 1),
+        of("a3", "a", 7),
+        of("b2", "b", 8),
+    ]);
+    let ids: Vec<&str> = sorted.iter().map(|it| it.id.as_str()).collect();
+    assert_eq!(ids, ["evt_b1", "evt_a1", "evt_b2", "evt_a2", "evt_a3"]);
 }
 
 #[test]

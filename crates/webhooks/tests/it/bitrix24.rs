@@ -1,7 +1,7 @@
 //! The connector against a stand-in that accepts every method.
 
 use serde_json::json;
-use trunkline_model::facts::{Bitrix24, Bitrix24User, Webhook};
+use trunkline_model::facts::{Bitrix24, Bitrix24User, ContactFact, Webhook};
 use trunkline_model::samples::{Call, call, id};
 use trunkline_model::vocabulary::ContactEndCause;
 use trunkline_reporting_api::v1::ContactRecord;
@@ -22,6 +22,7 @@ async fn world() -> World {
 
 fn record() -> ContactRecord {
     ContactRecord {
+        contact_id: "ctc_one".to_owned(),
         channel: "voice".to_owned(),
         origin: "inbound".to_owned(),
         caller: "+74951234567".to_owned(),
@@ -43,8 +44,17 @@ async fn a_transferred_call_is_registered_once_and_finished_by_the_next_process(
     owner.kill().await;
 
     let _standby = world.start();
-    world.contacts.write([second.connected()]).await;
-    world.receiver.got("/rest", 2).await;
+    let transferred = ContactFact::ContactTransferred {
+        contact_id: first.contact_id.clone(),
+        company_id: first.company_id.clone(),
+        queue_id: first.queue_id.clone(),
+        agent_id: first.agent_id.clone(),
+        to_queue_id: None,
+        to_agent_id: Some(second.agent_id.clone()),
+        to_number: None,
+    };
+    world.contacts.write([transferred, second.connected()]).await;
+    world.receiver.got("/rest", 3).await;
     world.contacts.write([second.ended(ContactEndCause::Completed)]).await;
     let agent_id = "agt_bert".to_owned();
     let ended = ContactRecord {
@@ -55,16 +65,17 @@ async fn a_transferred_call_is_registered_once_and_finished_by_the_next_process(
         ..record()
     };
     world.known.contacts.lock().insert("ctc_one".to_owned(), ended);
-    let got = world.receiver.got("/rest/1/c0de/telephony.externalcall.", 3).await;
+    let got = world.receiver.got("/rest/1/c0de/telephony.externalcall.", 4).await;
     let methods: Vec<&str> = got.iter().filter_map(|it| it.path.rsplit('.').nth(1)).collect();
-    assert_eq!(methods, ["register", "show", "finish"]);
+    assert_eq!(methods, ["register", "hide", "show", "finish"]);
+    assert_eq!(got[1].json(), json!({ "CALL_ID": "externalCall.1", "USER_ID": 7 }));
     let registered = json!({
         "USER_ID": 7, "PHONE_NUMBER": "+74951234567", "LINE_NUMBER": "+74950000000", "TYPE": 2,
-        "CALL_START_DATE": "2026-12-25T18:00:00.000Z", "CRM_CREATE": 1, "SHOW": 1,
+        "CALL_START_DATE": "2026-12-25T18:00:00.000Z", "CRM_CREATE": 1, "SHOW": 1, "EXTERNAL_CALL_ID": "ctc_one",
     });
     assert_eq!(got[0].json(), registered);
     assert_eq!(
-        got[2].json(),
+        got[3].json(),
         json!({ "CALL_ID": "externalCall.1", "USER_ID": 1, "DURATION": 62, "STATUS_CODE": "200" })
     );
 }
@@ -86,4 +97,15 @@ async fn a_missed_call_is_reported_and_a_chat_or_a_withheld_number_is_not() {
         (got.len(), &got[0].json()["SHOW"], &got[1].json()["STATUS_CODE"]),
         (2, &json!(0), &json!("304"))
     );
+}
+
+#[tokio::test]
+async fn an_outbound_call_without_an_answer_is_no_missed_call() {
+    let mut world = world().await;
+    let unanswered = ContactRecord { origin: "campaign".to_owned(), ended_at_ms: START.0, ..record() };
+    world.known.contacts.lock().insert("ctc_one".to_owned(), unanswered);
+    world.contacts.write([call("one").ended(ContactEndCause::NotReached)]).await;
+    let _process = world.start();
+    let got = world.receiver.got("/rest", 2).await;
+    assert_eq!((&got[0].json()["TYPE"], &got[1].json()["STATUS_CODE"]), (&json!(1), &json!("480")));
 }

@@ -2,9 +2,9 @@ use serde_json::json;
 use tonic::{Code, Request};
 use trunkline_channels_api::v1 as api;
 use trunkline_channels_api::v1::webhook_service_server::WebhookService as _;
-use trunkline_model::facts::{MessageKind, ThreadFact, Webhook};
+use trunkline_model::facts::{MessageKind, Meta, ThreadFact, Webhook};
 use trunkline_model::samples::{Call, call, id};
-use trunkline_model::vocabulary::ContactEndCause;
+use trunkline_model::vocabulary::{ContactEndCause, Millis};
 use trunkline_reporting_api::v1::ContactRecord;
 use trunkline_webhooks::{Outcome, Secrets, Sender};
 
@@ -66,6 +66,61 @@ async fn an_endpoint_gets_its_own_company_s_events_since_its_definition_signed_a
     let timestamp = "2026-12-25T18:00:01.000Z";
     let expected = json!({ "id": ended.header("webhook-id"), "type": "contact.ended", "timestamp": timestamp, "data": data });
     assert_eq!(ended.json(), expected);
+}
+
+#[tokio::test]
+async fn the_events_of_a_chat_name_its_thread_and_come_in_order_of_time() {
+    let mut world = World::new().await;
+    world.define(vec![world.webhook("crm")]).await;
+    let mut expected = Vec::new();
+    let mut process = None;
+    // The first contact is a backlog, and the others come while the process follows the logs.
+    for nth in 0..5 {
+        let chat = call(&(3 * nth + 1).to_string());
+        let in_chat = |meta: &mut Meta| meta.correlation_id = Some(chat.contact_id.clone());
+        world.threads.write_with([message(3 * nth + 1, MessageKind::Customer)], in_chat).await;
+        // The provider had the message before the webhook was defined.
+        world.contacts.write_with([chat.arrived()], |meta| meta.occurred_at = START - Millis(60_000)).await;
+        world.advance(1);
+        for number in [2, 3] {
+            world.threads.write_with([message(3 * nth + number, MessageKind::Agent)], in_chat).await;
+        }
+        world.contacts.write([chat.ended(ContactEndCause::Completed)]).await;
+        world.advance(1);
+        expected.extend([
+            "contact.created",
+            "message.received",
+            "message.sent",
+            "message.sent",
+            "contact.ended",
+        ]);
+        process.get_or_insert_with(|| world.start());
+    }
+    let got = world.receiver.got("/crm", expected.len()).await;
+    assert_eq!(types(&got), expected);
+    assert!(
+        got.iter()
+            .all(|it| it.json()["data"]["threadId"] == "thr_1" && it.json()["data"]["contactId"].is_string())
+    );
+}
+
+#[tokio::test]
+async fn an_endpoint_that_asks_for_a_pause_gets_no_request_until_it_is_over() {
+    let mut world = World::new().await;
+    world.receiver.statuses.lock().insert("/crm", 429);
+    world.define(vec![world.webhook("crm")]).await;
+    world.contacts.write([call("first").arrived()]).await;
+    let process = world.start();
+    let throttled = process.deliveries("crm", |all| all.iter().any(|it| it.attempts.len() == 1)).await;
+    assert_eq!(throttled[0].due_at_ms, START.0 + 600_000);
+    world.receiver.statuses.lock().clear();
+    world.advance(599);
+    world.contacts.write([call("second").arrived()]).await;
+    world.stored_with("crm", "ctc_second").await;
+    world.advance(1);
+    let all =
+        process.deliveries("crm", |all| all.len() == 2 && all.iter().all(|it| it.state == "delivered")).await;
+    assert!(all.iter().all(|it| it.attempts.last().unwrap().began_at_ms == START.0 + 600_000), "{all:?}");
 }
 
 #[tokio::test]

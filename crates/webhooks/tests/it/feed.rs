@@ -56,12 +56,16 @@ async fn a_poller_gets_each_own_event_once_across_pages_and_processes() {
     assert_eq!(all, ["ctc_a", "ctc_b", "ctc_c", "ctc_d", "ctc_e"]);
     owner.kill().await;
 
-    world.threads.write([message(1, MessageKind::Customer)]).await;
-    world.contacts.write([call("f").arrived()]).await;
+    for (number, name) in [(1, "f"), (2, "g")] {
+        world.contacts.write([call(name).arrived()]).await;
+        world.advance(1);
+        world.threads.write([message(number, MessageKind::Customer)]).await;
+        world.advance(1);
+    }
     world.advance(30 * 86_400);
     let standby = world.start();
     let (new, cursor) = drain(&standby, cursor, 0).await;
-    assert_eq!(new, ["msg_1", "ctc_f"]);
+    assert_eq!(new, ["ctc_f", "msg_1", "ctc_g", "msg_2"]);
     assert_eq!(drain(&standby, cursor, 0).await.0, [""; 0]);
     for (after, from_ms) in [("not a cursor", 0), ("AQID", 0), ("", START.0)] {
         assert_eq!(

@@ -11,7 +11,7 @@ use tokio::task::JoinHandle;
 use tonic::Request;
 use trunkline_channels_api::v1::webhook_service_server::WebhookService as _;
 use trunkline_channels_api::v1::{self as api, MessageContent};
-use trunkline_model::facts::{Company, ContactFact, DirectoryFact, Outcome, ThreadFact, Webhook};
+use trunkline_model::facts::{Company, ContactFact, DirectoryFact, Meta, Outcome, ThreadFact, Webhook};
 use trunkline_model::samples::{self, FactRecorder, id};
 use trunkline_model::vocabulary::{
     Cell, CompanyId, ContactId, Epoch, MessageId, Millis, ThreadId, Timestamp,
@@ -27,7 +27,7 @@ use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 use trunkline_runtime_places::Folder;
 use trunkline_schemas::DESCRIPTOR;
-use trunkline_webhooks::{Context, PersonalData, Sender, Webhooks};
+use trunkline_webhooks::{Context, PersonalData, Sender, ThreadLookup, Webhooks};
 
 pub const START: Timestamp = Timestamp(1_798_221_600_000);
 pub const COMPANY: &str = "cmp_aurora";
@@ -81,7 +81,8 @@ impl Receiver {
             let status = shared.statuses.lock().get(uri.path()).copied().unwrap_or(200);
             shared.received.lock().push(Received { path: uri.path().to_owned(), headers, body });
             let result = json!({ "result": { "CALL_ID": "externalCall.1" } }).to_string();
-            std::future::ready((StatusCode::from_u16(status).unwrap(), [("location", "/moved")], result))
+            let header = if status == 429 { ("retry-after", "600") } else { ("location", "/moved") };
+            std::future::ready((StatusCode::from_u16(status).unwrap(), [header], result))
         };
         let app: axum::Router = axum::Router::new().fallback(answer);
         tokio::spawn(async move { axum::serve(listener, app).await });
@@ -122,6 +123,14 @@ impl PersonalData for FakePersonalData {
     }
 }
 
+/// A contact whose name is a number works on `thr_1`.
+#[async_trait::async_trait]
+impl ThreadLookup for FakePersonalData {
+    async fn thread_of(&self, contact_id: &ContactId) -> Result<Option<ThreadId>, String> {
+        Ok(contact_id.as_str()[4..].parse::<u64>().is_ok().then(|| id("thr_1")))
+    }
+}
+
 pub struct LogWriter<F>(FactWriter<F>, FactRecorder, Clock);
 
 impl<F: WireFact> LogWriter<F> {
@@ -131,7 +140,12 @@ impl<F: WireFact> LogWriter<F> {
     }
 
     pub async fn write(&mut self, facts: impl IntoIterator<Item = F>) {
-        let outcome: Outcome<F> = self.1.outcome(self.2.now().0, facts);
+        self.write_with(facts, |_| {}).await;
+    }
+
+    pub async fn write_with(&mut self, facts: impl IntoIterator<Item = F>, change: impl Fn(&mut Meta)) {
+        let mut outcome: Outcome<F> = self.1.outcome(self.2.now().0, facts);
+        outcome.facts.iter_mut().for_each(|it| change(&mut it.meta));
         self.0.append(&outcome).unwrap().await.unwrap();
     }
 }
@@ -210,8 +224,8 @@ impl World {
         });
         let until = START + Millis::from_secs(365 * 86_400);
         let tenure = Tenure::new("channels/0", Epoch(1), &self.clock, until, ExpiryPolicy::Ends);
-        let running = api.clone();
-        Process { api, task: tokio::spawn(async move { _ = running.run(Cell(0), tenure).await }) }
+        let (running, known) = (api.clone(), self.known.clone());
+        Process { api, task: tokio::spawn(async move { _ = running.run(Cell(0), tenure, known).await }) }
     }
 
     /// Waits until the stored state of a webhook contains a text, and returns it.

@@ -3,14 +3,13 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::header::{AUTHORIZATION, CONTENT_TYPE, DATE, RETRY_AFTER, SERVER};
-use http::{HeaderMap, HeaderName, HeaderValue, Request, Uri};
-use jiff::fmt::rfc2822::DateTimeParser;
+use http::header::{AUTHORIZATION, CONTENT_TYPE, SERVER};
+use http::{HeaderValue, Request, Uri};
 use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::time::Instant;
-use trunkline_https::HttpClient;
+use trunkline_https::{HttpClient, retry_after};
 use trunkline_runtime::config::{Secret, within};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::retry::Backoff;
@@ -20,9 +19,8 @@ const BOUNDARY: &str = "trunkline-7f3a9c51e8d24b60a1c4f09e5d27b836";
 const ANSWER_LEN_MAX: usize = 1 << 20;
 /// The most text for one piece of 28 s, in bytes. A fast speaker needs a quarter of it.
 const TEXT_LEN_MAX: usize = 4_096;
-/// The pauses after a 429 without `Retry-After`, and the longest with it.
+/// The pauses after a 429 without `Retry-After`.
 const LIMIT_BACKOFF: Backoff = Backoff::doubling(Duration::from_secs(1), Duration::from_secs(60));
-const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
 /// After this time a refused format is tried again, because the server may have been replaced.
 const FALLBACK_TIME: Duration = Duration::from_secs(600);
 /// The language that makes whisper.cpp detect it. Given none, that server assumes English; others detect it then, and refuse this.
@@ -180,15 +178,6 @@ impl SpeechServer {
             _ => Err(ServerError::Failed(reason)),
         }
     }
-}
-
-/// `Retry-After` is seconds or a date (RFC 9110 §10.2.3). A date is compared with the server's own clock.
-pub(super) fn retry_after(headers: &HeaderMap) -> Option<Duration> {
-    let text = |name: HeaderName| headers.get(name)?.to_str().ok();
-    let date = |name| DateTimeParser::new().parse_timestamp(text(name)?).ok().map(|it| it.as_second());
-    let seconds: f64 =
-        text(RETRY_AFTER)?.parse().ok().or_else(|| Some((date(RETRY_AFTER)? - date(DATE)?) as f64))?;
-    Some(Duration::try_from_secs_f64(seconds).ok()?.min(RETRY_AFTER_MAX))
 }
 
 fn request(

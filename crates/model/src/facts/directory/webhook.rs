@@ -50,7 +50,10 @@ impl Webhook {
 
     pub fn wants(&self, event_type: EventType) -> bool {
         match self.bitrix24 {
-            Some(_) => matches!(event_type, EventType::ContactConnected | EventType::ContactEnded),
+            Some(_) => matches!(
+                event_type,
+                EventType::ContactConnected | EventType::ContactTransferred | EventType::ContactEnded
+            ),
             None => self.events.is_empty() || self.events.iter().any(|it| it == event_type.as_str()),
         }
     }

@@ -8,7 +8,7 @@ use trunkline_model::vocabulary::{
     Owner, Party, QueueId, ThreadId, Timestamp,
 };
 
-use super::{Decision, NewMessage, hex_digest, name_of};
+use super::{Decision, NewMessage, contact_opened_by, hex_digest, name_of};
 use crate::records::{LiveContact, MessageRecord, Phase, ThreadRecord, Visit};
 use crate::rejection::Rejection;
 
@@ -80,12 +80,11 @@ impl<'a> Decision<'a> {
         self.update_replies(&thread);
     }
 
-    /// The contact's id follows from the message's, so a decision that is completed after a crash opens the same contact.
     fn open_thread_contact(&mut self, thread: &ThreadRecord, message: &MessageRecord) {
         let (directory, now) = (self.directory, self.now);
         let Some(inbox) = directory.last_inbox(&thread.inbox_id, now) else { return };
         let Some(queue) = directory.last_queue(&inbox.queue_id, now) else { return };
-        let Ok(contact_id) = ContactId::from_name(name_of(message.message_id.as_str())) else { return };
+        let Some(contact_id) = contact_opened_by(&message.message_id) else { return };
         self.arrive_in_thread(&contact_id, (thread, message.number), queue, message.clock_start());
         let by_person = message.kind == MessageKind::Customer;
         if inbox.bot.is_none() || !by_person {

@@ -188,15 +188,17 @@ impl Decision<'_> {
             kind == MessageKind::Customer && self.index().wants_receipt(inbox, &thread, self.now);
         // A provider's clock that is ahead must not lengthen the window.
         let sent_at = sent_at.map_or(self.now, |at| at.min(self.now));
+        // First, so that the message names the contact that it joins.
+        self.open_next_contact(&thread);
         let added = self.add(&thread, kind, None, sent_at, message);
         if let Some(receipt) = receipt.filter(|_| receipt_due) {
             self.add(&thread, MessageKind::Receipt, None, self.now, receipt);
         }
+        self.advance_inbox(inbox, position);
+        self.count_messages(thread_id);
         if kind == MessageKind::Customer {
             self.reopen_case(&thread);
         }
-        self.advance_inbox(inbox, position);
-        self.count_messages(thread_id);
         Ok(added)
     }
 

@@ -23,7 +23,7 @@ use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{ContactFact, LogFact, Meta, Recorded, ReleaseOutcome, ThreadFact};
 use trunkline_model::kernel::Timers;
 use trunkline_model::vocabulary::{
-    AgentId, Cell, CompanyId, ContactId, Epoch, EventId, Millis, OfferId, ThreadId, Timestamp,
+    AgentId, Cell, CompanyId, ContactId, Epoch, EventId, MessageId, Millis, OfferId, ThreadId, Timestamp,
 };
 
 pub use self::cases::{CaseChange, due_at};
@@ -149,7 +149,7 @@ impl Decision<'_> {
         // An inbox's name may be too long to be part of an event id.
         let name = format!("t-{}", &hex_digest(&stream)[..24]);
         let meta = self.meta(&name, self.index().sequence(&stream) + 1, stream);
-        let recorded = Recorded { meta, fact };
+        let recorded = Recorded { meta: Meta { correlation_id: self.contact_of(&fact), ..meta }, fact };
         fold_threads(self.rows, &recorded);
         if let Ok(thread_id) = ThreadId::parse(&recorded.meta.stream) {
             if let Some(contact) = self.index().live_of(&thread_id) {
@@ -159,6 +159,18 @@ impl Decision<'_> {
             self.outputs.changed_threads.insert(thread_id);
         }
         self.outputs.threads.push(recorded);
+    }
+
+    /// The contact in which a message is added or a case is changed: the live one, or the one that the message opens.
+    fn contact_of(&self, fact: &ThreadFact) -> Option<ContactId> {
+        let live = |thread_id| self.index().live_of(thread_id).map(|it| it.contact_id);
+        match fact {
+            ThreadFact::MessageAdded { thread_id, message_id, kind, .. } => {
+                live(thread_id).or_else(|| contact_opened_by(message_id).filter(|_| kind.needs_answer()))
+            }
+            ThreadFact::CaseChanged { thread_id, .. } => live(thread_id),
+            _ => None,
+        }
     }
 
     fn record_contact_at(&mut self, company_id: &CompanyId, at: Timestamp, facts: Vec<ContactFact>) {
@@ -213,6 +225,11 @@ impl Decision<'_> {
             traceparent: self.traceparent.to_owned(),
         }
     }
+}
+
+/// The contact's id follows from the message's, so a decision that is completed after a crash opens the same contact.
+fn contact_opened_by(message_id: &MessageId) -> Option<ContactId> {
+    ContactId::from_name(name_of(message_id.as_str())).ok()
 }
 
 /// An id without its prefix.

@@ -278,3 +278,18 @@ fn a_hit_names_the_contact_of_its_message_and_the_newest_of_each_agent() {
     assert_eq!(named(1), contact_ids[..1]);
     assert_eq!(named(index.thread(&thread_id).unwrap().last_number), [waiting, contact_ids[1].clone()]);
 }
+
+#[test]
+fn a_message_names_the_contact_that_it_opens_or_joins() {
+    let mut world = World::new();
+    let thread_id = world.write("inb_api", "tom").thread_id;
+    let first = world.serve(&thread_id).contact_id;
+    world.reply(&first, 1).unwrap();
+    world.decide(|it| it.complete(&anna(), &first, 0, None)).unwrap();
+    let filed = world.incoming("", MessageKind::Automatic);
+    world.deliver("inb_api", &signs("tom"), filed);
+    world.write("inb_api", "tom");
+    let added = world.threads.iter().filter(|it| matches!(it.fact, ThreadFact::MessageAdded { .. }));
+    let named: Vec<_> = added.map(|it| it.meta.correlation_id.clone()).collect();
+    assert_eq!(named, [Some(first.clone()), Some(first), None, Some(world.contact_of(&thread_id))]);
+}

@@ -5,12 +5,13 @@ use std::time::{Duration, Instant};
 
 use http::HeaderMap;
 use serde_json::json;
+use trunkline_https::retry_after;
 use trunkline_media_api::v1::RecordingFileKind;
 use trunkline_model::samples;
 use trunkline_quality_api::v1::{MaskingState, TranscriptState};
 use trunkline_runtime_host::cell_host::testing::until;
 
-use super::super::server::{ServerError, SpeechServer, retry_after};
+use super::super::server::{ServerError, SpeechServer};
 use super::cell::{World, call};
 use super::{SpeechConfig, aurora, says, server, tones};
 
