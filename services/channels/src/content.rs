@@ -47,6 +47,10 @@ impl Digests {
         hex::encode(&self.0.digest(purpose, format!("{}/{id}", self.1).as_bytes())[..16])
     }
 
+    pub fn incoming(&self, dedup_id: &str) -> String {
+        self.of("incoming", dedup_id)
+    }
+
     pub fn reference(&self, id: &str) -> String {
         self.of("reference", id)
     }

@@ -26,9 +26,9 @@ pub(crate) enum Origin {
     Person,
     /// A program. The message is filed if it continues a thread, and is otherwise treated as `Bulk`.
     Automatic,
-    /// A bounce, a delivery report or an absence note. It is filed, and never opens a contact.
-    Bounce,
-    /// A list, a web form or a no-reply sender. It opens a contact, and gets no receipt.
+    /// A bounce, an absence note, a reaction or a provider's note about the chat. It never opens a contact.
+    Filed,
+    /// A list, a web form, a no-reply sender, or a file that follows its message. It opens a contact, and gets no receipt.
     Bulk,
 }
 
@@ -75,7 +75,7 @@ impl Port {
             self.platform().keys.read_marker().await;
         }
         let digests = content.digests(company_id, &inbox.inbox_id).await?;
-        let dedup_digest = digests.of("incoming", &message.dedup_id);
+        let dedup_digest = digests.incoming(&message.dedup_id);
         // Before anything is stored: a duplicate must not bring an erased customer back.
         if let Some(added) = self.read(|index| index.added_before(&dedup_digest))? {
             if let Some(position) = message.position {
@@ -131,13 +131,13 @@ impl Port {
                 .flat_map(|it| [digests.reference(it), of_sender(it)])
                 .collect(),
             case_number: message.case_number,
-            automatic: message.origin == Origin::Bounce,
+            automatic: message.origin == Origin::Filed,
         };
         let thread = self.thread_for(inbox, signs).await?;
         let kind = match message.origin {
             Origin::Person => MessageKind::Customer,
             Origin::Automatic if thread.last_number == 0 => MessageKind::Bulk,
-            Origin::Automatic | Origin::Bounce => MessageKind::Automatic,
+            Origin::Automatic | Origin::Filed => MessageKind::Automatic,
             Origin::Bulk => MessageKind::Bulk,
         };
         let receipt = match kind == MessageKind::Customer

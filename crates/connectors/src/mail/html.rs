@@ -1,6 +1,7 @@
 //! Reads HTML in one pass without building a tree, so that no message can cost more than its length.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use mail_parser::decoders::html::add_html_token;
 
@@ -34,6 +35,8 @@ const UNNESTED: [&str; 18] = [
 /// Elements that a parser opens again in each following block until they are closed.
 const FORMATTING: [&str; 14] =
     ["a", "b", "big", "code", "em", "font", "i", "nobr", "s", "small", "strike", "strong", "tt", "u"];
+/// The elements of sanitised HTML that have no end tag.
+const VOID: [&str; 5] = ["br", "col", "hr", "img", "wbr"];
 const QUOTE_DEPTH_MAX: usize = 8;
 
 enum Token<'a> {
@@ -42,11 +45,12 @@ enum Token<'a> {
     Close(String),
 }
 
-fn tokens(html: &str) -> impl Iterator<Item = Token<'_>> {
+/// The tokens of HTML, each with the range of its source.
+fn tokens(html: &str) -> impl Iterator<Item = (Token<'_>, Range<usize>)> {
     let mut rest = html;
     std::iter::from_fn(move || {
         loop {
-            let first = rest.chars().next()?;
+            let (first, start) = (rest.chars().next()?, html.len() - rest.len());
             let markup = first == '<'
                 && rest[1..].starts_with(|it: char| it.is_ascii_alphabetic() || "/!?".contains(it));
             if !markup {
@@ -54,7 +58,7 @@ fn tokens(html: &str) -> impl Iterator<Item = Token<'_>> {
                 let (text, after) =
                     rest.split_at(rest[skipped..].find('<').map_or(rest.len(), |at| at + skipped));
                 rest = after;
-                return Some(Token::Text(text));
+                return Some((Token::Text(text), start..start + text.len()));
             }
             if rest.starts_with("<!--") {
                 rest = rest[2..].split_once("-->").map_or("", |(_, after)| after);
@@ -67,7 +71,8 @@ fn tokens(html: &str) -> impl Iterator<Item = Token<'_>> {
                 name.split(|it: char| it.is_whitespace() || "/>".contains(it)).next().unwrap_or_default();
             if !name.starts_with(['!', '?']) {
                 let name = name.to_ascii_lowercase();
-                return Some(if tag.starts_with("</") { Token::Close(name) } else { Token::Open(name) });
+                let token = if tag.starts_with("</") { Token::Close(name) } else { Token::Open(name) };
+                return Some((token, start..start + tag.len()));
             }
         }
     })
@@ -94,7 +99,7 @@ fn tag_len(text: &str) -> usize {
 pub(super) fn is_simple(html: &str) -> bool {
     let mut open: BTreeMap<String, usize> = BTreeMap::new();
     let (mut depth, mut formatting_count, mut node_count) = (0_usize, 0_usize, 0_usize);
-    for token in tokens(html) {
+    for (token, _) in tokens(html) {
         match token {
             Token::Open(name) => {
                 node_count += 1 + formatting_count;
@@ -123,39 +128,47 @@ pub(super) fn is_simple(html: &str) -> bool {
 /// The text of HTML, with `> ` before quoted lines. It ends soon after `len_max` bytes.
 pub(super) fn to_text(html: &str, len_max: usize) -> String {
     let mut writer = TextWriter::default();
-    let (mut hidden_by, mut preformatted) = (None::<String>, false);
-    for token in tokens(html) {
+    for (token, _) in tokens(html) {
         if writer.text.len() > len_max {
             break;
         }
-        match token {
-            Token::Close(name) if hidden_by.as_ref() == Some(&name) => hidden_by = None,
-            Token::Open(name) if name == "body" => hidden_by = None,
-            _ if hidden_by.is_some() => {}
-            Token::Text(text) => writer.write(&unescape(text), preformatted),
-            Token::Open(name) if HIDDEN.contains(&name.as_str()) => hidden_by = Some(name),
-            Token::Open(name) => {
-                writer.boundary(&name);
-                match name.as_str() {
-                    "br" => writer.break_count = (writer.break_count + 1).min(2),
-                    "blockquote" => writer.quote_depth += 1,
-                    "pre" => preformatted = true,
-                    "li" => writer.write("- ", false),
-                    _ => {}
-                }
-            }
-            Token::Close(name) => {
-                writer.boundary(&name);
-                match name.as_str() {
-                    "blockquote" => writer.quote_depth = writer.quote_depth.saturating_sub(1),
-                    "pre" => preformatted = false,
-                    "td" | "th" => writer.spaced = true,
-                    _ => {}
-                }
-            }
-        }
+        writer.add(&token);
     }
     writer.text
+}
+
+/// Puts all that follows the first `shown_len` bytes of its text into a `details` element. The HTML is sanitised, so each of its
+/// elements is closed. Those that the cut divides are closed before it and opened again behind it.
+pub(super) fn fold_after(html: &str, shown_len: usize) -> Option<String> {
+    let (mut writer, mut open) = (TextWriter::default(), Vec::<(String, &str)>::new());
+    // Behind the last text, image or end tag that is shown, and how many elements are open there.
+    let mut cut = (0, 0);
+    for (token, range) in tokens(html) {
+        let before = writer.text.len();
+        writer.add(&token);
+        if writer.text.len() > shown_len {
+            let divided = &open[..cut.1];
+            let ends: String = divided.iter().rev().flat_map(|(name, _)| ["</", name, ">"]).collect();
+            let starts: String = divided.iter().map(|(_, tag)| *tag).collect();
+            let (shown, folded) = html.split_at(cut.0);
+            let whole = format!("{shown}{ends}<details><summary>···</summary>{starts}{folded}</details>");
+            // Preformatted text may have both in one token.
+            return (before == shown_len).then_some(whole);
+        }
+        let shown = match token {
+            Token::Open(name) if VOID.contains(&name.as_str()) => name == "img",
+            Token::Open(name) => {
+                open.push((name, &html[range.clone()]));
+                false
+            }
+            Token::Close(_) => open.pop().is_some() && open.len() < cut.1,
+            Token::Text(_) => writer.text.len() > before,
+        };
+        if shown {
+            cut = (range.end, open.len());
+        }
+    }
+    None
 }
 
 /// Collapses white space as a browser does. Breaks and spaces are written only when text follows them.
@@ -165,9 +178,40 @@ struct TextWriter {
     break_count: usize,
     spaced: bool,
     quote_depth: usize,
+    hidden_by: Option<String>,
+    preformatted: bool,
 }
 
 impl TextWriter {
+    fn add(&mut self, token: &Token<'_>) {
+        match token {
+            Token::Close(name) if self.hidden_by.as_ref() == Some(name) => self.hidden_by = None,
+            Token::Open(name) if name == "body" => self.hidden_by = None,
+            _ if self.hidden_by.is_some() => {}
+            Token::Text(text) => self.write(&unescape(text), self.preformatted),
+            Token::Open(name) if HIDDEN.contains(&name.as_str()) => self.hidden_by = Some(name.clone()),
+            Token::Open(name) => {
+                self.boundary(name);
+                match name.as_str() {
+                    "br" => self.break_count = (self.break_count + 1).min(2),
+                    "blockquote" => self.quote_depth += 1,
+                    "pre" => self.preformatted = true,
+                    "li" => self.write("- ", false),
+                    _ => {}
+                }
+            }
+            Token::Close(name) => {
+                self.boundary(name);
+                match name.as_str() {
+                    "blockquote" => self.quote_depth = self.quote_depth.saturating_sub(1),
+                    "pre" => self.preformatted = false,
+                    "td" | "th" => self.spaced = true,
+                    _ => {}
+                }
+            }
+        }
+    }
+
     fn boundary(&mut self, name: &str) {
         if PARAGRAPHS.contains(&name) {
             self.break_count = 2;

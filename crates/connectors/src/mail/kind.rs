@@ -137,7 +137,7 @@ impl Signs<'_> {
         self.declared_report().or_else(|| self.amazon_report()).unwrap_or_else(|| {
             if self.is_bounce() {
                 if self.says(DELAY_PHRASES) { MailKind::Delayed } else { MailKind::Bounce }
-            } else if self.is_auto_reply() {
+            } else if self.has_auto_reply_header() || self.has_auto_reply_subject() {
                 MailKind::AutoReply
             } else if self.is_auto_submitted() || self.has_null_sender() {
                 MailKind::Generated
@@ -147,6 +147,19 @@ impl Signs<'_> {
                 MailKind::Person
             }
         })
+    }
+
+    /// Whether a message that [`Self::kind`] takes for a bounce or an absence note has no header or sender of a program.
+    pub fn is_guess(&self, kind: MailKind) -> bool {
+        let by_program = self.declared_report().or_else(|| self.amazon_report()).is_some()
+            || self.header("from").is_none_or(|it| it.contains("<>"))
+            || self.header("x-failed-recipients").is_some()
+            || self.sender_is(DAEMONS)
+            || self.has_auto_reply_header()
+            || self.is_auto_submitted()
+            || self.has_null_sender()
+            || self.is_bulk();
+        (kind.is_report() || kind == MailKind::AutoReply) && !by_program
     }
 
     /// The enhanced status code (RFC 3463) that a report states, as `5.1.1`; the most specific one if it has several.
@@ -246,7 +259,7 @@ impl Signs<'_> {
         AUTO_REPLY_SUBJECTS.iter().any(|it| subject.strip_prefix(it).is_some_and(ends))
     }
 
-    fn is_auto_reply(&self) -> bool {
+    fn has_auto_reply_header(&self) -> bool {
         let has = |name: &str, value: &str| self.header(name).is_some_and(|it| it.contains(value));
         has("auto-submitted", "auto-replied")
             || has("precedence", "auto_reply")
@@ -255,7 +268,6 @@ impl Signs<'_> {
             || ["x-autoreply", "x-autorespond", "x-autoresponder"]
                 .iter()
                 .any(|it| self.header(it).is_some_and(|it| it != "no"))
-            || self.has_auto_reply_subject()
     }
 
     /// The verdicts of SpamAssassin, Rspamd and Exchange. Exchange takes a confidence level from 5 on as spam.

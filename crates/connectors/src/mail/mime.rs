@@ -3,11 +3,12 @@
 //! mail-parser reads the headers. The walk is ours, because the library has no limit on depth or parts, descends into attached
 //! messages, and replaces undeclared 8-bit text before a fallback charset could be tried.
 
-use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
+use encoding_rs::UTF_8;
 use mail_parser::decoders::base64::base64_decode;
-use mail_parser::decoders::charsets::map::charset_decoder;
 use mail_parser::{HeaderValue, Message, MessageParser, MimeHeaders};
 
+use super::charset::{decode_text, eight_bit_encoding, named_in_html, with_words_joined};
+use super::transfer_encoding::{lenient_base64, quoted_printable, unflowed};
 use crate::files;
 
 /// The largest message that is parsed.
@@ -50,6 +51,8 @@ pub struct MailFile {
 /// A message or one of its parts: headers, and a body that is not decoded yet.
 pub(super) struct Entity<'a> {
     headers: Option<Message<'static>>,
+    /// The headers with their cut encoded words joined, if they have any. The digest is of the headers as they were written.
+    joined_headers: Option<Message<'static>>,
     header_len: usize,
     pub body: &'a [u8],
 }
@@ -70,23 +73,25 @@ impl<'a> Entity<'a> {
             header_len += line.len();
         }
         let bytes = &raw[..header_len.min(HEADER_BYTES_MAX)];
-        let parse = |charset: &str| {
+        let parse = |text: &str| MessageParser::default().parse_headers(text).map(Message::into_owned);
+        let read = |charset: &str| {
             let text = decode_text(bytes, "", charset) + "\r\n";
-            MessageParser::default().parse_headers(&text).map(Message::into_owned)
+            let joined_headers = with_words_joined(&text).and_then(|it| parse(&it));
+            Self { headers: parse(&text), joined_headers, header_len, body: &raw[body_at..] }
         };
-        let mut entity = Self { headers: parse(fallback_charset), header_len, body: &raw[body_at..] };
+        let mut entity = read(fallback_charset);
         // Programs that put 8-bit text into headers use the charset of the body.
         let declared = entity.parameter("charset").to_owned();
         if std::str::from_utf8(bytes).is_err() && eight_bit_encoding(&declared).is_some_and(|it| it != UTF_8)
         {
-            entity.headers = parse(&declared);
+            entity = read(&declared);
         }
         entity
     }
 
     /// Bytes that are not looked into.
     pub fn opaque(raw: &'a [u8]) -> Self {
-        Self { headers: None, header_len: 0, body: raw }
+        Self { headers: None, joined_headers: None, header_len: 0, body: raw }
     }
 
     pub fn has_headers(&self) -> bool {
@@ -101,8 +106,12 @@ impl<'a> Entity<'a> {
 
     /// The decoded values of all headers of a name.
     pub fn values(&self, name: &str) -> Vec<&HeaderValue<'static>> {
-        let headers = self.headers.iter().flat_map(|it| it.headers());
+        let headers = self.readable_headers().into_iter().flat_map(|it| it.headers());
         headers.filter(|it| it.name().eq_ignore_ascii_case(name)).map(|it| it.value()).collect()
+    }
+
+    fn readable_headers(&self) -> Option<&Message<'static>> {
+        self.joined_headers.as_ref().or(self.headers.as_ref())
     }
 
     /// The media type in lower case; empty if none is declared.
@@ -163,7 +172,22 @@ pub(super) struct Content {
 }
 
 impl Content {
-    pub fn of(message: &Entity<'_>, fallback_charset: &str) -> Result<Self, Unreadable> {
+    /// Reads a message. A charset that only its HTML names holds for all its text that has none, headers included.
+    pub fn read<'a>(raw: &'a [u8], fallback_charset: &str) -> (Entity<'a>, Result<Self, Unreadable>) {
+        let read = |charset: &str| {
+            let message = Entity::new(raw, charset);
+            let content = Self::of(&message, charset);
+            (message, content)
+        };
+        let first = read(fallback_charset);
+        let named = first.1.iter().flat_map(|it| &it.views.rich).find_map(|piece| match piece {
+            Piece::Html(source) => named_in_html(source),
+            Piece::Plain(_) => None,
+        });
+        named.map_or(first, |it| read(it.name()))
+    }
+
+    fn of(message: &Entity<'_>, fallback_charset: &str) -> Result<Self, Unreadable> {
         if message.header_len + message.body.len() > MAIL_BYTES_MAX {
             return Err(Unreadable::TooLarge);
         }
@@ -219,7 +243,7 @@ impl Content {
 
     fn leaf(&mut self, entity: &Entity<'_>, media_type: &str, fallback_charset: &str) -> Views {
         let content = entity.decoded();
-        let headers = entity.headers.as_ref();
+        let headers = entity.readable_headers();
         let name = headers.and_then(|it| it.attachment_name()).unwrap_or_default();
         let attached = headers.and_then(|it| it.content_disposition()).is_some_and(|it| it.is_attachment());
         let report = media_type.starts_with("message/")
@@ -249,7 +273,12 @@ impl Content {
         if text.trim().is_empty() {
             return Views::default();
         }
-        let piece = if media_type == "text/html" { Piece::Html(text) } else { Piece::Plain(text) };
+        let says = |name: &str, value: &str| entity.parameter(name).eq_ignore_ascii_case(value);
+        let piece = match media_type {
+            "text/html" => Piece::Html(text),
+            _ if says("format", "flowed") => Piece::Plain(unflowed(&text, says("delsp", "yes"))),
+            _ => Piece::Plain(text),
+        };
         Views { plain: vec![piece.clone()], rich: vec![piece] }
     }
 }
@@ -276,56 +305,4 @@ fn split_parts<'a>(body: &'a [u8], boundary: &str) -> Vec<&'a [u8]> {
     }
     parts.extend(start.map(|start| &body[start..]));
     parts
-}
-
-/// The encoding of a label that says how 8-bit bytes are meant; `us-ascii` does not.
-fn eight_bit_encoding(label: &str) -> Option<&'static Encoding> {
-    Encoding::for_label_no_replacement(label.as_bytes()).filter(|_| !label.to_lowercase().contains("ascii"))
-}
-
-fn decode_text(bytes: &[u8], declared: &str, fallback: &str) -> String {
-    if let Some(encoding) = eight_bit_encoding(declared) {
-        return encoding.decode(bytes).0.into_owned();
-    }
-    // Charsets of mail that browsers do not have, such as UTF-7.
-    if !declared.is_empty()
-        && !declared.to_lowercase().contains("ascii")
-        && let Some(decode) = charset_decoder(declared.as_bytes())
-    {
-        return decode(bytes);
-    }
-    match std::str::from_utf8(bytes) {
-        Ok(text) => text.to_owned(),
-        Err(_) => eight_bit_encoding(fallback).unwrap_or(WINDOWS_1252).decode(bytes).0.into_owned(),
-    }
-}
-
-/// Skips characters outside the alphabet, as RFC 2045 §6.8 asks, and whatever follows the padding.
-fn lenient_base64(encoded: &[u8]) -> Vec<u8> {
-    let data = encoded.iter().take_while(|it| **it != b'=');
-    let mut clean: Vec<u8> =
-        data.filter(|it| it.is_ascii_alphanumeric() || b"+/".contains(it)).copied().collect();
-    clean.resize(clean.len().next_multiple_of(4), b'=');
-    base64_decode(&clean).unwrap_or_default()
-}
-
-/// An `=` that begins no valid escape stays, as RFC 2045 §6.7 suggests.
-fn quoted_printable(encoded: &[u8]) -> Vec<u8> {
-    let digit = |it: u8| char::from(it).to_digit(16).and_then(|it| u8::try_from(it).ok());
-    let mut decoded = Vec::with_capacity(encoded.len());
-    for line in encoded.split_inclusive(|it| *it == b'\n') {
-        let mut rest = line.trim_ascii_end().strip_suffix(b"=").unwrap_or(line);
-        while let [first, tail @ ..] = rest {
-            if let (b'=', [high, low, after @ ..]) = (*first, tail)
-                && let (Some(high), Some(low)) = (digit(*high), digit(*low))
-            {
-                decoded.push((high << 4) | low);
-                rest = after;
-            } else {
-                decoded.push(*first);
-                rest = tail;
-            }
-        }
-    }
-    decoded
 }

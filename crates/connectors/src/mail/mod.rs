@@ -1,5 +1,6 @@
 //! E-mail: reading and classifying messages, showing their HTML safely, composing replies, IMAP and SMTP.
 
+mod charset;
 mod compose;
 mod html;
 mod imap;
@@ -11,6 +12,7 @@ mod quotation;
 mod refusal;
 mod sanitise;
 mod smtp;
+mod transfer_encoding;
 
 pub use compose::{ComposedMail, Draft, plus_address, reply_subject};
 pub use imap::{FetchedMail, ImapSession};

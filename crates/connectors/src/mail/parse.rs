@@ -28,6 +28,8 @@ pub struct MailAddress {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mail {
     pub kind: MailKind,
+    /// Whether only its words make it a bounce or an absence note. A person may write the same.
+    pub kind_guessed: bool,
     /// Why only its headers were read.
     pub unreadable: Option<Unreadable>,
     /// The same for each copy of the message, whatever servers it passed. A reused Message-ID does not make two messages equal.
@@ -56,6 +58,8 @@ pub struct Mail {
     pub files: Vec<MailFile>,
     /// The status code that a report states, as `5.1.1`.
     pub status: Option<String>,
+    /// The ids of the messages that a report may be about. Where its kind is a guess, only those that it quotes.
+    pub reported_ids: Vec<String>,
     /// The addresses that a report is about.
     pub reported_recipients: Vec<String>,
 }
@@ -63,16 +67,18 @@ pub struct Mail {
 impl Mail {
     /// Reads a message. Undeclared 8-bit text that is not UTF-8 is read in `fallback_charset`, or else in windows-1252.
     pub fn parse(raw: &[u8], fallback_charset: &str) -> Self {
-        let message = Entity::new(raw, fallback_charset);
-        match Content::of(&message, fallback_charset) {
-            Ok(content) => Self::assemble(raw, &message, content),
-            Err(reason) => Self::unread(raw, &message, reason),
-        }
+        let mail = match Content::read(raw, fallback_charset) {
+            (message, Ok(content)) => Self::assemble(raw, &message, content),
+            (message, Err(reason)) => Self::unread(raw, &message, reason),
+        };
+        // The digest is stored, so it must not depend on a charset that earlier releases did not find.
+        Self { digest: digest(&Entity::new(raw, fallback_charset)), ..mail }
     }
 
     /// Attaches a message as a file without reading any of it. This is for a message on which [`Self::parse`] has failed.
     pub fn opaque(raw: &[u8]) -> Self {
-        Self::unread(raw, &Entity::opaque(raw), Unreadable::Malformed)
+        let message = Entity::opaque(raw);
+        Self { digest: digest(&message), ..Self::unread(raw, &message, Unreadable::Malformed) }
     }
 
     /// Keeps the headers of a message, and attaches the whole of it as a file.
@@ -122,8 +128,7 @@ impl Mail {
                 html_source.push_str(prefix(source, HTML_SOURCE_BYTES_MAX - html_source.len()));
             }
         }
-        let subject =
-            message.values("subject").first().and_then(|it| it.as_text()).map(one_line).unwrap_or_default();
+        let subject = subject(message);
         let signs = Signs {
             message,
             subject: subject.to_lowercase(),
@@ -132,10 +137,14 @@ impl Mail {
             report_types: &content.report_types,
         };
         let kind = signs.kind();
+        let kind_guessed = signs.is_guess(kind);
         let status = if kind.is_report() { signs.status() } else { None };
         let mut references = if kind.is_report() { quoted_ids(&text, &content.files) } else { Vec::new() };
+        let quoted_count = references.len();
         references.extend(ids(message.raw("in-reply-to").unwrap_or_default()));
         references.extend(ids(message.raw("references").unwrap_or_default()).into_iter().rev());
+        let reported_count = if kind.is_report() && !kind_guessed { references.len() } else { quoted_count };
+        let reported_ids = distinct(references[..reported_count].to_vec());
         let reported_recipients =
             if kind.is_report() { reported_recipients(message, &text, &content) } else { Vec::new() };
         if text.len() > TEXT_BYTES_MAX {
@@ -146,8 +155,9 @@ impl Mail {
             .map(|name| message.raw(name).and_then(find_address));
         Self {
             kind,
+            kind_guessed,
             unreadable: None,
-            digest: digest(message),
+            digest: String::new(),
             message_id: ids(message.raw("message-id").unwrap_or_default()).into_iter().next(),
             references: distinct(references),
             from: first("from").or_else(|| first("sender")).or_else(|| first("return-path")),
@@ -162,9 +172,14 @@ impl Mail {
             html_source,
             files: content.files,
             status,
+            reported_ids,
             reported_recipients,
         }
     }
+}
+
+pub(super) fn subject(message: &Entity<'_>) -> String {
+    message.values("subject").first().and_then(|it| it.as_text()).map(one_line).unwrap_or_default()
 }
 
 fn original(raw: &[u8]) -> MailFile {

@@ -10,7 +10,7 @@ use base64::engine::general_purpose::STANDARD;
 use percent_encoding::percent_decode_str;
 
 use super::html;
-use super::mime::{Content, Entity, MailFile, Piece};
+use super::mime::{Content, MailFile, Piece};
 use crate::files;
 
 /// Larger HTML is shown as text.
@@ -51,7 +51,8 @@ pub struct SafeHtml {
 
 /// The HTML of a raw message. `None` if it has none, or if it is too large or too deeply nested: the caller shows the text then.
 pub fn render_html(raw: &[u8], fallback_charset: &str) -> Option<SafeHtml> {
-    let content = Content::of(&Entity::new(raw, fallback_charset), fallback_charset).ok()?;
+    let (message, content) = Content::read(raw, fallback_charset);
+    let content = content.ok()?;
     let pieces = content.views.rich.iter().map(|piece| match piece {
         Piece::Plain(text) => html::from_text(text),
         Piece::Html(html) => html.clone(),
@@ -61,8 +62,10 @@ pub fn render_html(raw: &[u8], fallback_charset: &str) -> Option<SafeHtml> {
         return None;
     }
     let mut safe = sanitise(&source, &content.files);
-    if !super::split_quotation(&html::to_text(&source, HTML_BYTES_MAX)).1.is_empty() {
-        safe.html = fold_last_quotation(&safe.html);
+    let text = html::to_text(&safe.html, HTML_BYTES_MAX);
+    let (new_text, quotation) = super::split_quotation(&super::parse::subject(&message), &text);
+    if !quotation.is_empty() {
+        safe.html = html::fold_after(&safe.html, new_text.len()).unwrap_or(safe.html);
     }
     Some(safe)
 }
@@ -127,26 +130,4 @@ fn sanitise(source: &str, attached: &[MailFile]) -> SafeHtml {
         });
     let html = builder.clean(source).to_string();
     SafeHtml { html, blocked_image_count: blocked.load(Ordering::Relaxed) }
-}
-
-/// Wraps the last outermost `blockquote` of sanitised HTML, in which every element is closed.
-fn fold_last_quotation(html: &str) -> String {
-    const END: &str = "</blockquote>";
-    let (mut depth, mut start, mut last) = (0_usize, 0, None);
-    for (at, _) in html.match_indices('<') {
-        if html[at..].starts_with("<blockquote") {
-            start = if depth == 0 { at } else { start };
-            depth += 1;
-        } else if html[at..].starts_with(END) && depth > 0 {
-            depth -= 1;
-            last = if depth == 0 { Some((start, at + END.len())) } else { last };
-        }
-    }
-    let Some((start, end)) = last else { return html.to_owned() };
-    format!(
-        "{}<details><summary>···</summary>{}</details>{}",
-        &html[..start],
-        &html[start..end],
-        &html[end..]
-    )
 }

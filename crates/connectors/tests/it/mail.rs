@@ -94,7 +94,7 @@ fn no_cut_of_a_message_makes_reading_or_showing_it_panic() {
     for len in 0..=raw.len() {
         let cut = &raw.as_bytes()[..len];
         let mail = Mail::parse(cut, "");
-        let (new_text, quotation) = split_quotation(&mail.text);
+        let (new_text, quotation) = split_quotation(&mail.subject, &mail.text);
         assert_eq!(format!("{new_text}{quotation}"), mail.text);
         assert_eq!(render_html(cut, "").is_some(), mail.html);
     }
@@ -166,6 +166,17 @@ fn the_signs_of_a_thread_come_most_direct_first() {
 }
 
 #[test]
+fn a_reply_that_reads_like_a_bounce_reports_on_no_message() {
+    let reported = |from: &str| {
+        parse(&format!(
+            "From: {from}\nSubject: Re[2]: not delivered\nIn-Reply-To: <ours@x>\n\nI paid 550 euros"
+        ))
+        .reported_ids
+    };
+    assert_eq!([reported("ann@example.com"), reported("MAILER-DAEMON@example.com")], [&[][..], &["ours@x"]]);
+}
+
+#[test]
 fn a_report_names_its_recipients_or_else_those_of_the_original() {
     let cases = [
         (
@@ -197,10 +208,16 @@ fn answers_between_quoted_lines_and_lists_of_places_are_not_folded() {
         "Hi\n> Which size?\nLarge\n> Which colour?\nRed",
         "Book this:\nFrom: Rome\nTo: Oslo\nDate: 3 May",
         "> all quoted",
+        "Hi\nOn 3 May 2026 your colleague bo@shop.example wrote:\nWe refund it.",
+        "Hi\nOn 3 May 2026 10:00, help@shop.example wrote:\n> Which size?\nLarge",
     ] {
-        assert_eq!(split_quotation(text), (text, ""));
+        assert_eq!(split_quotation("", text), (text, ""));
     }
-    assert_eq!(split_quotation("The error reads:\n> no disk").0, "The error reads:");
+    let indented = "The error reads:\n> no disk";
+    assert_eq!(
+        ["Re[2]: Disk", "Disk"].map(|it| split_quotation(it, indented).0),
+        ["The error reads:", indented]
+    );
 }
 
 #[test]
@@ -222,9 +239,9 @@ fn shown_html_runs_nothing_and_fetches_nothing() {
 
         <p style="color:red">Hello</p><p>b</p>
         <a target="_blank" rel="noopener noreferrer">one</a><a rel="noopener noreferrer" target="_blank">two</a><a href="https://shop.example" target="_blank" rel="noopener noreferrer">three</a>
-        <img><img src="data:image/png;base64,iVBORw0KGgoAAA=="><img><img>
+        <img><img src="data:image/png;base64,iVBORw0KGgoAAA=="><img><img><details><summary>···</summary>
 
-        <div>On 1 May 2026, Shop wrote:</div><details><summary>···</summary><blockquote>old<blockquote>older</blockquote></blockquote></details>"#]].assert_eq(&shown.html);
+        <div>On 1 May 2026, Shop wrote:</div><blockquote>old<blockquote>older</blockquote></blockquote></details>"#]].assert_eq(&shown.html);
 }
 
 #[test]

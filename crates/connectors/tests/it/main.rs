@@ -5,6 +5,7 @@
 mod peers;
 
 mod mail;
+mod reading;
 mod samples;
 mod servers;
 mod submission;

@@ -51,6 +51,7 @@ fn sample_bounces_absence_notes_and_complaints_have_their_kind_and_status() {
             other => other.as_str(),
         };
         same(&kind, &expected["kind"].as_str().unwrap())?;
+        same(&mail.kind_guessed, &false)?;
         // The source makes up a status where the message states none.
         let text = String::from_utf8_lossy(raw);
         let statuses =
@@ -69,8 +70,10 @@ fn sample_bounces_absence_notes_and_complaints_have_their_kind_and_status() {
 #[test]
 #[ignore = "needs the outside data"]
 fn sample_replies_are_split_into_new_text_and_quotation() {
-    check_all("replies/", |mail, _, expected| {
-        let (new_text, quotation) = split_quotation(&mail.text);
+    check_all("replies/", |mail, raw, expected| {
+        let shown = render_html(raw, "").map(|it| it.html.split("<details>").count());
+        same(&shown.unwrap_or(2), &2)?;
+        let (new_text, quotation) = split_quotation(&mail.subject, &mail.text);
         same(&format!("{new_text}{quotation}"), &mail.text)?;
         let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
         same(&words(new_text), &words(expected["new_text"].as_str().unwrap()))
@@ -81,10 +84,10 @@ fn sample_replies_are_split_into_new_text_and_quotation() {
 #[ignore = "needs the outside data"]
 fn sample_forwards_name_their_original_and_are_not_folded() {
     check_all("forwards/", |mail, _, expected| {
-        let original = forwarded(&mail.text).ok_or("not seen as forwarded")?;
+        let original = forwarded(&mail.subject, &mail.text).ok_or("not seen as forwarded")?;
         same(&original.from.as_str(), &expected["from"].as_str().unwrap())?;
         same(&original.subject.as_str(), &expected["subject"].as_str().unwrap())?;
-        same(&split_quotation(&mail.text).1, &"")
+        same(&split_quotation(&mail.subject, &mail.text).1, &"")
     });
 }
 

@@ -9,14 +9,14 @@ use trunkline_connectors::mail::{Mail, MailAddress, MailKind, forwarded, split_q
 use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::EmailInbox;
 
-use super::task::attributes;
+use super::task::{attribute, attributes};
 use crate::intake::{IncomingMessage, Origin};
 
 /// A sender's mail is held beyond this many messages in [`FLOOD_WINDOW_S`] seconds.
 const FLOOD_COUNT: usize = 20;
 const FLOOD_WINDOW_S: i64 = 600;
-/// How the subjects of forwarded mail begin. Outlook writes a forward like a quotation, but it is the point of the message.
-const FORWARD_PREFIXES: [&str; 5] = ["fw:", "fwd:", "wg:", "tr:", "rv:"];
+/// How many `Reply-To` addresses of one sender the guard remembers.
+const REPLY_TO_COUNT_MAX: usize = 1_000;
 
 /// The sending id of our reply within its Message-ID, `msg_…@example.com`.
 pub(super) fn own_message_id(message_id: &str) -> Option<&str> {
@@ -26,10 +26,9 @@ pub(super) fn own_message_id(message_id: &str) -> Option<&str> {
 pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> IncomingMessage {
     let from = mail.from.as_ref().map_or("", |it| it.address.as_str());
     let is_form = mailbox.form_senders.iter().any(|it| it.eq_ignore_ascii_case(from));
-    let form_customer = mail
-        .reply_to
-        .as_ref()
-        .filter(|_| is_form && !mail.kind.is_report() && mail.kind != MailKind::AutoReply);
+    let form_customer = mail.reply_to.as_ref().filter(|_| {
+        is_form && (mail.kind_guessed || !mail.kind.is_report() && mail.kind != MailKind::AutoReply)
+    });
     // Mail without a sender is one customer's each. A reply to it fails with `invalid_address`.
     let unknown =
         MailAddress { name: String::new(), address: format!("unknown-{}@invalid", &mail.digest[..12]) };
@@ -38,8 +37,10 @@ pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> Incoming
     let is_own_reply = mailbox.address.eq_ignore_ascii_case(from)
         && mail.message_id.as_deref().and_then(own_message_id).is_some();
     let origin = match mail.kind {
-        _ if is_own_reply => Origin::Bounce,
+        _ if is_own_reply => Origin::Filed,
         _ if form_customer.is_some() => Origin::Person,
+        // An agent must see it. It gets no receipt, in case it is a program's.
+        _ if mail.kind_guessed => Origin::Bulk,
         MailKind::Person => Origin::Person,
         MailKind::Bulk => Origin::Bulk,
         MailKind::Generated => Origin::Automatic,
@@ -47,7 +48,7 @@ pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> Incoming
         | MailKind::Bounce
         | MailKind::Delayed
         | MailKind::Delivered
-        | MailKind::Complaint => Origin::Bounce,
+        | MailKind::Complaint => Origin::Filed,
     };
     let content = content(&mail, &customer, origin != Origin::Person);
     let tokens = if mailbox.plus_addressing { mail.plus_tokens(&mailbox.address) } else { Vec::new() };
@@ -84,9 +85,8 @@ fn content(mail: &Mail, customer: &MailAddress, automatic: bool) -> MessageConte
     let other = |it: Option<&MailAddress>| {
         it.map(|it| it.address.clone()).filter(|it| *it != customer.address).unwrap_or_default()
     };
-    let (new_text, quotation) = split_quotation(&mail.text);
-    let subject = mail.subject.to_lowercase();
-    let folded = !quotation.is_empty() && !FORWARD_PREFIXES.iter().any(|it| subject.starts_with(it));
+    let (new_text, quotation) = split_quotation(&mail.subject, &mail.text);
+    let folded = !quotation.is_empty();
     let oldest_first: Vec<&str> = mail.references.iter().rev().map(String::as_str).collect();
     MessageContent {
         text: mail.text.clone(),
@@ -105,7 +105,7 @@ fn content(mail: &Mail, customer: &MailAddress, automatic: bool) -> MessageConte
                 "quotation_start",
                 if folded { new_text.encode_utf16().count().to_string() } else { String::new() },
             ),
-            ("forwarded_from", forwarded(&mail.text).map(|it| it.from).unwrap_or_default()),
+            ("forwarded_from", forwarded(&mail.subject, &mail.text).map(|it| it.from).unwrap_or_default()),
             ("unreadable", mail.unreadable.map(|it| it.as_str().to_owned()).unwrap_or_default()),
         ]),
         ..MessageContent::default()
@@ -113,7 +113,8 @@ fn content(mail: &Mail, customer: &MailAddress, automatic: bool) -> MessageConte
 }
 
 /// Holds a flood from one sender, such as a robot that no header gives away. Held mail joins the sender's last thread instead of
-/// opening one each, gets no receipt and is not billed. None is dropped.
+/// opening one each, gets no receipt and is not billed. None is dropped. A marketplace writes for many buyers from one address, so
+/// only mail with the same `Reply-To` shares a thread.
 #[derive(Default)]
 pub(super) struct FloodGuard {
     senders: BTreeMap<String, RecentMail>,
@@ -123,27 +124,35 @@ pub(super) struct FloodGuard {
 struct RecentMail {
     /// Unix times in seconds at which the server received the sender's latest messages.
     received_at_s: VecDeque<i64>,
-    /// The reference of the last message that was not held.
-    last_reference: Option<String>,
+    /// The reference of the last message that joined no other, by its `Reply-To`.
+    last_references: BTreeMap<String, Option<String>>,
 }
 
 impl FloodGuard {
     /// The time is the mail server's, so a backlog after an outage is no flood.
     pub fn check(&mut self, message: &mut IncomingMessage, received_at_s: i64) {
-        if message.origin == Origin::Bounce {
+        if message.origin == Origin::Filed {
             return;
         }
         let recent = |at: &i64| (received_at_s - at).abs() < FLOOD_WINDOW_S;
         self.senders.retain(|_, it| it.received_at_s.back().is_some_and(recent));
         let sender = self.senders.entry(message.address.clone()).or_default();
         sender.received_at_s.retain(recent);
-        if sender.received_at_s.len() >= FLOOD_COUNT {
+        let (reply_to, held) =
+            (attribute(&message.content, "reply_to").to_owned(), sender.received_at_s.len() >= FLOOD_COUNT);
+        match sender.last_references.get(&reply_to).filter(|_| held) {
+            Some(last) => message.references.extend(last.clone()),
+            None => {
+                if sender.last_references.len() >= REPLY_TO_COUNT_MAX {
+                    sender.last_references.pop_first();
+                }
+                sender.last_references.insert(reply_to, message.own_reference.clone());
+            }
+        }
+        if held {
             sender.received_at_s.pop_front();
             message.origin = Origin::Bulk;
-            message.references.extend(sender.last_reference.clone());
             message.content.attributes.extend(attributes([("held", "true".to_owned())]));
-        } else {
-            sender.last_reference.clone_from(&message.own_reference);
         }
         sender.received_at_s.push_back(received_at_s);
     }
@@ -180,6 +189,22 @@ mod tests {
     }
 
     #[test]
+    fn words_alone_file_no_mail() {
+        for (rest, origin) in [
+            ("Subject: Out of office: can you deliver to my home?\n\nI am away.", Origin::Bulk),
+            ("Subject: Автоответ: заказ\nIn-Reply-To: <msg_1@shop.example>\n\nЯ в отпуске.", Origin::Bulk),
+            ("Subject: Parcel not delivered\n\nI paid 550 euros.", Origin::Bulk),
+            ("Subject: Automatic reply: order\nAuto-Submitted: auto-generated\n\nAway", Origin::Filed),
+            ("Subject: Automatic reply: order\nX-Auto-Response-Suppress: All\n\nAway", Origin::Filed),
+            ("Subject: Undeliverable\nReturn-Path: <>\n\n550 5.1.1 unknown", Origin::Filed),
+        ] {
+            let raw = format!("From: ann@example.com\n{rest}");
+            let message = incoming(Mail::parse(raw.as_bytes(), ""), raw.into(), &EmailInbox::default());
+            assert_eq!(message.origin, origin, "{rest}");
+        }
+    }
+
+    #[test]
     fn mail_beyond_twenty_in_ten_minutes_joins_the_senders_last_thread() {
         let (mut guard, own_thread) = (FloodGuard::default(), (Origin::Person, Vec::new()));
         for number in 1..=20 {
@@ -189,6 +214,9 @@ mod tests {
             let held = (Origin::Bulk, vec!["<20@example.com>".to_owned()]);
             assert_eq!(arrive(&mut guard, "robot@example.com", number, 599), held);
         }
+        let buyer = "robot@example.com\r\nReply-To: bo@example.com";
+        assert_eq!(arrive(&mut guard, buyer, 30, 599), (Origin::Bulk, Vec::new()));
+        assert_eq!(arrive(&mut guard, buyer, 31, 599), (Origin::Bulk, vec!["<30@example.com>".to_owned()]));
         assert_eq!(arrive(&mut guard, "ann@example.com", 23, 599), own_thread);
         assert_eq!(arrive(&mut guard, "robot@example.com", 24, 600), own_thread);
     }
