@@ -40,8 +40,9 @@ impl SmtpClient {
     /// even a lost reply to DATA, the caller sends the same message again: receivers drop a second copy by its Message-ID.
     pub async fn send(&self, login: &MailLogin, mail: &ComposedMail) -> Result<usize, ProviderError> {
         let late = |_| ProviderError::unavailable(format!("{} did not answer in time", self.server.host));
-        let mut connection =
-            timeout(REQUEST_TIMEOUT, Box::pin(self.sign_in(login))).await.map_err(late)??;
+        let mut connection = timeout(REQUEST_TIMEOUT, Box::pin(self.sign_in(login, hello_name(mail))))
+            .await
+            .map_err(late)??;
         let sent =
             timeout(UPLOAD_TIMEOUT, Box::pin(self.submit(&mut connection, mail))).await.map_err(late)?;
         // The result stands, whatever becomes of the farewell.
@@ -103,9 +104,13 @@ impl SmtpClient {
         failure
     }
 
-    async fn sign_in(&self, login: &MailLogin) -> Result<AsyncSmtpConnection, ProviderError> {
+    async fn sign_in(
+        &self,
+        login: &MailLogin,
+        hello: ClientId,
+    ) -> Result<AsyncSmtpConnection, ProviderError> {
         let failed = |error: Error| self.failure(&error, FailureKind::Misconfigured);
-        let (addresses, hello) = (self.dialer.resolve(&self.server).await?, ClientId::default());
+        let addresses = self.dialer.resolve(&self.server).await?;
         let tls = self.server.implicit_tls.then(|| self.tls.clone());
         let connecting = AsyncSmtpConnection::connect_tokio1(
             addresses.as_slice(),
@@ -150,4 +155,11 @@ impl SmtpClient {
             None => ProviderError::unavailable(format!("could not reach {host}: {}", root_cause(error))),
         }
     }
+}
+
+/// The sender's domain. A pod has no public name, and Google's relay turns `localhost` and `[127.0.0.1]` away.
+fn hello_name(mail: &ComposedMail) -> ClientId {
+    let domain = mail.envelope.from().map(Address::domain).filter(|it| it.is_ascii());
+    // EHLO comes before SMTPUTF8, so its name is ASCII.
+    ClientId::Domain(domain.unwrap_or("trunkline.invalid").to_owned())
 }

@@ -63,6 +63,11 @@ async fn a_refused_copy_stops_no_other_and_a_fault_of_the_account_refuses_nothin
     let unknown = "550 5.1.1 <x@example.com>: no such user";
     for (refusals, expected) in [
         (&[][..], "0 refused; ann bob cleo"),
+        (
+            &[("EHLO [", "421 4.7.0 closing"), ("EHLO localhost", "421 4.7.0 closing")],
+            "0 refused; ann bob cleo",
+        ),
+        (&[("EHLO aurora.example", "421 4.7.0 closing")], "Transient; "),
         (&[("bob@", unknown)], "1 refused; ann cleo"),
         (&[("bob@", "450 4.2.1 busy"), ("cleo@", "554 5.7.1 Relay access denied")], "2 refused; ann"),
         (&[("ann@", unknown)], "Rejected; bob cleo"),
