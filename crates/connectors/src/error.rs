@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use trunkline_https::retry_after;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FailureKind {
     /// The request had no effect and may be repeated.
@@ -61,9 +63,9 @@ impl ProviderError {
         Self::new(FailureKind::Unconfirmed, "no_answer", description)
     }
 
-    /// The failure that an HTTP status other than 2xx stands for.
-    pub(crate) fn of_status(status: http::StatusCode) -> Self {
-        let status = status.as_u16();
+    /// The failure that an HTTP response other than 2xx stands for.
+    pub(crate) fn of_response<B>(response: &http::Response<B>) -> Self {
+        let status = response.status().as_u16();
         let kind = match status {
             401 | 300..=399 => FailureKind::Misconfigured,
             // A proxy gave up; the server behind it may have done the work.
@@ -71,6 +73,10 @@ impl ProviderError {
             408 | 429 | 500..=599 => FailureKind::Transient,
             _ => FailureKind::Rejected,
         };
-        Self::new(kind, format!("http_{status}"), format!("the provider answered with status {status}"))
+        let description = format!("the provider answered with status {status}");
+        Self {
+            retry_after: retry_after(response.headers()),
+            ..Self::new(kind, format!("http_{status}"), description)
+        }
     }
 }

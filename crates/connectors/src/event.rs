@@ -4,6 +4,8 @@
 pub enum ProviderEvent {
     Message(ProviderMessage),
     Status(ProviderStatus),
+    /// It may be a message, but has no id or no sender.
+    Unreadable,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -23,6 +25,10 @@ pub struct ProviderMessage {
     pub files: Vec<RemoteFile>,
     /// Whether it replaces the text of an earlier message.
     pub edited: bool,
+    /// Whether it asks for nothing: a reaction, or the provider's note about the chat.
+    pub automatic: bool,
+    /// Whether it was put aside, so that later messages of its sender may have overtaken it.
+    pub overtaken: bool,
     /// What is missing from it.
     pub notice: Option<Notice>,
 }

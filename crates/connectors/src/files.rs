@@ -59,7 +59,7 @@ pub(crate) fn prefix(text: &str, len_max: usize) -> &str {
 pub(crate) fn form_data(
     fields: &[(&str, &str)],
     file_field: &str,
-    name: &str,
+    (name, media_type): (&str, &str),
     content: &[u8],
 ) -> (String, Vec<u8>) {
     use sha2::Digest as _;
@@ -68,7 +68,7 @@ pub(crate) fn form_data(
     let part = |field: &str| format!("--{boundary}\r\nContent-Disposition: form-data; name=\"{field}\"");
     let mut head: String =
         fields.iter().map(|(field, value)| format!("{}\r\n\r\n{value}\r\n", part(field))).collect();
-    let (name, media_type) = (safe_name(name).replace('"', "'"), media_type(content));
+    let name = safe_name(name).replace('"', "'");
     head.push_str(&format!(
         "{}; filename=\"{name}\"\r\nContent-Type: {media_type}\r\n\r\n",
         part(file_field)

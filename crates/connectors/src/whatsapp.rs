@@ -7,6 +7,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use http::Request;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
+use trunkline_https::retry_after;
 
 use crate::dialer::{DOWNLOAD_TIMEOUT, FILE_BYTES_MAX, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX, UPLOAD_TIMEOUT};
 use crate::{
@@ -15,6 +16,9 @@ use crate::{
 };
 
 const API_URL: &str = "https://graph.facebook.com/v23.0";
+/// A changed number, a reaction, a chat that was merely opened, and a deleted message.
+const AUTOMATIC_TYPES: [&str; 4] = ["system", "reaction", "request_welcome", "revoke"];
+const IMAGE_BYTES_MAX: usize = 5_000_000;
 
 /// Whether Meta signed the raw body of a webhook request.
 pub fn is_authentic(app_secret: &str, signature_header: &str, body: &[u8]) -> bool {
@@ -39,19 +43,25 @@ pub fn challenge(verify_token: &str, query: &str) -> Option<String> {
 
 /// The events of a webhook request, each with the id of the business number that it is for. Messages are in the order of sending.
 pub fn read_webhook(body: &[u8]) -> Vec<(String, ProviderEvent)> {
-    let body: Value = serde_json::from_slice(body).unwrap_or_default();
+    let Ok(body) = serde_json::from_slice::<Value>(body) else {
+        return vec![(String::new(), ProviderEvent::Unreadable)];
+    };
     let mut events = Vec::new();
     for change in list(&body["entry"]).iter().flat_map(|entry| list(&entry["changes"])) {
         let value = &change["value"];
         let number_id = text(&value["metadata"]["phone_number_id"]);
-        let messages = list(&value["messages"]).iter().filter_map(|it| message(it, list(&value["contacts"])));
+        // A reaction without an emoji takes an earlier one back.
+        let retracts = |it: &Value| it["type"] == "reaction" && text(&it["reaction"]["emoji"]).is_empty();
+        let messages = list(&value["messages"]).iter().filter(|it| !retracts(it)).map(|it| {
+            message(it, list(&value["contacts"])).map_or(ProviderEvent::Unreadable, ProviderEvent::Message)
+        });
         let statuses = list(&value["statuses"]).iter().filter_map(status);
-        let all = messages.map(ProviderEvent::Message).chain(statuses.map(ProviderEvent::Status));
+        let all = messages.chain(statuses.map(ProviderEvent::Status));
         events.extend(all.map(|it| (number_id.to_owned(), it)));
     }
     events.sort_by_key(|(_, event)| match event {
         ProviderEvent::Message(it) => it.sent_at_s,
-        ProviderEvent::Status(_) => None,
+        ProviderEvent::Status(_) | ProviderEvent::Unreadable => None,
     });
     events
 }
@@ -73,7 +83,7 @@ fn message(message: &Value, contacts: &[Value]) -> Option<ProviderMessage> {
     let kind = text(&message["type"]);
     let content = &message[kind];
     let body = match kind {
-        "text" => text(&content["body"]).to_owned(),
+        "text" | "system" => text(&content["body"]).to_owned(),
         "button" => text(&content["text"]).to_owned(),
         "interactive" => text(&content[text(&content["type"])]["title"]).to_owned(),
         "reaction" => text(&content["emoji"]).to_owned(),
@@ -90,10 +100,8 @@ fn message(message: &Value, contacts: &[Value]) -> Option<ProviderMessage> {
     };
     let file_id =
         content["id"].as_str().filter(|_| ["image", "document", "audio", "video", "sticker"].contains(&kind));
-    // A reaction without an emoji takes an earlier one back.
-    if kind == "reaction" && body.is_empty() {
-        return None;
-    }
+    let automatic = AUTOMATIC_TYPES.contains(&kind);
+    let body = if automatic && body.is_empty() { format!("[{}]", kind.replace('_', " ")) } else { body };
     Some(ProviderMessage {
         id: message["id"].as_str()?.to_owned(),
         // The number may be hidden or change its form, as in Brazil. The user id stays.
@@ -108,6 +116,8 @@ fn message(message: &Value, contacts: &[Value]) -> Option<ProviderMessage> {
             .into_iter()
             .collect(),
         edited: false,
+        overtaken: false,
+        automatic,
     })
 }
 
@@ -142,11 +152,71 @@ fn failure_code(code: u64) -> String {
     if code == 131_047 { "window_closed".to_owned() } else { format!("whatsapp_{code}") }
 }
 
+/// The type of the message that carries a file, and the media type under which it is uploaded. `None` if Meta refuses such a file.
+pub fn file_type(name: &str, content: &[u8]) -> Option<(&'static str, &'static str)> {
+    // The content alone does not tell every Office file from a ZIP archive, nor text in a code page from other bytes.
+    let extension = name.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
+    let media_type = match (files::media_type(content), extension.as_str()) {
+        ("application/zip", "docx") => {
+            "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
+        }
+        ("application/zip", "xlsx") => "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+        ("application/zip", "pptx") => {
+            "application/vnd.openxmlformats-officedocument.presentationml.presentation"
+        }
+        ("application/octet-stream", "txt" | "csv") => "text/plain",
+        (found, _) => found,
+    };
+    Some(match media_type {
+        "image/jpeg" | "image/png" if content.len() <= IMAGE_BYTES_MAX => ("image", media_type),
+        "audio/aac" | "audio/amr" | "audio/mpeg" => ("audio", media_type),
+        "audio/m4a" => ("audio", "audio/mp4"),
+        "audio/opus" => ("audio", "audio/ogg"),
+        "video/mp4" => ("video", media_type),
+        "text/plain"
+        | "application/pdf"
+        | "application/msword"
+        | "application/vnd.ms-excel"
+        | "application/vnd.ms-powerpoint" => ("document", media_type),
+        _ if media_type.starts_with("application/vnd.openxmlformats-officedocument.") => {
+            ("document", media_type)
+        }
+        _ => return None,
+    })
+}
+
 #[derive(Debug, Clone, Copy)]
 pub enum WhatsAppContent<'a> {
     Text(&'a str),
-    Template { name: &'a str, language: &'a str, parameters: &'a [String] },
+    Template { name: &'a str, language: &'a str, values: &'a [TemplateValue<'a>] },
     File { name: &'a str, content: &'a [u8] },
+}
+
+/// The value of a template's parameter.
+#[derive(Debug, Clone, Copy)]
+pub struct TemplateValue<'a> {
+    /// `header`, `body` or `button`, and a button's place from 0.
+    pub component: (&'static str, usize),
+    /// Empty for a numbered parameter.
+    pub name: &'a str,
+    pub text: &'a str,
+}
+
+fn components(values: &[TemplateValue<'_>]) -> Vec<Value> {
+    let parameter = |it: &TemplateValue<'_>| match it.name {
+        "" => json!({"type": "text", "text": it.text}),
+        name => json!({"type": "text", "parameter_name": name, "text": it.text}),
+    };
+    let component = |values: &[TemplateValue<'_>]| {
+        let parameters: Vec<Value> = values.iter().map(parameter).collect();
+        match values[0].component {
+            ("button", place) => {
+                json!({"type": "button", "sub_type": "url", "index": place.to_string(), "parameters": parameters})
+            }
+            (kind, _) => json!({"type": kind, "parameters": parameters}),
+        }
+    };
+    values.chunk_by(|one, next| one.component == next.component).map(component).collect()
 }
 
 pub struct WhatsAppNumber {
@@ -182,22 +252,18 @@ impl WhatsAppNumber {
     ) -> Result<(), ProviderError> {
         let (kind, value) = match content {
             WhatsAppContent::Text(text) => ("text", json!({"body": text})),
-            WhatsAppContent::Template { name, language, parameters } => {
-                let values: Vec<Value> =
-                    parameters.iter().map(|it| json!({"type": "text", "text": it})).collect();
-                let components = if values.is_empty() {
-                    json!([])
-                } else {
-                    json!([{"type": "body", "parameters": values}])
-                };
+            WhatsAppContent::Template { name, language, values } => {
+                let components = components(values);
                 ("template", json!({"name": name, "language": {"code": language}, "components": components}))
             }
             WhatsAppContent::File { name, content } => {
-                let id = self.upload(name, content).await?;
-                match files::media_type(content) {
-                    "image/jpeg" | "image/png" if content.len() <= 5_000_000 => ("image", json!({"id": id})),
-                    _ => ("document", json!({"id": id, "filename": name})),
-                }
+                let (kind, media_type) =
+                    file_type(name, content).ok_or_else(|| ProviderError::rejected("file_type_refused"))?;
+                let id = self.upload(name, media_type, content).await?;
+                (
+                    kind,
+                    if kind == "document" { json!({"id": id, "filename": name}) } else { json!({"id": id}) },
+                )
             }
         };
         let mut message =
@@ -222,13 +288,13 @@ impl WhatsAppNumber {
         if response.status().is_success() {
             Ok(response.into_body())
         } else {
-            Err(ProviderError::of_status(response.status()))
+            Err(ProviderError::of_response(&response))
         }
     }
 
-    async fn upload(&self, name: &str, content: &[u8]) -> Result<String, ProviderError> {
-        let fields = [("messaging_product", "whatsapp"), ("type", files::media_type(content))];
-        let (content_type, body) = files::form_data(&fields, "file", name, content);
+    async fn upload(&self, name: &str, media_type: &str, content: &[u8]) -> Result<String, ProviderError> {
+        let fields = [("messaging_product", "whatsapp"), ("type", media_type)];
+        let (content_type, body) = files::form_data(&fields, "file", (name, media_type), content);
         match self.call(self.post("media", &content_type), body, UPLOAD_TIMEOUT).await {
             Ok(uploaded) => Ok(text(&uploaded["id"]).to_owned()),
             // An upload reaches no customer, so it may be repeated.
@@ -257,7 +323,7 @@ impl WhatsAppNumber {
             return Ok(body);
         }
         let Some(code) = body["error"]["code"].as_u64() else {
-            return Err(ProviderError::of_status(response.status()));
+            return Err(ProviderError::of_response(&response));
         };
         let kind = match code {
             _ if is_account_fault(code) => FailureKind::Misconfigured,
@@ -271,7 +337,8 @@ impl WhatsAppNumber {
             ProviderError::new(kind, failure_code(code), format!("WhatsApp answered with error {code}"));
         // Meta allows one message in 6 s to the same person.
         error.of_recipient = code == 131_056;
-        error.retry_after = error.of_recipient.then_some(Duration::from_secs(6));
+        error.retry_after =
+            retry_after(response.headers()).or(error.of_recipient.then_some(Duration::from_secs(6)));
         Err(error)
     }
 }
@@ -279,6 +346,44 @@ impl WhatsAppNumber {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_what_a_customer_wrote_asks_for_an_answer_and_nothing_vanishes() {
+        for (message, expected) in [
+            (json!({"type": "text", "text": {"body": "Hi"}}), "Hi"),
+            (json!({"type": "order", "order": {}}), ""),
+            (json!({"type": "system", "system": {"body": "Number changed"}}), "automatic Number changed"),
+            (json!({"type": "reaction", "reaction": {"emoji": "👍"}}), "automatic 👍"),
+            (json!({"type": "request_welcome"}), "automatic [request welcome]"),
+            (json!({"type": "reaction", "reaction": {}}), "none"),
+            (json!({"type": "text", "from": null}), "unreadable"),
+        ] {
+            let mut whole = json!({"id": "wamid.1", "from": "4915100"});
+            whole.as_object_mut().unwrap().extend(message.as_object().unwrap().clone());
+            let body = json!({"entry": [{"changes": [{"value": {"messages": [whole]}}]}]}).to_string();
+            let read = match read_webhook(body.as_bytes()).pop() {
+                Some((_, ProviderEvent::Message(it))) if it.automatic => format!("automatic {}", it.text),
+                Some((_, ProviderEvent::Message(it))) => it.text,
+                Some(_) => "unreadable".to_owned(),
+                None => "none".to_owned(),
+            };
+            assert_eq!(read, expected);
+        }
+    }
+
+    #[test]
+    fn a_name_settles_the_type_of_a_file_only_where_its_content_cannot() {
+        let zip = b"PK\x03\x04\x14\0\0\0";
+        for (name, content, kind) in [
+            ("offer.DOCX", &zip[..], Some("document")),
+            ("offer.zip", zip, None),
+            ("list.txt", b"\xc4\xe0", Some("document")),
+            ("list.txt", b"GIF89a\x01", None),
+            ("photo", b"\x89PNG\r\n\x1a\n\0\0", Some("image")),
+        ] {
+            assert_eq!(file_type(name, content).map(|it| it.0), kind, "{name}");
+        }
+    }
 
     #[test]
     fn a_status_tells_an_unpaid_bill_from_a_number_without_whatsapp() {

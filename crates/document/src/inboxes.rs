@@ -1,8 +1,8 @@
 //! Reads inboxes and canned replies.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxTransport, MailOauth, SmsInbox,
-    TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxTransport, MailOauth, SmsAlphabet,
+    SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
 };
 use trunkline_model::vocabulary::{CompanyId, Millis};
 
@@ -119,6 +119,8 @@ impl Lower {
                 name: it.text(at, "name", &node.name),
                 language: it.text(at, "language", &node.language),
                 text: it.text(at, "text", &node.text),
+                header: it.optional_text(at, "header", node.header.as_ref()),
+                buttons: it.texts(&format!("{at}.buttons"), &node.buttons),
             });
         InboxTransport::WhatsApp(WhatsAppInbox {
             phone_number_id: self.text(at, "phone_number_id", &node.phone_number_id),
@@ -134,6 +136,14 @@ impl Lower {
             sender: self.text(at, "sender", &node.sender),
             system_type: self.optional_text(at, "system_type", node.system_type.as_ref()),
             decimal_receipt_ids: node.decimal_receipt_ids,
+            numbers: self.texts(&format!("{at}.numbers"), &node.numbers),
+            default_alphabet: self.word(
+                at,
+                "default_alphabet",
+                node.default_alphabet.as_ref(),
+                &SmsAlphabet::ALL,
+                |it| it.as_str(),
+            ),
             webhook_url: self.optional_text(at, "webhook_url", node.webhook_url.as_ref()),
         })
     }

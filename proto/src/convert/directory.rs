@@ -27,7 +27,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 28 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 29 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -101,6 +101,8 @@ facts! {
 /// Version 26: people save views of the portal; an older reader does not know these facts.
 /// Version 27: a record is a part of a revision, whatever its facts; an older reader would apply it alone.
 /// Version 28: a company moves with its data; an older reader would serve it without.
+/// Version 29: SMS inboxes have further numbers and an alphabet, and templates have headers and buttons; an older directory would
+/// drop them.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -110,6 +112,8 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::InboxDefined(it) if inbox::has_numbers_or_template_parts(it) => 29,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 29) => 29,
         DirectoryFact::CompanyMoved { .. } => 28,
         DirectoryFact::ViewSaved { .. } | DirectoryFact::ViewDeleted { .. } => 26,
         DirectoryFact::AgentDefined(it) if !it.public_name.is_empty() => 25,

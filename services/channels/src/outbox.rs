@@ -7,7 +7,7 @@ use trunkline_channels_rules::{
 };
 use trunkline_model::facts::{DeliveryStatus, Inbox, InboxKind, MessageKind};
 use trunkline_model::stores::message_part;
-use trunkline_model::vocabulary::{ThreadId, Timestamp};
+use trunkline_model::vocabulary::{ContactId, ThreadId, Timestamp};
 
 use crate::intake::reply_token;
 use crate::port::{Port, PortError};
@@ -16,6 +16,7 @@ use crate::port::{Port, PortError};
 pub(crate) struct OutgoingMessage {
     pub thread_id: ThreadId,
     pub number: u64,
+    pub contact_id: Option<ContactId>,
     /// The id under which it leaves. Statuses and answers that name it find it.
     pub sending_id: String,
     pub kind: MessageKind,
@@ -81,9 +82,15 @@ impl Port {
         let (window, sending_id) = self.read(|index| {
             (index.send_window(thread_id, &message), index.sending_id(kind, thread_id, &message))
         })?;
+        // A receipt or a notice belongs to no contact.
+        let contact_id = match message.kind {
+            MessageKind::Receipt => None,
+            _ => self.read(|index| index.contact_of_message(thread_id, &message))?,
+        };
         Ok(OutgoingMessage {
             thread_id: thread_id.clone(),
             number,
+            contact_id,
             sending_id,
             kind: message.kind,
             status: message.status.unwrap_or(DeliveryStatus::Queued),
@@ -142,6 +149,15 @@ impl Port {
             })
         })
         .await
+    }
+
+    /// When the message with this id of the provider was written; `None` if the inbox has none.
+    pub async fn queued_at(&self, inbox: &Inbox, provider_id: &str) -> Result<Option<Timestamp>, PortError> {
+        let subject = self.subject_of(inbox, provider_id).await?;
+        self.read(|index| {
+            let (thread_id, number) = index.referenced(&subject.digest)?;
+            Some(index.message(&thread_id, number)?.added_at)
+        })
     }
 
     /// Whether [`Port::report_by_provider_id`] would ignore a status, because its message was queued again since.

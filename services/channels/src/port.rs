@@ -5,7 +5,7 @@ use std::io;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use tokio::sync::{RwLock, watch};
+use tokio::sync::{Mutex, RwLock, watch};
 use tonic::{Request, Status};
 use trunkline_channels_rules::{Decision, Index, Rejection};
 use trunkline_model::facts::Inbox;
@@ -79,6 +79,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::EmptyAgentMessage
         | R::TextTooLong { .. }
         | R::NoFiles
+        | R::FileTypeRefused(_)
         | R::FilesTooLarge { .. }
         | R::UnknownTemplate
         | R::UnfilledVariable(_) => RejectionKind::InvalidArgument,
@@ -116,6 +117,7 @@ struct TenureResources {
     watchers: Watchers,
     outgoing: watch::Sender<u64>,
     customers: RwLock<()>,
+    parked: Mutex<()>,
     index_queue: IndexQueue,
     sending: parking_lot::Mutex<BTreeMap<CompanyId, Arc<()>>>,
 }
@@ -140,6 +142,7 @@ impl Port {
                 watchers,
                 outgoing,
                 customers,
+                parked: Mutex::default(),
                 index_queue,
                 sending: Default::default(),
             }),
@@ -175,6 +178,11 @@ impl Port {
     /// thread could get an id to which no address leads, and erasure would miss it.
     pub fn customers(&self) -> &RwLock<()> {
         &self.shared.customers
+    }
+
+    /// Held while the parked messages of an inbox are read and written back.
+    pub fn parked(&self) -> &Mutex<()> {
+        &self.shared.parked
     }
 
     pub fn read<T>(&self, query: impl FnOnce(Index<'_>) -> T) -> Result<T, PortError> {

@@ -35,6 +35,7 @@ pub(crate) async fn receive(
         (byte_count > SMALL_BODY_BYTES).then(|| gateway.visitor_limits.memory(byte_count)).transpose()?;
     let request = ReceiveProviderWebhookRequest {
         inbox_id,
+        forwarding: true,
         verifying: head.method != Method::POST,
         query: head.uri.query().unwrap_or_default().to_owned(),
         signature: head

@@ -129,7 +129,7 @@ impl ImapSession {
             }
         })
         .await?;
-        let Some(size) = size else { return Ok(None) };
+        let Some(size) = size else { return self.check_deleted(uid).await.map(|()| None) };
         let range = if size > FETCHED_BYTES_MAX { format!("<0.{FETCHED_BYTES_MAX}>") } else { String::new() };
         self.command(&format!("UID FETCH {uid} (BODY.PEEK[]{range})"), |response| {
             for attribute in attributes_of(response, uid) {
@@ -140,7 +140,20 @@ impl ImapSession {
         })
         .await?;
         // Dovecot answers with an empty body for a message that has just been deleted.
-        Ok(raw.filter(|it| !it.is_empty()).map(|raw| FetchedMail { raw, received_at_s }))
+        let raw = raw.filter(|it| !it.is_empty());
+        if raw.is_none() && size > 0 {
+            self.check_deleted(uid).await?;
+        }
+        Ok(raw.map(|raw| FetchedMail { raw, received_at_s }))
+    }
+
+    /// Some servers also say OK, and nothing else, when they cannot read a message.
+    async fn check_deleted(&mut self, uid: u32) -> Result<(), ProviderError> {
+        if !self.search(&format!("UID {uid}")).await?.contains(&uid) {
+            return Ok(());
+        }
+        let description = format!("the IMAP server lists the message with UID {uid}, and hands out nothing");
+        Err(ProviderError::new(FailureKind::Transient, Self::REFUSED, description))
     }
 
     /// Waits until the server announces a message, but no longer than `time_max`.

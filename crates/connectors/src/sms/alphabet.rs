@@ -22,31 +22,66 @@ const EXTENSION: [(char, u8); 10] = [
 const CODING_GSM: u8 = 0;
 /// SMPP's `data_coding` for UCS-2, which handsets read as UTF-16.
 const CODING_UCS2: u8 = 8;
+/// SMPP's `data_coding` for ISO 8859-1.
+const CODING_LATIN1: u8 = 3;
 
-/// How many SMS a text takes.
-pub fn part_count(text: &str) -> usize {
-    encode(text).1.len()
+/// What an SMS centre means by `data_coding` 0 (SMPP 3.4 §5.2.19). It converts to and from the GSM alphabet of handsets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DefaultAlphabet {
+    Gsm,
+    Ascii,
+    Latin1,
+}
+
+impl DefaultAlphabet {
+    /// The `data_coding` under which a received SMS is read.
+    pub fn coding_of(self, received: u8) -> u8 {
+        if received == CODING_GSM && self != Self::Gsm { CODING_LATIN1 } else { received }
+    }
+
+    /// The bytes of a character, and how many places it takes in the handset's SMS.
+    fn code(self, character: char) -> Option<(Vec<u8>, usize)> {
+        let gsm = gsm_code(character)?;
+        let place_count = gsm.len();
+        let bytes = match self {
+            Self::Gsm => gsm,
+            Self::Ascii => vec![u8::try_from(character).ok().filter(u8::is_ascii)?],
+            Self::Latin1 => vec![u8::try_from(character).ok()?],
+        };
+        Some((bytes, place_count))
+    }
 }
 
 /// The coding of a text and its parts. No part ends inside an escape sequence or a surrogate pair.
-pub(super) fn encode(text: &str) -> (u8, Vec<Vec<u8>>) {
-    let utf16 =
-        |it: char| it.encode_utf16(&mut [0; 2]).iter().flat_map(|it| it.to_be_bytes()).collect::<Vec<u8>>();
+pub(super) fn encode(text: &str, alphabet: DefaultAlphabet) -> (u8, Vec<Vec<u8>>) {
+    let utf16 = |it: char| {
+        let bytes: Vec<u8> = it.encode_utf16(&mut [0; 2]).iter().flat_map(|it| it.to_be_bytes()).collect();
+        (bytes, it.len_utf16())
+    };
     let (coding, characters, single_len, part_len) =
-        match text.chars().map(gsm_code).collect::<Option<Vec<_>>>() {
+        match text.chars().map(|it| alphabet.code(it)).collect::<Option<Vec<_>>>() {
             Some(characters) => (CODING_GSM, characters, 160, 153),
-            None => (CODING_UCS2, text.chars().map(utf16).collect(), 140, 134),
+            None => (CODING_UCS2, text.chars().map(utf16).collect(), 70, 67),
         };
     let len_max =
-        if characters.iter().map(Vec::len).sum::<usize>() <= single_len { single_len } else { part_len };
-    let mut parts: Vec<Vec<u8>> = Vec::new();
-    for character in characters {
+        if characters.iter().map(|it| it.1).sum::<usize>() <= single_len { single_len } else { part_len };
+    let (mut parts, mut len) = (Vec::<Vec<u8>>::new(), 0);
+    for (bytes, place_count) in characters {
+        len += place_count;
         match parts.last_mut() {
-            Some(part) if part.len() + character.len() <= len_max => part.extend(character),
-            _ => parts.push(character),
+            Some(part) if len <= len_max => part.extend(bytes),
+            _ => {
+                parts.push(bytes);
+                len = place_count;
+            }
         }
     }
     (coding, parts)
+}
+
+/// Whether a `data_coding` is the network's sign of a waiting voicemail, fax or e-mail (TS 23.038 §4).
+pub(super) fn is_waiting_indication(coding: u8) -> bool {
+    (0xc0..=0xef).contains(&coding)
 }
 
 fn gsm_code(character: char) -> Option<Vec<u8>> {
@@ -74,7 +109,7 @@ pub(super) fn decode(coding: u8, data: &[u8]) -> Option<String> {
     match alphabet {
         CODING_GSM if data.is_ascii() => Some(decode_gsm(data)),
         // Some SMS centres have Latin-1 as their default alphabet.
-        CODING_GSM | 1 | 3 => by(encoding_rs::WINDOWS_1252),
+        CODING_GSM | 1 | CODING_LATIN1 => by(encoding_rs::WINDOWS_1252),
         6 => by(encoding_rs::ISO_8859_5),
         7 => by(encoding_rs::ISO_8859_8),
         CODING_UCS2 => by(encoding_rs::UTF_16BE),
@@ -112,10 +147,26 @@ mod tests {
         ];
         assert_eq!(GSM.chars().count(), 128);
         for (text, count) in cases {
-            let (coding, parts) = encode(&text);
+            let (coding, parts) = encode(&text, DefaultAlphabet::Gsm);
             assert_eq!(parts.len(), count, "{text}");
             assert_eq!(parts.iter().map(|it| decode(coding, it).unwrap()).collect::<String>(), text);
         }
-        assert_eq!(encode("@Aä€"), (CODING_GSM, vec![vec![0x00, 0x41, 0x7b, 0x1b, 0x65]]));
+    }
+
+    #[test]
+    fn coding_0_is_the_alphabet_of_the_sms_centre() {
+        use DefaultAlphabet::{Ascii, Gsm, Latin1};
+        for (alphabet, text, coding, bytes) in [
+            (Gsm, "@Aä€", 0, &b"\x00A\x7b\x1b\x65"[..]),
+            (Ascii, "a_b@c $5", 0, b"a_b@c $5"),
+            (Ascii, "ä", 8, b"\x00\xe4"),
+            (Latin1, "@ä[", 0, b"@\xe4["),
+            // The handset's alphabet lacks it.
+            (Latin1, "ç", 8, b"\x00\xe7"),
+        ] {
+            assert_eq!(encode(text, alphabet), (coding, vec![bytes.to_vec()]));
+            assert_eq!(decode(alphabet.coding_of(coding), bytes).unwrap(), text);
+        }
+        assert_eq!(encode(&"[".repeat(81), Ascii).1.iter().map(Vec::len).collect::<Vec<_>>(), [76, 5]);
     }
 }

@@ -63,6 +63,9 @@ struct PartSet {
     count: u8,
     coding: u8,
     began_at_ms: i64,
+    /// When the SMS centre delivered it, if that was earlier.
+    #[serde(default)]
+    delivered_at_ms: Option<i64>,
     parts: BTreeMap<u8, Vec<u8>>,
 }
 
@@ -85,6 +88,16 @@ impl SmsAssembly {
             return;
         }
         self.last_digest = digest;
+        self.next_number += 1;
+        self.insert(part, format!("{now_ms}-{}", self.next_number), None, now_ms);
+    }
+
+    /// Adds a part that was delivered earlier, and kept under `id`.
+    pub fn add_kept(&mut self, part: SmsPart, id: &str, delivered_at_ms: i64, now_ms: i64) {
+        self.insert(part, id.to_owned(), Some(delivered_at_ms), now_ms);
+    }
+
+    fn insert(&mut self, part: SmsPart, id: String, delivered_at_ms: Option<i64>, now_ms: i64) {
         let SmsPart { from, reference, number, count, coding, data } = part;
         let open = self
             .sets
@@ -94,8 +107,6 @@ impl SmsAssembly {
             set.parts.insert(number, data);
             return;
         }
-        self.next_number += 1;
-        let id = format!("{now_ms}-{}", self.next_number);
         self.sets.push(PartSet {
             id,
             from,
@@ -103,6 +114,7 @@ impl SmsAssembly {
             count,
             coding,
             began_at_ms: now_ms,
+            delivered_at_ms,
             parts: [(number, data)].into(),
         });
     }
@@ -124,7 +136,9 @@ impl SmsAssembly {
         Some(ProviderMessage {
             id: set.id.clone(),
             address: set.from.clone(),
-            sent_at_s: Some(set.began_at_ms / 1_000),
+            sent_at_s: Some(set.delivered_at_ms.unwrap_or(set.began_at_ms) / 1_000),
+            overtaken: set.delivered_at_ms.is_some(),
+            automatic: alphabet::is_waiting_indication(set.coding),
             text: text.unwrap_or_default(),
             notice,
             ..ProviderMessage::default()

@@ -7,7 +7,8 @@ mod pdu;
 mod smpp;
 pub mod twilio;
 
-pub use alphabet::part_count;
+pub use alphabet::DefaultAlphabet;
 pub use assembly::{SmsAssembly, SmsPart};
 pub use keywords::opt_out;
-pub use smpp::{SmppAccount, SmppDelivery, SmppEvent, SmppLink, SmppSender, SmsSegment, segments};
+pub use pdu::{SmppEvent, SmppReceipt};
+pub use smpp::{SmppAccount, SmppDelivery, SmppLink, SmppSender, SmsSegment, segments};

@@ -13,19 +13,21 @@ pub const DELIVER_SM: u32 = 0x05;
 pub const UNBIND: u32 = 0x06;
 pub const BIND_TRANSCEIVER: u32 = 0x09;
 pub const ENQUIRE_LINK: u32 = 0x15;
+pub const ALERT_NOTIFICATION: u32 = 0x102;
+pub const DATA_SM: u32 = 0x103;
 
 pub const STATUS_OK: u32 = 0;
 pub const STATUS_INVALID_COMMAND: u32 = 0x03;
 /// ESME_RX_T_APPN: the SMS centre delivers the message again later.
 pub const STATUS_TRY_LATER: u32 = 0x64;
-/// ESME_RX_P_APPN.
-pub const STATUS_REFUSED: u32 = 0x65;
 
 const HEADER_LEN: usize = 16;
 /// `message_payload` has at most 64 KiB.
 const PDU_LEN_MAX: usize = 70_000;
 /// The bit of `esm_class` which says that the user data begins with a header.
 const HAS_HEADER: u8 = 0x40;
+/// The `data_coding` of bytes that are no text.
+const CODING_BINARY: u8 = 4;
 
 /// A command or response (§3.2).
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -88,11 +90,52 @@ pub fn submit(from: &str, to: &str, coding: u8, header: &[u8], data: &[u8], rece
     [&[0][..], &address(from), &address(to), &fields, header, data].concat()
 }
 
+/// What an SMS centre delivers.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Delivered {
-    Part(SmsPart),
-    /// A receipt with the SMS centre's id of the message; no state while the message is under way.
-    Receipt(String, Option<DeliveryState>),
+pub enum SmppEvent {
+    /// An SMS, with the address to which the customer sent it.
+    Part(SmsPart, String),
+    Receipt(SmppReceipt),
+    /// The PDU is cut short.
+    Unreadable,
+}
+
+impl SmppEvent {
+    /// Reads a whole `deliver_sm` or `data_sm`.
+    pub fn read(encoded: &[u8]) -> Self {
+        let pdu = Pdu::take(&mut BytesMut::from(encoded)).ok().flatten();
+        pdu.and_then(|it| deliver(it.command, &it.body)).unwrap_or(Self::Unreadable)
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SmppReceipt {
+    /// `None` while the message is under way.
+    pub state: Option<DeliveryState>,
+    /// `receipted_message_id` (§5.3.2.12).
+    parameter_id: Option<String>,
+    /// The id in its text, which may be the vendor's own (Appendix B).
+    text_id: Option<String>,
+}
+
+impl SmppReceipt {
+    /// The ids that the submission may have returned, the more likely one first. With `decimal`, the text names in decimal what that
+    /// gave in hexadecimal.
+    pub fn message_ids(&self, decimal: bool) -> Vec<String> {
+        let (parameter, text) = (self.parameter_id.as_deref(), self.text_id.as_deref());
+        let converted = text.or(parameter).and_then(|it| it.parse::<u128>().ok()).filter(|_| decimal);
+        let converted = converted.map(|it| format!("{it:x}"));
+        let ids = [converted.as_deref(), parameter, text.filter(|_| converted.is_none())];
+        let mut ids: Vec<String> =
+            ids.into_iter().flatten().map(canonical_id).filter(|it| !it.is_empty()).collect();
+        ids.dedup();
+        ids
+    }
+}
+
+/// SMS centres pad an id and change its case between the response and the receipt.
+pub fn canonical_id(id: &str) -> String {
+    id.trim().trim_start_matches('0').to_ascii_lowercase()
 }
 
 struct Reader<'a>(&'a [u8]);
@@ -116,6 +159,12 @@ impl<'a> Reader<'a> {
         let len = self.0.iter().position(|it| *it == 0)?;
         self.bytes(len + 1).map(text_of)
     }
+
+    /// An address, with a `+` if its type of number is international.
+    fn address(&mut self) -> Option<String> {
+        let (ton, _, address) = (self.byte()?, self.byte()?, self.c_string()?);
+        Some(if ton == 1 && !address.starts_with('+') { format!("+{address}") } else { address })
+    }
 }
 
 /// The text up to the first zero byte.
@@ -123,18 +172,28 @@ pub fn text_of(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes.split(|it| *it == 0).next().unwrap_or_default()).into_owned()
 }
 
-/// Reads the body of `deliver_sm` (§4.6.1); `None` if it is cut short.
-pub fn deliver(body: &[u8]) -> Option<Delivered> {
+/// Reads the body of `deliver_sm` (§4.6.1) or `data_sm` (§4.7.1); `None` if it is cut short.
+fn deliver(command: u32, body: &[u8]) -> Option<SmppEvent> {
     let mut reader = Reader(body);
     reader.c_string()?;
-    let (ton, _, source) = (reader.byte()?, reader.byte()?, reader.c_string()?);
-    let (_, _, esm_class) = (reader.bytes(2)?, reader.c_string()?, reader.byte()?);
-    let (_, _, _, _) = (reader.bytes(2)?, reader.c_string()?, reader.c_string()?, reader.bytes(2)?);
-    let (coding, _, len) = (reader.byte()?, reader.byte()?, reader.byte()?);
-    let mut data = reader.bytes(len.into())?;
+    let (from, to, esm_class) = (reader.address()?, reader.address()?, reader.byte()?);
+    let (mut coding, mut data) = if command == DATA_SM {
+        (reader.bytes(2)?[1], &[][..])
+    } else {
+        let (_, _, _, _) = (reader.bytes(2)?, reader.c_string()?, reader.c_string()?, reader.bytes(2)?);
+        let (coding, _, len) = (reader.byte()?, reader.byte()?, reader.byte()?);
+        (coding, reader.bytes(len.into())?)
+    };
     let (mut place, mut receipt_id, mut receipt_state) = ((0, 1, 1), None, None);
     while let (Some(tag), Some(len)) = (reader.short(), reader.short()) {
-        match (tag, reader.bytes(len.into())?) {
+        // A vendor's parameter with a wrong length must not cost the text.
+        let Some(value) = reader.bytes(len.into()) else {
+            if data.is_empty() {
+                return None;
+            }
+            break;
+        };
+        match (tag, value) {
             (0x0424, payload) => data = payload,
             (0x020c, [high, low]) => place.0 = u16::from_be_bytes([*high, *low]),
             (0x020e, [count]) => place.1 = *count,
@@ -146,30 +205,36 @@ pub fn deliver(body: &[u8]) -> Option<Delivered> {
     }
     // Any message type other than the default is a notification about a message of ours.
     if esm_class & 0x3c != 0 {
-        return Some(receipt(&String::from_utf8_lossy(data), receipt_id, receipt_state));
+        return Some(SmppEvent::Receipt(receipt(&String::from_utf8_lossy(data), receipt_id, receipt_state)));
     }
     if esm_class & HAS_HEADER != 0 {
-        let mut user_data = Reader(data);
-        let header_len = user_data.byte()?;
-        let mut header = Reader(user_data.bytes(header_len.into())?);
-        while let (Some(element), Some(len)) = (header.byte(), header.byte()) {
-            match (element, header.bytes(len.into())?) {
-                (0x00, [reference, count, number]) => place = (u16::from(*reference), *count, *number),
-                (0x08, [high, low, count, number]) => {
-                    place = (u16::from_be_bytes([*high, *low]), *count, *number)
-                }
-                _ => {}
-            }
+        match without_header(data, &mut place) {
+            Some(rest) => data = rest,
+            None => coding = CODING_BINARY,
         }
-        data = user_data.0;
     }
     let (reference, count, number) = if (1..=place.1).contains(&place.2) { place } else { (0, 1, 1) };
-    let from = if ton == 1 && !source.starts_with('+') { format!("+{source}") } else { source };
-    Some(Delivered::Part(SmsPart { from, reference, number, count, coding, data: data.to_vec() }))
+    Some(SmppEvent::Part(SmsPart { from, reference, number, count, coding, data: data.to_vec() }, to))
 }
 
-/// A receipt, from its text (Appendix B) or else from its optional parameters.
-fn receipt(text: &str, id: Option<String>, state: Option<u8>) -> Delivered {
+/// The user data behind its header. `place` becomes the reference, the count and the number of parts, if the header has them.
+fn without_header<'a>(data: &'a [u8], place: &mut (u16, u8, u8)) -> Option<&'a [u8]> {
+    let mut user_data = Reader(data);
+    let header_len = user_data.byte()?;
+    let mut header = Reader(user_data.bytes(header_len.into())?);
+    while let (Some(element), Some(len)) = (header.byte(), header.byte()) {
+        match (element, header.bytes(len.into())) {
+            (0x00, Some([reference, count, number])) => *place = (u16::from(*reference), *count, *number),
+            (0x08, Some([high, low, count, number])) => {
+                *place = (u16::from_be_bytes([*high, *low]), *count, *number)
+            }
+            _ => {}
+        }
+    }
+    Some(user_data.0)
+}
+
+fn receipt(text: &str, parameter_id: Option<String>, state: Option<u8>) -> SmppReceipt {
     let lower = text.to_ascii_lowercase();
     let field = |name: &str| lower.split_whitespace().find_map(|it| it.strip_prefix(name));
     let state = match (field("stat:").unwrap_or_default(), state) {
@@ -180,7 +245,7 @@ fn receipt(text: &str, id: Option<String>, state: Option<u8>) -> Delivered {
         }
         _ => None,
     };
-    Delivered::Receipt(field("id:").map(str::to_owned).or(id).unwrap_or_default(), state)
+    SmppReceipt { state, parameter_id, text_id: field("id:").map(str::to_owned) }
 }
 
 #[cfg(test)]
@@ -199,8 +264,26 @@ mod tests {
             coding: 0,
             data: b"hi".to_vec(),
         };
-        assert_eq!(deliver(&body), Some(Delivered::Part(part)));
-        assert!((0..body.len()).all(|len| deliver(&body[..len]).is_none()));
+        let whole = Some(SmppEvent::Part(part, "7070".to_owned()));
+        assert_eq!(deliver(DELIVER_SM, &body), whole);
+        assert_eq!(deliver(DELIVER_SM, &[&body[..], &[0x14, 0, 0, 9, 1]].concat()), whole);
+        let payload = [0x40, 0, 0, 0x04, 0x24, 0, 8, 5, 0, 3, 9, 2, 1, b'h', b'i'];
+        let data_sm = [&[0][..], &address("+4915100"), &address("7070"), &payload].concat();
+        assert_eq!(deliver(DATA_SM, &data_sm), whole);
+        assert!((0..body.len()).all(|len| deliver(DELIVER_SM, &body[..len]).is_none()));
         assert!(Pdu::take(&mut BytesMut::from(&b"HTTP/1.1 400"[..])).is_err());
+    }
+
+    #[test]
+    fn a_receipt_names_its_message_by_its_parameter_before_its_text() {
+        for (text, parameter, decimal, ids) in [
+            ("id:0000006699 stat:UNDELIV", Some("1A2B"), false, &["1a2b", "6699"][..]),
+            ("id:0000006699 stat:UNDELIV", Some("1A2B"), true, &["1a2b"]),
+            ("id:0000006699 stat:UNDELIV", None, true, &["1a2b"]),
+            ("id:1A2B stat:UNDELIV", Some(""), false, &["1a2b"]),
+            ("", Some("6699"), true, &["1a2b", "6699"]),
+        ] {
+            assert_eq!(receipt(text, parameter.map(str::to_owned), None).message_ids(decimal), ids, "{text}");
+        }
     }
 }

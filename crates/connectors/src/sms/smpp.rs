@@ -8,10 +8,10 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout};
 
-use super::pdu::{self, Delivered, Pdu};
-use super::{SmsPart, alphabet};
+use super::alphabet::{self, DefaultAlphabet};
+use super::pdu::{self, Pdu, canonical_id};
 use crate::dialer::{REQUEST_TIMEOUT, ServerUrl, Stream};
-use crate::{DeliveryState, Dialer, FailureKind, ProviderError, ProviderStatus};
+use crate::{Dialer, FailureKind, ProviderError};
 
 /// The most submissions without a response.
 const WINDOW: usize = 10;
@@ -26,8 +26,6 @@ pub struct SmppAccount<'a> {
     pub password: &'a str,
     /// The system type; may be empty.
     pub system_type: &'a str,
-    /// Whether receipts name in decimal the id that `submit_sm_resp` gave in hexadecimal.
-    pub decimal_receipt_ids: bool,
 }
 
 /// One SMS of a reply, ready to submit.
@@ -35,8 +33,14 @@ pub struct SmppAccount<'a> {
 pub struct SmsSegment(Vec<u8>);
 
 /// The SMS of a text. The parts share `reference`, and only the last asks for a delivery receipt.
-pub fn segments(from: &str, to: &str, text: &str, reference: u8) -> Vec<SmsSegment> {
-    let (coding, parts) = alphabet::encode(text);
+pub fn segments(
+    from: &str,
+    to: &str,
+    text: &str,
+    alphabet: DefaultAlphabet,
+    reference: u8,
+) -> Vec<SmsSegment> {
+    let (coding, parts) = alphabet::encode(text, alphabet);
     let count = u8::try_from(parts.len()).unwrap_or(u8::MAX);
     let numbered = parts.iter().zip(1..=count).map(|(data, number)| {
         let header = if count > 1 { vec![5, 0, 3, reference, count, number] } else { Vec::new() };
@@ -45,33 +49,26 @@ pub fn segments(from: &str, to: &str, text: &str, reference: u8) -> Vec<SmsSegme
     numbered.collect()
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum SmppEvent {
-    Part(SmsPart),
-    /// A delivery receipt, with the id that [`SmppSender::submit`] returned.
-    Receipt(ProviderStatus),
-}
-
 /// A delivery that the SMS centre repeats unless it is acknowledged.
 #[derive(Debug)]
 pub struct SmppDelivery {
-    pub event: SmppEvent,
-    sequence: u32,
-    status: u32,
-    responses: mpsc::UnboundedSender<(u32, u32)>,
+    /// The whole PDU, for [`super::SmppEvent::read`].
+    pub pdu: Vec<u8>,
+    response: Pdu,
+    responses: mpsc::UnboundedSender<Pdu>,
 }
 
 impl SmppDelivery {
     /// Tells the SMS centre that the delivery is stored.
     pub fn acknowledge(mut self) {
-        self.status = pdu::STATUS_OK;
+        self.response.status = pdu::STATUS_OK;
     }
 }
 
 impl Drop for SmppDelivery {
     fn drop(&mut self) {
         // Without a link there is nothing to answer.
-        self.responses.send((self.sequence, self.status)).ok();
+        self.responses.send(self.response.clone()).ok();
     }
 }
 
@@ -97,7 +94,6 @@ pub struct SmppLink {
     stream: Box<dyn Stream>,
     buffer: BytesMut,
     sequence: u32,
-    decimal_receipt_ids: bool,
     submissions: mpsc::Receiver<Submission>,
     /// Requests without a response, by sequence number. An `enquire_link` has no reply channel.
     pending: BTreeMap<u32, (Instant, Option<oneshot::Sender<SubmitResult>>)>,
@@ -114,7 +110,6 @@ impl SmppLink {
             stream: dialer.connect(&ServerUrl::parse(account.url)?).await?,
             buffer: BytesMut::new(),
             sequence: 0,
-            decimal_receipt_ids: account.decimal_receipt_ids,
             submissions,
             pending: BTreeMap::new(),
             paused_until: Instant::now(),
@@ -144,9 +139,7 @@ impl SmppLink {
             let oldest = self.pending.values().map(|(sent_at, _)| *sent_at).min();
             let step = tokio::select! {
                 biased;
-                Some((sequence, status)) = acknowledged.recv() => {
-                    self.write(Pdu { command: pdu::DELIVER_SM | pdu::RESPONSE, status, sequence, body: vec![0] }).await
-                }
+                Some(response) = acknowledged.recv() => self.write(response).await,
                 received = read(&mut self.stream, &mut self.buffer) => match received {
                     Ok(received) => self.handle(received, &deliveries, &responses).await,
                     Err(error) => Err(error),
@@ -168,32 +161,21 @@ impl SmppLink {
         &mut self,
         received: Pdu,
         deliveries: &mpsc::Sender<SmppDelivery>,
-        responses: &mpsc::UnboundedSender<(u32, u32)>,
+        responses: &mpsc::UnboundedSender<Pdu>,
     ) -> Result<(), ProviderError> {
-        let Pdu { command, status, sequence, body } = received;
+        let Pdu { command, status, sequence, ref body } = received;
         let response = |command, status| Pdu { command, status, sequence, body: Vec::new() };
         match command {
-            pdu::DELIVER_SM => {
-                let event = match pdu::deliver(&body) {
-                    Some(Delivered::Part(part)) => Ok(SmppEvent::Part(part)),
-                    Some(Delivered::Receipt(id, Some(state))) => Ok(self.receipt(&id, state)),
-                    Some(Delivered::Receipt(_, None)) => Err(pdu::STATUS_OK),
-                    None => Err(pdu::STATUS_REFUSED),
-                };
-                match event {
-                    Ok(event) => {
-                        let delivery = SmppDelivery {
-                            event,
-                            sequence,
-                            status: pdu::STATUS_TRY_LATER,
-                            responses: responses.clone(),
-                        };
-                        deliveries.try_send(delivery).ok();
-                    }
-                    Err(status) => drop(responses.send((sequence, status))),
-                }
+            pdu::DELIVER_SM | pdu::DATA_SM => {
+                let response =
+                    Pdu { body: vec![0], ..response(command | pdu::RESPONSE, pdu::STATUS_TRY_LATER) };
+                deliveries
+                    .try_send(SmppDelivery { pdu: received.encode(), response, responses: responses.clone() })
+                    .ok();
                 Ok(())
             }
+            // It has no response (§4.12).
+            pdu::ALERT_NOTIFICATION => Ok(()),
             pdu::ENQUIRE_LINK => self.write(response(command | pdu::RESPONSE, pdu::STATUS_OK)).await,
             pdu::UNBIND => {
                 self.write(response(command | pdu::RESPONSE, pdu::STATUS_OK)).await?;
@@ -201,7 +183,7 @@ impl SmppLink {
             }
             _ if command & pdu::RESPONSE != 0 => {
                 if let Some((_, Some(reply))) = self.pending.remove(&sequence) {
-                    reply.send(self.submitted(status, &body)).ok();
+                    reply.send(self.submitted(status, body)).ok();
                 }
                 Ok(())
             }
@@ -226,14 +208,6 @@ impl SmppLink {
             format!("smpp_{status:#04x}"),
             format!("the SMS centre answered with status {status:#04x}"),
         ))
-    }
-
-    fn receipt(&self, id: &str, state: DeliveryState) -> SmppEvent {
-        let number = id.parse::<u128>().ok().filter(|_| self.decimal_receipt_ids);
-        SmppEvent::Receipt(ProviderStatus {
-            message_id: number.map_or_else(|| canonical_id(id), |it| format!("{it:x}")),
-            state,
-        })
     }
 
     async fn track(
@@ -286,11 +260,6 @@ async fn read(stream: &mut Box<dyn Stream>, buffer: &mut BytesMut) -> Result<Pdu
 /// Sequence numbers run from 1 to 0x7FFFFFFF (§5.1.4).
 fn next_sequence(sequence: u32) -> u32 {
     sequence % 0x7fff_ffff + 1
-}
-
-/// SMS centres pad an id and change its case between the response and the receipt.
-fn canonical_id(id: &str) -> String {
-    id.trim().trim_start_matches('0').to_ascii_lowercase()
 }
 
 fn lost() -> ProviderError {

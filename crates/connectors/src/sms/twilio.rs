@@ -63,7 +63,7 @@ impl TwilioAccount<'_> {
         if response.status().is_success() {
             return Ok(());
         }
-        let mut error = ProviderError::of_status(response.status());
+        let mut error = ProviderError::of_response(&response);
         let body: Value = serde_json::from_slice(response.body()).unwrap_or_default();
         match body["code"].as_u64() {
             Some(code) if is_account_fault(code) => {
@@ -101,7 +101,7 @@ impl TwilioAccount<'_> {
         if response.status().is_success() {
             Ok(response.into_body())
         } else {
-            Err(ProviderError::of_status(response.status()))
+            Err(ProviderError::of_response(&response))
         }
     }
 
@@ -121,13 +121,18 @@ pub fn read_webhook(query: &str, body: &[u8]) -> Option<ProviderEvent> {
         form_urlencoded::parse(form).find(|(it, _)| it == name).map(|(_, value)| value.into_owned())
     };
     let field = |name: &str| find(body, name);
-    let id = field("MessageSid").or_else(|| field("SmsSid"))?;
+    let Some(id) = field("MessageSid").or_else(|| field("SmsSid")) else {
+        return Some(ProviderEvent::Unreadable);
+    };
     let state = match field("MessageStatus").or_else(|| field("SmsStatus")).as_deref() {
         None | Some("received") => {
+            let Some(address) = field("From").filter(|it| !it.is_empty()) else {
+                return Some(ProviderEvent::Unreadable);
+            };
             let urls = (0..MEDIA_COUNT_MAX).map_while(|index| field(&format!("MediaUrl{index}")));
             return Some(ProviderEvent::Message(ProviderMessage {
                 id,
-                address: field("From").filter(|it| !it.is_empty())?,
+                address,
                 text: field("Body").unwrap_or_default(),
                 files: urls.map(|id| RemoteFile { id, name: String::new() }).collect(),
                 ..ProviderMessage::default()

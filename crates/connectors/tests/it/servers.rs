@@ -4,8 +4,8 @@ use std::time::{Duration, SystemTime};
 
 use tokio::sync::mpsc;
 use trunkline_connectors::mail::{ComposedMail, Draft, ImapSession, Mail, MailLogin, SmtpClient};
-use trunkline_connectors::sms::{SmppAccount, SmppEvent, SmppLink, segments};
-use trunkline_connectors::{DeliveryState, Dialer, FailureKind, ProviderStatus};
+use trunkline_connectors::sms::{DefaultAlphabet, SmppAccount, SmppEvent, SmppLink, segments};
+use trunkline_connectors::{DeliveryState, Dialer, FailureKind};
 
 use crate::peers::{Certificate, Dovecot, Mailpit, PASSWORD, SmsCentre};
 
@@ -122,13 +122,7 @@ async fn a_submission_tells_a_deferral_from_a_refusal_and_from_a_wrong_password(
 async fn an_smpp_link_submits_parts_matches_receipts_and_says_what_became_of_each_submission() {
     let mut centre = SmsCentre::start();
     let url = centre.url.clone();
-    let account = |password| SmppAccount {
-        url: &url,
-        system_id: "aurora",
-        password,
-        system_type: "",
-        decimal_receipt_ids: true,
-    };
+    let account = |password| SmppAccount { url: &url, system_id: "aurora", password, system_type: "" };
     let refused = SmppLink::bind(&dialer(None), &account("wrong")).await.err().unwrap();
     assert_eq!(refused.to_string(), "the SMS centre refused the bind with status 0x0e");
     let (link, sender) = SmppLink::bind(&dialer(None), &account(PASSWORD)).await.unwrap();
@@ -136,7 +130,9 @@ async fn an_smpp_link_submits_parts_matches_receipts_and_says_what_became_of_eac
     let running = tokio::spawn(link.run(delivered));
 
     let (mut ids, mut received) = (Vec::new(), String::new());
-    for (number, segment) in segments("Aurora", "+4915100", &"я".repeat(71), 9).into_iter().enumerate() {
+    for (number, segment) in
+        segments("Aurora", "+4915100", &"я".repeat(71), DefaultAlphabet::Gsm, 9).into_iter().enumerate()
+    {
         ids.push(sender.submit(segment).await.unwrap());
         let submit = centre.next("submit");
         assert_eq!(submit["header"], serde_json::json!([0, 3, 9, 2, number + 1]));
@@ -144,16 +140,19 @@ async fn an_smpp_link_submits_parts_matches_receipts_and_says_what_became_of_eac
         received.push_str(submit["text"].as_str().unwrap());
     }
     assert_eq!(received, "я".repeat(71));
-    let receipt = ProviderStatus { message_id: ids[1].clone(), state: DeliveryState::Delivered };
-    assert_eq!(deliveries.recv().await.unwrap().event, SmppEvent::Receipt(receipt));
+    let SmppEvent::Receipt(receipt) = SmppEvent::read(&deliveries.recv().await.unwrap().pdu) else {
+        panic!("no receipt")
+    };
+    assert_eq!((&receipt.message_ids(true)[..], receipt.state), (&ids[1..], Some(DeliveryState::Delivered)));
 
     centre.answer(&[Some(0x58), Some(0x0b), None]);
     for kind in [FailureKind::Transient, FailureKind::Rejected, FailureKind::Unconfirmed] {
-        let segment = segments("Aurora", "+4915100", "5 € @ Ä", 0).remove(0);
+        let segment = segments("Aurora", "+4915100", "5 € @ Ä", DefaultAlphabet::Gsm, 0).remove(0);
         assert_eq!(sender.submit(segment).await.unwrap_err().kind, kind);
         assert_eq!(centre.next("submit")["text"], "5 € @ Ä");
     }
     running.await.unwrap();
-    let unsent = sender.submit(segments("Aurora", "+4915100", "late", 0).remove(0)).await;
+    let unsent =
+        sender.submit(segments("Aurora", "+4915100", "late", DefaultAlphabet::Gsm, 0).remove(0)).await;
     assert_eq!(unsent.unwrap_err().kind, FailureKind::Transient);
 }

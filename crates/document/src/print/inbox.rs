@@ -1,6 +1,6 @@
 //! Writes inboxes and canned replies.
 
-use trunkline_model::facts::{ApiInbox, CannedReply, Inbox, InboxBot, InboxTransport};
+use trunkline_model::facts::{ApiInbox, CannedReply, Inbox, InboxBot, InboxTransport, SmsAlphabet};
 
 use super::tree::Map;
 
@@ -56,7 +56,12 @@ fn transport(it: &InboxTransport) -> Map {
         }
         InboxTransport::WhatsApp(it) => {
             let templates = it.templates.iter().map(|it| {
-                Map::default().text("name", &it.name).text("language", &it.language).text("text", &it.text)
+                Map::default()
+                    .text("name", &it.name)
+                    .text("language", &it.language)
+                    .nonempty("header", &it.header)
+                    .text("text", &it.text)
+                    .texts("buttons", &it.buttons)
             });
             map.text("phone_number_id", &it.phone_number_id)
                 .nonempty("api_url", &it.api_url)
@@ -66,6 +71,8 @@ fn transport(it: &InboxTransport) -> Map {
             .text("url", &it.url)
             .text("account", &it.account)
             .text("sender", &it.sender)
+            .texts("numbers", &it.numbers)
+            .word("default_alphabet", it.default_alphabet.as_str(), SmsAlphabet::default().as_str())
             .nonempty("system_type", &it.system_type)
             .flag("decimal_receipt_ids", it.decimal_receipt_ids)
             .nonempty("webhook_url", &it.webhook_url),

@@ -128,8 +128,12 @@ parts! {
         name: Text = NEEDED, "text";
         /// Its language at Meta.
         language: Text = NEEDED, "`en_US`";
-        /// Its body as approved, with `{{1}}`, `{{2}}` for parameters.
+        /// Its body as approved, with `{{1}}` or `{{first_name}}` for parameters.
         text: Text = NEEDED, "text";
+        /// Its text header as approved, which may have a parameter.
+        header: Option<Text> = NOTHING, "text";
+        /// Its buttons in their order: the URL of one that has a parameter, and otherwise any text.
+        buttons: Vec<Text> = NOTHING, "list of `\"https://shop.example/{{1}}\"`";
     }
 
     /// An SMS number at an SMS centre, or at an HTTP provider with Twilio's interface. Secret: `password`.
@@ -140,6 +144,10 @@ parts! {
         account: Text = NEEDED, "text";
         /// The number or name from which replies come.
         sender: Text = NEEDED, "`\"+4930123456\"`";
+        /// The numbers besides `sender` at which it receives, where inboxes [share an SMPP account](configure/channels.md#several-inboxes-on-one-account).
+        numbers: Vec<Text> = NOTHING, "list of `\"+4930123457\"`";
+        /// What the SMS centre means by `data_coding` 0.
+        default_alphabet: Option<Text> = "gsm", "`gsm`, `ascii` or `latin1`";
         /// The SMPP system type.
         system_type: Option<Text> = NOTHING, "text";
         /// Whether delivery receipts name in decimal the id that the SMS centre gave in hexadecimal.

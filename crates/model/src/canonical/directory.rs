@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 115804
+    checksum 683840
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -160,7 +160,10 @@ crate::canonical! {
         Site { site_id, name }
         SiteShare { site, percent }
         Skill { skill_id, name }
-        SmsInbox { url, account, sender, system_type, decimal_receipt_ids, webhook_url }
+        SmsInbox { url, account, sender, system_type, decimal_receipt_ids, webhook_url; numbers, default_alphabet } + {
+            "numbers": (!numbers.is_empty()).then_some(numbers),
+            "default_alphabet": (*default_alphabet != SmsAlphabet::Gsm).then_some(default_alphabet)
+        }
         SpecialDay { date, weekday }
         SpeechSettings { transcribed, language, phrases }
         StaffGroup {
@@ -195,7 +198,10 @@ crate::canonical! {
         WebChatInbox { origins, identity_required, title, greeting, color, offline_inbox_id }
         Webhook { webhook_id, name, url, events, personal_data, bitrix24 }
         WhatsAppInbox { phone_number_id, api_url, templates }
-        WhatsAppTemplate { name, language, text }
+        WhatsAppTemplate { name, language, text; header, buttons } + {
+            "header": (!header.is_empty()).then_some(header),
+            "buttons": (!buttons.is_empty()).then_some(buttons)
+        }
         WorkRules {
             work_rule_id, day_ms_max, week_ms_max, rest_ms_min, work_day_count_max, off_day_count_min, weekend_count_max, breaks,
             break_ms_min, stretch_ms_max
@@ -264,6 +270,7 @@ crate::canonical! {
         Seconds { Kept, Down, Up }
         SelectionStrategy { LongestIdle, FewestContacts, LeastTalkTime, RoundRobin, Random, Linear, MostSkilled, FewestSkills }
         Simultaneous { Shared, Each }
+        SmsAlphabet { Gsm, Ascii, Latin1 }
         StepAction {
             Say { prompt }, Menu(it), Digits { asking, count_min, count_max, secret }, Rating { asking, scale },
             Hours { calendar_id }, Language { language }, Priority { by }, Number { of }, Lookup { url, wait_ms }

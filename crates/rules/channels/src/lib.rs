@@ -16,6 +16,7 @@
 //! | opt-outs for the journal, and notices after a recovery | `fold/recovery.rs`, `decision/recovery.rs` |
 //! | a company that leaves or joins the cell | `fold/moves.rs`, `decision/moves.rs` |
 //! | what a reply may contain; customers' addresses; a person's role in a message | `reply.rs`; `address.rs`; `parties.rs` |
+//! | the parameters of a template; the inbox of an SMS | `template.rs`; `sms_routing.rs` |
 //! | what the search indexes, and what matches | `search.rs` |
 //! | the names that customers see | `names.rs` |
 //! | supervisors' messages to agents | `agent_messages.rs`, `decision/agent_messages.rs` |
@@ -36,6 +37,8 @@ pub mod reply;
 mod rows;
 pub mod search;
 mod sending;
+pub mod sms_routing;
+pub mod template;
 #[cfg(test)]
 mod tests;
 

@@ -48,6 +48,10 @@ pub enum Rejection {
     NoFiles,
     #[error("a message may have {count_max} files with {bytes_max} bytes in all")]
     FilesTooLarge { count_max: usize, bytes_max: u64 },
+    #[error(
+        "WhatsApp does not take the file `{0}`: send a PDF, an Office or text file, a JPEG or PNG of up to 5 MB, audio or an MP4 video"
+    )]
+    FileTypeRefused(String),
     #[error("the inbox has no such template, or it takes another number of parameters")]
     UnknownTemplate,
     #[error("the variable {{{0}}} of the canned reply is not filled in")]
@@ -97,6 +101,7 @@ impl Rejection {
             Self::TextTooLong { .. } => "TEXT_TOO_LONG",
             Self::NoFiles => "NO_FILES",
             Self::FilesTooLarge { .. } => "FILES_TOO_LARGE",
+            Self::FileTypeRefused(_) => "FILE_TYPE_REFUSED",
             Self::UnknownTemplate => "UNKNOWN_TEMPLATE",
             Self::UnfilledVariable(_) => "UNFILLED_VARIABLE",
             Self::NotResendable => "NOT_RESENDABLE",

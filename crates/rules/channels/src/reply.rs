@@ -1,6 +1,6 @@
-//! What a message may contain: its length, its files, templates and the variables of canned replies.
+//! What a message may contain: its length, its files, and the variables of canned replies.
 
-use trunkline_model::facts::{CannedReply, Inbox, InboxTransport};
+use trunkline_model::facts::{CannedReply, Inbox};
 
 use crate::rejection::Rejection;
 
@@ -40,28 +40,6 @@ pub fn check_length(text: &str, length_max: usize) -> Result<(), Rejection> {
     }
 }
 
-/// The text of an approved template with its parameters filled in.
-///
-/// # Errors
-/// When the inbox has no such template, or the parameters are not one non-empty value for each placeholder.
-pub fn template_text(
-    inbox: &Inbox,
-    name: &str,
-    language: &str,
-    parameters: &[String],
-) -> Result<String, Rejection> {
-    let InboxTransport::WhatsApp(account) = &inbox.transport else { return Err(Rejection::UnknownTemplate) };
-    let template = account.templates.iter().find(|it| it.name == name && it.language == language);
-    let text = &template.ok_or(Rejection::UnknownTemplate)?.text;
-    let placeholder_count = (1..).take_while(|place| text.contains(&format!("{{{{{place}}}}}"))).count();
-    if placeholder_count != parameters.len() || parameters.iter().any(|it| it.trim().is_empty()) {
-        return Err(Rejection::UnknownTemplate);
-    }
-    let value =
-        |place: &str| parameters.get(place.parse::<usize>().ok()?.checked_sub(1)?).map(String::as_str);
-    Ok(substitute(text, "{{", "}}", value))
-}
-
 /// A canned reply's text with the variables that have a non-empty value filled in.
 pub fn fill(text: &str, values: &[(&str, &str)]) -> String {
     let value = |name: &str| values.iter().find(|it| it.0 == name && !it.1.is_empty()).map(|it| it.1);
@@ -83,7 +61,12 @@ pub fn check_filled(reply: &CannedReply, text: &str) -> Result<(), Rejection> {
 }
 
 /// Replaces placeholders in one pass, so that a value that looks like a placeholder stays as it is.
-fn substitute<'a>(text: &str, open: &str, close: &str, value: impl Fn(&str) -> Option<&'a str>) -> String {
+pub(crate) fn substitute<'a>(
+    text: &str,
+    open: &str,
+    close: &str,
+    value: impl Fn(&str) -> Option<&'a str>,
+) -> String {
     let mut parts = text.split(open);
     let mut filled = parts.next().unwrap_or_default().to_owned();
     for part in parts {

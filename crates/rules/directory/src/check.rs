@@ -18,6 +18,7 @@ mod scripts;
 mod service;
 mod share;
 mod sign_in;
+mod smpp_accounts;
 mod steps;
 mod tariff;
 mod teams;

@@ -1,8 +1,8 @@
 //! Converts inboxes and canned replies.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxTransport, MailOauth, SmsInbox,
-    TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxTransport, MailOauth, SmsAlphabet,
+    SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
 };
 
 use crate::convert::{DecodeError, Field};
@@ -39,14 +39,35 @@ message!(EmailInbox {
 message!(MailOauth { token_url, client_id, scope });
 message!(TelegramInbox { api_url, webhook_url });
 message!(WhatsAppInbox { phone_number_id, api_url, templates });
-message!(WhatsAppTemplate { name, language, text });
+message!(WhatsAppTemplate { name, language, text, header, buttons });
 repeated!(WhatsAppTemplate);
-message!(SmsInbox { url, account, sender, system_type, decimal_receipt_ids, webhook_url });
+message!(SmsInbox {
+    url,
+    account,
+    sender,
+    system_type,
+    decimal_receipt_ids,
+    webhook_url,
+    numbers,
+    default_alphabet
+});
+since_ever!(SmsAlphabet as wire::SmsAlphabet: Gsm, Ascii, Latin1);
 message!(ApiInbox { url, files, window_ms | text_length_max as character_count_max });
 message!(CannedReply { reply_id, company_id, title, shortcut, language, queues, text });
 values!(InboxKind as wire::InboxKind [WebChat, Email, Telegram, WhatsApp, Sms, Api]);
 
 optional!(InboxBot, MailOauth);
+
+/// Whether an inbox has a setting of schema version 29.
+pub(super) fn has_numbers_or_template_parts(inbox: &Inbox) -> bool {
+    match &inbox.transport {
+        InboxTransport::Sms(it) => !it.numbers.is_empty() || it.default_alphabet != SmsAlphabet::Gsm,
+        InboxTransport::WhatsApp(it) => {
+            it.templates.iter().any(|it| !it.header.is_empty() || !it.buttons.is_empty())
+        }
+        _ => false,
+    }
+}
 
 impl Field for InboxTransport {
     type Wire = Option<wire::inbox::Transport>;

@@ -1,8 +1,8 @@
 //! Inboxes of each kind, and a canned reply.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, DirectoryFact, EmailInbox, Inbox, InboxBot, InboxTransport, MailOauth, SmsInbox,
-    TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+    ApiInbox, CannedReply, DirectoryFact, EmailInbox, Inbox, InboxBot, InboxTransport, MailOauth,
+    SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
 };
 use trunkline_model::vocabulary::Millis;
 
@@ -46,7 +46,14 @@ pub fn inboxes() -> Vec<Sample<DirectoryFact>> {
         signature: "Aurora".into(),
     };
     let (api_url, webhook_url) = ("https://api.example".to_owned(), "https://cc.example/hook".to_owned());
-    let template = WhatsAppTemplate { name: "again".into(), language: "en".into(), text: "Hi {{1}}".into() };
+    let template = WhatsAppTemplate {
+        name: "again".into(),
+        language: "en".into(),
+        text: "Hi {{1}}".into(),
+        ..Default::default()
+    };
+    let parts =
+        WhatsAppTemplate { header: "Order {{1}}".into(), buttons: vec!["Stop".into()], ..template.clone() };
     let whatsapp =
         WhatsAppInbox { phone_number_id: "17".into(), api_url: api_url.clone(), templates: vec![template] };
     let sms = SmsInbox {
@@ -56,7 +63,11 @@ pub fn inboxes() -> Vec<Sample<DirectoryFact>> {
         system_type: "CC".into(),
         decimal_receipt_ids: true,
         webhook_url: webhook_url.clone(),
+        ..SmsInbox::default()
     };
+    let numbers =
+        SmsInbox { numbers: vec!["7070".into()], default_alphabet: SmsAlphabet::Latin1, ..sms.clone() };
+    let with_parts = WhatsAppInbox { templates: vec![parts], ..whatsapp.clone() };
     let api = ApiInbox { url: api_url.clone(), text_length_max: 500, files: true, window_ms: Millis(60_000) };
     let reply = CannedReply {
         reply_id: id("rpl_hello"),
@@ -86,6 +97,12 @@ pub fn inboxes() -> Vec<Sample<DirectoryFact>> {
             "inbox inb_help of cmp_aurora defined: whatsapp",
         ),
         ("sms", defined(InboxTransport::Sms(sms)), "inbox inb_help of cmp_aurora defined: sms"),
+        ("numbers", defined(InboxTransport::Sms(numbers)), "inbox inb_help of cmp_aurora defined: sms"),
+        (
+            "buttons",
+            defined(InboxTransport::WhatsApp(with_parts)),
+            "inbox inb_help of cmp_aurora defined: whatsapp",
+        ),
         ("api", defined(InboxTransport::Api(api)), "inbox inb_help of cmp_aurora defined: api"),
         ("", DirectoryFact::CannedReplyDefined(reply), "canned reply rpl_hello of cmp_aurora defined"),
     ]

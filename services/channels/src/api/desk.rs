@@ -6,7 +6,7 @@ use trunkline_channels_api::v1 as api;
 use trunkline_channels_api::v1::desk_service_server::DeskService;
 use trunkline_channels_rules::{
     CaseChange, NewMessage, Rejection, ThreadRecord, TransferTarget, address, due_at, hex_digest, names,
-    reply,
+    reply, template,
 };
 use trunkline_model::facts::{CaseStatus, Inbox, InboxKind};
 use trunkline_model::text::search_key;
@@ -103,8 +103,9 @@ impl Desk {
         it: &api::SendReplyRequest,
     ) -> Result<api::MessageContent, Status> {
         let text = match &it.template {
-            Some(used) => reply::template_text(inbox, &used.template, &used.language, &used.parameters)
-                .map_err(refused)?,
+            Some(used) => {
+                template::filled(inbox, &used.template, &used.language, &used.parameters).map_err(refused)?
+            }
             None => it.text.clone(),
         };
         check_content(inbox, &text, &it.files)?;

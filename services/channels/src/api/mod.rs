@@ -36,9 +36,11 @@ use trunkline_channels_api::v1::thread_service_server::ThreadServiceServer;
 use trunkline_channels_api::v1::visitor_service_server::VisitorServiceServer;
 use trunkline_channels_api::v1::webhook_service_server::WebhookServiceServer;
 use trunkline_channels_rules::{Rejection, reply};
+use trunkline_connectors::files::safe_name;
+use trunkline_connectors::whatsapp;
 use trunkline_media_api::v1::contact_service_server::ContactServiceServer;
 use trunkline_media_api::v1::media_service_server::MediaServiceServer;
-use trunkline_model::facts::Inbox;
+use trunkline_model::facts::{Inbox, InboxKind};
 use trunkline_model::vocabulary::{AgentId, CompanyId, InboxId};
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 use trunkline_runtime_host::cell_host::Cells;
@@ -124,5 +126,10 @@ fn email(what: &str, typed: &str) -> Result<String, Status> {
 
 fn check_content(inbox: &Inbox, text: &str, files: &[FileUpload]) -> Result<(), Status> {
     let sizes: Vec<u64> = files.iter().map(|file| file.content.len() as u64).collect();
-    reply::check_content(inbox, text, &sizes).map_err(refused)
+    reply::check_content(inbox, text, &sizes).map_err(refused)?;
+    // Meta would refuse the file after the text has left.
+    let unfit = files.iter().find(|it| {
+        inbox.kind() == InboxKind::WhatsApp && whatsapp::file_type(&it.file_name, &it.content).is_none()
+    });
+    unfit.map_or(Ok(()), |it| Err(refused(Rejection::FileTypeRefused(safe_name(&it.file_name)))))
 }

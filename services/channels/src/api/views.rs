@@ -4,6 +4,7 @@ use bytes::Bytes;
 use futures::future::try_join_all;
 use tonic::Status;
 use trunkline_channels_api::v1 as api;
+use trunkline_channels_rules::template::TemplateLayout;
 use trunkline_channels_rules::{CaseRecord, LiveContact, MessageRecord, Phase, Rejection, ThreadRecord};
 use trunkline_connectors::mail::render_html;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
@@ -93,11 +94,15 @@ pub(super) async fn thread(port: &Port, thread: &ThreadRecord) -> Result<api::Th
 fn capabilities(inbox: &Inbox, thread: &ThreadRecord) -> api::Capabilities {
     let mut templates = Vec::new();
     if let InboxTransport::WhatsApp(account) = &inbox.transport {
-        templates.extend(account.templates.iter().map(|it| api::Template {
-            template: it.name.clone(),
-            language: it.language.clone(),
-            text: it.text.clone(),
-            parameters: Vec::new(),
+        templates.extend(account.templates.iter().map(|it| {
+            let layout = TemplateLayout::of(it);
+            api::Template {
+                template: it.name.clone(),
+                language: it.language.clone(),
+                text: layout.text,
+                parameters: Vec::new(),
+                parameter_names: layout.parameters.into_iter().map(|it| it.name).collect(),
+            }
         }));
     }
     let limits = inbox.capabilities();

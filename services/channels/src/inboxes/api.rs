@@ -12,7 +12,7 @@ use trunkline_webhooks::{Outcome, Secrets};
 
 use super::health::Job;
 use super::outbox::{self, Accepted, Transport};
-use super::task::{InboxTask, not_stored};
+use super::task::{InboxTask, asked_pause, not_stored};
 use crate::outbox::OutgoingMessage;
 
 const BOT_POST_COUNT_MAX: usize = 32;
@@ -84,7 +84,7 @@ async fn post_message(
         Ok(()) => task.worked(Job::Bot),
         Err(error) => {
             task.failed(Job::Bot, error);
-            tokio::time::sleep(BOT_RETRY_DELAY).await;
+            tokio::time::sleep(BOT_RETRY_DELAY.max(asked_pause(error))).await;
         }
     }
     (thread_id, result.ok().map(|()| number))
@@ -103,7 +103,7 @@ async fn post(
     let files = message.files.iter().map(|(file, _)| {
         json!({"fileName": file.file_name, "mediaType": file.media_type, "byteCount": file.byte_count.to_string()})
     });
-    let data = json!({
+    let mut data = json!({
         "companyId": task.inbox.company_id.as_str(),
         "inboxId": task.inbox.inbox_id.as_str(),
         "threadId": message.thread_id.as_str(),
@@ -113,6 +113,9 @@ async fn post(
         "text": message.content.text,
         "files": files.collect::<Vec<Value>>(),
     });
+    if let Some(contact_id) = &message.contact_id {
+        data["contactId"] = contact_id.as_str().into();
+    }
     let body =
         json!({"type": event_type, "timestamp": message.queued_at.to_string(), "data": data}).to_string();
     match Box::pin(task.webhooks.post(url, &secrets, &message.sending_id, task.now(), body)).await {
@@ -121,6 +124,10 @@ async fn post(
         Outcome::Failed(failure) if matches!(failure.status, 401 | 403) => {
             Err(ProviderError::misconfigured(failure.reason))
         }
-        Outcome::Failed(failure) => Err(ProviderError::unavailable(failure.reason)),
+        Outcome::Failed(failure) => {
+            let mut error = ProviderError::unavailable(failure.reason);
+            error.retry_after = failure.retry_after;
+            Err(error)
+        }
     }
 }

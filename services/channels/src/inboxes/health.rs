@@ -14,7 +14,7 @@ use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_runtime_host::platform::Platform;
 
 /// Servers drop connections as a matter of course. An outage counts once it has lasted this long; a fault of the account counts at once.
-const OUTAGE_MIN: Millis = Millis::from_secs(60);
+pub(super) const OUTAGE_MIN: Millis = Millis::from_secs(60);
 const REMARK_COUNT_MAX: usize = 10;
 
 /// A job of an inbox that fails and recovers by itself.
@@ -25,6 +25,8 @@ pub(super) enum Job {
     /// The provider accepts messages, and then drops them for a fault of the account.
     Deliver,
     Bot,
+    /// Messages are parked.
+    Intake,
 }
 
 struct Outage {
@@ -82,6 +84,10 @@ impl InboxHealth {
         }
     }
 
+    pub(super) fn is_interrupted(&self, inbox_id: &InboxId, job: Job) -> bool {
+        self.outages.lock().get(inbox_id).is_some_and(|jobs| jobs.contains_key(&job))
+    }
+
     /// When a job last met a fault of the account; `None` unless that lasts.
     pub(super) fn account_fault_at(&self, inbox_id: &InboxId, job: Job) -> Option<Timestamp> {
         let outages = self.outages.lock();
@@ -101,6 +107,7 @@ impl InboxHealth {
                 Job::Send => "send",
                 Job::Deliver => "deliver",
                 Job::Bot => "reach its bot",
+                Job::Intake => "take in every message",
             };
             let reason = format!("cannot {action}: {}", outage.error);
             Some(FailingInbox { inbox_id: inbox_id.to_string(), since_ms: outage.since.0, reason })

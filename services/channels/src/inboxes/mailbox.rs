@@ -3,29 +3,38 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use tokio::time::Instant;
 use trunkline_channels_rules::{FolderClock, split_sending_id};
 use trunkline_connectors::ProviderError;
 use trunkline_connectors::mail::{FetchedMail, ImapSession, Mail, MailKind};
 use trunkline_model::facts::{DeliveryStatus, EmailInbox};
 use trunkline_model::vocabulary::Timestamp;
+use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::names;
 
 use super::health::Job;
 use super::mail_login::MailCredentials;
 use super::mail_message::{FloodGuard, incoming, own_message_id};
+use super::parked::{self, Parked};
 use super::task::{InboxTask, not_stored};
 use crate::port::PortError;
 
 /// The reader leaves IDLE and looks for mail at least this often, which also shows that the connection lives.
 const IDLE_TIME_MAX: Duration = Duration::from_secs(300);
-/// How far back a folder is read again after its UIDs have changed, in seconds.
+/// How far back a folder is read again after its UIDs have changed, in seconds. It counts from the oldest parked message.
 const REREAD_S: i64 = 30 * 86_400;
 /// The name of the sealed state that names the message being parsed, and counts the attempts.
 const PARSING_STATE: &str = "parsing";
 /// A message during whose parsing the process has ended this often is not parsed again.
 const PARSE_ATTEMPTS_MAX: u32 = 2;
-/// A message that the server has refused this often is skipped, with a contact that says so.
-const FETCH_ATTEMPTS_MAX: u32 = 6;
+/// A message that could not be fetched this often in a row is parked, so that it holds up no other.
+const FETCH_ATTEMPTS_MAX: u32 = 3;
+/// After a parked message has broken or stalled the connection, the next one is left to new mail for this long.
+const BREAK_BACKOFF: Backoff = Backoff::doubling(Duration::from_secs(60), Duration::from_secs(3_600));
+/// A round of attempts at the parked messages ends after this many refusals.
+const REFUSAL_COUNT_MAX: usize = 20;
+/// New mail brings the next attempt at the parked messages forward by this much.
+const RETRY_EARLY_MAX: Duration = Duration::from_secs(30);
 
 /// How far a mailbox has been read.
 #[derive(Debug, Clone, Copy)]
@@ -52,6 +61,14 @@ impl Position {
         format!("{}:{}", self.message_name(), self.clock.read_until.0)
     }
 
+    fn parked(self) -> Parked {
+        Parked::Mail {
+            uid_validity: self.uid_validity,
+            uid: self.uid,
+            read_until_ms: self.clock.read_until.0,
+        }
+    }
+
     /// Names the message at this position, the same after every restart.
     fn message_name(self) -> String {
         format!("{}:{}:{}", self.uid_validity, self.uid, self.began_at_s)
@@ -64,8 +81,14 @@ pub(super) struct MailboxReader<'a> {
     credentials: &'a MailCredentials<'a>,
     flood_guard: FloodGuard,
     failure_count: u32,
-    /// The UID that the server last refused, and how often.
+    /// The UID that last could not be fetched, and how often.
     refused: (u32, u32),
+    /// When the parked messages are tried next; `None` while there are none.
+    retry_at: Option<Instant>,
+    /// The parked message that ended the last round of attempts. The next round begins behind it.
+    stopped_at_uid: u32,
+    /// How many rounds in a row have ended with the connection.
+    break_count: u32,
 }
 
 impl<'a> MailboxReader<'a> {
@@ -77,6 +100,9 @@ impl<'a> MailboxReader<'a> {
             flood_guard: FloodGuard::default(),
             failure_count: 0,
             refused: (0, 0),
+            retry_at: Some(Instant::now()),
+            stopped_at_uid: 0,
+            break_count: 0,
         }
     }
 
@@ -95,9 +121,15 @@ impl<'a> MailboxReader<'a> {
         let mut position = Box::pin(self.resume(&mut session)).await?;
         loop {
             let asked_at = self.task.now();
-            for uid in session.uids_after(position.uid).await? {
+            let uids = session.uids_after(position.uid).await?;
+            // The server may have recovered, and the new mail may answer a parked one.
+            let early = if uids.is_empty() { Duration::ZERO } else { RETRY_EARLY_MAX };
+            if self.retry_at.is_some_and(|at| at <= Instant::now() + early) {
+                Box::pin(self.retry_parked(&mut session, position)).await?;
+            }
+            for uid in uids {
                 position.uid = uid;
-                if let Some(fetched) = self.fetch(&mut session, uid).await? {
+                if let Some(fetched) = Box::pin(self.fetch(&mut session, position, true)).await? {
                     let waits_from = position.clock.next_mail(received_at(&fetched), self.task.now());
                     Box::pin(self.take(position, fetched, waits_from, Some(position))).await?;
                     self.succeeded();
@@ -105,7 +137,8 @@ impl<'a> MailboxReader<'a> {
             }
             position.clock.caught_up(asked_at);
             self.succeeded();
-            session.wait(IDLE_TIME_MAX).await?;
+            let until_retry = self.retry_at.map(|at| at.saturating_duration_since(Instant::now()));
+            session.wait(until_retry.unwrap_or(IDLE_TIME_MAX)).await?;
         }
     }
 
@@ -127,16 +160,22 @@ impl<'a> MailboxReader<'a> {
             // The old position stays until all is read again, so a restart begins this anew. Known messages are duplicates.
             Some(stored) => {
                 end.began_at_s = stored.began_at_s;
-                let since_s = stored.began_at_s.max(now_s - REREAD_S);
+                let parked = parked::entries(self.task).await?;
+                let parked_since_s = parked.iter().map(|it| it.since_ms / 1_000).min().unwrap_or(now_s);
+                let since_s = stored.began_at_s.max(parked_since_s - REREAD_S);
                 for uid in session.uids_since(since_s).await? {
-                    let fetched = if uid <= end.uid { self.fetch(session, uid).await? } else { None };
+                    let place = Position { uid, clock: stored.clock, ..end };
+                    if uid > end.uid || parked.iter().any(|it| it.item == place.parked()) {
+                        continue;
+                    }
+                    let fetched = Box::pin(self.fetch(session, place, false)).await?;
                     if let Some(fetched) =
                         fetched.filter(|it| it.received_at_s.is_none_or(|at| at >= since_s))
                     {
                         // The new UIDs need not be in the order of arrival, so no mail advances the clock.
                         let mut clock = stored.clock;
                         let waits_from = clock.next_mail(received_at(&fetched), self.task.now());
-                        Box::pin(self.take(Position { uid, ..end }, fetched, waits_from, None)).await?;
+                        Box::pin(self.take(place, fetched, waits_from, None)).await?;
                     }
                 }
             }
@@ -146,25 +185,75 @@ impl<'a> MailboxReader<'a> {
         Ok(end)
     }
 
+    /// The message at `place`; `None` if it is deleted, or parked now. With `advancing`, the position moves behind a parked one.
     async fn fetch(
         &mut self,
         session: &mut ImapSession,
-        uid: u32,
+        place: Position,
+        advancing: bool,
     ) -> Result<Option<FetchedMail>, ProviderError> {
+        let (InboxTask { port, inbox, .. }, uid) = (self.task, place.uid);
         let error = match session.fetch(uid).await {
-            Err(error) if error.code == ImapSession::REFUSED => error,
-            result => return result,
+            Err(error) => error,
+            fetched => return fetched,
         };
         self.refused = (uid, if self.refused.0 == uid { self.refused.1 + 1 } else { 1 });
         if self.refused.1 < FETCH_ATTEMPTS_MAX {
             return Err(error);
         }
-        let raw = format!(
-            "Subject: An e-mail could not be fetched\r\n\r\nThe mail server refuses to hand out the message with UID {uid} \
-             (UIDVALIDITY {}). It is still in the mailbox.\r\n",
-            session.uid_validity
-        );
-        Ok(Some(FetchedMail { raw: raw.into_bytes(), received_at_s: None }))
+        parked::park(
+            self.task,
+            place.parked(),
+            format!("the mail with UID {uid} cannot be fetched: {error}"),
+        )
+        .await?;
+        if advancing {
+            port.set_position(inbox, place.text()).await.map_err(not_stored)?;
+        }
+        self.failure_count = 0;
+        self.retry_at.get_or_insert_with(Instant::now);
+        if error.code == ImapSession::REFUSED { Ok(None) } else { Err(error) }
+    }
+
+    async fn retry_parked(
+        &mut self,
+        session: &mut ImapSession,
+        position: Position,
+    ) -> Result<(), ProviderError> {
+        let mut entries = parked::entries(self.task).await?;
+        self.retry_at = (!entries.is_empty()).then(|| Instant::now() + parked::pause(self.task, &entries));
+        let (stopped_at_uid, mut refusal_count) = (std::mem::take(&mut self.stopped_at_uid), 0);
+        entries.sort_by_key(|it| matches!(it.item, Parked::Mail { uid, .. } if uid <= stopped_at_uid));
+        for entry in &entries {
+            let Parked::Mail { uid_validity, uid, read_until_ms } = entry.item else { continue };
+            // Otherwise the folder has been read again under its new UIDs.
+            if uid_validity == position.uid_validity {
+                match session.fetch(uid).await {
+                    Ok(Some(fetched)) => {
+                        let mut clock = FolderClock { read_until: Timestamp(read_until_ms) };
+                        let waits_from = clock.next_mail(received_at(&fetched), self.task.now());
+                        Box::pin(self.take(Position { uid, ..position }, fetched, waits_from, None)).await?;
+                    }
+                    Ok(None) => {}
+                    Err(error) if error.code == ImapSession::REFUSED => {
+                        refusal_count += 1;
+                        if refusal_count < REFUSAL_COUNT_MAX {
+                            continue;
+                        }
+                        self.stopped_at_uid = uid;
+                        break;
+                    }
+                    Err(error) => {
+                        self.retry_at = Some(Instant::now() + BREAK_BACKOFF.pause(self.break_count));
+                        (self.stopped_at_uid, self.break_count) = (uid, self.break_count + 1);
+                        return Err(error);
+                    }
+                }
+            }
+            parked::remove(self.task, entry).await?;
+        }
+        self.break_count = 0;
+        Ok(())
     }
 
     /// Stores the message at `place`, and with it the new position if there is one.
@@ -177,12 +266,13 @@ impl<'a> MailboxReader<'a> {
     ) -> Result<(), ProviderError> {
         let InboxTask { port, inbox, .. } = self.task;
         let raw = Bytes::from(fetched.raw);
-        let mail = self.parse(place, raw.clone()).await?;
+        let mut mail = self.parse(place, raw.clone()).await?;
         let kind = if mail.unreadable.is_some() { "unreadable" } else { mail.kind.as_str() };
         let answered =
             mail.kind.is_report() && Box::pin(self.apply_report(&mail)).await.map_err(not_stored)?;
         // A report outside the thread of its reply quotes a person, whose erasure must find it.
         let aliases = if answered { Vec::new() } else { mail.reported_recipients.clone() };
+        mail.kind_guessed &= !answered;
         let mut message = incoming(mail, raw, self.mailbox);
         message.content.aliases = aliases;
         message.sent_at = Some(waits_from);
@@ -197,7 +287,7 @@ impl<'a> MailboxReader<'a> {
     /// Sets the status of the reply that a report is about, and returns whether there is such a reply.
     async fn apply_report(&self, mail: &Mail) -> Result<bool, PortError> {
         let InboxTask { port, inbox, .. } = self.task;
-        let Some(id) = mail.references.iter().find_map(|it| own_message_id(it)) else { return Ok(false) };
+        let Some(id) = mail.reported_ids.iter().find_map(|it| own_message_id(it)) else { return Ok(false) };
         let message_id = split_sending_id(id).map_or(id, |it| it.0);
         let digest = port.content().digests(&inbox.company_id, &inbox.inbox_id).await?.reference(message_id);
         let Some((thread_id, number)) = port.read(|index| index.referenced(&digest))? else {

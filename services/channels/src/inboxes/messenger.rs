@@ -7,24 +7,23 @@ use trunkline_connectors::{
     DeliveryState, FailureKind, Notice, ProviderError, ProviderMessage, ProviderStatus, files, sms,
 };
 use trunkline_model::facts::{DeliveryStatus, InboxKind};
-use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime_host::cell_host::RequestError;
 
 use super::health::Job;
-use super::task::{InboxTask, attributes, not_stored};
-use crate::intake::IncomingMessage;
+use super::parked::{self, Parked};
+use super::task::{InboxTask, attribute, attributes, not_stored};
+use crate::intake::{IncomingMessage, Origin};
 use crate::outbox::OutgoingMessage;
 use crate::port::PortError;
 
-/// For this long after a message was sent, a file that cannot be fetched is worth the provider's next attempt.
-const FILE_PATIENCE: Millis = Millis::from_secs(180);
 /// Ends the callback id of each request of a reply but the last.
 const EARLIER_STEP: &str = ".part";
 
 /// The code of a STOP that is stored and in effect, but must not be acknowledged yet.
 pub(super) const NOT_JOURNALED: &str = "not_journaled";
 
-/// Fetches the files of a message and stores it. A file that cannot be had is a notice in the text, and stops nothing.
+/// Fetches the files of a message and stores it. A file that cannot be had is a notice in the text, and is parked if it may come later.
 pub(super) async fn store<F>(
     task: &InboxTask,
     message: ProviderMessage,
@@ -42,26 +41,35 @@ where
         mut text,
         files: remote_files,
         edited,
+        automatic,
+        overtaken,
         mut notice,
     } = message;
     let sent_at = sent_at_s.map(|it| Timestamp(it.saturating_mul(1_000)));
-    let recent = sent_at.is_some_and(|at| at > Timestamp(task.now().0 - FILE_PATIENCE.0));
+    let (port, inbox) = (&task.port, &task.inbox);
+    let digests = port.content().digests(&inbox.company_id, &inbox.inbox_id).await.map_err(not_stored)?;
+    let dedup_digest = digests.incoming(&id);
+    let duplicate = port.read(|index| index.added_before(&dedup_digest)).map_err(not_stored)?.is_some();
     let mut uploads = Vec::new();
-    for file in remote_files {
-        match download(file.id).await {
-            Ok(content) => {
-                uploads.push(FileUpload { file_name: files::name_or_default(&file.name, &content), content })
-            }
+    for file in remote_files.into_iter().filter(|_| !duplicate) {
+        match download(file.id.clone()).await {
+            Ok(content) => uploads.push(upload(&file.name, content)),
             Err(error) if error.code == "file_too_large" => notice = Some(Notice::FileTooLarge),
-            Err(error)
-                if recent && matches!(error.kind, FailureKind::Transient | FailureKind::Unconfirmed) =>
-            {
-                return Err(error);
+            Err(error) if error.kind == FailureKind::Rejected => notice = Some(Notice::FileUnavailable),
+            Err(error) => {
+                notice = Some(Notice::FileUnavailable);
+                let item = Parked::File {
+                    dedup_digest: dedup_digest.clone(),
+                    file_id: file.id,
+                    file_name: file.name,
+                };
+                parked::park(task, item, format!("a file cannot be fetched: {error}")).await?;
             }
-            Err(_) => notice = Some(Notice::FileUnavailable),
         }
     }
-    let opt_out = sms::opt_out(&text).filter(|_| task.inbox.kind() == InboxKind::Sms);
+    // A START that was parked must not undo a later STOP.
+    let opt_out =
+        sms::opt_out(&text).filter(|stop| task.inbox.kind() == InboxKind::Sms && (*stop || !overtaken));
     if let Some(notice) = notice {
         text = format!("{text}\n{}", notice.text()).trim_start().to_owned();
     }
@@ -72,6 +80,7 @@ where
     let message = IncomingMessage {
         dedup_id: id,
         address,
+        origin: if automatic { Origin::Filed } else { Origin::Person },
         sent_at,
         content: MessageContent { text, sender_name: name, aliases, attributes, ..MessageContent::default() },
         files: uploads,
@@ -84,6 +93,47 @@ where
         }
         _ => not_stored(error),
     })
+}
+
+fn upload(name: &str, content: Bytes) -> FileUpload {
+    FileUpload { file_name: files::name_or_default(name, &content), content }
+}
+
+/// Fetches a parked file, and adds it to its thread as a message that is not billed. Returns whether the entry is settled.
+pub(super) async fn store_parked_file<F>(
+    task: &InboxTask,
+    item: Parked,
+    download: impl FnOnce(String) -> F,
+) -> Result<bool, ProviderError>
+where
+    F: Future<Output = Result<Bytes, ProviderError>>,
+{
+    let Parked::File { dedup_digest, file_id, file_name } = item else { return Ok(false) };
+    let found = task.port.read(|index| {
+        let added = index.added_before(&dedup_digest)?;
+        index.thread(&added.thread_id).zip(index.message(&added.thread_id, added.number))
+    });
+    // A file is parked before its message is stored.
+    let Some((thread, message)) = found.map_err(not_stored)? else { return Ok(false) };
+    let content = task.port.content_of(&thread, message.number).await.map_err(not_stored)?;
+    // The message is erased, or a later delivery has brought it whole.
+    let Some(content) = content.filter(|it| !attribute(it, "notice").is_empty()) else { return Ok(true) };
+    let dedup_id = format!("{dedup_digest}/{file_id}");
+    let file = match download(file_id).await {
+        Ok(content) => upload(&file_name, content),
+        Err(error) if error.kind == FailureKind::Misconfigured => return Err(error),
+        Err(error) => return Ok(error.kind == FailureKind::Rejected),
+    };
+    let late = IncomingMessage {
+        dedup_id,
+        address: content.sender_address,
+        origin: Origin::Bulk,
+        sent_at: Some(message.sent_at),
+        content: MessageContent { sender_name: content.sender_name, ..MessageContent::default() },
+        files: vec![file],
+        ..IncomingMessage::default()
+    };
+    Box::pin(task.port.receive(&task.inbox, late)).await.map(|_| true).map_err(not_stored)
 }
 
 /// The id that a provider repeats in the statuses of one request of a reply.

@@ -12,7 +12,9 @@ mod mail_message;
 mod mailbox;
 mod messenger;
 mod outbox;
+mod parked;
 mod sms;
+mod sms_centre;
 mod task;
 mod telegram;
 mod whatsapp;
@@ -34,6 +36,7 @@ use trunkline_runtime_host::platform::Platform;
 use trunkline_webhooks::Sender;
 
 use self::health::InboxHealth;
+use self::sms_centre::SmsCentres;
 use self::task::InboxTask;
 use crate::config::ChannelsConfig;
 use crate::port::Port;
@@ -66,6 +69,7 @@ impl Inboxes {
     /// Runs the inboxes of a cell. Dropping the future ends their tasks.
     pub(crate) async fn run(self, port: Port) {
         let mut running: BTreeMap<InboxId, (_, AbortOnDropHandle<()>)> = BTreeMap::new();
+        let sms_centres = SmsCentres::default();
         loop {
             // A secret that was typed in changes its inbox: the task signs in with it at once, also during a back-off.
             let with_secrets = |it: Inbox| (it.inbox_id.clone(), (port.sealed_secrets(&it.inbox_id), it));
@@ -85,7 +89,7 @@ impl Inboxes {
             }
             defined.retain(|id, _| !running.contains_key(id));
             for (inbox_id, (secrets, inbox)) in defined {
-                let task = tokio::spawn(serve(self.task(&port, inbox.clone())));
+                let task = tokio::spawn(serve(self.task(&port, inbox.clone()), sms_centres.clone()));
                 running.insert(inbox_id, ((secrets, inbox), AbortOnDropHandle::new(task)));
             }
             self.health.publish();
@@ -104,21 +108,27 @@ impl Inboxes {
         request: &ReceiveProviderWebhookRequest,
     ) -> Result<ReceiveProviderWebhookResponse, Status> {
         let task = self.task(port, inbox);
-        let (content_type, body) = match &task.inbox.transport {
-            InboxTransport::Telegram(bot) => {
-                ("text/plain", Box::pin(telegram::receive_webhook(&task, bot, request)).await?)
-            }
-            InboxTransport::WhatsApp(_) => {
-                ("text/plain", Box::pin(whatsapp::receive_webhook(&task, request)).await?)
-            }
-            InboxTransport::Sms(number) => {
-                ("text/xml", Box::pin(sms::receive_webhook(&task, number, request)).await?)
-            }
-            InboxTransport::WebChat(_) | InboxTransport::Email(_) | InboxTransport::Api(_) => {
-                return Err(Status::not_found("this inbox has no webhook"));
-            }
+        let answer = |content_type: &str, body: &str| ReceiveProviderWebhookResponse {
+            content_type: content_type.to_owned(),
+            body: body.to_owned(),
+            ..Default::default()
         };
-        Ok(ReceiveProviderWebhookResponse { content_type: content_type.to_owned(), body })
+        match &task.inbox.transport {
+            InboxTransport::Telegram(bot) => Box::pin(telegram::receive_webhook(&task, bot, request))
+                .await
+                .map(|()| answer("text/plain", "")),
+            InboxTransport::WhatsApp(_) if request.verifying => {
+                whatsapp::verify_webhook(&task, &request.query).await.map(|it| answer("text/plain", &it))
+            }
+            InboxTransport::WhatsApp(_) => Box::pin(whatsapp::receive_webhook(&task, request)).await,
+            // An empty instruction: the provider sends no reply of its own.
+            InboxTransport::Sms(number) => Box::pin(sms::receive_webhook(&task, number, request))
+                .await
+                .map(|()| answer("text/xml", "<Response/>")),
+            InboxTransport::WebChat(_) | InboxTransport::Email(_) | InboxTransport::Api(_) => {
+                Err(Status::not_found("this inbox has no webhook"))
+            }
+        }
     }
 
     pub(crate) fn failing(&self) -> Vec<FailingInbox> {
@@ -136,14 +146,17 @@ impl Inboxes {
     }
 }
 
-async fn serve(task: InboxTask) {
+async fn serve(task: InboxTask, sms_centres: SmsCentres) {
     let _watched = task.health.watch(&task.inbox.inbox_id);
     let transport = async {
         match &task.inbox.transport {
             InboxTransport::Email(it) => Box::pin(mail::run(&task, it)).await,
             InboxTransport::Telegram(it) => Box::pin(telegram::run(&task, it)).await,
             InboxTransport::WhatsApp(it) => Box::pin(whatsapp::run(&task, it)).await,
-            InboxTransport::Sms(it) => Box::pin(sms::run(&task, it)).await,
+            InboxTransport::Sms(it) => match it.smpp_account() {
+                Some(account) => Box::pin(sms_centres.get(account).run(&task, it)).await,
+                None => Box::pin(sms::run(&task, it)).await,
+            },
             InboxTransport::Api(it) if !it.url.is_empty() => {
                 Box::pin(api::post_replies(&task, &it.url)).await
             }

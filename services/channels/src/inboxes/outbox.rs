@@ -123,6 +123,9 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
                 } else if error.code == "unavailable" {
                     paused_until = paused_until.max(now + TICK);
                 }
+                if !error.of_recipient {
+                    paused_until = paused_until.max(now + asked_pause(&error));
+                }
                 let due_at = now + BACKOFF.pause(progress.failure_count).max(asked_pause(&error));
                 progress.failure_count += 1;
                 waiting.insert(key, (due_at, progress));

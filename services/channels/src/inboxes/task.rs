@@ -24,6 +24,26 @@ pub(super) struct InboxTask {
 }
 
 impl InboxTask {
+    /// The task of another inbox of the cell, whose messages come over the same webhook or bind.
+    pub fn of(&self, inbox: Inbox) -> Self {
+        let Self { port, dialer, webhooks, health, .. } = self;
+        Self {
+            port: port.clone(),
+            inbox,
+            dialer: dialer.clone(),
+            webhooks: webhooks.clone(),
+            health: health.clone(),
+        }
+    }
+
+    /// Whether its company is in another cell than the one that runs this task.
+    pub fn is_in_other_cell(&self) -> bool {
+        !self
+            .port
+            .context()
+            .with_directory(|it, now| it.is_in_cell(&self.inbox.company_id, self.port.cell(), now))
+    }
+
     pub fn now(&self) -> Timestamp {
         self.port.platform().clock.now()
     }
@@ -44,6 +64,10 @@ impl InboxTask {
 
     pub fn failed(&self, job: Job, error: &ProviderError) {
         self.health.failed(&self.inbox.inbox_id, job, error);
+    }
+
+    pub fn has_parked(&self) -> bool {
+        self.health.is_interrupted(&self.inbox.inbox_id, Job::Intake)
     }
 
     pub fn account_fault_at(&self, job: Job) -> Option<Timestamp> {

@@ -6,12 +6,13 @@ use std::time::Duration;
 use tonic::Status;
 use trunkline_channels_api::v1::ReceiveProviderWebhookRequest;
 use trunkline_connectors::telegram::TelegramBot;
-use trunkline_connectors::{ProviderError, ProviderMessage};
+use trunkline_connectors::{ProviderError, ProviderEvent};
 use trunkline_model::facts::TelegramInbox;
 
 use super::health::Job;
 use super::messenger::{self, Step, bad_signature, post_again, steps};
 use super::outbox::{self, Accepted, Transport};
+use super::parked::{self, ParkedEntry};
 use super::task::InboxTask;
 use crate::outbox::OutgoingMessage;
 
@@ -35,6 +36,7 @@ pub(super) async fn run(task: &InboxTask, settings: &TelegramInbox) {
     };
     tokio::select! {
         () = receiving => {}
+        () = parked::keep_trying(task, |entry| telegram.retry(entry)) => {}
         () = outbox::run(task, &telegram) => {}
     }
 }
@@ -43,16 +45,13 @@ pub(super) async fn receive_webhook(
     task: &InboxTask,
     settings: &TelegramInbox,
     request: &ReceiveProviderWebhookRequest,
-) -> Result<String, Status> {
+) -> Result<(), Status> {
     let telegram = Telegram { task, settings };
     let bot = telegram.bot().await.map_err(post_again)?;
     if !bot.is_authentic(&request.signature) {
         return Err(bad_signature());
     }
-    if let Some(message) = bot.read_webhook(&request.body) {
-        telegram.store(&bot, message).await.map_err(post_again)?;
-    }
-    Ok(String::new())
+    telegram.take(&bot, &request.body).await.map_err(post_again)
 }
 
 impl Telegram<'_> {
@@ -68,9 +67,7 @@ impl Telegram<'_> {
             if webhook_url.is_empty() {
                 // The next poll acknowledges only what has been stored.
                 for update in bot.poll(offset.take()).await? {
-                    if let Some(message) = update.message {
-                        self.store(&bot, message).await?;
-                    }
+                    self.take(&bot, &update.body).await?;
                     offset = Some(update.next_offset);
                 }
             }
@@ -84,9 +81,27 @@ impl Telegram<'_> {
         }
     }
 
-    async fn store(&self, bot: &TelegramBot, message: ProviderMessage) -> Result<(), ProviderError> {
-        Box::pin(messenger::store(self.task, message, |file_id| async move { bot.download(&file_id).await }))
-            .await
+    async fn take(&self, bot: &TelegramBot, update: &[u8]) -> Result<(), ProviderError> {
+        let download = |file_id: String| async move { bot.download(&file_id).await };
+        match bot.read_update(update) {
+            Some(ProviderEvent::Message(message)) => {
+                Box::pin(messenger::store(self.task, message, download)).await
+            }
+            Some(ProviderEvent::Unreadable) => Box::pin(parked::park_unreadable(self.task, update)).await,
+            Some(ProviderEvent::Status(_)) | None => Ok(()),
+        }
+    }
+
+    async fn retry(&self, entry: ParkedEntry) -> Result<bool, ProviderError> {
+        let bot = &self.bot().await?;
+        match entry.item.bytes() {
+            Some(update) if bot.read_update(&update) == Some(ProviderEvent::Unreadable) => Ok(false),
+            Some(update) => self.take(bot, &update).await.map(|()| true),
+            None => {
+                let download = |file_id: String| async move { bot.download(&file_id).await };
+                messenger::store_parked_file(self.task, entry.item, download).await
+            }
+        }
     }
 }
 

@@ -234,11 +234,11 @@ companies:
       - id: inb_whatsapp
         name: WhatsApp
         queue: que_chat
-        whatsapp: { phone_number_id: "0123", api_url: "https://graph.example/v1", templates: [{ name: again, language: el, text: "Hi {{1}}" }] }
+        whatsapp: { phone_number_id: "0123", api_url: "https://graph.example/v1", templates: [{ name: again, language: el, header: "Order {{1}}", text: "Hi {{1}}", buttons: [Stop, "https://delphi.example/{{1}}"] }] }
       - id: inb_sms
         name: SMS
         queue: que_chat
-        sms: { url: "smpps://smsc.example", account: delphi, sender: "+302105550100", system_type: CC, decimal_receipt_ids: true, webhook_url: "https://cc.example/b" }
+        sms: { url: "smpps://smsc.example", account: delphi, sender: "+302105550100", numbers: ["+302105550101"], default_alphabet: latin1, system_type: CC, decimal_receipt_ids: true, webhook_url: "https://cc.example/b" }
       - { id: inb_app, name: App, queue: que_mail, api: { url: "https://app.delphi.example/in", text_length_max: 500, files: true, window: 2d } }
     canned_replies:
       - { id: rpl_hello, title: Greeting, shortcut: hi, language: el, queues: [que_chat], text: "Hello {first_name}" }

@@ -125,3 +125,41 @@ fn a_secret_stays_with_the_company_of_its_inbox_or_webhook() {
         }
     }
 }
+
+#[test]
+fn the_inboxes_of_an_smpp_account_are_in_one_cell_and_companies_share_no_number() {
+    let document = |cell: u32, url: &str, sender: &str| {
+        let company = |name: &str, cell: u32, url: &str, sender: &str| {
+            format!(
+                "  - {{ id: cmp_{name}, name: {name}, cell: {cell}, service_level_threshold: 20s, \
+                 queues: [{{ id: que_{name}, name: Chat, channel: chat, offer_timeout: 30s }}], inboxes: [{{ id: inb_{name}, name: SMS, queue: que_{name}, \
+                 sms: {{ url: \"{url}\", account: bpo, sender: \"{sender}\" }} }}] }}\n"
+            )
+        };
+        let companies =
+            company("a", 0, "smpp://smsc.example", "+4930111111") + &company("b", cell, url, sender);
+        read(&format!("operator: {{ id: opr_x, name: X, time_zone: UTC }}\ncompanies:\n{companies}")).wanted
+    };
+    let refusal = |directory: &Directory, wanted| {
+        plan(directory, &wanted, NOW, u32::MAX).err().map(|it| it[0].reason.clone()).unwrap_or_default()
+    };
+    let apart = "inb_a has this SMPP account in another cell: an account's inboxes must be in one cell";
+    let shared = "inb_a of another company receives at `4930111111` on the same SMPP account";
+    let mut directory = Directory::default();
+    for (cell, url, sender, expected) in [
+        (0, "smpp://smsc.example", "+4930222222", ""),
+        (1, "smpp://other.example", "+4930111111", ""),
+        (1, "smpp://SMSC.example:2775", "+4930222222", apart),
+        (0, "smpp://smsc.example", "4930111111", shared),
+    ] {
+        assert_eq!(refusal(&directory, document(cell, url, sender)), expected);
+    }
+
+    // An earlier release has accepted two cells.
+    let wanted = document(1, "smpp://smsc.example", "+4930222222");
+    directory.evolve(&samples::revision(1, 0));
+    wanted.companies.iter().for_each(|it| directory.evolve(&CompanyDefined(it.wanted.clone())));
+    wanted.inboxes.iter().for_each(|it| directory.evolve(&InboxDefined(it.wanted.clone())));
+    assert_eq!(refusal(&directory, wanted), "");
+    assert_eq!(refusal(&directory, document(1, "smpp://smsc.example", "4930111111")), shared);
+}

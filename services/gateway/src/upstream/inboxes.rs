@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures::future::join_all;
 use http::HeaderValue;
 use tonic::transport::Channel;
 use tonic::{Code, Request, Status};
@@ -18,8 +19,26 @@ use super::{Upstreams, show};
 use crate::surface::Service;
 
 impl Upstreams {
-    /// Hands a provider's webhook request to the owner of its inbox.
+    /// Hands a provider's webhook request to the owner of its inbox, and to those of the other cells that it concerns.
     pub(crate) async fn provider_webhook(
+        &self,
+        request: ReceiveProviderWebhookRequest,
+    ) -> Result<ReceiveProviderWebhookResponse, Status> {
+        let answer = self.webhook_of_one_cell(request.clone()).await?;
+        let forward = |inbox_id: &String| {
+            self.webhook_of_one_cell(ReceiveProviderWebhookRequest {
+                inbox_id: inbox_id.clone(),
+                ..request.clone()
+            })
+        };
+        let forwarded = join_all(answer.other_inbox_ids.iter().map(forward)).await;
+        if answer.incomplete || !forwarded.iter().all(|it| it.as_ref().is_ok_and(|it| !it.incomplete)) {
+            return Err(Status::unavailable("a cell has not stored all its events"));
+        }
+        Ok(answer)
+    }
+
+    async fn webhook_of_one_cell(
         &self,
         request: ReceiveProviderWebhookRequest,
     ) -> Result<ReceiveProviderWebhookResponse, Status> {

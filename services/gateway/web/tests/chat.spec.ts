@@ -269,7 +269,9 @@ test('an agent resends a failed reply, transfers a chat, and has only templates 
   // Only WhatsApp inboxes have templates, and the test has no provider.
   await desk.route('**/thread?*', async (route) => {
     const json = await (await route.fetch()).json();
-    json.thread.capabilities.templates = [{ template: 'parcel', language: 'en', text: 'It arrives on {{1}}.' }];
+    json.thread.capabilities.templates = [
+      { template: 'parcel', language: 'en', text: 'It arrives on {{1}}.', parameterNames: [''] },
+    ];
     await route.fulfill({ json });
   });
   await desk.route('**/*:reply', (route) => route.fulfill({ json: { number: '2' } }));

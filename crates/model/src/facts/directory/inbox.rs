@@ -59,6 +59,12 @@ impl Inbox {
         self.transport.kind()
     }
 
+    /// Its settings and its account, if it is bound to an SMS centre.
+    pub fn smpp(&self) -> Option<(&SmsInbox, SmppAccountKey)> {
+        let InboxTransport::Sms(sms) = &self.transport else { return None };
+        Some((sms, sms.smpp_account()?))
+    }
+
     pub fn capabilities(&self) -> InboxCapabilities {
         let (text_length_max, file_megabytes_max, window_ms) = match &self.transport {
             InboxTransport::WebChat(_) => (4_000, 10, Millis::ZERO),
@@ -232,8 +238,12 @@ pub struct WhatsAppTemplate {
     pub name: String,
     /// Its language at Meta, as `en_US`.
     pub language: String,
-    /// Its body, with `{{1}}`, `{{2}}` for parameters.
+    /// Its body, with `{{1}}` or `{{first_name}}` for parameters.
     pub text: String,
+    /// Its text header, which may have a parameter; may be empty.
+    pub header: String,
+    /// Its buttons in their order: the URL of one that has a parameter, and otherwise any text.
+    pub buttons: Vec<String>,
 }
 
 /// An SMS number at an SMS centre (SMPP) or at an HTTP provider with Twilio's interface.
@@ -251,6 +261,57 @@ pub struct SmsInbox {
     pub decimal_receipt_ids: bool,
     /// The public URL of the inbox's webhook, which an HTTP provider signs.
     pub webhook_url: String,
+    /// The numbers besides `sender` at which it receives over SMPP.
+    pub numbers: Vec<String>,
+    pub default_alphabet: SmsAlphabet,
+}
+
+impl SmsInbox {
+    /// `None` for an HTTP provider.
+    pub fn smpp_account(&self) -> Option<SmppAccountKey> {
+        let (scheme, rest) = self.url.split_once("://").filter(|(scheme, _)| scheme.starts_with("smpp"))?;
+        let authority = rest.split(['/', '?']).next().unwrap_or_default().to_ascii_lowercase();
+        let server = match (authority.rsplit_once(':').filter(|_| !authority.ends_with(']')), scheme) {
+            (Some(_), _) => authority,
+            (None, "smpps") => format!("{authority}:3550"),
+            (None, _) => format!("{authority}:2775"),
+        };
+        Some(SmppAccountKey { server, system_id: self.account.clone() })
+    }
+
+    /// The addresses to which its customers write.
+    pub fn destinations(&self) -> impl Iterator<Item = &str> {
+        std::iter::once(&self.sender).chain(&self.numbers).map(String::as_str)
+    }
+}
+
+/// Names an account at an SMS centre. The centre delivers the SMS of all its numbers over any of its binds.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SmppAccountKey {
+    /// Host and port.
+    pub server: String,
+    pub system_id: String,
+}
+
+/// What an SMS centre means by SMPP's `data_coding` 0.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum SmsAlphabet {
+    #[default]
+    Gsm,
+    Ascii,
+    Latin1,
+}
+
+impl SmsAlphabet {
+    pub const ALL: [Self; 3] = [Self::Gsm, Self::Ascii, Self::Latin1];
+
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Gsm => "gsm",
+            Self::Ascii => "ascii",
+            Self::Latin1 => "latin1",
+        }
+    }
 }
 
 /// An inbox whose messages an outside program carries through the channel API.

@@ -1,9 +1,10 @@
 //! Addresses, the limits of a reply, and due times.
 
-use trunkline_model::facts::{Calendar, CannedReply, InboxKind, OpeningSpan, WhatsAppTemplate};
+use trunkline_model::facts::{Calendar, CannedReply, InboxKind, OpeningSpan, SmsInbox, WhatsAppTemplate};
 
 use super::*;
-use crate::{address, due_at, reply};
+use crate::template::TemplateLayout;
+use crate::{address, due_at, reply, sms_routing, template};
 
 #[test]
 fn only_an_email_address_or_a_number_is_the_same_customer_in_every_channel() {
@@ -65,20 +66,75 @@ fn a_canned_reply_cannot_be_sent_with_a_variable_left() {
 #[test]
 fn a_template_takes_exactly_its_parameters() {
     let text = "{{1}}, order {{2}} has left.".to_owned();
-    let templates = vec![WhatsAppTemplate { name: "left".to_owned(), language: "en".to_owned(), text }];
+    let templates = vec![WhatsAppTemplate {
+        name: "left".to_owned(),
+        language: "en".to_owned(),
+        text,
+        ..WhatsAppTemplate::default()
+    }];
     let transport = InboxTransport::WhatsApp(WhatsAppInbox { templates, ..WhatsAppInbox::default() });
     let inbox = Inbox { transport, ..World::new().inbox("inb_whatsapp") };
     let filled = |name, values: &[&str]| {
-        reply::template_text(
-            &inbox,
-            name,
-            "en",
-            &values.iter().map(|it| (*it).to_owned()).collect::<Vec<_>>(),
-        )
+        template::filled(&inbox, name, "en", &values.iter().map(|it| (*it).to_owned()).collect::<Vec<_>>())
     };
     assert_eq!(filled("left", &["{{2}}", "7"]), Ok("{{2}}, order 7 has left.".to_owned()));
     assert_eq!(filled("left", &["Tom"]), Err(Rejection::UnknownTemplate));
     assert_eq!(filled("other", &[]), Err(Rejection::UnknownTemplate));
+}
+
+#[test]
+fn the_parameters_of_header_body_and_buttons_are_one_list() {
+    let layout = TemplateLayout::of(&WhatsAppTemplate {
+        header: "Order {{order}}".to_owned(),
+        text: "{{first_name}}, it comes on {{day}}. Bye, {{first_name}} {{ }}".to_owned(),
+        buttons: vec!["Stop".to_owned(), "https://shop.example/{{1}}".to_owned()],
+        ..WhatsAppTemplate::default()
+    });
+    assert_eq!(
+        layout.text,
+        "Order {{1}}\n\n{{2}}, it comes on {{3}}. Bye, {{2}} {{ }}\n\nhttps://shop.example/{{4}}"
+    );
+    let parameters: Vec<_> =
+        layout.parameters.iter().map(|it| format!("{:?} {}", it.component, it.name)).collect();
+    assert_eq!(parameters, ["Header order", "Body first_name", "Body day", "Button(1) "]);
+}
+
+#[test]
+fn an_sms_goes_to_the_inbox_of_its_destination_and_never_to_another_company() {
+    let inbox = |name: &str, company: &str, sender: &str, numbers: &[&str]| {
+        let transport = InboxTransport::Sms(SmsInbox {
+            url: "smpp://smsc.example".to_owned(),
+            sender: sender.to_owned(),
+            numbers: numbers.iter().map(|it| (*it).to_owned()).collect(),
+            ..SmsInbox::default()
+        });
+        Inbox::new(id(&format!("inb_{name}")), id(&format!("cmp_{company}")), id("que_chat"), transport)
+    };
+    let (a, b) = (inbox("a", "a", "+4930111111", &[]), inbox("b", "b", "+4930222222", &[]));
+    let (named, local) = (inbox("named", "c", "Aurora", &["7070"]), inbox("local", "d", "030333333", &[]));
+    let (twin, second) = (inbox("twin", "e", "4930111111", &[]), inbox("second", "a", "+4930444444", &[]));
+    let all = [&a, &b, &named, &local];
+    for (inboxes, former, destination, expected) in [
+        (&all[..], &[][..], "+4930222222", "inb_b"),
+        (&all, &[], "4930222222", "inb_b"),
+        (&all, &[], "004930222222", "inb_b"),
+        (&all, &[], "030222222", "inb_b"),
+        (&all, &[], "+7070", "inb_named"),
+        (&all, &[], "+4930333333", "inb_local"),
+        (&all, &[], "+4930999999", ""),
+        (&all, &[], "", ""),
+        (&[&a, &twin], &[], "4930111111", ""),
+        (&[&a, &second], &[], "4930444444", "inb_second"),
+        (&[&a, &second], &[], "4930999999", "inb_a"),
+        (&[&a], &[&b], "4930999999", ""),
+        (&[&a], &[&b], "030222222", ""),
+        (&[&named], &[], "7071", ""),
+    ] {
+        let history = inboxes.iter().chain(former).copied();
+        let found =
+            sms_routing::inbox_for(inboxes, destination).or_else(|| sms_routing::catch_all(inboxes, history));
+        assert_eq!(found.map_or("", |it| it.inbox_id.as_str()), expected, "{destination}");
+    }
 }
 
 #[test]

@@ -17,7 +17,7 @@ const SHORT_TEXT_LEN_MAX: usize = 1_500;
 /// The longest canned reply, in bytes.
 const REPLY_LEN_MAX: usize = 20_000;
 const URL_LEN_MAX: usize = 2_000;
-/// The most origins, form senders or templates of an inbox.
+/// The most origins, form senders, numbers or templates of an inbox.
 const LIST_LEN_MAX: usize = 100;
 const YEAR: Millis = Millis::from_secs(366 * 86_400);
 const HTTP: &[&str] = &["https", "http"];
@@ -39,6 +39,7 @@ impl Check<'_> {
         for placed in inboxes {
             self.inbox(&placed.path, &placed.wanted);
         }
+        self.smpp_accounts();
         self.canned_replies();
     }
 
@@ -172,6 +173,11 @@ impl Check<'_> {
             self.name(&path, &template.name);
             self.one_line(format!("{path}.language"), &template.language, 2, 12);
             self.short_text(format!("{path}.text"), &template.text);
+            self.one_line(format!("{path}.header"), &template.header, 0, URL_LEN_MAX);
+            self.short_list(format!("{path}.buttons"), template.buttons.len());
+            for (index, button) in template.buttons.iter().enumerate() {
+                self.one_line(format!("{path}.buttons[{index}]"), button, 1, URL_LEN_MAX);
+            }
             if !seen.insert((&template.name, &template.language)) {
                 let reason = format!("template {} is defined twice in {}", template.name, template.language);
                 self.problem(format!("{path}.name"), reason);
@@ -186,7 +192,17 @@ impl Check<'_> {
             self.one_line(format!("{path}.account"), &sms.account, 1, 15);
             self.one_line(format!("{path}.system_type"), &sms.system_type, 0, 12);
             self.one_line(format!("{path}.sender"), &sms.sender, 1, 20);
+            self.short_list(format!("{path}.numbers"), sms.numbers.len());
+            for (index, number) in sms.numbers.iter().enumerate() {
+                self.one_line(format!("{path}.numbers[{index}]"), number, 1, 20);
+            }
             return;
+        }
+        if !sms.numbers.is_empty() {
+            self.problem(
+                format!("{path}.numbers"),
+                "an HTTP provider has a webhook for each number: leave this out",
+            );
         }
         self.one_line(format!("{path}.sender"), &sms.sender, 1, 64);
         if !(1..=64).contains(&sms.account.len())

@@ -63,6 +63,8 @@ pub(super) fn inbox(it: &Inbox) -> Vec<Field> {
             field("url", &it.url),
             field("account", &it.account),
             field("sender", &it.sender),
+            list("numbers", &it.numbers),
+            field("default_alphabet", it.default_alphabet.as_str()),
             text("system_type", &it.system_type),
             field("decimal_receipt_ids", it.decimal_receipt_ids),
             text("webhook_url", &it.webhook_url),

@@ -19,6 +19,11 @@ impl Directory {
         self.inboxes.last(inbox_id.as_str(), at)
     }
 
+    /// Every definition of an inbox that has been in force up to an instant.
+    pub fn inbox_history(&self, at: Timestamp) -> impl Iterator<Item = &Inbox> {
+        self.inboxes.history(at).map(|(_, inbox)| inbox)
+    }
+
     pub fn canned_reply(&self, reply_id: &CannedReplyId, at: Timestamp) -> Option<&CannedReply> {
         self.canned_replies.get(reply_id.as_str(), at)
     }

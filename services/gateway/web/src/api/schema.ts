@@ -8252,7 +8252,7 @@ export interface components {
         "trunkline.channels.v1.ListEventsResponse": {
             /** @description The position after these events. It is never empty, and does not expire. */
             cursor: string;
-            /** @description The events; those of one contact or thread are in order. */
+            /** @description The events, in order of time. A contact that arrives late keeps its time, which may be before those of earlier responses. */
             events: components["schemas"]["trunkline.channels.v1.PublicEvent"][];
             /** @description Whether more may be read at once, even if this response has no event. */
             more: boolean;
@@ -8364,7 +8364,7 @@ export interface components {
             cause: string;
             /** @description The company, `cmp_…`. */
             companyId: string;
-            /** @description The contact, `ctc_…`. */
+            /** @description The contact, `ctc_…`. For a message or a case, the one that was live or that the message opened. */
             contactId: string;
             /** @description The inbox, `inb_…`. */
             inboxId: string;
@@ -8383,7 +8383,7 @@ export interface components {
             reason: string;
             /** @description The status of the case. */
             status: string;
-            /** @description The thread, `thr_…`. */
+            /** @description The thread, `thr_…`, also of a contact. */
             threadId: string;
             /** @description The agent to which the contact was transferred, `agt_…`. */
             toAgentId: string;
@@ -8600,6 +8600,7 @@ export interface components {
         "trunkline.channels.v1.SignalAgentTypingResponse": Record<string, never>;
         "trunkline.channels.v1.Template": {
             language: string;
+            parameterNames: string[];
             parameters: string[];
             template: string;
             text: string;

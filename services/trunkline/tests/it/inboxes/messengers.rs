@@ -19,16 +19,16 @@ use super::{Centre, lines};
 use crate::support::cluster::{list, text, verify};
 use crate::support::{hold, until};
 
-fn inbox(id: &str, transport: &str) -> String {
+pub(super) fn inbox(id: &str, transport: &str) -> String {
     format!("{{ id: {id}, name: Messages, queue: que_chat, {transport} }}")
 }
 
-fn now_s() -> u64 {
+pub(super) fn now_s() -> u64 {
     SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap().as_secs()
 }
 
 /// Posts as a provider does: again after 503, which the gateway answers until channels has the inbox.
-fn post(gateway: SocketAddr, path: &str, header: (&str, &str), body: &str) -> (u16, String) {
+pub(super) fn post(gateway: SocketAddr, path: &str, header: (&str, &str), body: &str) -> (u16, String) {
     until("the webhook", || {
         let answer = call_webhook(gateway, path, header, body);
         hold(answer.0 != 503, &answer).map(|()| answer.clone())

@@ -4,6 +4,7 @@ mod backups;
 mod callers;
 mod deliveries;
 mod doctor;
+mod intake;
 mod mail;
 mod messengers;
 mod moves;
@@ -14,6 +15,7 @@ pub(crate) mod provider;
 mod rehearsals;
 mod results;
 mod secrets;
+mod stand_ins;
 mod stores;
 mod threads;
 

@@ -17,6 +17,7 @@ import {
   TextsField,
   TickField,
   useChoices,
+  WordField,
 } from '../fields/Fields';
 import { More, OwnProblems, Rows, Section } from '../fields/Groups';
 import { OriginsField } from '../fields/Origins';
@@ -167,7 +168,9 @@ function WhatsAppFields(): ReactNode {
           <>
             <TextField k="name" required />
             <TextField k="language" required placeholder="en_US" />
+            <TextField k="header" wide />
             <LongText k="text" rows={3} />
+            <TextsField k="buttons" wide placeholder="https://shop.example/{{1}}" />
           </>
         )}
       </Rows>
@@ -193,7 +196,9 @@ function SmsFields(): ReactNode {
         <TextField k="webhook_url" wide suggestions={[webhookUrl]} />
       ) : (
         <>
+          <TextsField k="numbers" wide />
           <TextField k="system_type" />
+          <WordField k="default_alphabet" of="gsm ascii latin1" />
           <div className="whole">
             <TickField k="decimal_receipt_ids" />
           </div>

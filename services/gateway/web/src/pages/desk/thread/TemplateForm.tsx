@@ -32,6 +32,7 @@ export function TemplateForm(props: { control: DeskThread; thread: Thread; lastS
     },
   });
   if (!chosen) return <p className="missed">{t('template.none')}</p>;
+  const nameOf = (number: number) => chosen.parameterNames[number - 1] || t('template.parameter', { number });
   const submit = (event: FormEvent) => {
     event.preventDefault();
     sending.mutate();
@@ -56,8 +57,8 @@ export function TemplateForm(props: { control: DeskThread; thread: Thread; lastS
           key={number}
           required
           pattern=".*\S.*"
-          aria-label={t('template.parameter', { number })}
-          placeholder={t('template.parameter', { number })}
+          aria-label={nameOf(number)}
+          placeholder={nameOf(number)}
           value={form.values[number] ?? ''}
           onChange={({ target }) => change(form.index, { ...form.values, [number]: target.value })}
         />

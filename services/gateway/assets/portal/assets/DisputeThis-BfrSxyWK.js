@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-BY3f7NMn.js";

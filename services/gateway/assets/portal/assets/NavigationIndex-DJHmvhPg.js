@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-0H6ug6LM.js";

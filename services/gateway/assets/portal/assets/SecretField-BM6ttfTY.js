@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-DCX3uK9z.js";

@@ -1,1 +1,0 @@
-export{t as Timeline}from"./Timeline-D5AcMBF8.js";
