@@ -34,7 +34,7 @@ pub struct Contact {
     pub conversations: Vec<Conversation>,
     /// The interruptions of its conversations, as Unix times in ms. One without an end goes on.
     pub interruptions: Vec<(i64, Option<i64>)>,
-    /// Whether a leg was answered anew during an interruption, as when the agent's home node was lost.
+    /// Whether a party was called anew during an interruption, as when the agent's home node was lost.
     pub reconnected: bool,
     /// How long the caller heard prompts, in ms.
     pub heard_ms: i64,
@@ -187,7 +187,12 @@ impl Contact {
     fn take(&mut self, recorded: &Recorded<ContactFact>) {
         let at = recorded.meta.occurred_at.0;
         let interrupted = self.interruptions.last().is_some_and(|(_, to)| to.is_none());
-        self.reconnected |= interrupted && matches!(recorded.fact, ContactFact::LegAnswered { .. });
+        // The caller is held while the agent's phone rings again, and may hang up before it answers.
+        self.reconnected |= interrupted
+            && matches!(
+                recorded.fact,
+                ContactFact::LegAnswered { .. } | ContactFact::LegHeld { by: Party::Agent, .. }
+            );
         match &recorded.fact {
             ContactFact::ContactArrived { contact_id, company_id, sip_call_id, .. } => {
                 self.contact_id = contact_id.to_string();
