@@ -117,7 +117,7 @@ impl<'a> Portal<'a> {
         if call_id.is_none() {
             *call_id = Some(self.register(contact, user, false).await?);
         }
-        // The portal's codes: 304 is a missed call, and 480 a customer who was not available.
+        // The portal's codes: 304 is a missed call, and 480 an outbound call without an answer.
         let status = match (contact.connected_at_ms, call_type(contact)) {
             (0, INBOUND) => "304",
             (0, _) => "480",
