@@ -69,6 +69,11 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.AgentMessageService", &[
         (&[Gateway], &["SendAgentMessage", "ListAgentMessages", "ConfirmAgentMessage"]),
     ]),
+    ("trunkline.channels.v1.CaseService", &[
+        (&[Gateway], &[
+            "ListDeskCases", "CountDeskCases", "GetCaseThread", "GetCaseFile", "GetCaseHtml", "ListCaseOwners", "ChangeCase", "WorkOnCase",
+        ]),
+    ]),
     ("trunkline.channels.v1.ContactSubjectService", &[(&[Gateway], &["GetContactSubjects"])]),
     ("trunkline.channels.v1.CustomerDataService", &[
         (&[Reporting], &["ExportCustomer", "EraseCustomer"]),

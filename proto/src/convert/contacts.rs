@@ -11,10 +11,11 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 14 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 15 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
+    CaseWorkBegun { contact_id, reason }
     ContactMessageAdded {
         contact_id, company_id, queue_id, channel, thread_id, message_number, author, agent_id, first_reply
     }
@@ -103,8 +104,10 @@ facts! {
 /// Version 12: digital contacts are closed unanswered. A reader before it does not know that fact.
 /// Version 13: replies are updated. A reader before it does not know that fact.
 /// Version 14: answering machines are detected, and get messages. A reader before it does not know those facts.
+/// Version 15: contacts work on cases. A reader before it does not know that fact.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::CaseWorkBegun { .. } => 15,
         ContactFact::AnswerClassified { .. }
         | ContactFact::MachineMessageRequested { .. }
         | ContactFact::MachineMessageLeft { .. } => 14,

@@ -59,7 +59,8 @@ pub use parts::encode_parts;
 pub use price::{priced_per, tariff};
 pub use reports::{figures_published, read_figures_published};
 pub use threads::{
-    case_status, case_status_number, delivery_status, delivery_status_number, message_kind_number,
+    case_status, case_status_number, case_work_reason_number, delivery_status, delivery_status_number,
+    message_kind_number,
 };
 
 pub trait WireFact: LogFact {

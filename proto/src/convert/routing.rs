@@ -13,7 +13,7 @@ use super::{DecodeError, Field};
 use crate::routing::v1 as wire;
 
 facts! {
-    RoutingFact as routing_fact, body Routing, schema version 8 by version_of;
+    RoutingFact as routing_fact, body Routing, schema version 9 by version_of;
     ContactQueued {
         contact_id, company_id, queue_id, visit, priority, required_skills, node_id, place, plan,
         caller_digest, wanted
@@ -46,12 +46,14 @@ facts! {
 /// would make them although the caller was served. Version 6: agents consult colleagues; an older reader would give their
 /// callers to others. Version 7: agents consult queues, and a transfer to a colleague is a cause of its own.
 /// Version 8: agents are not lent, and calls overflow to a client's centre; an older reader knows neither reason.
+/// Version 9: a case returns to its owner; an older reader does not know that cause.
 fn version_of(fact: &RoutingFact) -> u32 {
     let promised = |wanted: &WantedAgent| wanted.because == WantedBecause::Promised;
     match fact {
         RoutingFact::ContactQueued {
             priority: trunkline_model::vocabulary::CONSULTATION_PRIORITY, ..
         } => 7,
+        RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::CaseOwner => 9,
         RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::Transferred => 7,
         RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::Consulted => 6,
         RoutingFact::ContactTurnedAway { way_out, .. } if way_out.reason == FlowOutReason::ClientCentre => 8,
@@ -112,7 +114,7 @@ values!(PassedOverReason as wire::PassedOverReason [
 values!(OpenedReason as wire::OpenedReason [
     TimeOver, SignedOut, NotReady, NoDevice, Busy, LacksSkill, Missed, NotCertified
 ]);
-values!(WantedBecause as wire::WantedBecause [LastAgent, Owner, Pushed, Pulled, Promised, Consulted, Transferred]);
+values!(WantedBecause as wire::WantedBecause [LastAgent, Owner, Pushed, Pulled, Promised, Consulted, Transferred, CaseOwner]);
 values!(QueueMode as wire::QueueMode [Open, Paused, Drained]);
 values!(DequeueReason as wire::DequeueReason [Answered, Abandoned, FlowedOut, Ended, Promised]);
 since_ever!(Claim as wire::Claim: InOrder, BelowGuarantee, AboveQuota);

@@ -1,12 +1,14 @@
 //! Converts the facts of the threads log.
 
-use trunkline_model::facts::{CaseStatus, DeliveryStatus, MessageKind, OutgoingMessageRef, ThreadFact};
+use trunkline_model::facts::{
+    CaseHandling, CaseStatus, CaseWorkReason, DeliveryStatus, MessageKind, OutgoingMessageRef, ThreadFact,
+};
 
-use super::WireEnum;
+use super::{DecodeError, Field, WireEnum};
 use crate::threads::v1 as wire;
 
 facts! {
-    ThreadFact as thread_fact, body Threads, schema version 3 by version_of;
+    ThreadFact as thread_fact, body Threads, schema version 4 by version_of;
     ThreadOpened { thread_id, company_id, inbox_id, customer_id }
     MessageAdded {
         thread_id, company_id, inbox_id, number, message_id, kind, agent_id, byte_count, file_count, dedup_digest,
@@ -15,7 +17,7 @@ facts! {
     }
     MessageStatusChanged { thread_id, company_id, number, status, reason, provider_digests, message }
     CaseChanged {
-        thread_id, company_id, case_number, status, content_id, token_digest, agent_id, previous_case_number
+        thread_id, company_id, case_number, status, content_id, token_digest, agent_id, previous_case_number, handling
         ; due_at as due_at_ms
     }
     CustomerLinkChanged { customer_id, company_id, other_customer_id, linked, agent_id }
@@ -24,12 +26,16 @@ facts! {
     ThreadErased { thread_id, company_id }
     AgentMessageSent { agent_id, number, command_id, text, author }
     AgentMessageRead { agent_id, number }
-    ThreadInterrupted { thread_id, company_id, next_contact_id, queue_id, agent_id | enqueued_at as enqueued_at_ms }
+    ThreadInterrupted {
+        thread_id, company_id, next_contact_id, queue_id, agent_id, case_work_reason | enqueued_at as enqueued_at_ms
+    }
     MoveAdvanced { company_id, cell, step }
 }
 
 fn version_of(fact: &ThreadFact) -> u32 {
     match fact {
+        ThreadFact::CaseChanged { handling: Some(_), .. }
+        | ThreadFact::ThreadInterrupted { case_work_reason: Some(_), .. } => 4,
         ThreadFact::ThreadInterrupted { .. } | ThreadFact::MoveAdvanced { .. } => 3,
         ThreadFact::AgentMessageSent { .. } | ThreadFact::AgentMessageRead { .. } => 2,
         _ => 1,
@@ -37,11 +43,30 @@ fn version_of(fact: &ThreadFact) -> u32 {
 }
 
 message!(OutgoingMessageRef { inbox_id, message_id, kind, contact_id });
-optional!(OutgoingMessageRef);
+message!(CaseHandling { owner_agent_id, tag_digests | snoozed_until as snoozed_until_ms });
+optional!(OutgoingMessageRef, CaseHandling);
 
 values!(MessageKind as wire::MessageKind [Customer, Automatic, Bulk, Agent, Bot, Receipt, Note]);
 values!(DeliveryStatus as wire::DeliveryStatus [Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read]);
 values!(CaseStatus as wire::CaseStatus [Open, Waiting, Solved, Closed]);
+values!(CaseWorkReason as wire::CaseWorkReason [Due, SnoozeEnded, Requested]);
+
+impl Field for Option<CaseWorkReason> {
+    type Wire = i32;
+
+    fn to_wire(&self) -> i32 {
+        self.as_ref().map_or(0, Field::to_wire)
+    }
+
+    fn from_wire(wire: i32, field: &'static str) -> Result<Self, DecodeError> {
+        (wire != 0).then(|| Field::from_wire(wire, field)).transpose()
+    }
+}
+
+/// The wire number of a reason; zero for none.
+pub fn case_work_reason_number(reason: Option<CaseWorkReason>) -> i32 {
+    reason.to_wire()
+}
 
 pub fn message_kind_number(kind: MessageKind) -> i32 {
     kind.to_number()

@@ -1,6 +1,6 @@
 //! Describes the facts of the contacts log.
 
-use trunkline_model::facts::{ContactFact as Fact, OfferFailure};
+use trunkline_model::facts::{CaseWorkReason, ContactFact as Fact, OfferFailure};
 use trunkline_model::vocabulary::{
     AttemptId, CalledFirst, Channel, MonitorMode, Party, PhoneNumber, is_sealed,
 };
@@ -32,6 +32,12 @@ pub(super) fn contact(fact: &Fact) -> String {
         Fact::ContactThreadAssigned { thread_id, inbox_id, message_number, .. } => {
             format!("belongs to {} at {}, from message {message_number}", short(thread_id), short(inbox_id))
         }
+        Fact::CaseWorkBegun { reason, .. } => match reason {
+            CaseWorkReason::Due => "works on a case that is due",
+            CaseWorkReason::SnoozeEnded => "works on a case whose snooze has ended",
+            CaseWorkReason::Requested => "works on a case at an agent's request",
+        }
+        .to_owned(),
         Fact::BusinessHoursChecked { calendar_id, open, .. } => {
             format!("{} by {}", if *open { "open" } else { "closed" }, short(calendar_id))
         }

@@ -110,6 +110,7 @@ fn wanted(it: &WantedAgent) -> String {
         WantedBecause::Promised => "was promised it",
         WantedBecause::Consulted => "is to be consulted",
         WantedBecause::Transferred => "is the target of a transfer",
+        WantedBecause::CaseOwner => "owns the case",
     };
     format!("wants {} until {}: {why}", short(&it.agent_id), clock(it.until))
 }

@@ -82,6 +82,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::FileTypeRefused(_)
         | R::FilesTooLarge { .. }
         | R::UnknownTemplate
+        | R::TooManyTags { .. }
         | R::UnfilledVariable(_) => RejectionKind::InvalidArgument,
         R::NewerMessage { .. } | R::CaseChanged => RejectionKind::Conflict,
         R::NotAdopted | R::Full => RejectionKind::Unavailable,
@@ -91,6 +92,10 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::NotCertified
         | R::NotSkilled
         | R::UnknownAgent
+        | R::CaseBusy
+        | R::CannotOwn
+        | R::ChannelNotServed
+        | R::NotSnoozable
         | R::Erased
         | R::NotWithBot
         | R::WindowClosed

@@ -26,6 +26,8 @@ use crate::{erasure, opt_outs, recovery, reservations, search};
 const REFERENCES_TIME_MAX: Duration = Duration::from_secs(3);
 /// How often the gauges are set, and topics without a watcher are dropped.
 const SWEEP_EVERY: Duration = Duration::from_secs(5);
+/// A case returns this long after its time, at most.
+const RETURN_CASES_EVERY: Duration = Duration::from_secs(5);
 
 pub(crate) enum Effect {
     Reservation(rules::Effect),
@@ -38,7 +40,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "channels",
         file: "index",
-        version: 3,
+        version: 4,
         writes: &[LogName::Threads, LogName::Contacts],
         reads: &[LogName::Agents],
         single: false,
@@ -236,6 +238,7 @@ impl CellService for Context {
         workers.spawn(Box::pin(search::fill(port.clone())));
         workers.spawn(Box::pin(moves::run::<Self>(port.clone())));
         workers.spawn(sweep(port.clone()));
+        workers.spawn(return_cases(port.clone()));
         if let Some(webhooks) = port.context().webhooks.clone() {
             let (cell, tenure) = (port.cell(), port.grant().tenure.clone());
             let threads = Arc::new(port.clone());
@@ -257,6 +260,15 @@ async fn sweep(port: Port) {
         queued.set(counts.1);
         port.watchers().sweep();
         tokio::time::sleep(SWEEP_EVERY).await;
+    }
+}
+
+async fn return_cases(port: Port) {
+    loop {
+        // After a failure the cases are still due in the next round.
+        if !port.act(|it| it.return_cases()).await.unwrap_or(false) {
+            tokio::time::sleep(RETURN_CASES_EVERY).await;
+        }
     }
 }
 

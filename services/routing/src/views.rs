@@ -120,6 +120,7 @@ fn because(because: WantedBecause) -> pb::WantedBecause {
         WantedBecause::Promised => pb::WantedBecause::Promised,
         WantedBecause::Consulted => pb::WantedBecause::Consulted,
         WantedBecause::Transferred => pb::WantedBecause::Transferred,
+        WantedBecause::CaseOwner => pb::WantedBecause::CaseOwner,
     }
 }
 

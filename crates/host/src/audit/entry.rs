@@ -8,10 +8,11 @@ use trunkline_model::facts::AuditEntry;
 use trunkline_model::vocabulary::{Currency, Millis, Money};
 
 /// The subject is the first of these fields that the request has.
-const SUBJECT_FIELDS: [&str; 12] = [
+const SUBJECT_FIELDS: [&str; 13] = [
     "list_id",
     "campaign_id",
     "contact_id",
+    "thread_id",
     "export_id",
     "invoice_id",
     "login",

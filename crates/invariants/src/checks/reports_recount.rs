@@ -82,8 +82,8 @@ struct Contact<'a> {
     waits_in: Option<Queue<'a>>,
     /// It is in a queue, as an offered contact or not.
     queued: bool,
-    /// The centre has called its customer, or is to.
-    dialled: bool,
+    /// The centre has called its customer or is to, or it works on a case.
+    by_centre: bool,
     /// The colleague that is on the line for a consultation, with that colleague's queue.
     consulted: Option<(&'a AgentId, Queue<'a>)>,
 }
@@ -91,7 +91,7 @@ struct Contact<'a> {
 impl<'a> Contact<'a> {
     fn enter(&mut self, queue: Queue<'a>) {
         self.queued = true;
-        if self.dialled {
+        if self.by_centre {
             self.queues.entry(queue).or_default();
         } else if !self.queues.contains_key(&queue) || self.of_this_wait.contains(&queue) {
             self.queues.insert(queue, Some(Wait::Waiting));
@@ -126,7 +126,8 @@ fn recount(history: &History) -> BTreeMap<Queue<'_>, VisitCounts> {
             }
             ContactFact::CallbackPromised { .. }
             | ContactFact::CallPlaced { .. }
-            | ContactFact::AttemptBegun { .. } => contact.dialled = true,
+            | ContactFact::CaseWorkBegun { .. }
+            | ContactFact::AttemptBegun { .. } => contact.by_centre = true,
             ContactFact::ContactQueueRequested { company_id, queue_id, .. } => {
                 contact.enter((company_id, queue_id))
             }

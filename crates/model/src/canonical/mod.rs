@@ -8,7 +8,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 888117
+    checksum 90020
     records {
         About { channel, reference, subject, link, author }
         AgentSegment { offer_id, agent_id, visit, role, began_at, joined_at, ended_at, transferred }
@@ -60,7 +60,7 @@ crate::canonical! {
         }
         ForcedPresence { Ready, NotReady, SignedOut }
         MessageAuthor { Customer, Agent, Bot }
-        Origin { Inbound, Callback, ManualOutbound, Campaign }
+        Origin { Inbound, Callback, ManualOutbound, Campaign, Case }
         Party { Caller, Agent, System, Outside }
         QueueEntry { First, Overflow, Transfer, Requeue, Callback, Outbound, Consultation }
         QueueOutcome { Answered(it), Abandoned, FlowedOut(it) }

@@ -13,11 +13,14 @@ pub enum Origin {
     Callback,
     ManualOutbound,
     Campaign,
+    /// A case fell due, its snooze ended, or an agent asked for it.
+    Case,
 }
 
 impl Origin {
     /// Every origin. Stored rows hold a position in this list, so new origins go at the end.
-    pub const ALL: [Self; 4] = [Self::Inbound, Self::Callback, Self::ManualOutbound, Self::Campaign];
+    pub const ALL: [Self; 5] =
+        [Self::Inbound, Self::Callback, Self::ManualOutbound, Self::Campaign, Self::Case];
 
     /// The name in the API and in exports.
     pub const fn as_str(self) -> &'static str {
@@ -26,6 +29,7 @@ impl Origin {
             Self::Callback => "callback",
             Self::ManualOutbound => "manual_outbound",
             Self::Campaign => "campaign",
+            Self::Case => "case",
         }
     }
 }
@@ -56,6 +60,10 @@ impl ContactHistory {
             ContactFact::CallPlaced { .. } if self.origin != Origin::Campaign => {
                 self.origin = Origin::ManualOutbound;
                 self.next_entry = Some(QueueEntry::Outbound);
+            }
+            ContactFact::CaseWorkBegun { .. } => {
+                self.origin = Origin::Case;
+                self.next_entry = Some(QueueEntry::Requeue);
             }
             ContactFact::CallbackPromised { .. } => {
                 if self.origin == Origin::Inbound && self.agents.is_empty() {
@@ -302,5 +310,5 @@ crate::saved_records! {
 }
 
 crate::saved_choices! {
-    Origin { Inbound, Callback, ManualOutbound, Campaign }
+    Origin { Inbound, Callback, ManualOutbound, Campaign, Case }
 }

@@ -52,7 +52,8 @@ pub enum QueueEntry {
     Overflow,
     /// An agent transferred the caller. A new wait begins: the caller's, or in a warm transfer the agent's for a colleague.
     Transfer,
-    /// The contact had an agent and returned without a transfer, as an e-mail does after its agent signs out.
+    /// The contact had an agent and returned without a transfer, as an e-mail does after its agent signs out. Work on a case
+    /// begins so.
     Requeue,
     /// The caller is owed a callback and holds no line.
     Callback,

@@ -40,6 +40,8 @@ facts! {
         ContactDescribed { contact_id: ContactId, about: About },
         /// A digital contact works on a thread, from one of its messages on.
         ContactThreadAssigned { contact_id: ContactId, thread_id: ThreadId, inbox_id: InboxId, message_number: u64 },
+        /// A contact works on a case, and no customer's message has opened it. Its first queue request is in the same record.
+        CaseWorkBegun { contact_id: ContactId, reason: CaseWorkReason },
         /// A customer, an agent or a bot wrote a message. Notes, receipts and automatic mail have no such fact.
         ContactMessageAdded {
             contact_id: ContactId,
@@ -427,6 +429,15 @@ pub struct About {
     pub link: String,
     /// The person or program that opened it.
     pub author: String,
+}
+
+/// What opened a contact for work on a case.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CaseWorkReason {
+    Due,
+    SnoozeEnded,
+    /// An agent asked for it.
+    Requested,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

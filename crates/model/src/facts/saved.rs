@@ -4,8 +4,9 @@ use super::workforce::{
     AdjustmentKind, ExcuseReason, ForecastAdjustment, PlannedActivity, PlannedKind, RequestStatus, Shift,
 };
 use super::{
-    About, Activity, CaseStatus, DeliveryStatus, FlowOutReason, InvoiceLine, InvoiceLineKind, LineDetails,
-    MessageKind, QueueMode, ReleaseOutcome, ServiceCredit, UsageUnit, WayOut, WorkSpan,
+    About, Activity, CaseHandling, CaseStatus, CaseWorkReason, DeliveryStatus, FlowOutReason, InvoiceLine,
+    InvoiceLineKind, LineDetails, MessageKind, QueueMode, ReleaseOutcome, ServiceCredit, UsageUnit, WayOut,
+    WorkSpan,
 };
 use crate::vocabulary::Party;
 
@@ -16,6 +17,7 @@ crate::saved_records! {
         adjustment_id, company_id, queue_ids, from, to, kind, factor_basis_points, contact_count, handle_ms, promotion, reason, author
     }
     WayOut { reason, to }
+    CaseHandling { owner_agent_id, snoozed_until, tag_digests }
     About { channel, reference, subject, link, author }
     WorkSpan { activity, from, to, at_once, place }
     InvoiceLine {
@@ -40,6 +42,7 @@ crate::saved_choices! {
     MessageKind { Customer, Automatic, Bulk, Agent, Bot, Receipt, Note }
     DeliveryStatus { Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read }
     CaseStatus { Open, Waiting, Solved, Closed }
+    CaseWorkReason { Due, SnoozeEnded, Requested }
     QueueMode { Open, Paused, Drained }
     FlowOutReason {
         QueueFull, NobodySignedIn, WaitedTooLong, MediaLost, Drained, Overflowed, QueueDrained, NobodyCan, NobodyReady, ExitKey,

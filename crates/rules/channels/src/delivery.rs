@@ -3,7 +3,7 @@
 //! Nearly every reply leaves at once, and the contacts log counts it when it is written. Only the others, the delayed replies, have
 //! a row from the threads log, which is compared with what the contacts log has.
 
-use trunkline_model::facts::{DeliveryStatus, InboxKind, MessageKind};
+use trunkline_model::facts::{DeliveryStatus, InboxKind, MessageKind, OPTED_OUT_REASON};
 use trunkline_model::vocabulary::{AttemptId, ContactId, MessageId, Millis, QueueId, ThreadId, Timestamp};
 
 use crate::index::Index;
@@ -18,6 +18,9 @@ const ACCOUNT_FAULT_WAIT_MAX: Millis = Millis::from_secs(72 * 3_600);
 /// A message that the provider has dropped pauses for as long as it has waited, within these bounds.
 const DEFERRAL_MIN: Millis = Millis::from_secs(5);
 pub const DEFERRAL_MAX: Millis = Millis::from_secs(15 * 60);
+
+/// The reason of a message that was in the outbox when its thread was erased.
+pub(crate) const ERASED_REASON: &str = "erased";
 
 /// Separates a message's id from the number of its round.
 const ROUND_MARK: &str = "-r";
@@ -87,6 +90,13 @@ impl MessageRecord {
     /// Whether it waits after an attempt that had no effect.
     pub fn is_deferred(&self) -> bool {
         self.status == Some(DeliveryStatus::Queued) && !self.reason.is_empty()
+    }
+
+    /// Whether it is a reply that has not arrived. After an opt-out or an erasure, an agent cannot write to the customer.
+    pub(crate) fn needs_agent(&self) -> bool {
+        self.kind.is_reply()
+            && matches!(self.status, Some(DeliveryStatus::Failed | DeliveryStatus::Unconfirmed))
+            && ![OPTED_OUT_REASON, ERASED_REASON].contains(&self.reason.as_str())
     }
 }
 

@@ -7,7 +7,8 @@
 //! |---|---|
 //! | the rows, their keys and their queries | `records.rs`, `rows.rs`, `index.rs` |
 //! | folds of the threads log; of the contacts and agents logs | `fold/threads.rs`; `fold/contacts.rs` |
-//! | messages and erasure; links; cases | `decision/messages.rs`; `decision/links.rs`; `decision/cases.rs` |
+//! | messages and erasure; links | `decision/messages.rs`; `decision/links.rs` |
+//! | cases; their contacts; their lists; their agents; their tags | `decision/cases.rs`; `decision/case_work.rs`; `case_lists.rs`; `case_scope.rs`; `tags.rs` |
 //! | delivery statuses, and replies that do not arrive | `delivery.rs`, `fold/deliveries.rs`, `decision/deliveries.rs` |
 //! | whether a message may leave now | `sending.rs` |
 //! | contacts; their offers; their timers and takeover | `decision/contacts.rs`; `decision/offers.rs`; `decision/timers.rs` |
@@ -23,6 +24,8 @@
 
 pub mod address;
 pub mod agent_messages;
+mod case_lists;
+mod case_scope;
 mod clock;
 mod decision;
 mod delivery;
@@ -38,14 +41,17 @@ mod rows;
 pub mod search;
 mod sending;
 pub mod sms_routing;
+pub mod tags;
 pub mod template;
 #[cfg(test)]
 mod tests;
 
+pub use case_lists::{CaseList, ListQuery, ListRow, Ownership};
+pub use case_scope::CaseScope;
 pub use clock::FolderClock;
 pub use decision::{
-    Added, CaseChange, Decision, Effect, Incoming, NewMessage, Offer, Outputs, OwnerState, ThreadSigns,
-    TransferTarget, due_at, hex_digest,
+    Added, CaseChange, Decision, Effect, FieldChange, Incoming, NewMessage, Offer, Outputs, OwnerState,
+    ThreadSigns, TransferTarget, due_at, hex_digest,
 };
 pub use delivery::{DEFERRAL_MAX, SendWindow, split_sending_id};
 pub use fold::{fold_agents, fold_contacts, fold_threads, is_copied};

@@ -1,6 +1,8 @@
 //! The values of the rows. Each is folded from one log, so the order between the logs does not matter.
 
-use trunkline_model::facts::{About, CaseStatus, CompletionResult, DeliveryStatus, MessageKind};
+use trunkline_model::facts::{
+    About, CaseHandling, CaseStatus, CaseWorkReason, CompletionResult, DeliveryStatus, MessageKind,
+};
 use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactId, CustomerId, InboxId, MessageId, OfferId, Owner, QueueId, ThreadId,
     Timestamp,
@@ -25,6 +27,8 @@ pub struct ThreadRecord {
     pub last_reply_number: u64,
     /// When the oldest message after the last reply was added.
     pub unanswered_since: Option<Timestamp>,
+    /// The reply that has not arrived, until an agent sends it again, writes another or solves the case; zero if there is none.
+    pub undelivered_number: u64,
     /// The number of its latest case; zero if it has none.
     pub case_number: u64,
     /// The other customers whose addresses its messages carry.
@@ -41,6 +45,12 @@ pub struct ThreadWork {
     pub counted_number: u64,
     pub agent_replied: bool,
     pub bot_replied: bool,
+    /// When and in which queue an agent last accepted one of its contacts.
+    pub accepted: Option<(Timestamp, QueueId)>,
+    /// When its case last returned and left the queue without an agent.
+    pub unserved_at: Option<Timestamp>,
+    /// When a contact of it was last completed as spam.
+    pub spam_at: Option<Timestamp>,
 }
 
 /// A message or a note, without its content.
@@ -74,6 +84,31 @@ pub struct CaseRecord {
     pub token_digest: String,
     /// The closed case that it follows; zero if none.
     pub previous_case_number: u64,
+    /// `None` for a case that no agent has saved since an earlier release did.
+    pub handling: Option<CaseHandling>,
+}
+
+impl CaseRecord {
+    pub fn owner_id(&self) -> Option<&AgentId> {
+        self.handling.as_ref()?.owner_agent_id.as_ref()
+    }
+
+    pub fn snoozed_until(&self) -> Option<Timestamp> {
+        self.handling.as_ref()?.snoozed_until
+    }
+
+    /// When and why the case next returns, given when an agent last had it.
+    pub(crate) fn next_return(&self, seen_at: Option<Timestamp>) -> Option<(Timestamp, CaseWorkReason)> {
+        let snoozed_until = self.handling.as_ref()?.snoozed_until;
+        // A snooze does not hide a due time that is ahead, but an overdue case can be snoozed.
+        let due_at = self.due_at.filter(|at| {
+            self.status == CaseStatus::Open && (snoozed_until.is_none() || *at > self.changed_at)
+        });
+        [(due_at, CaseWorkReason::Due), (snoozed_until, CaseWorkReason::SnoozeEnded)]
+            .into_iter()
+            .filter_map(|(at, reason)| Some((at.filter(|at| Some(*at) > seen_at)?, reason)))
+            .min_by_key(|(at, _)| *at)
+    }
 }
 
 /// A contact of a thread, live or ended.
@@ -107,6 +142,8 @@ pub struct LiveContact {
     pub agent_replied: bool,
     /// Whether the customer has written since the last reply of an agent. Bulk mail does not count.
     pub reply_owed: bool,
+    /// Set if it was opened for work on a case.
+    pub case_work: Option<CaseWorkReason>,
 }
 
 impl LiveContact {
@@ -137,16 +174,19 @@ impl LiveContact {
             // A contact that got a reply is served, so only its last messages can do without one.
             (Some(_), true, true) => Some(CompletionResult::NoAnswerNeeded),
             (Some(chosen), false, _) => Some(chosen),
+            // Much work on a case needs no message.
+            (None, false, false) if self.case_work.is_some() => None,
             // A thread's contact has only bulk mail then. Any other contact is answered in another system.
             (None, false, false) => self.thread.is_some().then_some(CompletionResult::NoAnswerNeeded),
         }
     }
 
     /// Since when the customer has waited for a reply; `None` while it is the customer's turn. An agent that has just accepted the
-    /// contact owes a reply, whatever a bot or a colleague wrote last.
+    /// contact owes a reply, whatever a bot or a colleague wrote last, except in work on a case.
     pub fn unanswered_since(&self, thread: &ThreadRecord) -> Option<Timestamp> {
         let since = thread.unanswered_since.map(|since| since.max(self.arrived_at));
         match self.phase {
+            _ if self.case_work.is_some() => since.filter(|_| self.reply_owed),
             Phase::Active { since: accepted_at, replied: false, .. } => since.or(Some(accepted_at)),
             _ => since,
         }
@@ -208,21 +248,24 @@ pub(crate) struct NextContact {
     pub queue_id: Option<QueueId>,
     pub enqueued_at: Timestamp,
     pub agent_id: Option<AgentId>,
+    pub case_work: Option<CaseWorkReason>,
 }
 
 trunkline_model::saved_records! {
-    NextContact { contact_id, thread_id, queue_id, enqueued_at, agent_id }
+    NextContact { contact_id, thread_id, queue_id, enqueued_at, agent_id, case_work }
     ThreadRecord {
         thread_id, company_id, inbox_id, customer_id, opened_at, last_at, last_number, last_incoming_number, last_incoming_at,
-        last_reply_number, unanswered_since, case_number, other_customer_ids, erased
+        last_reply_number, unanswered_since, undelivered_number, case_number, other_customer_ids, erased
     }
-    ThreadWork { contact_id, counted_number, agent_replied, bot_replied }
+    ThreadWork { contact_id, counted_number, agent_replied, bot_replied, accepted, unserved_at, spam_at }
     MessageRecord { number, message_id, kind, agent_id, added_at, sent_at, status, reason }
-    CaseRecord { case_number, company_id, thread_id, status, changed_at, due_at, content_id, token_digest, previous_case_number }
+    CaseRecord {
+        case_number, company_id, thread_id, status, changed_at, due_at, content_id, token_digest, previous_case_number, handling
+    }
     ContactRecord { thread_id, agent_ids }
     LiveContact {
         contact_id, company_id, about, held, thread, arrived_at, received_at, last_at, visit, phase, offers, agent_replied,
-        reply_owed
+        reply_owed, case_work
     }
     Visit { queue_id, number, enqueued_at, owner, keeps_place }
     OpenOffer { offer_id, agent_id, since }

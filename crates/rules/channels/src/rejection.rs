@@ -32,6 +32,16 @@ pub enum Rejection {
     NewerMessage { number: u64 },
     #[error("the case was changed meanwhile: read it again")]
     CaseChanged,
+    #[error("a colleague or the bot has the thread")]
+    CaseBusy,
+    #[error("the case cannot go to an agent that does not work for its company, or is not certified for it")]
+    CannotOwn,
+    #[error("the agent does not serve the thread's channel")]
+    ChannelNotServed,
+    #[error("only an open or waiting case can be snoozed")]
+    NotSnoozable,
+    #[error("a case may have {count_max} tags")]
+    TooManyTags { count_max: usize },
     #[error("the thread was erased")]
     Erased,
     #[error("the thread is not with its bot")]
@@ -93,6 +103,11 @@ impl Rejection {
             Self::UnknownAgent | Self::UnknownRecipient => "UNKNOWN_AGENT",
             Self::NewerMessage { .. } => "NEWER_MESSAGE",
             Self::CaseChanged => "CASE_CHANGED",
+            Self::CaseBusy => "CASE_BUSY",
+            Self::CannotOwn => "CANNOT_OWN",
+            Self::ChannelNotServed => "CHANNEL_NOT_SERVED",
+            Self::NotSnoozable => "NOT_SNOOZABLE",
+            Self::TooManyTags { .. } => "TOO_MANY_TAGS",
             Self::Erased => "ERASED",
             Self::NotWithBot => "NOT_WITH_BOT",
             Self::WindowClosed => "WINDOW_CLOSED",

@@ -55,6 +55,10 @@ pub(crate) mod key {
         cases(company_id: &CompanyId) "case/{}/";
         case(company_id: &CompanyId, number: u64) "case/{}/{:020}";
         case_token(digest: &str) "token/{}";
+        /// A selection from one of a company's lists.
+        list(company_id: &CompanyId, list: &str, selection: &str) "list/{}/{}/{}/";
+        /// The rows that a thread has in lists.
+        listed(thread_id: &ThreadId) "listed/{}";
         links(customer_id: &CustomerId) "link/{}/";
         link(customer_id: &CustomerId, other: &CustomerId) "link/{}/{}";
         opt_out(inbox_id: &InboxId, customer_id: &CustomerId) "optout/{}/{}";

@@ -124,8 +124,10 @@ impl Resolver {
         let of_company = matches!(kind, Queue | Campaign | Contact | Thread | CompanyRecord);
         match (limit, kind) {
             (_, Unowned) => Some(Self::Unowned),
-            // It only says where the agent's contact is.
-            (Limit::OwnAgent, Company) if place.under_agent && place.under_contact => Some(Self::Service),
+            // It only says where the agent's contact is, or narrows a list of the agent's.
+            (Limit::OwnAgent, Company) if place.under_agent && (place.under_contact || place.filter) => {
+                Some(Self::Service)
+            }
             (Limit::OwnAgent, Company | StaffGroup | Team | Skill) => None,
             (Limit::OwnAgent, _) => Some(Self::Service),
             (_, Company) => Some(Self::Directory),

@@ -6,6 +6,7 @@
 //! A reply that leaves late stops the clock when it leaves, and one that fails stops none.
 
 use crate::contacts::ContactRecord;
+use trunkline_model::contact::Origin;
 use trunkline_model::facts::{CompletionResult, MessageAuthor};
 use trunkline_model::vocabulary::{AgentId, Channel, ContactEndCause, Millis, ResponseKind, Timestamp};
 
@@ -137,7 +138,11 @@ pub fn response_times(record: &ContactRecord, now: Timestamp) -> Vec<ResponseTim
     let completed_at =
         completed.map(|end| delayed.iter().filter_map(|it| it.answered_at).fold(end.at, Ord::max));
     let completion = completed_at.zip(last_agent.clone().map(Some));
-    times.push(time(ResponseKind::Resolution, first_visit.entered_at, completion, undelivered));
+    let resolution = time(ResponseKind::Resolution, first_visit.entered_at, completion, undelivered);
+    // No customer's request begins with work on a case.
+    if record.history.origin != Origin::Case || resolution.exempts_contact() {
+        times.push(resolution);
+    }
     times
 }
 

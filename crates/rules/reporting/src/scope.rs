@@ -2,7 +2,7 @@
 //!
 //! A contact is offered to a scope once, when it first comes to one of the scope's queues. An overflow within the scope
 //! continues that wait. A later wait, as after a transfer, is no second offer. Once the centre has called the
-//! customer, as in a campaign or a callback, the contact is offered to no further queue.
+//! customer, as in a campaign or a callback, the contact is offered to no further queue. Work on a case is offered to none.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +27,8 @@ pub struct Scope<'a> {
 pub enum WaitKind {
     /// The contact's first wait in the scope. Service levels count no other.
     Offered,
-    /// The waits after transfers, and after an agent gave the contact back. Also every wait of a customer that the centre called.
+    /// The waits after transfers, and after an agent gave the contact back. Also every wait of a customer that the centre called,
+    /// and of work on a case.
     Requeued,
     Callback,
     /// A call that an agent placed.
@@ -71,7 +72,9 @@ impl<'a> Scope<'a> {
         let exempt =
             stays.last().is_some_and(|it| it.measured.responses.iter().any(ResponseTime::exempts_contact));
         let (mut continued, mut earlier) = (None, WorkTotals::default());
-        let (mut dialled, mut waited) = (false, false);
+        let mut dialled = false;
+        // Only work on a case begins by returning to a queue.
+        let mut waited = stays.first().is_some_and(|it| it.entry == QueueEntry::Requeue);
         for stay in stays {
             dialled |= stay.entry.dials();
             if stay.entry != QueueEntry::Overflow {

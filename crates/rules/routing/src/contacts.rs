@@ -5,12 +5,12 @@ use super::queue::promised::called_off;
 use super::state::waiting::rank_of;
 use trunkline_model::facts::{ContactFact, DequeueReason, FlowOutReason, OfferEnd, Recorded, RoutingFact};
 use trunkline_model::vocabulary::{
-    CONSULTATION_PRIORITY, CallerDigest, CapacityLimit, ContactId, OfferId, QueuePlan,
+    CONSULTATION_PRIORITY, CallerDigest, CapacityLimit, ContactId, OfferId, QueuePlan, WantedBecause,
 };
 
 impl Router {
-    /// `transferred` is set when the fact's outcome transfers its contact.
-    pub(crate) fn contact_fact(&mut self, recorded: &Recorded<ContactFact>, transferred: bool) {
+    /// `because` is why the contact would wait for the owner that a queue request names.
+    pub(crate) fn contact_fact(&mut self, recorded: &Recorded<ContactFact>, because: WantedBecause) {
         let contact_id = recorded.fact.contact_id();
         let cause = || Cause {
             event_id: Some(recorded.meta.event_id.clone()),
@@ -26,9 +26,9 @@ impl Router {
                     Some(known) if known >= *visit => {}
                     Some(_) => {
                         self.leave(contact_id, DequeueReason::FlowedOut, cause());
-                        self.queue(recorded, transferred, cause());
+                        self.queue(recorded, because, cause());
                     }
-                    None => self.queue(recorded, transferred, cause()),
+                    None => self.queue(recorded, because, cause()),
                 }
             }
             ContactFact::ConsultationRequested { .. } => self.consult(recorded, cause()),
@@ -72,7 +72,7 @@ impl Router {
         }
     }
 
-    fn queue(&mut self, recorded: &Recorded<ContactFact>, transferred: bool, cause: Cause) {
+    fn queue(&mut self, recorded: &Recorded<ContactFact>, because: WantedBecause, cause: Cause) {
         let ContactFact::ContactQueueRequested {
             contact_id,
             company_id,
@@ -126,7 +126,7 @@ impl Router {
             node_id: node_id.clone(),
             place: self.book.place(queue_id, &rank),
             wanted: self
-                .owner(owner.as_ref(), transferred)
+                .owner(owner.as_ref(), because)
                 .or_else(|| self.last_agent(&plan, caller_digest, *visit)),
             caller_digest,
             plan,

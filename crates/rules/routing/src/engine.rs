@@ -16,11 +16,11 @@ use super::state::book::RoutingState;
 use super::state::nodes::Nodes;
 use super::supervise::boards::Marked;
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::{AgentFact, ContactFact, Outcome, Recorded, RoutingFact};
+use trunkline_model::facts::{AgentFact, CaseWorkReason, ContactFact, Outcome, Recorded, RoutingFact};
 use trunkline_model::kernel::{Engine, Projection, Saved, StateHash, StateHasher, Timers};
 use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, Epoch, EventId, InputPosition, LogName, NodeId, OfferId, Position,
-    Timestamp,
+    Timestamp, WantedBecause,
 };
 
 /// After this many records of the contacts log without a decision, the router appends an outcome that says
@@ -358,11 +358,17 @@ impl Router {
     }
 
     fn contacts_record(&mut self, outcome: &Outcome<ContactFact>) {
-        // A transfer and the queue request that follows from it are in one outcome.
-        let transferred = outcome.facts.iter().find_map(|it| match &it.fact {
-            ContactFact::ContactTransferred { contact_id, .. } => Some(contact_id),
+        // A transfer or a case's return, and the queue request that follows from it, are in one outcome.
+        let causes = outcome.facts.iter().filter_map(|it| match &it.fact {
+            ContactFact::ContactTransferred { contact_id, .. } => {
+                Some((contact_id, WantedBecause::Transferred))
+            }
+            ContactFact::CaseWorkBegun { contact_id, reason } if *reason != CaseWorkReason::Requested => {
+                Some((contact_id, WantedBecause::CaseOwner))
+            }
             _ => None,
         });
+        let causes: BTreeMap<&ContactId, WantedBecause> = causes.collect();
         for (place, fact) in outcome.facts.iter().enumerate() {
             // A lead that is connected to an agent who stood by never waits in its queue.
             if let (ContactFact::ContactQueueRequested { contact_id, .. }, Some(next)) =
@@ -372,7 +378,10 @@ impl Router {
             {
                 continue;
             }
-            self.contact_fact(fact, transferred == Some(fact.fact.contact_id()));
+            self.contact_fact(
+                fact,
+                causes.get(fact.fact.contact_id()).copied().unwrap_or(WantedBecause::Promised),
+            );
         }
     }
 

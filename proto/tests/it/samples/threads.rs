@@ -1,6 +1,6 @@
 use trunkline_model::facts::{
-    AnyFact, CaseStatus, ContactFact, CopiedRecord, DeliveryStatus, MessageKind, MoveStage, MoveStep,
-    OutgoingMessageRef, Recorded, ThreadFact,
+    AnyFact, CaseHandling, CaseStatus, CaseWorkReason, ContactFact, CopiedRecord, DeliveryStatus,
+    MessageKind, MoveStage, MoveStep, OutgoingMessageRef, Recorded, ThreadFact,
 };
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position, Timestamp};
 
@@ -103,8 +103,29 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
                 agent_id: Some(id("agt_anna")),
                 previous_case_number: 9,
                 due_at: Some(NOON),
+                handling: None,
             },
             "case 12 is waiting",
+        ),
+        (
+            "snoozed",
+            ThreadFact::CaseChanged {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                case_number: 12,
+                status: CaseStatus::Open,
+                content_id: id("msg_case"),
+                token_digest: "c4e1".to_owned(),
+                agent_id: Some(id("agt_anna")),
+                previous_case_number: 9,
+                due_at: Some(NOON),
+                handling: Some(CaseHandling {
+                    owner_agent_id: Some(id("agt_ben")),
+                    snoozed_until: Some(NOON),
+                    tag_digests: vec!["7a90".to_owned()],
+                }),
+            },
+            "case 12 is open",
         ),
         (
             "",
@@ -158,6 +179,20 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
                 queue_id: Some(id("que_chat")),
                 enqueued_at: NOON,
                 agent_id: Some(id("agt_anna")),
+                case_work_reason: None,
+            },
+            "goes on in another cell as ctc_two",
+        ),
+        (
+            "case-work",
+            ThreadFact::ThreadInterrupted {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                next_contact_id: id("ctc_two"),
+                queue_id: Some(id("que_chat")),
+                enqueued_at: NOON,
+                agent_id: Some(id("agt_anna")),
+                case_work_reason: Some(CaseWorkReason::Requested),
             },
             "goes on in another cell as ctc_two",
         ),
@@ -176,7 +211,11 @@ pub fn assigned() -> Vec<Sample<ContactFact>> {
         inbox_id: id("inb_site"),
         message_number: 3,
     };
-    vec![("", assigned, "belongs to thr_one at inb_site, from message 3")]
+    let begun = ContactFact::CaseWorkBegun { contact_id: id("ctc_one"), reason: CaseWorkReason::Due };
+    vec![
+        ("", assigned, "belongs to thr_one at inb_site, from message 3"),
+        ("", begun, "works on a case that is due"),
+    ]
 }
 
 pub fn move_step() -> MoveStep {

@@ -5,21 +5,17 @@ use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1 as api;
 use trunkline_channels_api::v1::desk_service_server::DeskService;
 use trunkline_channels_rules::{
-    CaseChange, NewMessage, Rejection, ThreadRecord, TransferTarget, address, due_at, hex_digest, names,
-    reply, template,
+    NewMessage, Rejection, ThreadRecord, TransferTarget, address, names, reply, template,
 };
-use trunkline_model::facts::{CaseStatus, Inbox, InboxKind};
+use trunkline_model::facts::{Inbox, InboxKind};
 use trunkline_model::text::search_key;
-use trunkline_model::vocabulary::{
-    AgentId, CannedReplyId, ContactId, CustomerId, Millis, Party, ThreadId, Timestamp,
-};
-use trunkline_proto::convert::case_status;
+use trunkline_model::vocabulary::{AgentId, CannedReplyId, ContactId, CustomerId, Party, ThreadId};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 
 use super::customer::DeskCustomer;
 use super::threads::NOTE_LEN_MAX;
 use super::views::{self, Audience, Download};
-use super::{ChannelsApi, check_content, email, id, invalid, optional_id, streams, text};
+use super::{ChannelsApi, cases, check_content, email, id, invalid, optional_id, streams, text};
 use crate::port::{Port, refused};
 use crate::watchers::Topic;
 
@@ -122,25 +118,6 @@ impl Desk {
             cc: it.cc.iter().map(|typed| email("cc", typed)).collect::<Result<_, _>>()?,
             ..api::MessageContent::default()
         })
-    }
-
-    fn due_at(&self, inbox: &Inbox, due_in_ms: i64) -> Result<Option<Timestamp>, Status> {
-        if due_in_ms == 0 {
-            return Ok(None);
-        }
-        let (calendar, now) = self.port.context().with_directory(|directory, now| {
-            (
-                inbox
-                    .calendar_id
-                    .as_ref()
-                    .and_then(|it| directory.calendar_for(&inbox.company_id, it, now))
-                    .cloned(),
-                now,
-            )
-        });
-        let due = (due_in_ms > 0).then(|| due_at(calendar.as_ref(), now, Millis(due_in_ms))).flatten();
-        due.map(Some)
-            .ok_or_else(|| invalid("OUT_OF_BOUNDS", "due_in_ms: expected a time that ends within 120 days"))
     }
 }
 
@@ -359,32 +336,21 @@ impl DeskService for ChannelsApi {
     ) -> Result<Response<api::SaveCaseResponse>, Status> {
         let desk = self.desk(&request, &request.get_ref().agent_id, &request.get_ref().contact_id)?;
         let (it, thread) = (request.into_inner(), desk.readable()?);
-        reply::check_length(it.title.as_deref().unwrap_or_default(), 200).map_err(refused)?;
-        reply::check_length(it.public_text.as_deref().unwrap_or_default(), 2_000).map_err(refused)?;
-        let due_at = desk.due_at(&desk.port.inbox(&thread.inbox_id)?, it.due_in_ms)?;
         let Desk { port, agent_id, contact_id } = desk;
-        let current =
-            port.read(|index| index.case_of(&thread))?.filter(|case| case.status != CaseStatus::Closed);
-        let before = match &current {
-            Some(case) => views::case(&port, case).await?,
-            None => api::Case { title: views::customer(&port, &thread).await?.1, ..api::Case::default() },
+        let asked = api::ChangeCaseRequest {
+            agent_id: it.agent_id,
+            thread_id: thread.thread_id.to_string(),
+            status: it.status,
+            title: it.title,
+            public_text: it.public_text,
+            due_in_ms: it.due_in_ms,
+            due_at_ms: it.due_at_ms,
+            owner_agent_id: it.owner_agent_id,
+            snoozed_until_ms: it.snoozed_until_ms,
+            add_tags: it.add_tags,
+            remove_tags: it.remove_tags,
         };
-        let mint = &port.platform().mint;
-        let token = if before.status_token.is_empty() {
-            format!("{:016x}{:016x}", mint.random(), mint.random())
-        } else {
-            before.status_token
-        };
-        let token_digest = hex_digest(&token);
-        let content = api::MessageContent {
-            subject: it.title.unwrap_or(before.title),
-            text: it.public_text.unwrap_or(before.public_text),
-            external_id: token,
-            ..api::MessageContent::default()
-        };
-        let content_id = Box::pin(port.store(&thread, content, Vec::new(), None)).await?.message_id;
-        let (based_on, status) = (current.map(|case| case.content_id), case_status(it.status));
-        let change = CaseChange { based_on, content_id, token_digest, status, due_at };
+        let change = Box::pin(cases::change::prepare(&port, &thread, asked)).await?;
         let saved = port.decide(move |it| it.save_case(&agent_id, &contact_id, change)).await;
         let saved = port.purge_if_erased(&thread, saved).await?;
         Ok(Response::new(api::SaveCaseResponse { case: Some(views::case(&port, &saved).await?) }))

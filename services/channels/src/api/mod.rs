@@ -1,6 +1,7 @@
 //! The gRPC interface: routing's offers, the contact routes, the channel API, the desk, visitors and erasure.
 
 mod agent_messages;
+mod cases;
 mod contact_subjects;
 mod contacts;
 mod customer;
@@ -26,6 +27,7 @@ use tonic::Status;
 use tonic::service::Routes;
 use trunkline_channels_api::v1::FileUpload;
 use trunkline_channels_api::v1::agent_message_service_server::AgentMessageServiceServer;
+use trunkline_channels_api::v1::case_service_server::CaseServiceServer;
 use trunkline_channels_api::v1::contact_subject_service_server::ContactSubjectServiceServer;
 use trunkline_channels_api::v1::customer_data_service_server::CustomerDataServiceServer;
 use trunkline_channels_api::v1::desk_service_server::DeskServiceServer;
@@ -85,6 +87,7 @@ pub(crate) fn routes(cells: &Cells<Context>) -> Routes {
         .add_service(DeskServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(VisitorServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(AgentMessageServiceServer::new(api.clone()))
+        .add_service(CaseServiceServer::new(api.clone()))
         .add_service(ContactSubjectServiceServer::new(api.clone()))
         .add_service(InboxServiceServer::new(api.clone()))
         .add_service(SearchServiceServer::new(api.clone()))

@@ -64,7 +64,7 @@ async fn export_cases(port: &Port, thread: &PersonalThread) -> Result<Vec<Value>
         (port.read(|index| index.case_of(&thread.record))?.filter(|_| thread.own), Vec::new());
     while let Some(record) = next {
         let case = views::case(port, &record).await?;
-        cases.push(json!({"number": case.case_number, "status": record.status.as_str(), "title": case.title, "publicText": case.public_text}));
+        cases.push(json!({"number": case.case_number, "status": record.status.as_str(), "title": case.title, "publicText": case.public_text, "tags": case.tags}));
         next = port.read(|index| index.case(&record.company_id, record.previous_case_number))?;
     }
     Ok(cases)

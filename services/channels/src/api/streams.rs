@@ -10,7 +10,7 @@ use trunkline_channels_api::v1 as api;
 use trunkline_channels_rules::{LiveContact, Phase, ThreadRecord, names};
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{AgentId, CustomerId, Millis, Party, ThreadId};
-use trunkline_proto::convert::message_kind_number;
+use trunkline_proto::convert::{case_work_reason_number, message_kind_number};
 use trunkline_runtime_host::owner_client::not_owned;
 
 use super::identity::{self, VisitorIdentity};
@@ -95,12 +95,14 @@ async fn work_item(port: &Port, contact: &LiveContact) -> Result<api::WorkItem, 
         company_id: contact.company_id.to_string(),
         queue_id: contact.visit.as_ref().map(|visit| visit.queue_id.to_string()).unwrap_or_default(),
         offered: contact.agent_id().is_none(),
+        case_work_reason: case_work_reason_number(contact.case_work),
         ..api::WorkItem::default()
     };
     let found = port.read(|index| {
         let thread = index.thread(contact.thread_id()?)?;
-        let last =
-            index.message(&thread.thread_id, thread.last_incoming_number.max(thread.last_reply_number))?;
+        // A filed thread has neither an incoming message nor a reply.
+        let last_number = thread.last_incoming_number.max(thread.last_reply_number).max(1);
+        let last = index.message(&thread.thread_id, last_number)?;
         Some((index.sequence(thread.thread_id.as_str()), thread, last))
     })?;
     let Some((revision, thread, last)) = found else { return Ok(item) };
@@ -241,7 +243,10 @@ impl VisitorStream {
             views::page(port, thread, self.after_number.min(thread.last_number), Audience::Visitor).await?;
         self.after_number = page.last_number;
         let (place, live) = port.read(|index| {
-            let live = index.live_of(thread_id);
+            // The visitor is in no queue and has no agent until the work on a case reaches the chat.
+            let live = index
+                .live_of(thread_id)
+                .filter(|it| it.case_work.is_none() || it.agent_replied || it.reply_owed);
             (live.as_ref().and_then(|contact| index.place(contact)), live)
         })?;
         let typing_until = port.watchers().typing_until(thread_id, Party::Agent);

@@ -12,6 +12,7 @@ use trunkline_model::stores::{RAW_PART, message_part};
 use trunkline_proto::convert::{case_status_number, delivery_status_number, message_kind_number};
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
+use super::cases::change::TAG_KEY;
 use crate::port::{Port, PortError, refused};
 use crate::sender::sender;
 
@@ -114,7 +115,8 @@ fn capabilities(inbox: &Inbox, thread: &ThreadRecord) -> api::Capabilities {
     }
 }
 
-/// A case is stored as a message: its title as the subject, its public text as the text, and its token as the external id.
+/// A case is stored as a message: its title as the subject, its public text as the text, its token as the external id, and its tags
+/// as attributes.
 pub(super) async fn case(port: &Port, case: &CaseRecord) -> Result<api::Case, PortError> {
     let content = port
         .content()
@@ -133,6 +135,9 @@ pub(super) async fn case(port: &Port, case: &CaseRecord) -> Result<api::Case, Po
         public_text: own(content.text),
         status_token: own(content.external_id),
         previous_case_number: case.previous_case_number,
+        owner_agent_id: case.owner_id().map(ToString::to_string).unwrap_or_default(),
+        snoozed_until_ms: case.snoozed_until().map_or(0, |at| at.0),
+        tags: content.attributes.into_iter().filter(|it| it.key == TAG_KEY).map(|it| it.value).collect(),
     })
 }
 

@@ -1,6 +1,6 @@
 //! The facts of the threads log, which channels writes. They hold ids, sizes, times and codes, and no customer's data in the clear.
 
-use super::{LogFact, MoveStep};
+use super::{CaseWorkReason, LogFact, MoveStep};
 use crate::vocabulary::{
     AgentId, AttemptId, Cell, CommandId, CompanyId, ContactId, CustomerId, InboxId, LogName, MessageId,
     QueueId, ThreadId, Timestamp,
@@ -51,6 +51,8 @@ facts! {
             agent_id: Option<AgentId>,
             previous_case_number: u64,
             due_at: Option<Timestamp>,
+            /// `None` in the facts of earlier releases, whose cases do not return when they are due.
+            handling: Option<CaseHandling>,
         },
         /// An agent confirmed that two customers are one person, or undid that.
         CustomerLinkChanged {
@@ -78,6 +80,7 @@ facts! {
             enqueued_at: Timestamp,
             /// The agent that served it.
             agent_id: Option<AgentId>,
+            case_work_reason: Option<CaseWorkReason>,
         },
         MoveAdvanced { company_id: CompanyId, cell: Cell, step: MoveStep },
     }
@@ -115,6 +118,16 @@ pub struct OutgoingMessageRef {
     pub kind: MessageKind,
     /// The contact in which a reply was written; `None` for a receipt or a notice.
     pub contact_id: Option<ContactId>,
+}
+
+/// How agents have organised their work on a case.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct CaseHandling {
+    pub owner_agent_id: Option<AgentId>,
+    /// It stays when the time has passed, until an agent changes the case or the customer writes.
+    pub snoozed_until: Option<Timestamp>,
+    /// A tag is typed freely and may name a person, so the log has only its keyed digest.
+    pub tag_digests: Vec<String>,
 }
 
 /// The reason of a message whose recipient has opted out.

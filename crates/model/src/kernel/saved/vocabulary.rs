@@ -141,7 +141,7 @@ saved_records! {
 saved_choices! {
     Channel { Voice, Chat, Email, Task }
     CalledFirst { Agent, Caller }
-    WantedBecause { LastAgent, Owner, Pushed, Pulled, Promised, Consulted, Transferred }
+    WantedBecause { LastAgent, Owner, Pushed, Pulled, Promised, Consulted, Transferred, CaseOwner }
     Unserved { NobodyCan, NobodySignedIn, NobodyReady }
     ExitCause { Unserved(unserved), Key(key), QueueFull, WaitedTooLong }
     Destination { Queue(it), Flow(it), Number(it), Callback(it), Voicemail(it), End { prompt } }

@@ -57,6 +57,7 @@ impl WantedAgent {
                 | WantedBecause::Promised
                 | WantedBecause::Consulted
                 | WantedBecause::Transferred
+                | WantedBecause::CaseOwner
         )
     }
 }
@@ -76,11 +77,13 @@ pub enum WantedBecause {
     Consulted,
     /// An agent transferred the contact to this one. It waits while this agent is busy, but not for one that is away or missed it.
     Transferred,
+    /// This agent owns the case that has returned. It waits as after a transfer.
+    CaseOwner,
 }
 
 impl WantedBecause {
     /// Every cause, in declaration order.
-    pub const ALL: [WantedBecause; 7] = [
+    pub const ALL: [WantedBecause; 8] = [
         Self::LastAgent,
         Self::Owner,
         Self::Pushed,
@@ -88,6 +91,7 @@ impl WantedBecause {
         Self::Promised,
         Self::Consulted,
         Self::Transferred,
+        Self::CaseOwner,
     ];
 
     pub const fn as_str(self) -> &'static str {
@@ -99,6 +103,7 @@ impl WantedBecause {
             Self::Promised => "promised",
             Self::Consulted => "consulted",
             Self::Transferred => "transferred",
+            Self::CaseOwner => "case_owner",
         }
     }
 }

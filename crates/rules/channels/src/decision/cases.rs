@@ -1,15 +1,13 @@
-//! Cases: a thread's number, status and due time across its contacts.
+//! Cases: a thread's number, status, owner, due time, snooze and tags across its contacts.
 
-use trunkline_model::facts::{Calendar, CaseStatus, ThreadFact};
-use trunkline_model::vocabulary::{AgentId, ContactId, MessageId, Millis, Timestamp};
+use trunkline_model::facts::{Calendar, CaseHandling, CaseStatus, ThreadFact};
+use trunkline_model::vocabulary::{AgentId, ContactId, MessageId, Millis, ThreadId, Timestamp};
 
 use super::Decision;
 use crate::records::{CaseRecord, ThreadRecord};
 use crate::rejection::Rejection;
 
 const MINUTE: Millis = Millis(60_000);
-/// A calendar is searched for working time this far ahead.
-const DUE_AHEAD_MAX: Millis = Millis(120 * 86_400_000);
 
 #[derive(Debug, Clone)]
 pub struct CaseChange {
@@ -19,18 +17,45 @@ pub struct CaseChange {
     pub token_digest: String,
     /// `None` keeps the status.
     pub status: Option<CaseStatus>,
-    /// `None` keeps the due time.
-    pub due_at: Option<Timestamp>,
+    pub due_at: FieldChange<Timestamp>,
+    /// A new case belongs to its agent unless this says otherwise.
+    pub owner_id: FieldChange<AgentId>,
+    pub snoozed_until: FieldChange<Timestamp>,
+    /// Those of all tags in the new content.
+    pub tag_digests: Vec<String>,
+}
+
+impl CaseChange {
+    /// How far ahead a due time or the end of a snooze may be.
+    pub const AHEAD_MAX: Millis = Millis(120 * 86_400_000);
+}
+
+/// What a change does to an optional field.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FieldChange<T> {
+    Keep,
+    Remove,
+    Set(T),
+}
+
+impl<T> FieldChange<T> {
+    fn applied_to(self, current: Option<T>) -> Option<T> {
+        match self {
+            Self::Keep => current,
+            Self::Remove => None,
+            Self::Set(value) => Some(value),
+        }
+    }
 }
 
 /// The instant at which `working_time` of a calendar's open hours has passed; `None` if that is more than 120 days ahead.
 pub fn due_at(calendar: Option<&Calendar>, from: Timestamp, working_time: Millis) -> Option<Timestamp> {
     let (mut at, mut left) = (from, working_time.0);
     let Some(calendar) = calendar else {
-        return (working_time <= DUE_AHEAD_MAX).then(|| from + working_time);
+        return (working_time <= CaseChange::AHEAD_MAX).then(|| from + working_time);
     };
     // Opening hours begin and end on whole minutes.
-    while at.since(from) <= DUE_AHEAD_MAX {
+    while at.since(from) <= CaseChange::AHEAD_MAX {
         let next = at.floor_to(MINUTE) + MINUTE;
         if calendar.open_at(at) == Ok(true) {
             if left <= next.since(at).0 {
@@ -60,33 +85,100 @@ impl Decision<'_> {
         if self.index().work(&thread_id).contact_id.as_ref() != Some(contact_id) {
             return Err(Rejection::NotTheirs);
         }
-        let thread = self.writable(&thread_id)?;
+        self.apply_change(agent_id, &thread_id, change)
+    }
+
+    /// As [`Decision::save_case`], for any thread within the agent's scope.
+    ///
+    /// # Errors
+    /// Unless there is such a thread, or when the change is not valid.
+    pub fn change_case(
+        &mut self,
+        agent_id: &AgentId,
+        thread_id: &ThreadId,
+        change: CaseChange,
+    ) -> Result<CaseRecord, Rejection> {
+        self.case_scope().thread(self.index(), agent_id, thread_id)?;
+        self.apply_change(agent_id, thread_id, change)
+    }
+
+    fn apply_change(
+        &mut self,
+        agent_id: &AgentId,
+        thread_id: &ThreadId,
+        change: CaseChange,
+    ) -> Result<CaseRecord, Rejection> {
+        let thread = self.writable(thread_id)?;
         let current = self.index().case_of(&thread).filter(|case| case.status != CaseStatus::Closed);
         if current.as_ref().map(|case| &case.content_id) != change.based_on.as_ref() {
             return Err(Rejection::CaseChanged);
         }
         let base = current.unwrap_or_else(|| self.next_case(&thread, change.content_id.clone()));
+        let status = change.status.unwrap_or(base.status);
+        let finished = matches!(status, CaseStatus::Solved | CaseStatus::Closed);
+        if finished && matches!(change.snoozed_until, FieldChange::Set(_)) {
+            return Err(Rejection::NotSnoozable);
+        }
+        let owner_id =
+            base.handling.as_ref().map_or(Some(agent_id), |it| it.owner_agent_id.as_ref()).cloned();
+        if let FieldChange::Set(new_id) = &change.owner_id
+            && owner_id.as_ref() != Some(new_id)
+            && !self.case_scope().covers(new_id, &thread.company_id)
+        {
+            return Err(Rejection::CannotOwn);
+        }
+        let rescheduled = status != base.status
+            || change.due_at != FieldChange::Keep
+            || change.snoozed_until != FieldChange::Keep;
+        let snoozed_until = base.snoozed_until().filter(|at| !finished && (*at > self.now || !rescheduled));
+        let handling = CaseHandling {
+            owner_agent_id: change.owner_id.applied_to(owner_id),
+            snoozed_until: change.snoozed_until.applied_to(snoozed_until),
+            tag_digests: change.tag_digests,
+        };
         let case = CaseRecord {
-            status: change.status.unwrap_or(base.status),
+            status,
             changed_at: self.now,
-            due_at: change.due_at.or(base.due_at),
+            due_at: change.due_at.applied_to(self.kept_due_at(&base, status)),
             content_id: change.content_id,
             token_digest: change.token_digest,
-            ..base
+            handling: Some(handling),
+            ..base.clone()
         };
+        if rescheduled || case.owner_id() != base.owner_id() {
+            self.withdraw_return(thread_id);
+        }
         self.record_case(case.clone(), Some(agent_id));
         Ok(case)
     }
 
-    /// A person's message reopens a waiting or solved case, and opens a follow-up of a closed one.
+    /// A person's message reopens a case as a failed reply does, and opens a follow-up of a closed one.
+    pub(super) fn reopen_or_follow_case(&mut self, thread: &ThreadRecord) {
+        match self.index().case_of(thread) {
+            Some(closed) if closed.status == CaseStatus::Closed => {
+                let next = self.next_case(thread, closed.content_id);
+                self.record_case(CaseRecord { handling: closed.handling, ..next }, None);
+            }
+            _ => self.reopen_case(thread),
+        }
+    }
+
+    /// Reopens a waiting or solved case, and ends a snooze.
     pub(super) fn reopen_case(&mut self, thread: &ThreadRecord) {
-        let Some(case) = self.index().case_of(thread) else { return };
-        let reopened = match case.status {
-            CaseStatus::Open => return,
-            CaseStatus::Waiting | CaseStatus::Solved => CaseRecord { status: CaseStatus::Open, ..case },
-            CaseStatus::Closed => self.next_case(thread, case.content_id),
+        let Some(case) = self.index().case_of(thread).filter(|it| it.status != CaseStatus::Closed) else {
+            return;
         };
-        self.record_case(reopened, None);
+        if case.status != CaseStatus::Open || case.snoozed_until().is_some() {
+            let due_at = self.kept_due_at(&case, CaseStatus::Open);
+            let handling = case.handling.map(|it| CaseHandling { snoozed_until: None, ..it });
+            self.record_case(CaseRecord { status: CaseStatus::Open, due_at, handling, ..case }, None);
+        }
+    }
+
+    /// A case that is reopened is not overdue by a time that passed while the company had nothing to do.
+    fn kept_due_at(&self, case: &CaseRecord, status: CaseStatus) -> Option<Timestamp> {
+        let reopened = status == CaseStatus::Open && case.status != CaseStatus::Open;
+        case.due_at.filter(|at| !reopened || *at > self.now)
     }
 
     fn next_case(&self, thread: &ThreadRecord, content_id: MessageId) -> CaseRecord {
@@ -101,6 +193,7 @@ impl Decision<'_> {
             content_id,
             token_digest: String::new(),
             previous_case_number: thread.case_number,
+            handling: None,
         }
     }
 
@@ -115,6 +208,7 @@ impl Decision<'_> {
             agent_id: agent_id.cloned(),
             previous_case_number: case.previous_case_number,
             due_at: case.due_at,
+            handling: case.handling,
         });
     }
 }

@@ -15,7 +15,7 @@ use crate::rejection::Rejection;
 /// The most live contacts of a cell. Beyond it a contact without a thread is refused; a message is never turned away.
 const LIVE_COUNT_MAX: usize = 200_000;
 /// How long a transferred contact waits for the colleague before any agent of the queue may get it.
-const TRANSFER_WAIT: Millis = Millis::from_secs(60);
+pub(super) const TRANSFER_WAIT: Millis = Millis::from_secs(60);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum TransferTarget {
@@ -70,6 +70,9 @@ impl<'a> Decision<'a> {
         self.open_next_contact(&thread);
         let counted_number = self.index().work(thread_id).counted_number;
         for message in self.index().messages(thread_id, counted_number, usize::MAX) {
+            if message.kind.needs_answer() {
+                self.withdraw_case_work(thread_id);
+            }
             let live = self.index().live_of(thread_id);
             match (live, message.kind.needs_answer()) {
                 (Some(contact), _) => self.count_message(&contact, &message),
@@ -99,9 +102,7 @@ impl<'a> Decision<'a> {
     /// taking the live one from its bot. Does nothing if the thread waits or has an agent. A full queue admits it.
     pub(super) fn return_thread(&mut self, thread_id: &ThreadId, number: u64, queue_id: &QueueId) {
         let Ok(thread) = self.writable(thread_id) else { return };
-        let (directory, now) = (self.directory, self.now);
-        let of_inbox = || directory.last_queue(&directory.last_inbox(&thread.inbox_id, now)?.queue_id, now);
-        let Some(queue) = directory.queue(queue_id, now).or_else(of_inbox) else { return };
+        let (Some(queue), now) = (self.queue_or_inbox(Some(queue_id), &thread), self.now) else { return };
         self.open_next_contact(&thread);
         if self.index().live_of(thread_id).is_none() {
             let Some(contact_id) = self.returning_contact_id(thread_id, number) else { return };
@@ -114,6 +115,17 @@ impl<'a> Decision<'a> {
                 Visit { queue_id, number: 1, enqueued_at: now, owner: None, keeps_place: true },
             );
         }
+    }
+
+    /// A queue that is still in effect, or else that of the thread's inbox.
+    pub(super) fn queue_or_inbox(
+        &self,
+        queue_id: Option<&QueueId>,
+        thread: &ThreadRecord,
+    ) -> Option<&'a Queue> {
+        let (directory, now) = (self.directory, self.now);
+        let of_inbox = || directory.last_queue(&directory.last_inbox(&thread.inbox_id, now)?.queue_id, now);
+        queue_id.and_then(|it| directory.queue(it, now)).or_else(of_inbox)
     }
 
     pub(super) fn returning_contact_id(&self, thread_id: &ThreadId, number: u64) -> Option<ContactId> {
@@ -397,7 +409,7 @@ impl<'a> Decision<'a> {
     }
 
     /// A reply may fail a moment before the end, when no agent has seen that. So its thread returns.
-    fn end(&mut self, contact: &LiveContact, cause: ContactEndCause, by: Party) {
+    pub(super) fn end(&mut self, contact: &LiveContact, cause: ContactEndCause, by: Party) {
         let undelivered = self.index().undelivered_number(&contact.contact_id);
         self.record_contact(&contact.company_id, vec![ended(contact, cause, by)]);
         if let Some((thread_id, number)) = contact.thread_id().zip(undelivered) {
@@ -475,7 +487,7 @@ impl<'a> Decision<'a> {
             node_id: NodeId::of_channels(self.state.cell),
             owner: visit.owner,
             keeps_place: visit.keeps_place,
-            caller_absent: false,
+            caller_absent: contact.case_work.is_some(),
         };
         self.record_contact_at(&contact.company_id, at, vec![requested]);
     }

@@ -3,20 +3,18 @@
 use std::collections::BTreeSet;
 
 use trunkline_model::facts::{
-    ContactFact, DeliveryStatus, EXPIRED_REASON, HELD_REASON, MessageAuthor, MessageKind, OPTED_OUT_REASON,
-    OutgoingMessageRef, ThreadFact,
+    ContactFact, DeliveryStatus, EXPIRED_REASON, HELD_REASON, MessageAuthor, MessageKind, OutgoingMessageRef,
+    ThreadFact,
 };
 use trunkline_model::vocabulary::{AgentId, ContactId, InboxId, ThreadId};
 
 use super::Decision;
-use crate::delivery::{PROMPT_MAX, ReplyState};
+use crate::delivery::{ERASED_REASON, PROMPT_MAX, ReplyState};
 use crate::records::{MessageRecord, ThreadRecord};
 use crate::rejection::Rejection;
 
 /// The most threads whose messages one review of an outbox changes.
 const REVIEWED_COUNT_MAX: usize = 200;
-/// The reason of a message that was in the outbox when its thread was erased.
-const ERASED_REASON: &str = "erased";
 
 impl Decision<'_> {
     /// Records a delivery status, unless the message has a later one. New provider ids are kept either way.
@@ -176,10 +174,7 @@ impl Decision<'_> {
         let thread_id = &thread.thread_id;
         for (message, reply, state) in self.index().outdated_replies(thread_id) {
             let ReplyState { status, answered_at } = state;
-            // After an opt-out or an erasure, an agent cannot write to the customer.
-            let needs_agent = matches!(status, DeliveryStatus::Failed | DeliveryStatus::Unconfirmed)
-                && reply.state.is_none_or(|it| it.status != status)
-                && ![OPTED_OUT_REASON, ERASED_REASON].contains(&message.reason.as_str());
+            let needs_agent = message.needs_agent() && reply.state.is_none_or(|it| it.status != status);
             let updated = ContactFact::ContactReplyUpdated {
                 contact_id: reply.contact_id,
                 company_id: thread.company_id.clone(),
@@ -198,6 +193,7 @@ impl Decision<'_> {
             };
             self.record_contact(&thread.company_id, vec![updated]);
             if needs_agent {
+                self.reopen_case(thread);
                 self.return_reply(thread_id, message.number);
             }
         }

@@ -190,6 +190,9 @@ impl Decision<'_> {
         let sent_at = sent_at.map_or(self.now, |at| at.min(self.now));
         // First, so that the message names the contact that it joins.
         self.open_next_contact(&thread);
+        if kind.needs_answer() {
+            self.withdraw_case_work(thread_id);
+        }
         let added = self.add(&thread, kind, None, sent_at, message);
         if let Some(receipt) = receipt.filter(|_| receipt_due) {
             self.add(&thread, MessageKind::Receipt, None, self.now, receipt);
@@ -197,7 +200,7 @@ impl Decision<'_> {
         self.advance_inbox(inbox, position);
         self.count_messages(thread_id);
         if kind == MessageKind::Customer {
-            self.reopen_case(&thread);
+            self.reopen_or_follow_case(&thread);
         }
         Ok(added)
     }

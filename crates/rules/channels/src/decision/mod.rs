@@ -4,6 +4,7 @@
 //! both before it replies or acts. If it fails in between, [`Decision::count_messages`] completes the decision in the next tenure.
 
 mod agent_messages;
+mod case_work;
 mod cases;
 mod contacts;
 mod deliveries;
@@ -26,10 +27,11 @@ use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, Epoch, EventId, MessageId, Millis, OfferId, ThreadId, Timestamp,
 };
 
-pub use self::cases::{CaseChange, due_at};
+pub use self::cases::{CaseChange, FieldChange, due_at};
 pub use self::contacts::TransferTarget;
 pub use self::messages::{Added, Incoming, NewMessage, ThreadSigns};
 pub use self::offers::Offer;
+use crate::case_scope::CaseScope;
 use crate::fold::{fold_contacts, fold_threads};
 use crate::index::Index;
 use crate::records::Reservation;
@@ -133,10 +135,14 @@ pub struct Decision<'a> {
     pub outputs: Outputs,
 }
 
-impl Decision<'_> {
+impl<'a> Decision<'a> {
     /// Reads the state, with everything decided so far.
     pub fn index(&self) -> Index<'_> {
         Index(&*self.rows)
+    }
+
+    fn case_scope(&self) -> CaseScope<'a> {
+        CaseScope { directory: self.directory, now: self.now }
     }
 
     fn record_thread(&mut self, fact: ThreadFact) {

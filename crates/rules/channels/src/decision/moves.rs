@@ -1,7 +1,7 @@
 //! A company leaves or joins the cell. A contact cannot change its partition, so each open thread goes on with a new one.
 
 use trunkline_directory_rules::moves::{CellMoves, CompanyMove};
-use trunkline_model::facts::{FlowOutReason, MoveStage, MoveStep, ReleaseOutcome, ThreadFact};
+use trunkline_model::facts::{ContactFact, FlowOutReason, MoveStage, MoveStep, ReleaseOutcome, ThreadFact};
 use trunkline_model::vocabulary::{
     CompanyId, ContactEndCause, ContactId, LogName, Millis, Owner, Party, Timestamp,
 };
@@ -67,6 +67,7 @@ impl Decision<'_> {
                 queue_id: contact.visit.as_ref().map(|it| it.queue_id.clone()),
                 enqueued_at: waiting.map_or(self.now, |it| it.enqueued_at),
                 agent_id: contact.agent_id().cloned(),
+                case_work_reason: contact.case_work,
             });
         }
         let cause = match (&contact.phase, waiting) {
@@ -124,19 +125,20 @@ impl Decision<'_> {
 
     /// It comes before anything else that would give an interrupted thread a contact.
     pub(super) fn open_next_contact(&mut self, thread: &ThreadRecord) {
-        let (index, directory, now) = (self.index(), self.directory, self.now);
+        let (index, now) = (self.index(), self.now);
         let next = read::<NextContact>(index.0, &key::interrupted(&thread.company_id, &thread.thread_id));
         let next = next
             .filter(|it| index.contact(&it.contact_id).is_none() && index.live_of(&it.thread_id).is_none());
-        let Some(NextContact { contact_id, thread_id, queue_id, enqueued_at, agent_id }) = next else {
+        let Some(NextContact { contact_id, thread_id, queue_id, enqueued_at, agent_id, case_work }) = next
+        else {
             return;
         };
-        let of_inbox = || directory.last_queue(&directory.last_inbox(&thread.inbox_id, now)?.queue_id, now);
-        let Some(queue) = queue_id.as_ref().and_then(|it| directory.queue(it, now)).or_else(of_inbox) else {
-            return;
-        };
+        let Some(queue) = self.queue_or_inbox(queue_id.as_ref(), thread) else { return };
         let (number, enqueued_at) = (index.work(&thread_id).counted_number, enqueued_at.min(now));
         self.arrive_in_thread(&contact_id, (thread, number), queue, enqueued_at);
+        let begun =
+            case_work.map(|reason| ContactFact::CaseWorkBegun { contact_id: contact_id.clone(), reason });
+        self.record_contact(&thread.company_id, begun.into_iter().collect());
         if let Some(contact) = self.index().live(&contact_id).filter(|_| queue_id.is_some()) {
             let owner = agent_id.map(|agent_id| Owner { agent_id, until: now + AGENT_WAIT });
             self.enqueue(

@@ -155,6 +155,9 @@ impl Decision<'_> {
         let declined =
             ContactFact::OfferDeclined { contact_id, offer_id, agent_id, sip_status: DECLINE_STATUS };
         self.record_contact(&contact.company_id, vec![declined]);
+        if let Some(thread_id) = contact.thread_id().filter(|_| self.is_unaccepted_request(&contact)) {
+            self.withdraw_case_work(thread_id);
+        }
         Ok(())
     }
 

@@ -2,7 +2,7 @@
 //!
 //! A contact has one timer. Its deadline is computed from the rows after each change, so a takeover loses none.
 
-use trunkline_model::facts::{FlowOutReason, InboxKind, OfferFailure, ReleaseOutcome};
+use trunkline_model::facts::{CaseWorkReason, FlowOutReason, InboxKind, OfferFailure, ReleaseOutcome};
 use trunkline_model::vocabulary::{ContactId, Destination, ExitCause, Millis, Party, ThreadId, Timestamp};
 
 use super::{Decision, Effect, HeldOffer};
@@ -18,6 +18,8 @@ enum Timeout {
     CustomerGone(Party),
     AgentSilent,
     BotSilent,
+    /// The agent that has asked for a case has not accepted it.
+    RequestExpired(ThreadId),
 }
 
 impl Decision<'_> {
@@ -91,6 +93,7 @@ impl Decision<'_> {
             Some((_, Timeout::AgentSilent)) => {
                 self.requeue(&contact, self.now, Some(ReleaseOutcome::Failed), None)
             }
+            Some((_, Timeout::RequestExpired(thread_id))) => self.withdraw_case_work(&thread_id),
             Some((_, Timeout::BotSilent)) => {
                 if let Some(queue_id) = self.queue_id_of(&contact) {
                     self.enqueue_first(&contact_id, &queue_id, self.now);
@@ -137,6 +140,9 @@ impl Decision<'_> {
 
     fn wait_limit(&self, contact: &LiveContact) -> Option<Timestamp> {
         let (Phase::Waiting { since }, Some(visit)) = (&contact.phase, &contact.visit) else { return None };
+        if contact.case_work.is_some() {
+            return None;
+        }
         // The time in the mailbox does not count, or a backlog would leave the queue as soon as it is read.
         after(
             contact.arrived_at.max(*since),
@@ -151,6 +157,16 @@ impl Decision<'_> {
         let (started_at, unanswered_since) = (self.state.started_at, contact.unanswered_since(&thread));
         let quiet_since = thread.last_at.max(started_at);
         match (&contact.phase, unanswered_since) {
+            (Phase::Waiting { .. }, _) if contact.case_work.is_some() => {
+                Some((self.request_deadline(contact)?, Timeout::RequestExpired(thread_id.clone())))
+            }
+            (Phase::Active { since, replied: false, .. }, None) if contact.case_work.is_some() => {
+                let timeout = match contact.case_work {
+                    Some(CaseWorkReason::Requested) => Timeout::CustomerGone(Party::System),
+                    _ => Timeout::AgentSilent,
+                };
+                Some((after(quiet_since.max(*since), inbox.agent_idle_ms)?, timeout))
+            }
             (Phase::Waiting { .. }, _) => {
                 let away = inbox.kind() == InboxKind::WebChat && !self.state.online.contains(thread_id);
                 let left_at = self

@@ -1,9 +1,12 @@
 //! Folds the digital contacts of the contacts log, and their reservations of the agents log.
 
-use trunkline_model::facts::{AgentFact, ContactFact, MessageAuthor, Recorded};
+use trunkline_model::facts::{
+    AgentFact, CaseWorkReason, CompletionResult, ContactFact, FlowOutReason, MessageAuthor, Recorded,
+};
 use trunkline_model::vocabulary::{Cell, Channel, ThreadId, Timestamp};
 
 use super::{advance, compare_logs, deliveries};
+use crate::case_lists::relist;
 use crate::index::Index;
 use crate::records::{ContactRecord, LiveContact, OpenOffer, Phase, Reservation, ThreadWork, Visit};
 use crate::rows::{RowsMut, key, read, write};
@@ -55,6 +58,33 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, facts: &[Recorded<ContactFact>]) {
             secondary_keys(&contact).iter().for_each(|key| write(rows, key, &contact.contact_id));
             write(rows, &key::live(&contact.contact_id), &contact);
         }
+        fold_lists(rows, &contact, event);
+    }
+}
+
+/// Folds what a contact's fact means for its thread's lists and for the return of its case.
+fn fold_lists(
+    rows: &mut dyn RowsMut,
+    contact: &LiveContact,
+    Recorded { meta, fact }: &Recorded<ContactFact>,
+) {
+    let Some(thread_id) = contact.thread_id() else { return };
+    match fact {
+        // Channels has withdrawn the contact itself, and the case may return again.
+        ContactFact::ContactFlowedOut { reason: FlowOutReason::CalledOff, .. } => {}
+        // A queue that refuses a case would refuse it again at once.
+        ContactFact::ContactFlowedOut { .. } | ContactFact::ContactAbandoned { .. }
+            if contact.case_work.is_some_and(|it| it != CaseWorkReason::Requested) =>
+        {
+            let work = ThreadWork { unserved_at: Some(meta.occurred_at), ..Index(&*rows).work(thread_id) };
+            write(rows, &key::work(thread_id), &work);
+        }
+        ContactFact::ContactThreadAssigned { .. }
+        | ContactFact::ContactQueueRequested { .. }
+        | ContactFact::ContactConnected { .. }
+        | ContactFact::ContactEnded { .. } => relist(rows, thread_id),
+        // What any other fact changes shows only when the contact has ended.
+        _ => {}
     }
 }
 
@@ -82,6 +112,7 @@ fn arrived(facts: &[Recorded<ContactFact>]) -> Option<LiveContact> {
         offers: Vec::new(),
         agent_replied: false,
         reply_owed: false,
+        case_work: None,
     })
 }
 
@@ -91,6 +122,7 @@ fn evolve(contact: &mut LiveContact, at: Timestamp, fact: &ContactFact) {
         ContactFact::ContactThreadAssigned { thread_id, inbox_id, .. } => {
             contact.thread = Some((thread_id.clone(), inbox_id.clone()));
         }
+        ContactFact::CaseWorkBegun { reason, .. } => contact.case_work = Some(*reason),
         ContactFact::ContactQueueRequested {
             queue_id,
             visit,
@@ -175,13 +207,21 @@ pub(super) fn fold_work(
             work.bot_replied |= *author == MessageAuthor::Bot;
             work
         }
-        ContactFact::ContactConnected { agent_id, .. } => {
+        ContactFact::ContactClosedUnanswered { result: CompletionResult::Spam, .. } => {
+            let work = index.work(thread_id);
+            ThreadWork { spam_at: work.spam_at.max(Some(meta.occurred_at)), ..work }
+        }
+        ContactFact::ContactConnected { agent_id, queue_id, .. } => {
+            let mut work = index.work(thread_id);
+            if work.accepted.as_ref().is_none_or(|(at, _)| *at <= meta.occurred_at) {
+                work.accepted = Some((meta.occurred_at, queue_id.clone()));
+            }
             if let Some(mut record) = index.contact(contact_id) {
                 record.agent_ids.retain(|it| it != agent_id);
                 record.agent_ids.push(agent_id.clone());
                 write(rows, &key::contact(contact_id), &record);
             }
-            return;
+            work
         }
         _ => return,
     };

@@ -4,9 +4,10 @@ use trunkline_model::facts::{ContactFact, DeliveryStatus, HELD_REASON, MessageAu
 use trunkline_model::vocabulary::{ThreadId, Timestamp};
 
 use super::compare_logs;
+use crate::case_lists::relist;
 use crate::delivery::{CountedReply, DelayedReply, PROMPT_MAX, ReplyState, Requeued};
 use crate::index::Index;
-use crate::records::MessageRecord;
+use crate::records::{MessageRecord, ThreadRecord};
 use crate::rows::{RowsMut, key, read, write};
 
 /// Folds a message's step from one status to another.
@@ -42,6 +43,18 @@ pub(super) fn status_changed(
     let left_at = status.counts_as_sent().then(|| known.and_then(|it| it.left_at).unwrap_or(at));
     write(rows, &key::delayed_reply(thread_id, number), &DelayedReply { number, status, left_at });
     compare_logs(rows, thread_id);
+}
+
+/// Folds a message's new status into its thread.
+pub(super) fn note_undelivered(rows: &mut dyn RowsMut, thread: ThreadRecord, message: &MessageRecord) {
+    let undelivered_number = match message.needs_agent() {
+        true => message.number,
+        false if thread.undelivered_number == message.number => 0,
+        false => return,
+    };
+    let thread = ThreadRecord { undelivered_number, ..thread };
+    write(rows, &key::thread(&thread.thread_id), &thread);
+    relist(rows, &thread.thread_id);
 }
 
 /// Folds a fact of a thread's contact.

@@ -8,6 +8,7 @@ use trunkline_model::facts::{AnyFact, ContactFact, Recorded};
 use trunkline_model::vocabulary::{CompanyId, ContactId, ThreadId, Timestamp};
 
 use super::{contacts, deliveries};
+use crate::case_lists::relist;
 use crate::index::Index;
 use crate::rows::{RowsMut, key, read, write};
 
@@ -29,6 +30,7 @@ pub fn is_copied(
         AnyFact::Contacts(
             F::ContactMessageAdded { contact_id, company_id: of, .. }
             | F::ContactConnected { contact_id, company_id: of, .. }
+            | F::ContactClosedUnanswered { contact_id, company_id: of, .. }
             | F::ContactReplyUpdated { contact_id, company_id: of, .. }
             | F::ContactEnded { contact_id, company_id: Some(of), .. },
         ) => of == company_id && (seen.contains(contact_id) || index.contact(contact_id).is_some()),
@@ -55,6 +57,7 @@ pub(super) fn fold_former_contact(
     };
     deliveries::count_reply(rows, &thread_id, event);
     contacts::fold_work(rows, &thread_id, event);
+    relist(rows, &thread_id);
     Some(thread_id)
 }
 

@@ -1,11 +1,12 @@
 //! Folds the threads log.
 
 use trunkline_directory_rules::moves::fold_step;
-use trunkline_model::facts::{AnyFact, DeliveryStatus, MessageKind, Meta, Recorded, ThreadFact};
+use trunkline_model::facts::{AnyFact, CaseStatus, DeliveryStatus, MessageKind, Meta, Recorded, ThreadFact};
 use trunkline_model::vocabulary::{LogName, ThreadId, Timestamp};
 
 use super::{advance, compare_logs, deliveries};
 use crate::agent_messages::{self, AgentMessageRecord};
+use crate::case_lists::relist;
 use crate::index::Index;
 use crate::records::{CaseRecord, MessageRecord, NextContact, ThreadRecord};
 use crate::rows::{RowsMut, key, write};
@@ -33,6 +34,7 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
                 last_incoming_at: Timestamp(0),
                 last_reply_number: 0,
                 unanswered_since: None,
+                undelivered_number: 0,
                 case_number: 0,
                 other_customer_ids: Vec::new(),
                 erased: false,
@@ -47,6 +49,7 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
                 write(rows, &key::notice_attempt(thread_id, *number), attempt_id);
             }
             message_added(rows, at, fact);
+            relist(rows, thread_id);
         }
         ThreadFact::MessageStatusChanged {
             thread_id,
@@ -67,6 +70,7 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
             // The failures that an earlier release recorded must not bring their threads back when the rows are rebuilt.
             if named.is_some() {
                 deliveries::status_changed(rows, at, thread_id, (&before, &message));
+                deliveries::note_undelivered(rows, thread, &message);
             }
             remember(rows, provider_digests, thread_id, *number);
         }
@@ -79,7 +83,8 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
             token_digest,
             previous_case_number,
             due_at,
-            ..
+            handling,
+            agent_id,
         } => {
             let case = CaseRecord {
                 case_number: *case_number,
@@ -91,13 +96,19 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
                 content_id: content_id.clone(),
                 token_digest: token_digest.clone(),
                 previous_case_number: *previous_case_number,
+                handling: handling.clone(),
             };
             write(rows, &key::case(company_id, *case_number), &case);
             if !token_digest.is_empty() {
                 write(rows, &key::case_token(token_digest), &(company_id.clone(), *case_number));
             }
-            if let Some(thread) = Index(&*rows).thread(thread_id) {
-                write(rows, &key::thread(thread_id), &ThreadRecord { case_number: *case_number, ..thread });
+            if let Some(mut thread) = Index(&*rows).thread(thread_id) {
+                thread.case_number = *case_number;
+                if agent_id.is_some() && matches!(status, CaseStatus::Solved | CaseStatus::Closed) {
+                    thread.undelivered_number = 0;
+                }
+                write(rows, &key::thread(thread_id), &thread);
+                relist(rows, thread_id);
             }
         }
         ThreadFact::CustomerLinkChanged { customer_id, other_customer_id, linked, .. } => {
@@ -123,6 +134,7 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
             queue_id,
             enqueued_at,
             agent_id,
+            case_work_reason,
         } => {
             let next = NextContact {
                 contact_id: next_contact_id.clone(),
@@ -130,6 +142,7 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
                 queue_id: queue_id.clone(),
                 enqueued_at: *enqueued_at,
                 agent_id: agent_id.clone(),
+                case_work: *case_work_reason,
             };
             write(rows, &key::interrupted(company_id, thread_id), &next);
         }
@@ -202,7 +215,8 @@ fn message_added(rows: &mut dyn RowsMut, at: Timestamp, fact: &ThreadFact) {
             thread.unanswered_since.get_or_insert(at);
         }
         MessageKind::Agent | MessageKind::Bot => {
-            (thread.last_reply_number, thread.unanswered_since) = (*number, None)
+            (thread.last_reply_number, thread.unanswered_since, thread.undelivered_number) =
+                (*number, None, 0)
         }
         MessageKind::Receipt => write(rows, &key::last_receipt(&thread.inbox_id, &thread.customer_id), &at),
         MessageKind::Automatic | MessageKind::Note => {}
@@ -279,5 +293,6 @@ fn erased(rows: &mut dyn RowsMut, thread_id: &ThreadId) {
     keys.iter().for_each(|key| rows.remove(key));
     write(rows, &key::unpurged(thread_id), thread_id);
     write(rows, &key::thread(thread_id), &ThreadRecord { erased: true, ..thread });
+    relist(rows, thread_id);
     compare_logs(rows, thread_id);
 }

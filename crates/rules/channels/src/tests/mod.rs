@@ -3,6 +3,8 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 mod agent_messages;
+mod case_lists;
+mod cases;
 mod clock;
 mod completion;
 mod contacts;
@@ -17,8 +19,8 @@ use std::collections::BTreeMap;
 
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{
-    Agent, AgentFact, ApiInbox, ContactFact, DirectoryFact, Inbox, InboxBot, InboxTransport, LogFact,
-    MessageKind, Queue, Recorded, ThreadFact, WebChatInbox, WhatsAppInbox,
+    Agent, AgentFact, ApiInbox, CaseStatus, ContactFact, DirectoryFact, Inbox, InboxBot, InboxTransport,
+    LogFact, MessageKind, Queue, Recorded, ThreadFact, WebChatInbox, WhatsAppInbox,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, FactRecorder, id};
@@ -27,8 +29,8 @@ use trunkline_model::vocabulary::{
 };
 
 use crate::{
-    Added, Decision, Effect, Incoming, Index, NewMessage, Offer, Outputs, OwnerState, Rejection, Reservation,
-    ThreadSigns, fold_agents, fold_contacts, fold_threads,
+    Added, CaseChange, CaseRecord, Decision, Effect, FieldChange, Incoming, Index, NewMessage, Offer,
+    Outputs, OwnerState, Rejection, Reservation, ThreadSigns, fold_agents, fold_contacts, fold_threads,
 };
 
 const MINUTE: i64 = 60_000;
@@ -294,6 +296,57 @@ impl World {
         let reservation = self.decide(|it| it.take(&anna(), &contact_id)).unwrap().unwrap();
         self.decide(|it| it.acceptance_decided(&reservation, true)).unwrap();
         reservation
+    }
+
+    /// A change of a thread's case that keeps all but its tags.
+    fn case_change(&mut self, thread_id: &ThreadId) -> CaseChange {
+        CaseChange {
+            based_on: self
+                .case(thread_id)
+                .filter(|it| it.status != CaseStatus::Closed)
+                .map(|it| it.content_id),
+            content_id: self.message("").message_id,
+            token_digest: "token".to_owned(),
+            status: None,
+            due_at: FieldChange::Keep,
+            owner_id: FieldChange::Keep,
+            snoozed_until: FieldChange::Keep,
+            tag_digests: Vec::new(),
+        }
+    }
+
+    /// Anna changes a thread's case.
+    fn change_case(
+        &mut self,
+        thread_id: &ThreadId,
+        edit: impl FnOnce(&mut CaseChange),
+    ) -> Result<CaseRecord, Rejection> {
+        let mut change = self.case_change(thread_id);
+        edit(&mut change);
+        self.decide(|it| it.change_case(&anna(), thread_id, change))
+    }
+
+    fn case(&self, thread_id: &ThreadId) -> Option<CaseRecord> {
+        self.index().case_of(&self.index().thread(thread_id)?)
+    }
+
+    /// A customer's thread, which Anna has answered and completed.
+    fn answered(&mut self, inbox_id: &str, customer: &str) -> ThreadId {
+        let thread_id = self.write(inbox_id, customer).thread_id;
+        let contact_id = self.serve(&thread_id).contact_id;
+        self.reply(&contact_id, 1).unwrap();
+        self.decide(|it| it.complete(&anna(), &contact_id, 0, None)).unwrap();
+        thread_id
+    }
+
+    /// Asserts that the logs give the rows that the decisions did, whichever log is read first.
+    #[track_caller]
+    fn check_rows(&self) {
+        let (mut contacts_first, mut threads_first) = (BTreeMap::new(), BTreeMap::new());
+        self.fold_into(&mut contacts_first);
+        self.threads.iter().for_each(|fact| fold_threads(&mut threads_first, fact));
+        self.fold_into(&mut threads_first);
+        assert!(contacts_first == self.rows && threads_first == self.rows);
     }
 
     fn reply(&mut self, contact_id: &ContactId, last_seen_number: u64) -> Result<u64, Rejection> {

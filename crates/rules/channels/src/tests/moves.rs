@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use trunkline_directory_rules::moves::CompanyMove;
-use trunkline_model::facts::{AnyFact, CopiedRecord, DeliveryStatus, MoveStage, MoveStep};
+use trunkline_model::facts::{AnyFact, CaseWorkReason, CopiedRecord, DeliveryStatus, MoveStage, MoveStep};
 use trunkline_model::vocabulary::{LogName, Position};
 
 use super::*;
@@ -122,4 +122,28 @@ fn a_reply_fails_in_the_next_cell_and_the_rows_agree_in_any_order_of_the_logs() 
             assert_eq!(differing, [] as [&String; 0]);
         }
     }
+}
+
+#[test]
+fn cases_keep_their_lists_and_their_returns_through_a_move() {
+    let [mut first, mut second] = two_cells();
+    let [served, returned, later] = [("a", 1), ("b", 1), ("c", HOUR)].map(|(customer, due_in_ms)| {
+        let (thread_id, due_at) = (first.answered("inb_api", customer), first.now + Millis(due_in_ms));
+        first.change_case(&thread_id, |it| it.due_at = FieldChange::Set(due_at)).unwrap();
+        thread_id
+    });
+    first.wait(MINUTE);
+    first.decide(|it| it.return_cases());
+    let contact_id = first.serve(&served).contact_id;
+    first.decide(|it| it.complete(&anna(), &contact_id, 0, None)).unwrap();
+    hand_over(&mut first, &mut second);
+    let rows = |world: &World| {
+        world.index().returning_threads(&id("cmp_aurora"), world.now + Millis(DAY)).collect::<Vec<_>>()
+    };
+    second.decide(|it| it.resume_threads(&id("cmp_aurora")));
+    assert_eq!(second.index().live_of(&returned).unwrap().case_work, Some(CaseWorkReason::Due));
+    assert_eq!(rows(&second), [later]);
+    first.wait(DAY);
+    let (more, outputs) = first.attempt(|it| it.return_cases());
+    assert!(!more && outputs.contacts.is_empty() && !outputs.met_moving_company);
 }

@@ -1,9 +1,8 @@
 //! Threading, receipts, statuses, cases, links and erasure.
 
-use trunkline_model::facts::{CaseStatus, DeliveryStatus};
+use trunkline_model::facts::DeliveryStatus;
 
 use super::*;
-use crate::{CaseChange, CaseRecord};
 
 /// An e-mail with the Message-ID `own` that refers to `references`.
 fn mail(world: &mut World, inbox_id: &str, signs: ThreadSigns, kind: MessageKind, own: &str) -> Added {
@@ -21,14 +20,7 @@ fn referring(customer: &str, references: &[&str]) -> ThreadSigns {
 
 fn save_case(world: &mut World, contact_id: &ContactId, status: CaseStatus) -> CaseRecord {
     let thread = world.index().readable_thread((&world.directory, world.now), &anna(), contact_id).unwrap();
-    let current = world.index().case_of(&thread).filter(|case| case.status != CaseStatus::Closed);
-    let change = CaseChange {
-        based_on: current.map(|case| case.content_id),
-        content_id: world.message("").message_id,
-        token_digest: "token".to_owned(),
-        status: Some(status),
-        due_at: None,
-    };
+    let change = CaseChange { status: Some(status), ..world.case_change(&thread.thread_id) };
     world.decide(|it| it.save_case(&anna(), contact_id, change)).unwrap()
 }
 

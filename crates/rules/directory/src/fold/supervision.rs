@@ -68,6 +68,22 @@ impl Directory {
         })
     }
 
+    /// The companies for which [`Directory::works_for`] holds, in one pass over the queues.
+    pub fn companies_worked_for(&self, agent_id: &AgentId, at: Timestamp) -> BTreeSet<&CompanyId> {
+        let Some(agent) = self.agent(agent_id, at) else { return BTreeSet::new() };
+        let by_skills = self.queues(at).filter(|it| qualifies(agent, it)).map(|it| &it.company_id);
+        by_skills.chain(&agent.team_company_id).collect()
+    }
+
+    /// The agents for which [`Directory::works_for`] holds, in one pass over the queues.
+    pub fn agents_working_for(&self, company_id: &CompanyId, at: Timestamp) -> Vec<&Agent> {
+        let queues: Vec<&Queue> = self.queues(at).filter(|it| it.company_id == *company_id).collect();
+        let works = |agent: &&Agent| {
+            agent.team_company_id.as_ref() == Some(company_id) || queues.iter().any(|it| qualifies(agent, it))
+        };
+        self.agents(at).filter(works).collect()
+    }
+
     /// Whether a change of an agent's skills could change which contacts of a company outside `supervision` the agent gets.
     pub(crate) fn restaffs_others(
         &self,

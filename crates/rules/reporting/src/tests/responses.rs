@@ -3,7 +3,7 @@
 use super::scope::{Story, anna, ben};
 use crate::*;
 use trunkline_model::facts::MessageAuthor::{self, Agent, Bot, Customer};
-use trunkline_model::facts::{About, CompletionResult, ContactFact, DeliveryStatus};
+use trunkline_model::facts::{About, CaseWorkReason, CompletionResult, ContactFact, DeliveryStatus};
 use trunkline_model::samples::{Call, id};
 use trunkline_model::vocabulary::{Channel, ContactEndCause, Millis, Timestamp};
 
@@ -126,6 +126,28 @@ fn spam_is_offered_to_no_scope_and_in_no_average_and_keeps_its_agents_time() {
             let measured = figures.metrics().into_iter().filter(|it| it.denominator > 0);
             assert_eq!(measured.map(|it| it.name).collect::<Vec<_>>(), ["transfer_rate"]);
         }
+    }
+}
+
+#[test]
+fn work_on_a_case_is_handled_but_offered_to_no_scope_also_after_a_transfer() {
+    let (mut story, anna, ben) = (Story::new(), anna(), ben("que_support"));
+    let begun =
+        ContactFact::CaseWorkBegun { contact_id: anna.contact_id.clone(), reason: CaseWorkReason::Due };
+    story.contacts(0, [anna.arrived(), described(&anna), begun, anna.requested()]);
+    story.answers(600, &anna);
+    story.leaves(660, &anna);
+    story.contacts(660, [anna.transferred(None), ben.requested()]);
+    story.answers(670, &ben);
+    story.leaves(700, &ben);
+    story.contacts(700, [ben.ended(ContactEndCause::Completed)]);
+    for (scope, talk_s) in
+        [(Scope::COMPANY, 90), (Scope::queue(&anna.queue_id), 60), (Scope::queue(&ben.queue_id), 30)]
+    {
+        let figures = story.figures(scope);
+        assert_eq!((figures.visits.entered, figures.requeued.answered), (0, 1));
+        assert_eq!(figures.work.talk_ms, Millis::from_secs(talk_s));
+        assert_eq!((times(&story, scope), scope.offered(&story.stays())), ([(0, 0, 0); 3], None));
     }
 }
 

@@ -54,9 +54,8 @@ impl Router {
     }
 
     /// The contact's owner as its wanted agent; `None` once the ownership has expired.
-    pub(crate) fn owner(&self, owner: Option<&Owner>, transferred: bool) -> Option<WantedAgent> {
+    pub(crate) fn owner(&self, owner: Option<&Owner>, because: WantedBecause) -> Option<WantedAgent> {
         let Owner { agent_id, until } = owner.filter(|owner| owner.until > self.now)?.clone();
-        let because = if transferred { WantedBecause::Transferred } else { WantedBecause::Promised };
         Some(WantedAgent { agent_id, because, until, wait_if_busy: true })
     }
 
@@ -148,7 +147,9 @@ impl Router {
         let channels = defined.and_then(|agent| served(&agent.channels));
         match self.standing(agent_id, view, channels.as_ref())?.near(waiting.want.channel) {
             Availability::Available => None,
-            Availability::NotReady if wanted.because == WantedBecause::Transferred => {
+            Availability::NotReady
+                if matches!(wanted.because, WantedBecause::Transferred | WantedBecause::CaseOwner) =>
+            {
                 Some(OpenedReason::NotReady)
             }
             Availability::Busy | Availability::NotReady if wanted.comes_next() => None,

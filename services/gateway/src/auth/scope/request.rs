@@ -51,8 +51,20 @@ pub(super) const UNANCHORED_RPCS: [&str; 23] = [
     "WatchAgents",
     "WatchQueues",
 ];
-/// These list the contacts or threads of all teams, in rows that do not say which team had them.
-const CLOSED_TO_TEAMS: [&str; 2] = ["ListCases", "ListEvents"];
+/// These list the contacts or threads of all teams, in rows that do not say which team had them, or reach every thread of an agent's
+/// companies.
+const CLOSED_TO_TEAMS: [&str; 10] = [
+    "ChangeCase",
+    "CountDeskCases",
+    "GetCaseFile",
+    "GetCaseHtml",
+    "GetCaseThread",
+    "ListCaseOwners",
+    "ListCases",
+    "ListDeskCases",
+    "ListEvents",
+    "WorkOnCase",
+];
 
 /// Checks a request of any protocol, and returns the filter for its answers. Fills in the agent or offer that the request leaves
 /// to the service, so that the service acts on what was checked.

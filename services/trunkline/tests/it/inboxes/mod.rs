@@ -2,6 +2,7 @@
 
 mod backups;
 mod callers;
+mod cases;
 mod deliveries;
 mod doctor;
 mod intake;

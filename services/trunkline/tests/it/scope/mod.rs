@@ -37,7 +37,7 @@ const WITHOUT_OBJECT: [(&str, &str); 10] = [
 
 /// The refusals other than 404 that follow the lookup of an id. The last is of a route that a reader may not use at all.
 #[rustfmt::skip]
-const LOOKUP_REFUSALS: [&str; 10] = [
+const LOOKUP_REFUSALS: [&str; 11] = ["CANNOT_OWN", 
     "NO_PREVIEW", "NO_TRIAL", "NOT_HANDLED", "NOT_IN_WRAP_UP", "PREVIEW_EXPIRED", "UNKNOWN_CONTACT", "UNKNOWN_LINE", "UNKNOWN_QUEUE",
     "WRONG_OFFER", "NUMBERS_MASKED",
 ];

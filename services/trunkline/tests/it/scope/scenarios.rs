@@ -34,6 +34,10 @@ pub fn other_teams_thread(cluster: &Cluster, alpha: &Objects) -> Vec<String> {
             let (status, _) = ask(&client, "GET", &format!("/v1/companies/cmp_alpha/{path}"), "");
             findings.extend((status != expected).then(|| format!("{login} gets {status} for {path}")));
         }
+        for path in ["cases".to_owned(), format!("threads/{}", alpha["thread"][1])] {
+            let (status, _) = ask(&client, "GET", &format!("/v1/agents/agt_1/{path}"), "");
+            findings.extend((status != 404).then(|| format!("{login} gets {status} for an agent's {path}")));
+        }
         let search = |page_size: u32| {
             until("a complete index", || {
                 let query = json!({"query": "alpha", "pageSize": page_size}).to_string();

@@ -357,6 +357,33 @@ fn a_transferred_caller_that_its_target_misses_goes_to_any_agent() {
 }
 
 #[test]
+fn a_returned_case_goes_to_its_owner_unless_the_owner_is_away_and_a_requested_one_waits() {
+    use trunkline_model::facts::CaseWorkReason::{Due, Requested, SnoozeEnded};
+    for (reason, owner, expected) in [
+        (Due, "ready", Some("ben")),
+        (Due, "not ready", Some("anna")),
+        (SnoozeEnded, "signed out", Some("anna")),
+        (Requested, "ready", Some("ben")),
+        (Requested, "not ready", None),
+    ] {
+        let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
+        bench.comes("anna");
+        if owner != "signed out" {
+            bench.comes("ben");
+        }
+        if owner == "not ready" {
+            bench.tell_agents(vec![not_ready("ben")]);
+        }
+        let (now, until) = (bench.now, bench.now + Millis::from_secs(600));
+        let begun = ContactFact::CaseWorkBegun { contact_id: call("c").contact_id, reason };
+        bench.tell_contacts(vec![begun, owned(requested("c", 0, now, &[]), "ben", until)]);
+        let told = bench.told();
+        let reserved = ["anna", "ben"].into_iter().find(|it| told.contains(&format!("→ reserve agt_{it} ")));
+        assert_eq!(reserved, expected, "{reason:?}, {owner}: {told}");
+    }
+}
+
+#[test]
 fn an_agent_that_consults_a_queue_comes_before_its_callers() {
     let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("ben", &[])]);
     bench.tell_contacts(vec![requested("older", -100, bench.now, &[])]);

@@ -1,0 +1,181 @@
+//! Contacts for work on a case: one that returns because it is due or its snooze has ended, and one that an agent asks for.
+//!
+//! A return has no fact in the threads log. It is owed until the contacts log shows an agent after its time, so a crash loses none.
+
+use trunkline_model::facts::{CaseWorkReason, ContactFact, FlowOutReason, Queue};
+use trunkline_model::vocabulary::{
+    AgentId, Channel, ContactEndCause, ContactId, Millis, Owner, Party, ThreadId, Timestamp,
+};
+
+use super::Decision;
+use super::contacts::TRANSFER_WAIT;
+use crate::records::{LiveContact, Phase, ThreadRecord, Visit};
+use crate::rejection::Rejection;
+
+/// The most cases that one command returns.
+const RETURNED_COUNT_MAX: usize = 100;
+/// How long a returned case waits for an owner that is ready but busy.
+const OWNER_WAIT: Millis = Millis::from_secs(15 * 60);
+/// How long a contact waits for the agent that has asked for it.
+const REQUEST_WAIT: Millis = Millis::from_secs(10 * 60);
+/// Routing keeps such a contact for its agent this much longer, so that it ends before a colleague is offered it.
+const REQUEST_MARGIN: Millis = Millis::from_secs(60);
+
+impl<'a> Decision<'a> {
+    /// Returns some of the cases whose time has come. The result says whether more may be left.
+    pub fn return_cases(&mut self) -> bool {
+        let (index, directory, now) = (self.index(), self.directory, self.now);
+        let companies = directory.companies(now).filter(|it| it.cell == self.state.cell);
+        let threads = companies.flat_map(|company| {
+            index
+                .returning_threads(&company.company_id, now)
+                .take_while(|_| self.moves().serves(&company.company_id))
+        });
+        // Without its inbox, an agent could not answer.
+        let threads: Vec<ThreadRecord> = threads
+            .filter_map(|thread_id| index.thread(&thread_id))
+            .filter(|thread| directory.inbox(&thread.inbox_id, now).is_some())
+            .take(RETURNED_COUNT_MAX)
+            .collect();
+        threads.iter().filter_map(|thread| self.return_case(thread)).count() == RETURNED_COUNT_MAX
+    }
+
+    fn return_case(&mut self, thread: &ThreadRecord) -> Option<()> {
+        // A message or a move may owe the thread a contact of its own.
+        self.count_messages(&thread.thread_id);
+        let case = self.index().case_of(thread)?;
+        let Some((_, reason)) = self.index().next_return(&case) else { return Some(()) };
+        let queue = self.case_queue(thread)?;
+        if self.index().live_of(&thread.thread_id).is_some() {
+            self.return_thread(&thread.thread_id, thread.last_number, &queue.queue_id);
+            return Some(());
+        }
+        let owner = case.owner_id().filter(|it| {
+            self.case_scope().covers(it, &thread.company_id) && self.serves_channel(it, queue.plan.channel)
+        });
+        let owner = owner.map(|it| Owner { agent_id: it.clone(), until: self.now + OWNER_WAIT });
+        self.open_case_work(thread, queue, reason, owner).map(drop)
+    }
+
+    /// Has a thread's contact offered to an agent next, and opens one if there is none. Returns it, with the time until which it
+    /// waits for the agent; `None` if the agent has it or its offer.
+    ///
+    /// # Errors
+    /// Unless the thread is within the agent's scope and channels, or when a colleague or the bot has it.
+    pub fn work_on_case(
+        &mut self,
+        agent_id: &AgentId,
+        thread_id: &ThreadId,
+    ) -> Result<(ContactId, Option<Timestamp>), Rejection> {
+        self.case_scope().thread(self.index(), agent_id, thread_id)?;
+        let thread = self.writable(thread_id)?;
+        let queue = self.case_queue(&thread).ok_or(Rejection::UnknownInbox)?;
+        if !self.serves_channel(agent_id, queue.plan.channel) {
+            return Err(Rejection::ChannelNotServed);
+        }
+        self.count_messages(thread_id);
+        let owner = |wait: Millis| Owner { agent_id: agent_id.clone(), until: self.now + wait };
+        let Some(contact) = self.index().live_of(thread_id) else {
+            let owner = Some(owner(REQUEST_WAIT + REQUEST_MARGIN));
+            let contact_id = self.open_case_work(&thread, queue, CaseWorkReason::Requested, owner);
+            return Ok((contact_id.ok_or(Rejection::UnknownThread)?, Some(self.now + REQUEST_WAIT)));
+        };
+        if contact.agent_ids().any(|it| it == agent_id) {
+            return Ok((contact.contact_id, None));
+        }
+        let (Phase::Waiting { since }, Some(visit), []) =
+            (&contact.phase, &contact.visit, &contact.offers[..])
+        else {
+            return Err(Rejection::CaseBusy);
+        };
+        // A customer waits no longer for one agent than after a transfer.
+        let wait = if contact.case_work.is_some() { REQUEST_WAIT } else { TRANSFER_WAIT };
+        let margin = if self.is_unaccepted_request(&contact) { REQUEST_MARGIN } else { Millis::ZERO };
+        let repeated = visit.number > 1 || margin > Millis::ZERO;
+        let held_until = visit
+            .owner
+            .as_ref()
+            .filter(|it| repeated && it.agent_id == *agent_id)
+            .map(|it| it.until - margin);
+        if held_until > Some(self.now) {
+            return Ok((contact.contact_id, held_until));
+        }
+        let next = Visit {
+            number: visit.number + 1,
+            owner: Some(owner(wait + margin)),
+            keeps_place: true,
+            ..visit.clone()
+        };
+        self.flow_out(&contact, visit, *since, FlowOutReason::Overflowed);
+        self.enqueue(&contact, next);
+        Ok((contact.contact_id, Some(self.now + wait)))
+    }
+
+    fn open_case_work(
+        &mut self,
+        thread: &ThreadRecord,
+        queue: &Queue,
+        reason: CaseWorkReason,
+        owner: Option<Owner>,
+    ) -> Option<ContactId> {
+        let contact_id = self.returning_contact_id(&thread.thread_id, thread.last_number)?;
+        self.arrive_in_thread(&contact_id, (thread, thread.last_number), queue, self.now);
+        let begun = ContactFact::CaseWorkBegun { contact_id: contact_id.clone(), reason };
+        self.record_contact(&thread.company_id, vec![begun]);
+        let visit = Visit {
+            queue_id: queue.queue_id.clone(),
+            number: 1,
+            enqueued_at: self.now,
+            owner,
+            keeps_place: true,
+        };
+        self.enqueue(&self.index().live(&contact_id)?, visit);
+        Some(contact_id)
+    }
+
+    /// Ends a thread's contact if it is work on a case that no agent has accepted. A customer's message must not join one, because
+    /// service levels do not count it.
+    pub(super) fn withdraw_case_work(&mut self, thread_id: &ThreadId) {
+        let contact = self.index().live_of(thread_id).filter(|it| it.case_work.is_some());
+        let Some(contact) = contact.filter(|it| self.is_unaccepted(it) && !self.is_being_accepted(it)) else {
+            return;
+        };
+        if let (Phase::Waiting { since }, Some(visit)) = (&contact.phase, &contact.visit) {
+            self.flow_out(&contact, visit, *since, FlowOutReason::CalledOff);
+            self.end(&contact, ContactEndCause::FlowedOut, Party::System);
+        }
+    }
+
+    /// As [`Decision::withdraw_case_work`], for a case that has returned. It returns again if it still should.
+    pub(super) fn withdraw_return(&mut self, thread_id: &ThreadId) {
+        if self.index().live_of(thread_id).is_some_and(|it| it.case_work != Some(CaseWorkReason::Requested)) {
+            self.withdraw_case_work(thread_id);
+        }
+    }
+
+    /// When a contact ends that its agent has asked for and not accepted.
+    pub(super) fn request_deadline(&self, contact: &LiveContact) -> Option<Timestamp> {
+        let visit = contact.visit.as_ref().filter(|_| self.is_unaccepted_request(contact))?;
+        Some(visit.owner.as_ref().map_or(contact.arrived_at, |it| it.until - REQUEST_MARGIN))
+    }
+
+    pub(super) fn is_unaccepted_request(&self, contact: &LiveContact) -> bool {
+        contact.case_work == Some(CaseWorkReason::Requested) && self.is_unaccepted(contact)
+    }
+
+    fn is_unaccepted(&self, contact: &LiveContact) -> bool {
+        matches!(contact.phase, Phase::Waiting { .. })
+            && self.index().contact(&contact.contact_id).is_some_and(|it| it.agent_ids.is_empty())
+    }
+
+    /// The queue in which an agent last had the thread, or else its inbox's.
+    fn case_queue(&self, thread: &ThreadRecord) -> Option<&'a Queue> {
+        let last = self.index().work(&thread.thread_id).accepted;
+        self.queue_or_inbox(last.as_ref().map(|(_, queue_id)| queue_id), thread)
+    }
+
+    fn serves_channel(&self, agent_id: &AgentId, channel: Channel) -> bool {
+        let agent = self.directory.agent(agent_id, self.now);
+        agent.is_some_and(|it| it.channels.iter().any(|rule| rule.channel == channel))
+    }
+}

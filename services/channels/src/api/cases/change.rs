@@ -1,0 +1,111 @@
+//! Turns a request to change a case into its stored content and the change that the rules decide about.
+
+use tonic::Status;
+use trunkline_channels_api::v1 as api;
+use trunkline_channels_rules::{CaseChange, FieldChange, ThreadRecord, due_at, hex_digest, reply, tags};
+use trunkline_model::facts::CaseStatus;
+use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
+use trunkline_proto::convert::case_status;
+
+use crate::api::{id, invalid, views};
+use crate::content::ContentError;
+use crate::port::{Port, refused};
+
+/// The key of the attributes that hold a case's tags.
+pub(in crate::api) const TAG_KEY: &str = "tag";
+
+/// Checks the request and stores the case's new content. The agent and the thread of the request are not read.
+pub(in crate::api) async fn prepare(
+    port: &Port,
+    thread: &ThreadRecord,
+    it: api::ChangeCaseRequest,
+) -> Result<CaseChange, Status> {
+    reply::check_length(it.title.as_deref().unwrap_or_default(), 200).map_err(refused)?;
+    reply::check_length(it.public_text.as_deref().unwrap_or_default(), 2_000).map_err(refused)?;
+    let now = port.platform().clock.now();
+    let due_at = match (it.due_in_ms, it.due_at_ms) {
+        (0, due_at_ms) => instant("due_at_ms", due_at_ms, now)?,
+        (due_in_ms, None) => FieldChange::Set(after_working_time(port, thread, due_in_ms)?),
+        _ => return Err(invalid("OUT_OF_BOUNDS", "expected due_in_ms or due_at_ms, and not both")),
+    };
+    let snoozed_until = instant("snoozed_until_ms", it.snoozed_until_ms, now)?;
+    let owner_id = match it.owner_agent_id.as_deref() {
+        None => FieldChange::Keep,
+        Some("") => FieldChange::Remove,
+        Some(agent_id) => FieldChange::Set(id(agent_id)?),
+    };
+    let current = port.read(|index| index.case_of(thread))?.filter(|case| case.status != CaseStatus::Closed);
+    let before = match &current {
+        Some(case) => views::case(port, case).await?,
+        None => api::Case { title: views::customer(port, thread).await?.1, ..api::Case::default() },
+    };
+    let tags = tags::changed(&before.tags, &it.add_tags, &it.remove_tags).map_err(refused)?;
+    let mut tag_digests = Vec::new();
+    for tag in &tags {
+        tag_digests.push(tag_digest(port, &thread.company_id, tag).await?);
+    }
+    let mint = &port.platform().mint;
+    let token = if before.status_token.is_empty() {
+        format!("{:016x}{:016x}", mint.random(), mint.random())
+    } else {
+        before.status_token
+    };
+    let token_digest = hex_digest(&token);
+    let content = api::MessageContent {
+        subject: it.title.unwrap_or(before.title),
+        text: it.public_text.unwrap_or(before.public_text),
+        external_id: token,
+        attributes: tags.into_iter().map(|value| api::Attribute { key: TAG_KEY.to_owned(), value }).collect(),
+        ..api::MessageContent::default()
+    };
+    let content_id = Box::pin(port.store(thread, content, Vec::new(), None)).await?.message_id;
+    let (based_on, status) = (current.map(|case| case.content_id), case_status(it.status));
+    Ok(CaseChange {
+        based_on,
+        content_id,
+        token_digest,
+        status,
+        due_at,
+        owner_id,
+        snoozed_until,
+        tag_digests,
+    })
+}
+
+pub(super) async fn tag_digest(
+    port: &Port,
+    company_id: &CompanyId,
+    tag: &str,
+) -> Result<String, ContentError> {
+    let key = port.platform().keys.digest_key(company_id).await?;
+    Ok(hex::encode(&key.digest("case tag", tag.as_bytes())[..16]))
+}
+
+/// A time that has just passed is valid, because a request may be slow.
+fn instant(field: &str, at_ms: Option<i64>, now: Timestamp) -> Result<FieldChange<Timestamp>, Status> {
+    match at_ms {
+        None => Ok(FieldChange::Keep),
+        Some(0) => Ok(FieldChange::Remove),
+        Some(at_ms)
+            if (now - CaseChange::AHEAD_MAX..=now + CaseChange::AHEAD_MAX).contains(&Timestamp(at_ms)) =>
+        {
+            Ok(FieldChange::Set(Timestamp(at_ms)))
+        }
+        Some(_) => Err(out_of_bounds(field)),
+    }
+}
+
+fn after_working_time(port: &Port, thread: &ThreadRecord, due_in_ms: i64) -> Result<Timestamp, Status> {
+    let inbox = port.inbox(&thread.inbox_id)?;
+    let (calendar, now) = port.context().with_directory(|directory, now| {
+        let calendar =
+            inbox.calendar_id.as_ref().and_then(|it| directory.calendar_for(&inbox.company_id, it, now));
+        (calendar.cloned(), now)
+    });
+    let due = (due_in_ms > 0).then(|| due_at(calendar.as_ref(), now, Millis(due_in_ms))).flatten();
+    due.ok_or_else(|| out_of_bounds("due_in_ms"))
+}
+
+fn out_of_bounds(field: &str) -> Status {
+    invalid("OUT_OF_BOUNDS", format!("{field}: expected a time that ends within 120 days"))
+}
