@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 use redb::{ReadableTable, Table, WriteTransaction};
+use trunkline_model::contact::Origin;
 use trunkline_model::vocabulary::{ContactEndCause, Timestamp};
 use trunkline_reporting_rules::{ContactRecord, ContactWork, stays_with};
 
@@ -175,6 +176,9 @@ impl<'a> Chunks<'a> {
         for stay in stays_with(record, &folder.work, now) {
             chunk.head.entered_max = chunk.head.entered_max.max(short(stay.measured.entered_at.0 - begin));
             stays::put(&mut chunk.stays, names, &stay, line, begin);
+        }
+        if record.history.origin == Origin::Case {
+            stays::put_channel(&mut chunk.stays, record.channel, line);
         }
         let place = PlaceRow { company, day, chunk: chunk.number, line };
         self.filling.insert((company, day), chunk);

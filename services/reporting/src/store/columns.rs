@@ -16,6 +16,8 @@ pub const GONE: u8 = u8::MAX;
 pub const WORK: u8 = 0x40;
 /// The last byte of a [`ResponseLine`], which no [`StayLine`] has.
 pub const RESPONSE: u8 = 0x41;
+/// The kind of a [`ResponseLine`] that is no response time.
+pub const CHANNEL_ONLY: u32 = u32::MAX;
 
 pub const ANSWERED: u8 = 0;
 pub const ABANDONED: u8 = 1;
@@ -81,7 +83,7 @@ pub struct WorkLine {
 
 /// A response time in the preceding visit. It is stored among the stays, and has their width.
 ///
-/// Every digital contact has at least its resolution, so these rows also say the channel.
+/// These rows also say the channel. Work on a case may have no response time, so it has a row of the kind [`CHANNEL_ONLY`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ResponseLine {
     pub line: u32,

@@ -14,7 +14,7 @@ use trunkline_model::vocabulary::{
 use trunkline_reporting_rules::{CountedVisit, Measured, ResponseTime, VisitExit, WorkTotals};
 
 use super::chunks::short;
-use super::columns::{GONE, RESPONSE, ResponseLine, Row as _, StayLine, WORK, WorkLine};
+use super::columns::{CHANNEL_ONLY, GONE, RESPONSE, ResponseLine, Row as _, StayLine, WORK, WorkLine};
 use super::names::Names;
 use super::{DatabaseError, bad_row};
 use crate::rows::{LEAVINGS, RowError};
@@ -72,6 +72,11 @@ pub(super) fn put(rows: &mut Vec<u8>, names: &Names, stay: &CountedVisit, line: 
         };
         row.put(rows);
     }
+}
+
+/// Appends a row with a contact's channel, after those of its visits.
+pub(super) fn put_channel(rows: &mut Vec<u8>, channel: Channel, line: u32) {
+    ResponseLine { line, kind: CHANNEL_ONLY, channel: channel as u32, ..ResponseLine::default() }.put(rows);
 }
 
 /// The work that a visit without work lines stands for.
@@ -166,6 +171,10 @@ impl<'a> StayDecoder<'a> {
     fn response(&mut self, row: ResponseLine, begin: i64) -> Result<(), DatabaseError> {
         let bad = |field| bad_row("a response time")(RowError::Field(field));
         let channel = *Channel::ALL.get(row.channel as usize).ok_or_else(|| bad("channel"))?;
+        self.stays.iter_mut().for_each(|stay| stay.measured.channel = channel);
+        if row.kind == CHANNEL_ONLY {
+            return Ok(());
+        }
         let from = Timestamp(begin + i64::from(row.from));
         let result =
             |index: u32| CompletionResult::ALL.get(index as usize).copied().ok_or_else(|| bad("result"));
@@ -179,7 +188,6 @@ impl<'a> StayDecoder<'a> {
                 .then(|| parsed(self.names, &mut self.agents, row.agent))
                 .transpose()?,
         };
-        self.stays.iter_mut().for_each(|stay| stay.measured.channel = channel);
         self.stays.last_mut().ok_or_else(|| bad("visit"))?.measured.responses.push(time);
         Ok(())
     }

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use trunkline_model::facts::{
-    About, Company, CompletionResult, ContactFact, DeliveryStatus, DirectoryFact, MessageAuthor,
-    ReleaseOutcome,
+    About, CaseWorkReason, Company, CompletionResult, ContactFact, DeliveryStatus, DirectoryFact,
+    MessageAuthor, ReleaseOutcome,
 };
 use trunkline_model::samples::{self, Call, id, revision};
 use trunkline_model::vocabulary::{
@@ -245,5 +245,33 @@ async fn a_reply_that_leaves_days_later_corrects_its_stored_contact() {
     }
     let mut running = Running::start(&log, dir.path(), 10).await;
     assert_eq!(first_response_ms(&mut running).await, (1, 2 * day - 2_000));
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn work_on_a_case_keeps_its_channel_in_the_store_without_a_response_time() {
+    let (dir, day, chat) = (tempfile::tempdir().unwrap(), 86_400_000, call(1));
+    let log = open_log(dir.path());
+    let mut writers = LogWriters::open(&log).await;
+    writers.directory.write(-500, [revision(2, START - 500), aurora(0)]).await;
+    let begun =
+        ContactFact::CaseWorkBegun { contact_id: chat.contact_id.clone(), reason: CaseWorkReason::Due };
+    writers.contacts.write(2_000, [chat.arrived(), described(&chat), begun, chat.requested()]).await;
+    writers
+        .contacts
+        .write(5_000, [chat.connected(), chat.disconnected(), chat.ended(ContactEndCause::Completed)])
+        .await;
+    writers.contacts.write(4 * day, [call(4).arrived()]).await;
+    writers.agents.write(4 * day, [samples::signed_in(&id("agt_cleo"))]).await;
+    Running::start(&log, dir.path(), 60_000).await.stop().await;
+    assert_eq!(stored_count(&dir.path().join(STORE_FILE), "closed"), 1);
+    let mut running = Running::start(&log, dir.path(), 10).await;
+    for (channel, expected) in [("chat", 1), ("voice", 0)] {
+        let (company_id, period, channel) =
+            (company().to_string(), "2026-01-01".to_owned(), channel.to_owned());
+        let request = GetReportRequest { company_id, period, channel, ..Default::default() };
+        let total = running.client.get_report(request).await.unwrap().into_inner().total.unwrap();
+        assert_eq!((total.handled_count, total.entered_count), (expected, 0));
+    }
     running.stop().await;
 }
