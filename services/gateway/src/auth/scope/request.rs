@@ -51,20 +51,10 @@ pub(super) const UNANCHORED_RPCS: [&str; 23] = [
     "WatchAgents",
     "WatchQueues",
 ];
-/// These list the contacts or threads of all teams, in rows that do not say which team had them, or reach every thread of an agent's
-/// companies.
-const CLOSED_TO_TEAMS: [&str; 10] = [
-    "ChangeCase",
-    "CountDeskCases",
-    "GetCaseFile",
-    "GetCaseHtml",
-    "GetCaseThread",
-    "ListCaseOwners",
-    "ListCases",
-    "ListDeskCases",
-    "ListEvents",
-    "WorkOnCase",
-];
+/// These list the contacts or threads of all teams, in rows that do not say which team had them.
+const CLOSED_TO_TEAMS: [&str; 2] = ["ListCases", "ListEvents"];
+/// It reaches the threads of every company that an agent works for, so a limited supervisor uses it only as its own agent.
+const OWN_AGENT_SERVICE: &str = "trunkline.channels.v1.CaseService";
 
 /// Checks a request of any protocol, and returns the filter for its answers. Fills in the agent or offer that the request leaves
 /// to the service, so that the service acts on what was checked.
@@ -192,9 +182,9 @@ fn limit(
 }
 
 pub(super) fn open_to_supervisors(route: &Route) -> bool {
-    route.path_fields().any(|it| ANCHORS.contains(&it))
-        || route.person_scoped()
-        || UNANCHORED_RPCS.contains(&route.rpc.name())
+    let anchored = route.path_fields().any(|it| ANCHORS.contains(&it))
+        && route.rpc.parent_service().full_name() != OWN_AGENT_SERVICE;
+    anchored || route.person_scoped() || UNANCHORED_RPCS.contains(&route.rpc.name())
 }
 
 /// Whether the supervisor asks, as its own agent, what any agent may ask.

@@ -37,9 +37,9 @@ const WITHOUT_OBJECT: [(&str, &str); 10] = [
 
 /// The refusals other than 404 that follow the lookup of an id. The last is of a route that a reader may not use at all.
 #[rustfmt::skip]
-const LOOKUP_REFUSALS: [&str; 11] = ["CANNOT_OWN", 
-    "NO_PREVIEW", "NO_TRIAL", "NOT_HANDLED", "NOT_IN_WRAP_UP", "PREVIEW_EXPIRED", "UNKNOWN_CONTACT", "UNKNOWN_LINE", "UNKNOWN_QUEUE",
-    "WRONG_OFFER", "NUMBERS_MASKED",
+const LOOKUP_REFUSALS: [&str; 11] = [
+    "CANNOT_OWN", "NO_PREVIEW", "NO_TRIAL", "NOT_HANDLED", "NOT_IN_WRAP_UP", "PREVIEW_EXPIRED", "UNKNOWN_CONTACT", "UNKNOWN_LINE",
+    "UNKNOWN_QUEUE", "WRONG_OFFER", "NUMBERS_MASKED",
 ];
 /// The requests that are invalid also with Alpha's ids: the RPC, the refusal, and why the probes count all the same.
 const INVALID_FOR_ALPHA: [(&str, &str, &str); 5] = [

@@ -34,10 +34,6 @@ pub fn other_teams_thread(cluster: &Cluster, alpha: &Objects) -> Vec<String> {
             let (status, _) = ask(&client, "GET", &format!("/v1/companies/cmp_alpha/{path}"), "");
             findings.extend((status != expected).then(|| format!("{login} gets {status} for {path}")));
         }
-        for path in ["cases".to_owned(), format!("threads/{}", alpha["thread"][1])] {
-            let (status, _) = ask(&client, "GET", &format!("/v1/agents/agt_1/{path}"), "");
-            findings.extend((status != 404).then(|| format!("{login} gets {status} for an agent's {path}")));
-        }
         let search = |page_size: u32| {
             until("a complete index", || {
                 let query = json!({"query": "alpha", "pageSize": page_size}).to_string();
@@ -50,6 +46,14 @@ pub fn other_teams_thread(cluster: &Cluster, alpha: &Objects) -> Vec<String> {
         findings.extend((shown != [true, of_first_team == 200]).then(|| format!("{login} finds {all}")));
         let sealed = first["messages"]["nextPageToken"].as_str().is_some_and(|it| it.starts_with("sealed-"));
         findings.extend((!sealed).then(|| format!("{login} can read the page token of {first}")));
+    }
+    for (login, expected) in [("agent", 200), ("team-lead", 404), ("supervisor", 404)] {
+        let client = Client::signed_in(cluster.http(), login);
+        for path in ["cases".to_owned(), format!("threads/{}", alpha["thread"][1])] {
+            let (status, _) = ask(&client, "GET", &format!("/v1/agents/agt_1/{path}"), "");
+            findings
+                .extend((status != expected).then(|| format!("{login} gets {status} for an agent's {path}")));
+        }
     }
     findings
 }
