@@ -1,10 +1,10 @@
 //! The lists of cases and threads. A thread's rows in them are a function of its other rows, so the order of the logs does not matter.
 //!
-//! A thread has a row in its list's selection of all, in that of its owner, and in that of each tag. So a page costs the same
-//! however long the history is.
+//! A thread has a row in its list's selection of all, in that of its owner, and in that of each tag. A page reads its own rows, and
+//! those that it passes over: snoozed cases, and other owners' cases with its tag.
 
 use trunkline_model::facts::{CaseStatus, CaseWorkReason, MessageKind};
-use trunkline_model::vocabulary::{AgentId, CompanyId, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, ThreadId, Timestamp};
 
 use crate::index::Index;
 use crate::records::{CaseRecord, ThreadRecord};
@@ -12,6 +12,8 @@ use crate::rows::{Order, RowsMut, between, end_of, key, read, write};
 
 /// A rank after every time.
 const RANK_LAST: i64 = i64::MAX / 2;
+/// A queue that has turned a case away would do so again at once.
+const RETURN_AGAIN_AFTER: Millis = Millis::from_secs(15 * 60);
 /// How many rows are read at once.
 const CHUNK_LEN: usize = 128;
 /// The cases that will return, by that time. It has only the selection of all.
@@ -116,7 +118,8 @@ impl<'a> Index<'a> {
     /// When and why a thread's case next returns; `None` also while the thread waits or has an agent.
     pub(crate) fn next_return(self, case: &CaseRecord) -> Option<(Timestamp, CaseWorkReason)> {
         let work = self.work(&case.thread_id);
-        let next = case.next_return(work.accepted.map(|it| it.0).max(work.unserved_at))?;
+        let (at, reason) = case.next_return(work.accepted.map(|it| it.0))?;
+        let next = (work.unserved_at.map_or(at, |it| at.max(it + RETURN_AGAIN_AFTER)), reason);
         self.live_of(&case.thread_id).is_none_or(|it| it.is_with_bot()).then_some(next)
     }
 

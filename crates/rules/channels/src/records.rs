@@ -47,7 +47,7 @@ pub struct ThreadWork {
     pub bot_replied: bool,
     /// When and in which queue an agent last accepted one of its contacts.
     pub accepted: Option<(Timestamp, QueueId)>,
-    /// When its case last returned and left the queue without an agent.
+    /// When a contact with which its case had returned last ended without an agent, other than by channels' own decision.
     pub unserved_at: Option<Timestamp>,
     /// When a contact of it was last completed as spam.
     pub spam_at: Option<Timestamp>,
@@ -86,6 +86,8 @@ pub struct CaseRecord {
     pub previous_case_number: u64,
     /// `None` for a case that no agent has saved since an earlier release did.
     pub handling: Option<CaseHandling>,
+    /// When its snooze was last set or removed.
+    pub snoozed_at: Timestamp,
 }
 
 impl CaseRecord {
@@ -102,7 +104,7 @@ impl CaseRecord {
         let snoozed_until = self.handling.as_ref()?.snoozed_until;
         // A snooze does not hide a due time that is ahead, but an overdue case can be snoozed.
         let due_at = self.due_at.filter(|at| {
-            self.status == CaseStatus::Open && (snoozed_until.is_none() || *at > self.changed_at)
+            self.status == CaseStatus::Open && (snoozed_until.is_none() || *at > self.snoozed_at)
         });
         [(due_at, CaseWorkReason::Due), (snoozed_until, CaseWorkReason::SnoozeEnded)]
             .into_iter()
@@ -164,6 +166,16 @@ impl LiveContact {
 
     pub fn is_with_bot(&self) -> bool {
         self.visit.is_none()
+    }
+
+    /// Whether it is work on a case in which no message has passed, so that the customer knows nothing of it.
+    pub fn is_unseen_by_customer(&self) -> bool {
+        self.case_work.is_some() && !self.agent_replied && !self.reply_owed
+    }
+
+    /// Whether a case has returned with it.
+    pub(crate) fn is_return(&self) -> bool {
+        self.case_work.is_some_and(|it| it != CaseWorkReason::Requested)
     }
 
     /// The result of a completion for which the agent chose `chosen`; `None` when no reply is missing.
@@ -260,7 +272,8 @@ trunkline_model::saved_records! {
     ThreadWork { contact_id, counted_number, agent_replied, bot_replied, accepted, unserved_at, spam_at }
     MessageRecord { number, message_id, kind, agent_id, added_at, sent_at, status, reason }
     CaseRecord {
-        case_number, company_id, thread_id, status, changed_at, due_at, content_id, token_digest, previous_case_number, handling
+        case_number, company_id, thread_id, status, changed_at, due_at, content_id, token_digest, previous_case_number, handling,
+        snoozed_at
     }
     ContactRecord { thread_id, agent_ids }
     LiveContact {

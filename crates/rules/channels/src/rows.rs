@@ -84,6 +84,10 @@ pub(crate) mod key {
         bot(inbox_id: &InboxId) "bot/{}/";
         bot_item(inbox_id: &InboxId, contact_id: &ContactId) "bot/{}/{}";
         queue(queue_id: &QueueId) "waiting/{}/";
+        company_returns(company_id: &CompanyId) "returned/{}/";
+        queue_returns(company_id: &CompanyId, queue_id: &QueueId) "returned/{}/{}/";
+        /// A waiting contact with which a case has returned.
+        returned(company_id: &CompanyId, queue_id: &QueueId, contact_id: &ContactId) "returned/{}/{}/{}";
         /// When and in which cell a thread got its newest contact.
         assigned(thread_id: &ThreadId) "assigned/{}";
         /// The time of the last fact that a company's contacts have in other cells.

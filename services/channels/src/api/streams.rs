@@ -244,9 +244,7 @@ impl VisitorStream {
         self.after_number = page.last_number;
         let (place, live) = port.read(|index| {
             // The visitor is in no queue and has no agent until the work on a case reaches the chat.
-            let live = index
-                .live_of(thread_id)
-                .filter(|it| it.case_work.is_none() || it.agent_replied || it.reply_owed);
+            let live = index.live_of(thread_id).filter(|it| !it.is_unseen_by_customer());
             (live.as_ref().and_then(|contact| index.place(contact)), live)
         })?;
         let typing_until = port.watchers().typing_until(thread_id, Party::Agent);

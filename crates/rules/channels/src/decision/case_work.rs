@@ -2,18 +2,23 @@
 //!
 //! A return has no fact in the threads log. It is owed until the contacts log shows an agent after its time, so a crash loses none.
 
-use trunkline_model::facts::{CaseWorkReason, ContactFact, FlowOutReason, Queue};
+use std::collections::BTreeSet;
+
+use trunkline_model::facts::{CaseWorkReason, Company, ContactFact, FlowOutReason, Queue};
 use trunkline_model::vocabulary::{
-    AgentId, Channel, ContactEndCause, ContactId, Millis, Owner, Party, ThreadId, Timestamp,
+    AgentId, Channel, ContactEndCause, ContactId, Millis, Owner, Party, QueueId, ThreadId, Timestamp,
 };
 
 use super::Decision;
 use super::contacts::TRANSFER_WAIT;
 use crate::records::{LiveContact, Phase, ThreadRecord, Visit};
 use crate::rejection::Rejection;
+use crate::rows::{Order, below, key};
 
 /// The most cases that one command returns.
 const RETURNED_COUNT_MAX: usize = 100;
+/// A case takes its thread from the bot when the customer has been silent this long.
+const BOT_QUIET_MIN: Millis = Millis::from_secs(5 * 60);
 /// How long a returned case waits for an owner that is ready but busy.
 const OWNER_WAIT: Millis = Millis::from_secs(15 * 60);
 /// How long a contact waits for the agent that has asked for it.
@@ -24,37 +29,63 @@ const REQUEST_MARGIN: Millis = Millis::from_secs(60);
 impl<'a> Decision<'a> {
     /// Returns some of the cases whose time has come. The result says whether more may be left.
     pub fn return_cases(&mut self) -> bool {
-        let (index, directory, now) = (self.index(), self.directory, self.now);
-        let companies = directory.companies(now).filter(|it| it.cell == self.state.cell);
-        let threads = companies.flat_map(|company| {
-            index
-                .returning_threads(&company.company_id, now)
-                .take_while(|_| self.moves().serves(&company.company_id))
-        });
-        // Without its inbox, an agent could not answer.
-        let threads: Vec<ThreadRecord> = threads
-            .filter_map(|thread_id| index.thread(&thread_id))
-            .filter(|thread| directory.inbox(&thread.inbox_id, now).is_some())
-            .take(RETURNED_COUNT_MAX)
-            .collect();
-        threads.iter().filter_map(|thread| self.return_case(thread)).count() == RETURNED_COUNT_MAX
+        let (directory, now, cell) = (self.directory, self.now, self.state.cell);
+        let mut returned_count = 0;
+        for company in directory.companies(now).filter(|it| it.cell == cell) {
+            let due: Vec<ThreadId> = self.index().returning_threads(&company.company_id, now).collect();
+            if due.is_empty() || !self.moves().serves(&company.company_id) {
+                continue;
+            }
+            let mut full_queues = BTreeSet::new();
+            for thread_id in &due {
+                returned_count +=
+                    usize::from(self.return_case(company, thread_id, &mut full_queues).is_some());
+                if returned_count == RETURNED_COUNT_MAX {
+                    return true;
+                }
+            }
+        }
+        false
     }
 
-    fn return_case(&mut self, thread: &ThreadRecord) -> Option<()> {
-        // A message or a move may owe the thread a contact of its own.
-        self.count_messages(&thread.thread_id);
-        let case = self.index().case_of(thread)?;
-        let Some((_, reason)) = self.index().next_return(&case) else { return Some(()) };
-        let queue = self.case_queue(thread)?;
-        if self.index().live_of(&thread.thread_id).is_some() {
-            self.return_thread(&thread.thread_id, thread.last_number, &queue.queue_id);
-            return Some(());
+    /// `None` if the case cannot return now.
+    fn return_case(
+        &mut self,
+        company: &Company,
+        thread_id: &ThreadId,
+        full_queues: &mut BTreeSet<&'a QueueId>,
+    ) -> Option<ContactId> {
+        let thread = self.index().thread(thread_id)?;
+        // Without its inbox, an agent could not answer.
+        self.directory.inbox(&thread.inbox_id, self.now)?;
+        let queue = self.case_queue(&thread)?;
+        if full_queues.contains(&queue.queue_id) || !self.has_room_for_return(company, queue) {
+            full_queues.insert(&queue.queue_id);
+            return None;
         }
+        // A message or a move may owe the thread a contact of its own.
+        self.count_messages(thread_id);
+        if let Ok(contact) = self.index().bot_contact(thread_id) {
+            let quiet = thread.unanswered_since.is_none() && self.now.since(thread.last_at) >= BOT_QUIET_MIN;
+            quiet.then(|| self.leave(&contact, Party::System))?;
+        }
+        let case = self.index().case_of(&thread)?;
+        let (_, reason) = self.index().next_return(&case)?;
         let owner = case.owner_id().filter(|it| {
             self.case_scope().covers(it, &thread.company_id) && self.serves_channel(it, queue.plan.channel)
         });
         let owner = owner.map(|it| Owner { agent_id: it.clone(), until: self.now + OWNER_WAIT });
-        self.open_case_work(thread, queue, reason, owner).map(drop)
+        self.open_case_work(&thread, queue, reason, owner)
+    }
+
+    /// Returned cases count towards the limits of waiting contacts, so they get half of each and leave the rest to customers.
+    fn has_room_for_return(&self, company: &Company, queue: &Queue) -> bool {
+        let has_room = |prefix: String, limit: u32| {
+            let half = (limit as usize / 2).max(1);
+            limit == 0 || below::<ContactId>(&*self.rows, &prefix, Order::Ascending, half).len() < half
+        };
+        has_room(key::queue_returns(&company.company_id, &queue.queue_id), queue.waiting_count_max)
+            && has_room(key::company_returns(&company.company_id), company.share.waiting_count_max)
     }
 
     /// Has a thread's contact offered to an agent next, and opens one if there is none. Returns it, with the time until which it
@@ -142,14 +173,22 @@ impl<'a> Decision<'a> {
         };
         if let (Phase::Waiting { since }, Some(visit)) = (&contact.phase, &contact.visit) {
             self.flow_out(&contact, visit, *since, FlowOutReason::CalledOff);
-            self.end(&contact, ContactEndCause::FlowedOut, Party::System);
+            self.end(&contact, ContactEndCause::CalledOff, Party::System);
         }
     }
 
     /// As [`Decision::withdraw_case_work`], for a case that has returned. It returns again if it still should.
     pub(super) fn withdraw_return(&mut self, thread_id: &ThreadId) {
-        if self.index().live_of(thread_id).is_some_and(|it| it.case_work != Some(CaseWorkReason::Requested)) {
+        if self.index().live_of(thread_id).is_some_and(|it| it.is_return()) {
             self.withdraw_case_work(thread_id);
+        }
+    }
+
+    /// An owner may have failed after it recorded a change of a case, and before it withdrew the case's contact.
+    pub(super) fn withdraw_outdated_return(&mut self, thread_id: &ThreadId) {
+        let case = self.index().thread(thread_id).and_then(|it| self.index().case_of(&it));
+        if case.and_then(|it| it.next_return(None)).is_none_or(|(at, _)| at > self.now) {
+            self.withdraw_return(thread_id);
         }
     }
 
@@ -163,7 +202,7 @@ impl<'a> Decision<'a> {
         contact.case_work == Some(CaseWorkReason::Requested) && self.is_unaccepted(contact)
     }
 
-    fn is_unaccepted(&self, contact: &LiveContact) -> bool {
+    pub(super) fn is_unaccepted(&self, contact: &LiveContact) -> bool {
         matches!(contact.phase, Phase::Waiting { .. })
             && self.index().contact(&contact.contact_id).is_some_and(|it| it.agent_ids.is_empty())
     }

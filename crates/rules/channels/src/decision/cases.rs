@@ -70,7 +70,7 @@ pub fn due_at(calendar: Option<&Calendar>, from: Timestamp, working_time: Millis
 
 impl Decision<'_> {
     /// Changes the case of a contact's thread. Opens one if the thread has none, or only a closed one. An agent may still do so in
-    /// wrap-up, until the thread has another contact.
+    /// wrap-up, until the thread has another contact than that of the waiting case.
     ///
     /// # Errors
     /// Unless the agent served the contact last, or when the case's texts changed after the agent's were based on them.
@@ -82,7 +82,9 @@ impl Decision<'_> {
     ) -> Result<CaseRecord, Rejection> {
         let contact = self.index().contact(contact_id).filter(|it| it.agent_ids.last() == Some(agent_id));
         let thread_id = contact.ok_or(Rejection::NotTheirs)?.thread_id;
-        if self.index().work(&thread_id).contact_id.as_ref() != Some(contact_id) {
+        let returned =
+            self.index().live_of(&thread_id).is_some_and(|it| it.is_return() && self.is_unaccepted(&it));
+        if self.index().work(&thread_id).contact_id.as_ref() != Some(contact_id) && !returned {
             return Err(Rejection::NotTheirs);
         }
         self.apply_change(agent_id, &thread_id, change)
@@ -194,6 +196,7 @@ impl Decision<'_> {
             token_digest: String::new(),
             previous_case_number: thread.case_number,
             handling: None,
+            snoozed_at: self.now,
         }
     }
 

@@ -269,7 +269,7 @@ impl<'a> Decision<'a> {
     }
 
     pub fn end_chat(&mut self, thread_id: &ThreadId) {
-        if let Some(contact) = self.index().live_of(thread_id) {
+        if let Some(contact) = self.index().live_of(thread_id).filter(|it| !it.is_unseen_by_customer()) {
             self.leave(&contact, Party::Caller);
         }
     }
@@ -356,9 +356,11 @@ impl<'a> Decision<'a> {
         self.flow_out(&contact, &visit, *since, reason);
         match to {
             Destination::Queue(queue_id) if self.queue_of(&contact.company_id, queue_id).is_ok() => {
+                // In a later visit, routing would keep a returned case for an owner that is away.
+                let owner = visit.owner.filter(|_| !contact.is_return());
                 self.enqueue(
                     &contact,
-                    Visit { queue_id: queue_id.clone(), number: visit.number + 1, ..visit },
+                    Visit { queue_id: queue_id.clone(), number: visit.number + 1, owner, ..visit },
                 );
             }
             _ => self.end(&contact, ContactEndCause::FlowedOut, Party::System),

@@ -299,12 +299,14 @@ impl Decision<'_> {
         true
     }
 
-    /// Erases a thread that has had no message since `before` and has no live contact. Returns whether it did.
+    /// Erases a thread that has had no message since `before` and has no live contact but that of a waiting case.
+    /// Returns whether it did.
     pub fn expire(&mut self, company_id: &CompanyId, thread_id: &ThreadId, before: Timestamp) -> bool {
-        let index = self.index();
-        let idle = index.thread(thread_id).is_some_and(|it| it.last_at < before)
-            && index.live_of(thread_id).is_none();
-        idle && self.erase(company_id, thread_id)
+        if self.index().thread_of(company_id, thread_id).is_ok_and(|it| it.last_at < before) {
+            self.withdraw_return(thread_id);
+            return self.index().live_of(thread_id).is_none() && self.erase(company_id, thread_id);
+        }
+        false
     }
 
     /// Notes that an erased thread's key and objects are gone. This is no fact: an index that is rebuilt has them deleted again,

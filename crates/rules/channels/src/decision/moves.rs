@@ -67,7 +67,8 @@ impl Decision<'_> {
                 queue_id: contact.visit.as_ref().map(|it| it.queue_id.clone()),
                 enqueued_at: waiting.map_or(self.now, |it| it.enqueued_at),
                 agent_id: contact.agent_id().cloned(),
-                case_work_reason: contact.case_work,
+                // A customer that waits for a reply gets a contact that no rule of cases ends.
+                case_work_reason: contact.case_work.filter(|_| !contact.reply_owed),
             });
         }
         let cause = match (&contact.phase, waiting) {

@@ -63,6 +63,9 @@ impl Decision<'_> {
         {
             self.reservation_lost(contact_id, offer_id, ReleaseOutcome::MediaLost, lost_at);
         }
+        if let Some(thread_id) = contact.thread_id().filter(|_| contact.is_return()) {
+            self.withdraw_outdated_return(thread_id);
+        }
         self.schedule(contact_id);
     }
 

@@ -1,9 +1,7 @@
 //! Folds the digital contacts of the contacts log, and their reservations of the agents log.
 
-use trunkline_model::facts::{
-    AgentFact, CaseWorkReason, CompletionResult, ContactFact, FlowOutReason, MessageAuthor, Recorded,
-};
-use trunkline_model::vocabulary::{Cell, Channel, ThreadId, Timestamp};
+use trunkline_model::facts::{AgentFact, CompletionResult, ContactFact, MessageAuthor, Recorded};
+use trunkline_model::vocabulary::{Cell, Channel, ContactEndCause, ThreadId, Timestamp};
 
 use super::{advance, compare_logs, deliveries};
 use crate::case_lists::relist;
@@ -70,14 +68,12 @@ fn fold_lists(
 ) {
     let Some(thread_id) = contact.thread_id() else { return };
     match fact {
-        // Channels has withdrawn the contact itself, and the case may return again.
-        ContactFact::ContactFlowedOut { reason: FlowOutReason::CalledOff, .. } => {}
-        // A queue that refuses a case would refuse it again at once.
-        ContactFact::ContactFlowedOut { .. } | ContactFact::ContactAbandoned { .. }
-            if contact.case_work.is_some_and(|it| it != CaseWorkReason::Requested) =>
-        {
+        ContactFact::ContactEnded {
+            cause: ContactEndCause::FlowedOut | ContactEndCause::Abandoned, ..
+        } if contact.is_return() => {
             let work = ThreadWork { unserved_at: Some(meta.occurred_at), ..Index(&*rows).work(thread_id) };
             write(rows, &key::work(thread_id), &work);
+            relist(rows, thread_id);
         }
         ContactFact::ContactThreadAssigned { .. }
         | ContactFact::ContactQueueRequested { .. }
@@ -237,6 +233,9 @@ fn secondary_keys(contact: &LiveContact) -> Vec<String> {
     match (&contact.phase, &contact.visit, &contact.thread) {
         (Phase::Waiting { .. }, Some(visit), _) => {
             keys.push(key::waiting(&visit.queue_id, visit.enqueued_at, contact_id));
+            keys.extend(
+                contact.is_return().then(|| key::returned(&contact.company_id, &visit.queue_id, contact_id)),
+            );
         }
         (_, None, Some((_, inbox_id))) => keys.push(key::bot_item(inbox_id, contact_id)),
         _ => {}

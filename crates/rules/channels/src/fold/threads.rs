@@ -86,6 +86,9 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
             handling,
             agent_id,
         } => {
+            let snoozed_until = handling.as_ref().and_then(|it| it.snoozed_until);
+            let same_snooze =
+                Index(&*rows).case(company_id, *case_number).filter(|it| it.snoozed_until() == snoozed_until);
             let case = CaseRecord {
                 case_number: *case_number,
                 company_id: company_id.clone(),
@@ -97,6 +100,7 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
                 token_digest: token_digest.clone(),
                 previous_case_number: *previous_case_number,
                 handling: handling.clone(),
+                snoozed_at: same_snooze.map_or(at, |it| it.snoozed_at),
             };
             write(rows, &key::case(company_id, *case_number), &case);
             if !token_digest.is_empty() {

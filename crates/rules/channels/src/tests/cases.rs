@@ -116,13 +116,73 @@ fn a_case_that_falls_due_at_a_desk_returns_after_the_completion() {
 }
 
 #[test]
-fn a_returned_case_outlasts_the_longest_wait_and_an_absent_visitor_but_not_a_drained_queue() {
+fn a_returned_case_outlasts_the_longest_wait_and_its_visitor_and_comes_again_if_it_is_turned_away() {
     for inbox_id in ["inb_billing", "inb_site"] {
         let (mut world, thread_id) = due_case(inbox_id);
         let contact_id = world.returned(&thread_id, HOUR).unwrap().contact_id;
+        world.decide(|it| it.end_chat(&thread_id));
         assert_eq!(world.returned(&thread_id, DAY).unwrap().contact_id, contact_id);
-        world.decide(|it| it.turn_away(&contact_id, 1, FlowOutReason::QueueDrained, &Destination::end()));
-        assert_eq!(world.returned(&thread_id, DAY), None);
+        world.decide(|it| it.turn_away(&contact_id, 1, FlowOutReason::QueueFull, &Destination::end()));
+        assert_eq!(world.returned(&thread_id, 15 * MINUTE - 1), None);
+        assert!(world.returned(&thread_id, 1).is_some());
+        world.check_rows();
+    }
+}
+
+#[test]
+fn a_case_that_has_overflowed_or_was_snoozed_before_still_follows_a_new_owner() {
+    let (mut world, thread_id) = due_case("inb_api");
+    let until = world.now + Millis(MINUTE);
+    world.change_case(&thread_id, |it| it.snoozed_until = Set(until)).unwrap();
+    world.returned(&thread_id, MINUTE).unwrap();
+    world.serve_and_complete(&thread_id);
+    let contact_id = world.returned(&thread_id, HOUR).unwrap().contact_id;
+    let backup = Destination::Queue(id("que_billing"));
+    world.decide(|it| it.turn_away(&contact_id, 1, FlowOutReason::Overflowed, &backup));
+    assert_eq!(owner_of(world.returned(&thread_id, MINUTE).unwrap()), None);
+    world.change_case(&thread_id, |it| it.owner_id = Set(ben())).unwrap();
+    assert_eq!(owner_of(world.returned(&thread_id, 0).unwrap()), Some(ben()));
+}
+
+#[test]
+fn returned_cases_take_half_of_a_queues_places_and_the_others_follow() {
+    let mut world = World::new();
+    let due_at = world.now + Millis(HOUR);
+    let threads = ["a", "b", "c"].map(|customer| world.answered("inb_billing", customer));
+    for thread_id in &threads {
+        world.change_case(thread_id, |it| it.due_at = Set(due_at)).unwrap();
+    }
+    assert_eq!((world.returned(&threads[2], HOUR), world.state.live_count()), (None, 2));
+    world.serve(&threads[0]);
+    assert!(world.returned(&threads[2], 0).is_some());
+}
+
+#[test]
+fn a_due_case_waits_while_its_customer_talks_with_the_bot() {
+    let mut world = World::new();
+    let (thread_id, now) = (world.write("inb_bot", "tom").thread_id, world.now);
+    let answer = world.message("");
+    world.decide(|it| it.bot_reply(&thread_id, answer)).unwrap();
+    world.change_case(&thread_id, |it| it.due_at = Set(now)).unwrap();
+    assert!(world.returned(&thread_id, 5 * MINUTE - 1).unwrap().is_with_bot());
+    assert_eq!(owner_of(world.returned(&thread_id, 1).unwrap()), Some(anna()));
+    world.check_rows();
+}
+
+#[test]
+fn a_returned_case_leaves_the_queue_when_it_is_solved_in_wrap_up_or_before_a_crash_or_expires() {
+    for way in ["wrap-up", "crash", "retention"] {
+        let (mut world, thread_id) = due_case("inb_api");
+        let first = world.contact_of(&thread_id);
+        world.returned(&thread_id, HOUR).unwrap();
+        let (solved, now) =
+            (CaseChange { status: Some(CaseStatus::Solved), ..world.case_change(&thread_id) }, world.now);
+        match way {
+            "wrap-up" => drop(world.decide(|it| it.save_case(&anna(), &first, solved)).unwrap()),
+            "crash" => world.killed(Step::ThreadsAppended, |it| it.change_case(&anna(), &thread_id, solved)),
+            _ => assert!(world.decide(|it| it.expire(&id("cmp_aurora"), &thread_id, now))),
+        }
+        assert_eq!(world.returned(&thread_id, DAY), None, "{way}");
     }
 }
 

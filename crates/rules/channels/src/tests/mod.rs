@@ -54,7 +54,8 @@ struct World {
 fn directory() -> Directory {
     let queue = |name, channel, wait_ms_max| {
         let plan = QueuePlan { channel, ..QueuePlan::default() };
-        DirectoryFact::QueueDefined(Queue { plan, wait_ms_max: Millis(wait_ms_max), ..samples::queue(name) })
+        let (wait_ms_max, waiting_count_max) = (Millis(wait_ms_max), if name == "billing" { 4 } else { 0 });
+        DirectoryFact::QueueDefined(Queue { plan, wait_ms_max, waiting_count_max, ..samples::queue(name) })
     };
     let agent = |name, channel| {
         let channels = vec![ChannelRule { channel, capacity: 3, interrupted_by: Default::default() }];

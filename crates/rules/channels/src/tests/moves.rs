@@ -147,3 +147,16 @@ fn cases_keep_their_lists_and_their_returns_through_a_move() {
     let (more, outputs) = first.attempt(|it| it.return_cases());
     assert!(!more && outputs.contacts.is_empty() && !outputs.met_moving_company);
 }
+
+#[test]
+fn a_customer_that_wrote_during_requested_work_still_waits_after_a_move() {
+    let [mut first, mut second] = two_cells();
+    let thread_id = first.answered("inb_api", "a");
+    first.decide(|it| it.work_on_case(&anna(), &thread_id)).unwrap();
+    first.serve(&thread_id);
+    first.write("inb_api", "a");
+    hand_over(&mut first, &mut second);
+    second.decide(|it| it.resume_threads(&id("cmp_aurora")));
+    second.wait(HOUR);
+    assert_eq!(second.index().live_of(&thread_id).unwrap().case_work, None);
+}

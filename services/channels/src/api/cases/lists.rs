@@ -13,7 +13,7 @@ use crate::content::ContentError;
 use crate::port::{Port, PortError, refused};
 
 const PAGE_SIZES: PageSizes = PageSizes::new(30, 100);
-/// A count stops here, so that it costs the same however long its list is.
+/// A count stops here, because every agent asks for all counts regularly.
 const COUNT_MAX: usize = 100;
 /// How many rows are read from the store at once.
 const READ_COUNT: usize = 20;

@@ -99,6 +99,10 @@ fn a_case_returns_to_its_owner_or_a_colleague_also_after_a_kill_and_its_work_is_
 
     // Agent 1 has been idle for longer, and the owner gets the case all the same.
     at_work(cluster, "agt_2");
+    until("routing to know both agents", || {
+        let queues = cluster.get("/v1/queues")?;
+        hold(list(&queues, "queues").iter().any(|it| it["readyAgentCount"] == 2), &queues)
+    });
     let snoozed = json!({ "ownerAgentId": "agt_2", "snoozedUntilMs": soon(cluster).to_string() });
     cluster.post(&format!("{of_one}/case"), &snoozed).unwrap();
     complete(cluster, "agt_2", &take(cluster, "agt_2", thread_id));
@@ -141,6 +145,14 @@ fn a_case_returns_to_its_owner_or_a_colleague_also_after_a_kill_and_its_work_is_
         let billed_count: i64 =
             rows.filter(|it| it["kind"] == "billed").map(|it| int(it, "piece_count")).sum();
         hold(billed_count == 4 && statements.iter().all(|it| int(it, "unexplained_count") == 0), &statements)
+    });
+    until("the work among the chats of the report", || {
+        let mut handled_count = 0;
+        for month in &months {
+            let report = cluster.get(&format!("{company}/report?period={month}&channel=chat"))?;
+            handled_count += int(&report["total"], "handled_count");
+        }
+        hold(handled_count == 4, handled_count)
     });
     verify(&cluster.data);
 }
