@@ -29,7 +29,13 @@ const SETUP =
   /\/src\/pages\/admin\/(agents\/channels|changes\/Review|fields\/Skills|lists\/(address|blanks|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField)|start\/CopyButton)\./;
 
 /** Small controls that the desk's panes share. In one piece they pack better. */
-const DESK_CONTROLS = /\/src\/pages\/desk\/(Command|CustomerRequested|Icon)\./;
+const DESK_CONTROLS = /\/src\/pages\/desk\/(caseWork|Command|CustomerRequested|Icon)\./;
+
+/** An agent's states and their marks, which always load together. */
+const AGENT_STATES = /\/src\/pages\/staff\/(activity|AgentState)\./;
+
+/** The navigation's small modules, which several pages use too. Each piece would be a name in the first script. */
+const PLACES = /\/src\/app\/navigation\/(groups|NavigationIcon|places|setupIndex|usePlace|useResults)\./;
 
 /** The queries that the overview shares with other pages. In one piece they pack better. */
 const OVERVIEW_QUERIES = /\/src\/api\/(queries|reports\/(intraday|live|reporting))\./;
@@ -75,6 +81,8 @@ export default defineConfig({
             { name: 'fields', test: FIELDS, includeDependenciesRecursively: false },
             { name: 'setup', test: SETUP, includeDependenciesRecursively: false },
             { name: 'controls', test: DESK_CONTROLS, includeDependenciesRecursively: false },
+            { name: 'states', test: AGENT_STATES, includeDependenciesRecursively: false },
+            { name: 'places', test: PLACES, includeDependenciesRecursively: false },
             { name: 'queries', test: OVERVIEW_QUERIES, includeDependenciesRecursively: false },
             { name: 'admin', test: SETUP_QUERIES, includeDependenciesRecursively: false },
             { name: 'frame', test: FRAME, minShareCount: 2, priority: 1 },

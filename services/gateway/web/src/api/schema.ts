@@ -519,6 +519,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/caseCounts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the lengths of the lists.
+         * @description Returns the lengths of the lists.
+         */
+        get: operations["CountDeskCases"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/cases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a page of one list.
+         * @description Returns a page of one list.
+         */
+        get: operations["ListDeskCases"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/companies/{company_id}/contacts/{contact_id}/evaluations/{evaluation_id}/call": {
         parameters: {
             query?: never;
@@ -1305,6 +1345,127 @@ export interface paths {
          * @description Asks a colleague to take or exchange a shift. A planner decides once the colleague has accepted.
          */
         post: operations["RequestSwap"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a thread with its notes.
+         * @description Returns a thread with its notes.
+         */
+        get: operations["GetCaseThread"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}:work": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Has the thread's contact offered to the agent next, and opens one if there is none. The offer comes when the agent is ready
+         * @description Has the thread's contact offered to the agent next, and opens one if there is none. The offer comes when the agent is ready
+         *     and has room. It is refused with CASE_BUSY while a colleague or the bot has the thread.
+         */
+        post: operations["WorkOnCase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}/case": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Changes a thread's case. It opens one if the thread has none, or only a closed one.
+         * @description Changes a thread's case. It opens one if the thread has none, or only a closed one.
+         */
+        post: operations["ChangeCase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}/messages/{number}/file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Downloads a file of a message.
+         * @description Downloads a file of a message.
+         */
+        get: operations["GetCaseFile"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}/messages/{number}/html": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the sanitised HTML of an e-mail.
+         * @description Returns the sanitised HTML of an e-mail.
+         */
+        get: operations["GetCaseHtml"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}/owners": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the agents that may own a thread's case.
+         * @description Lists the agents that may own a thread's case.
+         */
+        get: operations["ListCaseOwners"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -8055,14 +8216,116 @@ export interface components {
             changedAtMs: string;
             /** Format: int64 */
             dueAtMs: string;
+            ownerAgentId: string;
             /** Format: uint64 */
             previousCaseNumber: string;
             publicText: string;
+            /** Format: int64 */
+            snoozedUntilMs: string;
             /** @enum {string} */
             status: "CASE_STATUS_UNSPECIFIED" | "CASE_STATUS_OPEN" | "CASE_STATUS_WAITING" | "CASE_STATUS_SOLVED" | "CASE_STATUS_CLOSED";
             statusToken: string;
+            tags: string[];
             threadId: string;
             title: string;
+        };
+        /** @description The length of one company's list. Each count stops at 100. */
+        "trunkline.channels.v1.CaseCount": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /**
+             * @description The list.
+             * @enum {string}
+             */
+            list: "CASE_LIST_UNSPECIFIED" | "CASE_LIST_OPEN" | "CASE_LIST_WAITING" | "CASE_LIST_SNOOZED" | "CASE_LIST_OVERDUE" | "CASE_LIST_UNDELIVERED" | "CASE_LIST_SOLVED" | "CASE_LIST_FILED" | "CASE_LIST_SPAM";
+            /** @description The agent's own cases. */
+            ownCount: number;
+            /** @description All its threads. */
+            totalCount: number;
+            /** @description Its threads without an owner. */
+            unownedCount: number;
+        };
+        /** @description An agent that may own a case. */
+        "trunkline.channels.v1.CaseOwner": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The agent's name. */
+            name: string;
+        };
+        /** @description A thread in a list. */
+        "trunkline.channels.v1.CaseRow": {
+            /** @description The thread's latest case; absent if it has none. */
+            case?: components["schemas"]["trunkline.channels.v1.Case"];
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The company's name. */
+            companyName: string;
+            /** @description The customer's name, or else the address; may be empty. */
+            customerName: string;
+            /** @description The kind of inbox, as in Thread. */
+            inboxKind: string;
+            /**
+             * Format: int64
+             * @description Unix time of the last message or note.
+             */
+            lastMessageAtMs: string;
+            /** @description The name of the case's owner; empty if it has none. */
+            ownerName: string;
+            /**
+             * @description Which side has the thread.
+             * @enum {string}
+             */
+            state: "THREAD_STATE_UNSPECIFIED" | "THREAD_STATE_BOT" | "THREAD_STATE_WAITING" | "THREAD_STATE_ACTIVE" | "THREAD_STATE_FINISHED" | "THREAD_STATE_ERASED";
+            /** @description The title of the case, or else the subject or the beginning of the first message. */
+            subject: string;
+            /** @description The thread, `thr_…`. */
+            threadId: string;
+            /** @description Whether a reply has not arrived. */
+            undelivered: boolean;
+        };
+        /** @description Opens or changes a case. */
+        "trunkline.channels.v1.ChangeCaseRequest": {
+            /** @description Tags to add. A case has at most 10, each of at most 40 characters. They are stored in lower case. */
+            addTags?: string[];
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the case is due, within 120 days, instead of `due_in_ms`. Zero removes the due time; absent keeps it.
+             */
+            dueAtMs?: string;
+            /**
+             * Format: int64
+             * @description The working time until the case is due, by the inbox's calendar; zero keeps the due time.
+             */
+            dueInMs?: string;
+            /** @description The owner, `agt_…`. Empty leaves the case without one; absent keeps it, and makes the agent the owner of a new case. */
+            ownerAgentId?: string;
+            /** @description The text for the status page, at most 2,000 characters; absent keeps it. */
+            publicText?: string;
+            /** @description Tags to remove. */
+            removeTags?: string[];
+            /**
+             * Format: int64
+             * @description Unix time until which an open or waiting case is snoozed, within 120 days. Zero ends the snooze; absent keeps it.
+             */
+            snoozedUntilMs?: string;
+            /**
+             * @description The status; unspecified keeps it.
+             * @enum {string}
+             */
+            status?: "CASE_STATUS_UNSPECIFIED" | "CASE_STATUS_OPEN" | "CASE_STATUS_WAITING" | "CASE_STATUS_SOLVED" | "CASE_STATUS_CLOSED";
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+            /** @description The title, at most 200 characters; absent keeps it. */
+            title?: string;
+        };
+        /** @description The case is durable. */
+        "trunkline.channels.v1.ChangeCaseResponse": {
+            /** @description The case. */
+            case?: components["schemas"]["trunkline.channels.v1.Case"];
+            /** @description The company, `cmp_…`. */
+            companyId: string;
         };
         /** @description The message that the agent has read. */
         "trunkline.channels.v1.ConfirmAgentMessageRequest": {
@@ -8093,6 +8356,11 @@ export interface components {
             customerName: string;
             /** @description The subject of the message that opened the contact, or else its first words; empty for a call. */
             subject: string;
+        };
+        /** @description The lengths of the lists. */
+        "trunkline.channels.v1.CountDeskCasesResponse": {
+            /** @description One for each company and list that is not empty. Solved cases are not counted. */
+            counts: components["schemas"]["trunkline.channels.v1.CaseCount"][];
         };
         "trunkline.channels.v1.Customer": {
             address: string;
@@ -8134,6 +8402,32 @@ export interface components {
         "trunkline.channels.v1.FileUpload": {
             content?: string;
             fileName?: string;
+        };
+        /** @description The HTML of an e-mail. */
+        "trunkline.channels.v1.GetCaseHtmlResponse": {
+            /** @description The number of remote images that were removed. */
+            blockedImageCount: number;
+            /** @description The sanitised HTML, with inline images as `data:` URLs; empty if the mail has no HTML or more than 1 MB of it. */
+            html: string;
+        };
+        /** @description A thread, with notes. */
+        "trunkline.channels.v1.GetCaseThreadResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The company's name. */
+            companyName: string;
+            /** @description Its messages in order, at most 200. */
+            messages: components["schemas"]["trunkline.channels.v1.Message"][];
+            /** @description The name of the case's owner; empty if it has none. */
+            ownerName: string;
+            /** @description The agent that serves the thread's contact now, `agt_…`; empty if none does. */
+            servingAgentId: string;
+            /** @description That agent's name. */
+            servingAgentName: string;
+            /** @description The thread. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+            /** @description Whether more messages follow. Ask again after the last one. */
+            truncated: boolean;
         };
         /** @description Customers and subjects. */
         "trunkline.channels.v1.GetContactSubjectsResponse": {
@@ -8241,12 +8535,26 @@ export interface components {
             /** @description The replies, by title. */
             replies: components["schemas"]["trunkline.channels.v1.DeskCannedReply"][];
         };
+        /** @description The possible owners of a case. */
+        "trunkline.channels.v1.ListCaseOwnersResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description The agents, by name. */
+            owners: components["schemas"]["trunkline.channels.v1.CaseOwner"][];
+        };
         /** @description Cases. */
         "trunkline.channels.v1.ListCasesResponse": {
             /** @description The cases, newest first. */
             cases: components["schemas"]["trunkline.channels.v1.Case"][];
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
+        };
+        /** @description A page of a list. */
+        "trunkline.channels.v1.ListDeskCasesResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description The rows, in the order of the list. */
+            rows: components["schemas"]["trunkline.channels.v1.CaseRow"][];
         };
         /** @description Events. */
         "trunkline.channels.v1.ListEventsResponse": {
@@ -8456,17 +8764,33 @@ export interface components {
         };
         /** @description Opens or changes a case. */
         "trunkline.channels.v1.SaveCaseRequest": {
+            /** @description Tags to add. A case has at most 10, each of at most 40 characters. They are stored in lower case. */
+            addTags?: string[];
             /** @description The agent, `agt_…`. */
             agentId?: string;
             /** @description The contact, `ctc_…`. */
             contactId?: string;
             /**
              * Format: int64
+             * @description Unix time at which the case is due, within 120 days, instead of `due_in_ms`. Zero removes the due time; absent keeps it.
+             */
+            dueAtMs?: string;
+            /**
+             * Format: int64
              * @description The working time until the case is due, by the inbox's calendar; zero keeps the due time.
              */
             dueInMs?: string;
+            /** @description The owner, `agt_…`. Empty leaves the case without one; absent keeps it, and makes the agent the owner of a new case. */
+            ownerAgentId?: string;
             /** @description The text for the status page, at most 2,000 characters; absent keeps it. */
             publicText?: string;
+            /** @description Tags to remove. */
+            removeTags?: string[];
+            /**
+             * Format: int64
+             * @description Unix time until which an open or waiting case is snoozed, within 120 days. Zero ends the snooze; absent keeps it.
+             */
+            snoozedUntilMs?: string;
             /**
              * @description The status; unspecified keeps it.
              * @enum {string}
@@ -8774,6 +9098,11 @@ export interface components {
         };
         /** @description A digital contact at an agent's desk. */
         "trunkline.channels.v1.WorkItem": {
+            /**
+             * @description Why a contact without a customer's message was opened for a case; unspecified for any other contact.
+             * @enum {string}
+             */
+            caseWorkReason: "CASE_WORK_REASON_UNSPECIFIED" | "CASE_WORK_REASON_DUE" | "CASE_WORK_REASON_SNOOZE_ENDED" | "CASE_WORK_REASON_REQUESTED";
             /** @description The company, `cmp_…`. */
             companyId: string;
             /** @description The contact, `ctc_…`. */
@@ -8824,6 +9153,25 @@ export interface components {
              * @description Unix time of the customer's oldest unanswered message; zero if it is the customer's turn.
              */
             unansweredSinceMs: string;
+        };
+        /** @description Asks for a contact of a thread. */
+        "trunkline.channels.v1.WorkOnCaseRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The contact waits for the agent, or the agent has it already. */
+        "trunkline.channels.v1.WorkOnCaseResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact, `ctc_…`. The agent accepts its offer like any other. */
+            contactId: string;
+            /**
+             * Format: int64
+             * @description Unix time until which it waits for the agent; zero if the agent has it or its offer.
+             */
+            waitsUntilMs: string;
         };
         "trunkline.common.v1.Money": {
             /** Format: int64 */
@@ -14156,7 +14504,7 @@ export interface components {
             notes: components["schemas"]["trunkline.reporting.v1.Note"][];
             /** @description The number of offers, including those that failed. */
             offerCount: number;
-            /** @description How it began: `inbound`, `callback`, `manual_outbound` or `campaign`. */
+            /** @description How it began: `inbound`, `callback`, `manual_outbound`, `campaign` or `case`. */
             origin: string;
             /**
              * Format: int64
@@ -15160,7 +15508,7 @@ export interface components {
              * @description Only contacts that arrived at or after this Unix time; zero for all.
              */
             fromMs?: string;
-            /** @description Only contacts of this origin: `inbound`, `callback`, `manual_outbound` or `campaign`. */
+            /** @description Only contacts of this origin: `inbound`, `callback`, `manual_outbound`, `campaign` or `case`. */
             origin?: string;
             /** @description Only contacts with this outcome: `answered`, `abandoned`, `left`, `live`, or a cause such as `completed`. */
             outcome?: string;
@@ -16284,7 +16632,7 @@ export interface components {
         "trunkline.routing.v1.WantedAgent": {
             agentId: string;
             /** @enum {string} */
-            because: "WANTED_BECAUSE_UNSPECIFIED" | "WANTED_BECAUSE_LAST_AGENT" | "WANTED_BECAUSE_OWNER" | "WANTED_BECAUSE_PUSHED" | "WANTED_BECAUSE_PULLED" | "WANTED_BECAUSE_PROMISED" | "WANTED_BECAUSE_CONSULTED" | "WANTED_BECAUSE_TRANSFERRED";
+            because: "WANTED_BECAUSE_UNSPECIFIED" | "WANTED_BECAUSE_LAST_AGENT" | "WANTED_BECAUSE_OWNER" | "WANTED_BECAUSE_PUSHED" | "WANTED_BECAUSE_PULLED" | "WANTED_BECAUSE_PROMISED" | "WANTED_BECAUSE_CONSULTED" | "WANTED_BECAUSE_TRANSFERRED" | "WANTED_BECAUSE_CASE_OWNER";
             /** Format: int64 */
             untilMs: string;
             waitIfBusy: boolean;
@@ -18274,6 +18622,83 @@ export interface operations {
             };
         };
     };
+    CountDeskCases: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The lengths of the lists. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.CountDeskCasesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListDeskCases: {
+        parameters: {
+            query?: {
+                /** @description Only this company's, `cmp_…`; empty for all that the agent reaches. */
+                companyId?: string;
+                /** @description The list. */
+                list?: "CASE_LIST_UNSPECIFIED" | "CASE_LIST_OPEN" | "CASE_LIST_WAITING" | "CASE_LIST_SNOOZED" | "CASE_LIST_OVERDUE" | "CASE_LIST_UNDELIVERED" | "CASE_LIST_SOLVED" | "CASE_LIST_FILED" | "CASE_LIST_SPAM";
+                /** @description Whose cases. */
+                ownership?: "CASE_OWNERSHIP_UNSPECIFIED" | "CASE_OWNERSHIP_OWN" | "CASE_OWNERSHIP_UNOWNED";
+                /** @description How many rows; zero for 30, at most 100. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+                /** @description Only cases with this tag; empty for all. */
+                tag?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of a list. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListDeskCasesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetOwnCall: {
         parameters: {
             query?: never;
@@ -19769,6 +20194,237 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.workforce.v1.RequestSwapResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetCaseThread: {
+        parameters: {
+            query?: {
+                /** @description Only messages after this number; zero for all. */
+                afterNumber?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A thread, with notes. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetCaseThreadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WorkOnCase: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.WorkOnCaseRequest"];
+            };
+        };
+        responses: {
+            /** @description The contact waits for the agent, or the agent has it already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.WorkOnCaseResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangeCase: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.ChangeCaseRequest"];
+            };
+        };
+        responses: {
+            /** @description The case is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ChangeCaseResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetCaseFile: {
+        parameters: {
+            query?: {
+                /** @description The file's place in the message, from 0. */
+                fileIndex?: number;
+                /** @description Asks for the raw e-mail instead of a file. */
+                original?: boolean;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The message's number in its thread. */
+                number: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A part of a file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetCaseHtml: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The message's number in its thread. */
+                number: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The HTML of an e-mail. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetCaseHtmlResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListCaseOwners: {
+        parameters: {
+            query?: {
+                /** @description How many agents; zero for 50, at most 200. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+                /** @description A part of the name; empty for all. */
+                query?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The possible owners of a case. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListCaseOwnersResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -21875,7 +22531,7 @@ export interface operations {
                 flowOutReason?: string;
                 /** @description Only contacts that arrived at or after this Unix time; zero for all. */
                 fromMs?: string;
-                /** @description Only contacts of this origin: `inbound`, `callback`, `manual_outbound` or `campaign`. */
+                /** @description Only contacts of this origin: `inbound`, `callback`, `manual_outbound`, `campaign` or `case`. */
                 origin?: string;
                 /** @description Only contacts with this outcome: `answered`, `abandoned`, `left`, `live`, or a cause such as `completed`. */
                 outcome?: string;

@@ -240,6 +240,13 @@ const desk = createRoute({
   component: lazyRouteComponent(() => import('../pages/desk/Desk'), 'Desk'),
 });
 
+const cases = createRoute({
+  getParentRoute: () => root,
+  path: '/cases',
+  validateSearch: values('view', 'of', 'tag', 'thread'),
+  component: lazyRouteComponent(() => import('../pages/cases/Cases'), 'Cases'),
+});
+
 const exams = createRoute({
   getParentRoute: () => root,
   path: '/exams',
@@ -555,6 +562,7 @@ export const router = createRouter({
     home,
     welcome,
     desk,
+    cases,
     exams,
     myDay,
     myQuality,

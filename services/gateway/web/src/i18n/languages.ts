@@ -2,6 +2,7 @@
 
 import type { MessageFormatElement } from 'react-intl';
 
+import type cases from './cases/en.json';
 import type changes from './changes/en.json';
 import type contacts from './contacts/en.json';
 import type credentials from './credentials/en.json';
@@ -44,6 +45,7 @@ export type MessageId =
   | keyof typeof contacts
   | keyof typeof credentials
   | keyof typeof forms
+  | keyof typeof cases
   | keyof typeof changes
   | keyof typeof search
   | keyof typeof settings

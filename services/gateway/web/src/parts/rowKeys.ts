@@ -6,13 +6,13 @@ const TYPED = 'input, textarea, select, [contenteditable]';
 export const typing = ({ target }: KeyboardEvent): boolean =>
   target instanceof Element && target.closest(TYPED) !== null;
 
-/** `j` and `k` go through the links of a table's rows. */
-export function useRowKeys(table: RefObject<HTMLTableElement | null>): void {
+/** `j` and `k` go through the links of the rows of a table or a list. */
+export function useRowKeys(rows: RefObject<HTMLElement | null>): void {
   useLayoutEffect(() => {
     const go = (event: KeyboardEvent) => {
       const step = event.key === 'j' ? 1 : event.key === 'k' ? -1 : 0;
       if (!step || typing(event) || event.ctrlKey || event.metaKey || event.altKey) return;
-      const links = [...(table.current?.querySelectorAll<HTMLElement>('tbody a[data-row]') ?? [])];
+      const links = [...(rows.current?.querySelectorAll<HTMLElement>('a[data-row]') ?? [])];
       const here = links.findIndex((link) => link === document.activeElement);
       const next = here < 0 ? links[0] : links[here + step];
       next?.focus();
@@ -20,5 +20,5 @@ export function useRowKeys(table: RefObject<HTMLTableElement | null>): void {
     };
     document.addEventListener('keydown', go);
     return () => document.removeEventListener('keydown', go);
-  }, [table]);
+  }, [rows]);
 }

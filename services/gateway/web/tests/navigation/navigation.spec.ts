@@ -39,7 +39,14 @@ readOnlyTest('a user with one client is not asked, and an agent has a flat rail 
   await expect(manager).toHaveURL(`/${HELIO}/calls?outcome=abandoned`);
   await expect(clientFilterOf(manager)).toHaveCount(0);
   const agent = await signIn('agent', '/my-day');
-  await expect(railOf(agent).getByRole('link')).toHaveText(['Desk', 'My day', 'My shifts', 'My quality', 'Exams']);
+  await expect(railOf(agent).getByRole('link')).toHaveText([
+    'Desk',
+    'Cases',
+    'My day',
+    'My shifts',
+    'My quality',
+    'Exams',
+  ]);
   await expect(columnOf(agent)).toHaveCount(0);
 });
 

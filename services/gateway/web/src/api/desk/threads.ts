@@ -60,23 +60,27 @@ async function download(path: string): Promise<Blob> {
   return response.blob();
 }
 
+/** The source of an agent, who may download raw e-mails. `at` is the path above `/messages`. */
+export const agentSource = (key: string, at: string, html: MessageSource['html'], query = ''): MessageSource => ({
+  key,
+  html,
+  originals: true,
+  file: (number, index) =>
+    download(`${at}/messages/${number}/file?${index === 'original' ? 'original=true' : `fileIndex=${index}`}${query}`),
+});
+
 /** What an agent reads and does about one contact. `threadId` names another thread on the customer's timeline. */
 export function deskThread(agent_id: string, contact_id: string, threadId = '') {
   const path = { agent_id, contact_id };
   const key = ['desk thread', agent_id, contact_id];
   const AT = '/v1/agents/{agent_id}/contacts/{contact_id}';
-  const source: MessageSource = {
-    key: `${contact_id} ${threadId}`,
-    originals: true,
-    file: (number, index) => {
-      const which = index === 'original' ? 'original=true' : `fileIndex=${index}`;
-      return download(
-        `/v1/agents/${agent_id}/contacts/${contact_id}/messages/${number}/file?${which}&threadId=${threadId}`,
-      );
-    },
-    html: (number) =>
+  const source = agentSource(
+    `${contact_id} ${threadId}`,
+    `/v1/agents/${agent_id}/contacts/${contact_id}`,
+    (number) =>
       body(api.GET(`${AT}/messages/{number}/html`, { params: { path: { ...path, number }, query: { threadId } } })),
-  };
+    `&threadId=${threadId}`,
+  );
   return {
     source,
     messages: queryOptions({

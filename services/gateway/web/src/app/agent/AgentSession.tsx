@@ -17,6 +17,7 @@ import { HeaderPhone } from '../../phone/HeaderPhone';
 import { usePhone } from '../../phone/store';
 import { useClientFilter } from '../client';
 import { may, useMay, useSession } from '../session';
+import { useRequestedCases } from './useRequestedCases';
 import { WorkAlerts } from './WorkAlerts';
 
 /** The agent's session, whatever page is open: it keeps the lease, saves unsaved notes, and fills the header's phone. */
@@ -24,6 +25,7 @@ export function AgentSession({ agentId, hasPhone }: { agentId: string; hasPhone:
   const t = useText();
   const { agent, error } = useAgent(agentId, useMay('supervise'));
   useQuery(heartbeatQuery(agentId, agent?.sessionId ?? ''));
+  useRequestedCases(agentId, agent);
   useEffect(() => {
     const timer = setInterval(() => drafts.retry(agentId), RETRY_MS);
     return () => clearInterval(timer);

@@ -4,8 +4,9 @@ import { Fragment, lazy, Suspense, useEffect, useState, type MouseEvent, type Re
 import { useFormats, useText } from '../../i18n/text';
 import { useSession } from '../session';
 import { Account } from './Account';
+import { CaseBadge } from './CaseBadge';
 import { FIND_ID } from './Find';
-import type { Group } from './groups';
+import { CASES, type Group } from './groups';
 import { useNavigationKeys } from './keys';
 import { NavigationIcon } from './NavigationIcon';
 import { PageShortcuts } from './PageShortcuts';
@@ -13,6 +14,7 @@ import { VIEW_PAGES, type Address } from './places';
 import { useSetupIndex } from './setupIndex';
 import { usePlace } from './usePlace';
 
+const CaseLists = lazy(() => import('../../pages/cases/CaseLists'));
 const SavedViews = lazy(() => import('./views/SavedViews'));
 
 /** The rail of groups, and the column of the open group's pages. On a narrow screen both are one menu. */
@@ -56,6 +58,7 @@ export function Navigation(): ReactNode {
             >
               <NavigationIcon of={it.icon} />
               {t(it.name)}
+              {it.pages.includes(CASES) && <CaseBadge />}
             </Entry>
           ))}
           <Account />
@@ -90,6 +93,14 @@ function Column({ of, fold, chosen }: { of: Group; fold: () => void; chosen: () 
         </button>
       </div>
       {of.pages.map((it) => {
+        if (it === CASES && it === page) {
+          return (
+            <Suspense key={it.to}>
+              {of.pages.length > 1 && <p className="small quiet">{t(it.name)}</p>}
+              <CaseLists chosen={chosen} />
+            </Suspense>
+          );
+        }
         const count = counts?.[it.to];
         return (
           <Fragment key={it.to}>
@@ -97,6 +108,7 @@ function Column({ of, fold, chosen }: { of: Group; fold: () => void; chosen: () 
             <Entry address={linkTo(it)} current={it.to === page?.to && 'page'} onClick={chosen}>
               <span className="cut">{t(it.name)}</span>
               {count !== undefined && <span className="small quiet">{number(count)}</span>}
+              {it === CASES && <CaseBadge />}
             </Entry>
           </Fragment>
         );

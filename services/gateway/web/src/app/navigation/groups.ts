@@ -52,8 +52,11 @@ const flat = (name: MessageId, icon: IconName, to: string): Group => ({
   flat: true,
 });
 
+export const CASES = page('nav.cases', '/cases', OPTIONAL);
+
 const OF_AGENT = [
   flat('nav.desk', 'headset', '/desk'),
+  ...group('nav.cases', 'briefcase', [CASES]),
   flat('nav.myDay', 'clock', '/my-day'),
   flat('nav.myShifts', 'calendar', '/my-shifts'),
   flat('nav.myQuality', 'tick', '/my-quality'),
@@ -104,6 +107,7 @@ export function groupsOf(who: Session): Group[] {
       can('handle') && page('nav.desk', '/desk', { folds: true, details: ['/my-day', '/my-quality', '/exams'] }),
       seated && page('nav.myDay', '/my-day'),
       seated && page('nav.myShifts', '/my-shifts'),
+      seated && CASES,
     ]),
     group('nav.floor', 'pulse', [
       can('supervise') && page('nav.floor', '/floor', { ...OPTIONAL, folds: true, details: ['/queues/$queue'] }),

@@ -19,6 +19,9 @@ export function useTabState<T>(name: string, initial: T): [T, (value: T) => void
   return [value, change];
 }
 
+/** Reads such state outside a component. */
+export const tabState = <T>(name: string): T | null => stored(keyOf(name));
+
 /** Changes such state from outside its component, which need not be mounted. */
 export function setTabState(name: string, value: unknown): void {
   sessionStorage.setItem(keyOf(name), JSON.stringify(value));

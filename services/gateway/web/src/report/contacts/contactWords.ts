@@ -16,6 +16,7 @@ export const ORIGINS: Words = {
   callback: 'origin.callback',
   manual_outbound: 'origin.outbound',
   campaign: 'origin.campaign',
+  case: 'origin.case',
 };
 
 export const ROLES: Words = {

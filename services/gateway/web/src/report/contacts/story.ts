@@ -5,6 +5,7 @@ import type { MessageId } from '../../i18n/languages';
 import { CLOCK_SKEW_MS, type Span } from './seconds';
 
 const SENTENCES: Record<string, MessageId> = {
+  CaseWorkBegun: 'story.caseWork',
   PromptStarted: 'story.prompt',
   ContactQueued: 'story.queued',
   OfferMade: 'story.offered',

@@ -101,6 +101,7 @@ function Summary({ company, of }: { company: string; of: Contact }): ReactNode {
   if (of.endedAtMs === '0') return t('call.talks', { agent: name(of.agentId) });
   const agent = list([...new Set(handlers.map((it) => name(it.agentId)))]);
   const talked = duration(Number(of.talkedMs));
+  if (of.origin === 'case') return t('call.caseWork', { agent, talked });
   return of.origin === 'inbound' ? t('call.served', { agent, talked, waited }) : t('call.called', { agent, talked });
 }
 

@@ -16,10 +16,12 @@ interface Props {
   dock: Dock;
   /** The last message on the screen; absent for a contact without a thread. */
   lastSeenNumber: string | undefined;
+  /** A case opened the contact, so there is no chat to end. */
+  caseWork: boolean;
 }
 
 /** Accepts, declines, transfers or completes a chat, an e-mail or a task. */
-export function DigitalControls({ agentId, slot, dock, lastSeenNumber }: Props): ReactNode {
+export function DigitalControls({ agentId, slot, dock, lastSeenNumber, caseWork }: Props): ReactNode {
   const t = useText();
   const queries = useQueryClient();
   const { contactId } = slot;
@@ -41,7 +43,7 @@ export function DigitalControls({ agentId, slot, dock, lastSeenNumber }: Props):
     drafts.saveThen(draftOwner(agentId, slot), () =>
       desk.complete(agentId, contactId, lastSeenNumber, result).catch(refused),
     );
-  const title = t(lastSeenNumber && slot.channel === 'CHANNEL_CHAT' ? 'thread.endChat' : 'desk.complete');
+  const title = t(lastSeenNumber && !caseWork && slot.channel === 'CHANNEL_CHAT' ? 'thread.endChat' : 'desk.complete');
   return (
     <>
       <Control title={t('transfer.open')} icon="transfer" shortcut="Alt+T" {...dock.toggle('transfer')} />

@@ -18,6 +18,7 @@ import { CallDock } from '../call/CallDock';
 import { Consultation } from '../call/Consultation';
 import { DockPane, useDock } from '../call/Dock';
 import type { Line } from '../call/line';
+import { caseWorkReason } from '../caseWork';
 import { useLead } from '../lead/useLead';
 import { useThread } from '../thread/useThread';
 import { CallerPane } from './CallerPane';
@@ -104,7 +105,10 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
               {state === 'wrapUp' ? (
                 <WrapUpControls agentId={agentId} slot={slot} required={data?.wrapUpCodeRequired} />
               ) : (
-                <DigitalControls agentId={agentId} slot={slot} dock={dock} lastSeenNumber={lastSeenNumber} />
+                <DigitalControls
+                  {...{ agentId, slot, dock, lastSeenNumber }}
+                  caseWork={Boolean(caseWorkReason(item))}
+                />
               )}
             </div>
           </>
@@ -154,11 +158,13 @@ function ThreadStatus({ slot, item, kind }: { slot: Slot; item: WorkItem | undef
   const t = useText();
   const status = useSlotStatus();
   const now = useNow(1000);
+  const reason = caseWorkReason(item);
   const dueAt = Number(item?.replyDueAtMs ?? 0);
   const time = <b role="timer">{duration(Math.max(0, dueAt - now))}</b>;
   return (
     <>
       {` · ${t('thread.channel', { kind })}`}
+      {reason && ` · ${t('case.reason', { reason })}`}
       {isConnected(slot)
         ? dueAt > 0 && (
             <>

@@ -16,6 +16,7 @@ import { isWebCall } from '../../../report/contacts/caller';
 import { isConnected, isVoice, slotState } from '../../staff/activity';
 import { useSlotStatus } from '../../staff/AgentState';
 import { useLineStatus, type Line } from '../call/line';
+import { caseWorkReason } from '../caseWork';
 import { Command, shortcutProps } from '../Command';
 import { useAccept } from '../contact/screenPop';
 import { channelIcon, Icon } from '../Icon';
@@ -124,6 +125,7 @@ function Summary({ agentId, slot, item, line }: SummaryProps): ReactNode {
     phone(thread?.customerName || data?.contact?.caller || '') || anonymous || data?.contact?.about?.subject;
   const served = isConnected(slot) ? thread : undefined;
   const waitingSince = Number(served?.unansweredSinceMs ?? 0);
+  const reason = caseWorkReason(item);
   const latest = ({ customerTyping, lastKind, preview }: WorkItem) => {
     if (customerTyping) return t('thread.typingShort');
     if (draft.reply) return t('thread.yourDraft');
@@ -134,7 +136,7 @@ function Summary({ agentId, slot, item, line }: SummaryProps): ReactNode {
       <Icon of={channelIcon(slot.channel)} />
       <b className="cut">{title || client}</b>
       <span className={served && !waitingSince ? 'small quiet' : 'small'}>
-        {served && !waitingSince && t('thread.theirTurn')}
+        {served && !waitingSince && !reason && t('thread.theirTurn')}
         {waitingSince > 0 && <Text id="thread.waiting" values={{ time: <Since at={waitingSince} /> }} />}
         {!thread && own && isConnected(slot) && <Since at={own.beganAtMs} />}
       </span>
@@ -144,6 +146,7 @@ function Summary({ agentId, slot, item, line }: SummaryProps): ReactNode {
       <span className={slotState(slot) === 'ringing' ? 'cut small missed' : 'cut small'}>
         {served ? latest(served) : line ? lineStatus(line) : status(slot)}
       </span>
+      {reason && <b className="cut small">{t('case.reason', { reason })}</b>}
     </>
   );
 }

@@ -1,5 +1,5 @@
 import { useQueryClient } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { lazy, Suspense, type ReactNode } from 'react';
 
 import type { AtDesk, Slot } from '../../../api/desk/desk';
 import type { DeskThread, Thread, ThreadMessage } from '../../../api/desk/threads';
@@ -11,7 +11,8 @@ import { CustomerHeading } from '../contact/CustomerHeading';
 import { Notes } from '../contact/Notes';
 import { Timeline } from '../contact/Timeline';
 import { CallCustomer } from '../rail/CallCustomer';
-import { CaseBlock } from './CaseBlock';
+
+const CaseBlock = lazy(() => import('./CaseBlock').then((it) => ({ default: it.CaseBlock })));
 
 interface Props {
   agentId: string;
@@ -54,7 +55,9 @@ export function CustomerPane(props: Props): ReactNode {
       <CustomerDetails {...{ agentId, slot, contact, rows }} />
       {serving && number && <CallCustomer agentId={agentId} number={number} />}
       <Notes of={contact?.notes ?? []} />
-      <CaseBlock {...{ control, thread, serving, write, changed }} />
+      <Suspense>
+        <CaseBlock {...{ agentId, control, thread, serving, write, changed }} />
+      </Suspense>
       <Timeline
         {...{ control, thread, serving, show, changed }}
         client={contact?.companyName || name(thread.companyId)}

@@ -1,1 +1,0 @@
-export{n as EarlierState}from"./Corrections-Dcgiy-4E.js";

@@ -1,1 +1,0 @@
-export{n as StandaloneIndex}from"./NavigationIndex-0H6ug6LM.js";

@@ -1,1 +1,0 @@
-export{t as default}from"./ProviderFaults-DN7bOc_-.js";

@@ -1,1 +1,0 @@
-import{P as e}from"./packages-D9srQnvs.js";import{lt as t}from"./parts-Q_BnVs96.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};

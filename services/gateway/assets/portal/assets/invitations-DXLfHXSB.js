@@ -1,1 +1,0 @@
-import{gn as e,hn as t}from"./parts-Q_BnVs96.js";var n=n=>e(t.POST(`/v1/people/{login}:invite`,{params:{path:{login:n}},body:{}})),r=(n,r)=>e(t.POST(`/v1/people/{login}:sendInvitation`,{params:{path:{login:n}},body:{portalAddress:location.origin,language:r}}));export{r as n,n as t};

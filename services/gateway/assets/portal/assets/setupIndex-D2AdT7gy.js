@@ -1,1 +1,0 @@
-import{n as e}from"./rolldown-runtime-Dl_DZoUm.js";import{V as t}from"./packages-D9srQnvs.js";var n=e(t(),1),r,i=new Set;function a(e){r=e;for(let e of i)e()}function o(e){return i.add(e),()=>i.delete(e)}var s=()=>n.useSyncExternalStore(o,()=>r);export{s as n,a as t};

@@ -1,0 +1,63 @@
+/** The cases and threads that an agent reaches outside of contacts. */
+
+import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
+
+import { api, body } from '../client';
+import type { components, operations } from '../schema';
+import { CASE_LISTS_KEY } from './caseCounts';
+import { agentSource, allPages, type MessageSource } from './threads';
+
+type Schemas = components['schemas'];
+export type CaseRow = Schemas['trunkline.channels.v1.CaseRow'];
+export type CaseChange = Schemas['trunkline.channels.v1.ChangeCaseRequest'];
+type CaseFilter = NonNullable<operations['ListDeskCases']['parameters']['query']>;
+
+const AT = '/v1/agents/{agent_id}/threads/{thread_id}';
+const REFRESH_MS = 30_000;
+
+export const casesQuery = (agent_id: string, filter: CaseFilter) =>
+  infiniteQueryOptions({
+    queryKey: [CASE_LISTS_KEY, agent_id, filter],
+    queryFn: async ({ signal, pageParam }) => {
+      // The server limits how far it searches for one page, so a page may be empty before the end.
+      for (let pageToken = pageParam; ;) {
+        const params = { path: { agent_id }, query: { ...filter, pageToken } };
+        const page = await body(api.GET('/v1/agents/{agent_id}/cases', { params, signal }));
+        if (page.rows.length > 0 || !page.nextPageToken) return page;
+        pageToken = page.nextPageToken;
+      }
+    },
+    initialPageParam: '',
+    getNextPageParam: (page) => page.nextPageToken || undefined,
+    refetchInterval: REFRESH_MS,
+  });
+
+/** The first of the agents that may own a thread's case and have `query` in their name. */
+export const caseOwnersQuery = (agent_id: string, thread_id: string, query: string, pageSize: number) =>
+  queryOptions({
+    queryKey: ['case owners', agent_id, thread_id, query, pageSize],
+    queryFn: ({ signal }) =>
+      body(api.GET(`${AT}/owners`, { params: { path: { agent_id, thread_id }, query: { query, pageSize } }, signal })),
+  });
+
+/** What an agent reads and does about one thread without a contact. */
+export function caseThread(agent_id: string, thread_id: string) {
+  const path = { agent_id, thread_id };
+  const html: MessageSource['html'] = (number) =>
+    body(api.GET(`${AT}/messages/{number}/html`, { params: { path: { ...path, number } } }));
+  return {
+    source: agentSource(thread_id, `/v1/agents/${agent_id}/threads/${thread_id}`, html),
+    /** Each reading is audited, so it is not polled. */
+    messages: queryOptions({
+      queryKey: ['case thread', agent_id, thread_id],
+      queryFn: async ({ signal }) => {
+        const page = (afterNumber: string) => body(api.GET(AT, { params: { path, query: { afterNumber } }, signal }));
+        const first = await page('0');
+        return first.truncated ? { ...first, ...(await allPages(first.messages, page)) } : first;
+      },
+      refetchOnWindowFocus: false,
+    }),
+    change: (change: CaseChange) => body(api.POST(`${AT}/case`, { params: { path }, body: change })),
+    work: () => body(api.POST(`${AT}:work`, { params: { path }, body: {} })),
+  };
+}
