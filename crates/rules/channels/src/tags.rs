@@ -15,10 +15,11 @@ const LENGTH_MAX: usize = 40;
 /// # Errors
 /// When it is too long.
 pub fn normalised(typed: &str) -> Result<String, Rejection> {
-    let words = typed.split(|it: char| it.is_whitespace() || it.is_control()).filter(|it| !it.is_empty());
-    let tag = words.collect::<Vec<_>>().join(" ");
+    let separates = |it: char| it.is_whitespace() || it.is_control() || matches!(it, '\u{200b}' | '\u{feff}');
+    let words: Vec<&str> = typed.split(separates).filter(|it| !it.is_empty()).collect();
+    let tag = words.join(" ").to_lowercase();
     check_length(&tag, LENGTH_MAX)?;
-    Ok(mask_typed_cards(&tag).to_lowercase())
+    Ok(mask_typed_cards(&tag))
 }
 
 /// The tags after a change, in order.

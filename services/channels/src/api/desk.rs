@@ -349,6 +349,7 @@ impl DeskService for ChannelsApi {
             snoozed_until_ms: it.snoozed_until_ms,
             add_tags: it.add_tags,
             remove_tags: it.remove_tags,
+            case_number: None,
         };
         let change = Box::pin(cases::change::prepare(&port, &thread, asked)).await?;
         let saved = port.decide(move |it| it.save_case(&agent_id, &contact_id, change)).await;

@@ -71,8 +71,12 @@ test('a snoozed case returns to its owner’s desk, and owes no reply @short', a
   await expect(rows(page)).toHaveText([/Helen Marsh.*Name on the contract.*vip/]);
 
   // The dialog sets whole minutes.
-  const snooze = { agent_id: VERA.id, thread_id: threadId, snoozedUntilMs: String(Date.now() + 1000) };
-  await cluster.post('/v1/agents/{agent_id}/threads/{thread_id}/case', snooze);
+  const [path, ids] = [
+    '/v1/agents/{agent_id}/threads/{thread_id}/case',
+    { agent_id: VERA.id, thread_id: threadId },
+  ] as const;
+  const saved = await cluster.post(path, ids);
+  await cluster.post(path, { ...ids, snoozedUntilMs: saved.case?.changedAtMs });
   await expect(page.getByRole('banner')).toContainText('Chat offered');
   await page.getByRole('link', { name: 'Back to the desk' }).click();
   const work = page.getByRole('region', { name: 'My work' });

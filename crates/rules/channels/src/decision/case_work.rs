@@ -17,6 +17,8 @@ use crate::rows::{Order, below, key};
 
 /// The most cases that one command returns.
 const RETURNED_COUNT_MAX: usize = 100;
+/// A customer in a chat waits behind at most this many returned cases.
+const CHAT_RETURN_COUNT_MAX: u32 = 10;
 /// A case takes its thread from the bot when the customer has been silent this long.
 const BOT_QUIET_MIN: Millis = Millis::from_secs(5 * 60);
 /// How long a returned case waits for an owner that is ready but busy.
@@ -56,8 +58,6 @@ impl<'a> Decision<'a> {
         full_queues: &mut BTreeSet<&'a QueueId>,
     ) -> Option<ContactId> {
         let thread = self.index().thread(thread_id)?;
-        // Without its inbox, an agent could not answer.
-        self.directory.inbox(&thread.inbox_id, self.now)?;
         let queue = self.case_queue(&thread)?;
         if full_queues.contains(&queue.queue_id) || !self.has_room_for_return(company, queue) {
             full_queues.insert(&queue.queue_id);
@@ -80,12 +80,16 @@ impl<'a> Decision<'a> {
 
     /// Returned cases count towards the limits of waiting contacts, so they get half of each and leave the rest to customers.
     fn has_room_for_return(&self, company: &Company, queue: &Queue) -> bool {
-        let has_room = |prefix: String, limit: u32| {
-            let half = (limit as usize / 2).max(1);
-            limit == 0 || below::<ContactId>(&*self.rows, &prefix, Order::Ascending, half).len() < half
+        let half = |limit: u32| (limit > 0).then_some((limit / 2).max(1));
+        let has_room = |prefix: String, count_max: Option<u32>| {
+            let count_max = count_max.map(|it| it as usize);
+            count_max
+                .is_none_or(|max| below::<ContactId>(&*self.rows, &prefix, Order::Ascending, max).len() < max)
         };
-        has_room(key::queue_returns(&company.company_id, &queue.queue_id), queue.waiting_count_max)
-            && has_room(key::company_returns(&company.company_id), company.share.waiting_count_max)
+        let of_chat = (queue.plan.channel == Channel::Chat).then_some(CHAT_RETURN_COUNT_MAX);
+        let of_queue = half(queue.waiting_count_max).into_iter().chain(of_chat).min();
+        has_room(key::queue_returns(&company.company_id, &queue.queue_id), of_queue)
+            && has_room(key::company_returns(&company.company_id), half(company.share.waiting_count_max))
     }
 
     /// Has a thread's contact offered to an agent next, and opens one if there is none. Returns it, with the time until which it
@@ -207,8 +211,10 @@ impl<'a> Decision<'a> {
             && self.index().contact(&contact.contact_id).is_some_and(|it| it.agent_ids.is_empty())
     }
 
-    /// The queue in which an agent last had the thread, or else its inbox's.
+    /// The queue in which an agent last had the thread, or else its inbox's. `None` once the inbox is removed, because no reply
+    /// could leave.
     fn case_queue(&self, thread: &ThreadRecord) -> Option<&'a Queue> {
+        self.directory.inbox(&thread.inbox_id, self.now)?;
         let last = self.index().work(&thread.thread_id).accepted;
         self.queue_or_inbox(last.as_ref().map(|(_, queue_id)| queue_id), thread)
     }

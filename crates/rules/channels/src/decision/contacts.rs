@@ -393,6 +393,10 @@ impl<'a> Decision<'a> {
                 self.disconnect(contact, self.now, by, Some(ReleaseOutcome::Completed));
                 ContactEndCause::Completed
             }
+            (Phase::Waiting { since }, Some(visit)) if contact.is_unseen_by_customer() => {
+                self.flow_out(contact, visit, *since, FlowOutReason::CalledOff);
+                ContactEndCause::FlowedOut
+            }
             (Phase::Waiting { since }, Some(visit)) => {
                 self.withdraw_offers(contact, by, ReleaseOutcome::CallerGone);
                 let abandoned = ContactFact::ContactAbandoned {

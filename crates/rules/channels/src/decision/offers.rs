@@ -53,7 +53,16 @@ impl Decision<'_> {
         self.state.offers.insert(offer_id.clone(), HeldOffer { reservation, expires_at: Some(expires_at) });
         let waits = matches!(contact.phase, Phase::Waiting { .. })
             && contact.visit.as_ref().is_some_and(|it| it.number == visit);
-        if waits && self.now < expires_at {
+        let owner_id = contact.visit.as_ref().and_then(|it| it.owner.as_ref()).map(|it| &it.agent_id);
+        // Routing has given up the agent that asked for the case, and no colleague wants it.
+        if let Some(thread_id) = contact.thread_id()
+            && waits
+            && owner_id != Some(&agent_id)
+            && self.is_unaccepted_request(&contact)
+        {
+            self.fail_offer(&contact, &offer_id, &agent_id, OfferFailure::ContactGone);
+            self.withdraw_case_work(thread_id);
+        } else if waits && self.now < expires_at {
             let leg_id = leg_of(&offer_id);
             self.record_contact(
                 &contact.company_id,

@@ -101,7 +101,7 @@ fn recounted(
 fn after_random_work_each_list_equals_a_recount_and_no_case_is_forgotten() {
     use CaseStatus::{Closed, Open, Solved, Waiting};
     let (mut world, mut rng, ben) = (World::new(), Rng(6), id::<AgentId>("agt_ben"));
-    let threads: Vec<ThreadId> = (0..300).map(|nth| world.answered("inb_api", &nth.to_string())).collect();
+    let threads: Vec<ThreadId> = (0..300).map(|nth| world.answered("inb_sales", &nth.to_string())).collect();
     for step in 1..=2_000 {
         world.wait(rng.one_of(&[0, 1, 1_000, MINUTE]));
         let (thread_id, now) = (&threads[rng.below(300) as usize], world.now);

@@ -145,16 +145,37 @@ fn a_case_that_has_overflowed_or_was_snoozed_before_still_follows_a_new_owner() 
 }
 
 #[test]
-fn returned_cases_take_half_of_a_queues_places_and_the_others_follow() {
-    let mut world = World::new();
-    let due_at = world.now + Millis(HOUR);
-    let threads = ["a", "b", "c"].map(|customer| world.answered("inb_billing", customer));
-    for thread_id in &threads {
-        world.change_case(thread_id, |it| it.due_at = Set(due_at)).unwrap();
+fn returned_cases_take_half_of_a_queues_places_or_ten_in_a_chat_and_the_others_follow() {
+    for (inbox_id, waiting_count) in [("inb_billing", 2), ("inb_api", 10)] {
+        let mut world = World::new();
+        let due_at = world.now + Millis(HOUR);
+        let threads: Vec<ThreadId> = (0..12).map(|nth| world.answered(inbox_id, &nth.to_string())).collect();
+        for thread_id in &threads {
+            world.change_case(thread_id, |it| it.due_at = Set(due_at)).unwrap();
+        }
+        let next = &threads[waiting_count];
+        assert_eq!((world.returned(next, HOUR), world.state.live_count()), (None, waiting_count));
+        world.serve(&threads[0]);
+        assert!(world.returned(next, 0).is_some());
     }
-    assert_eq!((world.returned(&threads[2], HOUR), world.state.live_count()), (None, 2));
-    world.serve(&threads[0]);
-    assert!(world.returned(&threads[2], 0).is_some());
+}
+
+#[test]
+fn a_returned_case_that_the_client_closes_is_not_abandoned() {
+    let (mut world, thread_id) = due_case("inb_api");
+    let contact_id = world.returned(&thread_id, HOUR).unwrap().contact_id;
+    world.new_facts();
+    world.decide(|it| it.close(&id("cmp_aurora"), &contact_id)).unwrap();
+    assert_eq!((world.new_facts().as_str(), world.returned(&thread_id, MINUTE)), ("FlowedOut Ended", None));
+}
+
+#[test]
+fn a_request_that_routing_offers_to_a_colleague_ends() {
+    let (mut world, thread_id) = due_case("inb_api");
+    let (contact_id, _) = world.decide(|it| it.work_on_case(&anna(), &thread_id)).unwrap();
+    world.new_facts();
+    world.offer(&contact_id, &ben());
+    assert_eq!(world.new_facts(), "OfferFailed FlowedOut Ended");
 }
 
 #[test]
@@ -220,7 +241,7 @@ fn many_cases_return_a_hundred_at_a_time() {
     let mut world = World::new();
     let due_at = world.now + Millis(HOUR);
     for nth in 0..250 {
-        let thread_id = world.answered("inb_api", &nth.to_string());
+        let thread_id = world.answered("inb_sales", &nth.to_string());
         world.change_case(&thread_id, |it| it.due_at = Set(due_at)).unwrap();
     }
     world.wait(HOUR);
@@ -334,6 +355,8 @@ fn tags_are_compared_without_case_and_spacing_and_are_bounded() {
     assert_eq!(changed(&[" VIP ", "Возврат\t денег", " "], &[]), Ok(texts(&["vip", "возврат денег"])));
     assert_eq!(changed(&["4111111111111111"], &["Vip"]), Ok(texts(&["************1111"])));
     assert_eq!(changed(&[&"я".repeat(41)], &[]), Err(Rejection::TextTooLong { length: 41, length_max: 40 }));
+    assert_eq!(changed(&["Café", "\u{200b}"], &["vip"]), Ok(texts(&["café"])));
+    assert_eq!(changed(&[&"İ".repeat(40)], &[]), Err(Rejection::TextTooLong { length: 80, length_max: 40 }));
     let ten = ["0", "1", "2", "3", "4", "5", "6", "7", "8", "9"];
     assert_eq!(changed(&ten, &["vip"]), Ok(texts(&ten)));
     assert_eq!(changed(&ten, &[]), Err(Rejection::TooManyTags { count_max: 10 }));

@@ -16,7 +16,7 @@ use crate::engine::{Cause, Router, Timer};
 use crate::state::waiting::Waiting;
 use trunkline_model::facts::{OpenedReason, RoutingFact};
 use trunkline_model::vocabulary::{
-    AgentId, CallerDigest, CompanyId, ContactId, Destination, Millis, Owner, QueueId, QueuePlan,
+    AgentId, CallerDigest, Channel, CompanyId, ContactId, Destination, Millis, Owner, QueueId, QueuePlan,
     WANTED_MS_MAX, WantedAgent, WantedBecause,
 };
 
@@ -133,6 +133,15 @@ impl Router {
         let certified = self.directory.certified(agent_id, &waiting.company_id, self.now);
         if !certified && defined.is_some() && wanted.because != WantedBecause::Consulted {
             return Some(OpenedReason::NotCertified);
+        }
+        // A thread shows all that its customer has written, and its agent may have left the company since it was named.
+        let owns_thread = waiting.want.channel != Channel::Voice
+            && matches!(wanted.because, WantedBecause::Promised | WantedBecause::CaseOwner);
+        if owns_thread
+            && defined.is_some()
+            && !self.directory.works_for(agent_id, &waiting.company_id, self.now)
+        {
+            return Some(OpenedReason::LacksSkill);
         }
         if stays && defined.is_some() {
             return None;

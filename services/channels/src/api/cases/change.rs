@@ -2,10 +2,13 @@
 
 use tonic::Status;
 use trunkline_channels_api::v1 as api;
-use trunkline_channels_rules::{CaseChange, FieldChange, ThreadRecord, due_at, hex_digest, reply, tags};
+use trunkline_channels_rules::{
+    CaseChange, FieldChange, Rejection, ThreadRecord, due_at, hex_digest, reply, tags,
+};
 use trunkline_model::facts::CaseStatus;
 use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 use trunkline_proto::convert::case_status;
+use unicode_normalization::UnicodeNormalization as _;
 
 use crate::api::{id, invalid, views};
 use crate::content::ContentError;
@@ -35,11 +38,16 @@ pub(in crate::api) async fn prepare(
         Some(agent_id) => FieldChange::Set(id(agent_id)?),
     };
     let current = port.read(|index| index.case_of(thread))?.filter(|case| case.status != CaseStatus::Closed);
+    if it.case_number.is_some_and(|number| number != current.as_ref().map_or(0, |case| case.case_number)) {
+        return Err(refused(Rejection::CaseChanged));
+    }
     let before = match &current {
         Some(case) => views::case(port, case).await?,
         None => api::Case { title: views::customer(port, thread).await?.1, ..api::Case::default() },
     };
-    let tags = tags::changed(&before.tags, &it.add_tags, &it.remove_tags).map_err(refused)?;
+    let [added, removed] =
+        [&it.add_tags, &it.remove_tags].map(|typed| Vec::from_iter(typed.iter().map(|it| composed(it))));
+    let tags = tags::changed(&before.tags, &added, &removed).map_err(refused)?;
     let mut tag_digests = Vec::new();
     for tag in &tags {
         tag_digests.push(tag_digest(port, &thread.company_id, tag).await?);
@@ -70,6 +78,11 @@ pub(in crate::api) async fn prepare(
         snoozed_until,
         tag_digests,
     })
+}
+
+/// Some keyboards and files spell an accented letter as two characters.
+pub(super) fn composed(typed: &str) -> String {
+    typed.nfc().collect()
 }
 
 pub(super) async fn tag_digest(

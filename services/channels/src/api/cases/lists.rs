@@ -49,8 +49,10 @@ pub(super) async fn page(
         api::CaseOwnership::Own => Ownership::Agent(agent_id),
         api::CaseOwnership::Unowned => Ownership::Unowned,
     };
-    let (only, tag) =
-        (optional_id::<CompanyId>(&it.company_id)?, tags::normalised(&it.tag).map_err(refused)?);
+    let (only, tag) = (
+        optional_id::<CompanyId>(&it.company_id)?,
+        tags::normalised(&change::composed(&it.tag)).map_err(refused)?,
+    );
     let (mut found, now) = (Vec::new(), port.platform().clock.now());
     for company_id in
         companies(port, agent_id)?.iter().filter(|it| only.as_ref().is_none_or(|only| only == *it))

@@ -1402,8 +1402,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Changes a thread's case. It opens one if the thread has none, or only a closed one.
-         * @description Changes a thread's case. It opens one if the thread has none, or only a closed one.
+         * Changes a thread's case. It opens one if the thread has none, or if its case is closed and `case_number` is zero.
+         * @description Changes a thread's case. It opens one if the thread has none, or if its case is closed and `case_number` is zero.
          */
         post: operations["ChangeCase"];
         delete?: never;
@@ -8289,6 +8289,12 @@ export interface components {
             addTags?: string[];
             /** @description The agent, `agt_…`. */
             agentId?: string;
+            /**
+             * Format: uint64
+             * @description The case that the agent means; zero for a new one. If the thread has another by now, the change is refused with CASE_CHANGED.
+             *     Absent changes whichever it has, unless that is closed.
+             */
+            caseNumber?: string;
             /**
              * Format: int64
              * @description Unix time at which the case is due, within 120 days, instead of `due_in_ms`. Zero removes the due time; absent keeps it.

@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 use super::Centre;
 use super::threads::post;
-use crate::support::cluster::{Cluster, int, list, text, verify};
+use crate::support::cluster::{Cluster, facts, int, list, text, verify};
 use crate::support::operator::{go_ready, sign_in, sign_out};
 use crate::support::{hold, until};
 
@@ -47,6 +47,11 @@ fn take(cluster: &Cluster, agent_id: &str, thread_id: &str) -> String {
     })
 }
 
+fn at_work(cluster: &Cluster, agent_id: &str) {
+    sign_in(cluster, agent_id);
+    go_ready(cluster, agent_id);
+}
+
 fn complete(cluster: &Cluster, agent_id: &str, contact_id: &str) {
     cluster.post(&format!("/v1/contacts/{contact_id}:complete"), &json!({ "agentId": agent_id })).unwrap();
 }
@@ -63,7 +68,6 @@ fn a_case_returns_to_its_owner_or_a_colleague_also_after_a_kill_and_its_work_is_
     let centre = Centre::run_in(dir);
     let cluster = &centre.cluster;
     cluster.apply_text(centre.dir.path(), DOCUMENT);
-    let at_work = |cluster: &Cluster, agent_id| (sign_in(cluster, agent_id), go_ready(cluster, agent_id));
     at_work(cluster, "agt_1");
     let posted = until("the inbox", || post(cluster.http(), "ann@example.com", "Where is my parcel?"));
     let thread_id = text(&posted, "thread_id");
@@ -78,14 +82,14 @@ fn a_case_returns_to_its_owner_or_a_colleague_also_after_a_kill_and_its_work_is_
     cluster
         .post(&format!("{at_desk}:reply"), &json!({ "text": "I will ask", "lastSeenNumber": "1" }))
         .unwrap();
-    let opened = json!({ "title": "Parcel", "addTags": ["Warehouse"], "dueInMs": "3600000" });
+    let opened = json!({ "title": "Parcel", "addTags": ["Entrepo\u{302}t"], "dueInMs": "3600000" });
     let case = cluster.post(&format!("{at_desk}/case"), &opened).unwrap()["case"].take();
-    assert_eq!((&case["ownerAgentId"], &case["tags"]), (&json!("agt_1"), &json!(["warehouse"])));
+    assert_eq!((&case["ownerAgentId"], &case["tags"]), (&json!("agt_1"), &json!(["entrepôt"])));
     complete(cluster, "agt_1", &first);
     for (agent_id, query, found) in [
         ("agt_1", "ownership=CASE_OWNERSHIP_OWN", true),
         ("agt_2", "ownership=CASE_OWNERSHIP_OWN", false),
-        ("agt_2", "tag=WAREHOUSE&companyId=cmp_alpha", true),
+        ("agt_2", "tag=ENTREP%C3%94T&companyId=cmp_alpha", true),
         ("agt_2", "tag=refund", false),
         ("agt_2", "list=CASE_LIST_OVERDUE", false),
         ("agt_3", "", false),
@@ -96,6 +100,9 @@ fn a_case_returns_to_its_owner_or_a_colleague_also_after_a_kill_and_its_work_is_
     assert!(cluster.get(&format!("/v1/agents/agt_3/threads/{thread_id}")).unwrap_err().contains("404"));
     let to_stranger = cluster.post(&format!("{of_one}/case"), &json!({ "ownerAgentId": "agt_3" }));
     assert!(to_stranger.unwrap_err().contains("CANNOT_OWN"));
+    let second_case =
+        cluster.post(&format!("{of_one}/case"), &json!({ "caseNumber": "0", "title": "Other" }));
+    assert!(second_case.unwrap_err().contains("CASE_CHANGED"));
 
     // Agent 1 has been idle for longer, and the owner gets the case all the same.
     at_work(cluster, "agt_2");
@@ -154,5 +161,35 @@ fn a_case_returns_to_its_owner_or_a_colleague_also_after_a_kill_and_its_work_is_
         }
         hold(handled_count == 4, handled_count)
     });
+
+    let close =
+        || cluster.post(&format!("{of_one}/case"), &json!({ "status": "CASE_STATUS_CLOSED" })).unwrap();
+    assert_eq!(close(), close());
+    let late_tag = cluster.post(&format!("{of_one}/case"), &json!({ "addTags": ["late"] }));
+    assert!(late_tag.unwrap_err().contains("CASE_CHANGED"));
     verify(&cluster.data);
+}
+
+#[test]
+fn a_returned_case_does_not_wait_for_a_busy_owner_that_has_left_its_company() {
+    let centre = Centre::run_in(TempDir::new().unwrap());
+    let (cluster, document) = (&centre.cluster, DOCUMENT.replace("capacity: 3", "capacity: 1"));
+    cluster.apply_text(centre.dir.path(), &document);
+    at_work(cluster, "agt_1");
+    let write = |address| until("the inbox", || post(cluster.http(), address, address));
+    let (of_ann, of_ben) = ("ann@example.com", "ben@example.com");
+    let thread_id = text(&write(of_ann), "thread_id").to_owned();
+    complete(cluster, "agt_1", &take(cluster, "agt_1", &thread_id));
+    take(cluster, "agt_1", text(&write(of_ben), "thread_id"));
+    at_work(cluster, "agt_2");
+    let path = format!("/v1/agents/agt_1/threads/{thread_id}/case");
+    let opened = cluster.post(&path, &json!({})).unwrap();
+    cluster.post(&path, &json!({ "dueAtMs": opened["case"]["changedAtMs"] })).unwrap();
+    until("the case to wait for its owner", || {
+        let wanted =
+            facts(&cluster.data, "routing")?.iter().any(|it| it.to_string().contains("owns the case"));
+        hold(wanted, "not yet")
+    });
+    cluster.apply_text(centre.dir.path(), &document.replace("name: One, skills: [skl_alpha],", "name: One,"));
+    take(cluster, "agt_2", &thread_id);
 }

@@ -18,14 +18,9 @@ const REFRESH_MS = 30_000;
 export const casesQuery = (agent_id: string, filter: CaseFilter) =>
   infiniteQueryOptions({
     queryKey: [CASE_LISTS_KEY, agent_id, filter],
-    queryFn: async ({ signal, pageParam }) => {
-      // The server limits how far it searches for one page, so a page may be empty before the end.
-      for (let pageToken = pageParam; ;) {
-        const params = { path: { agent_id }, query: { ...filter, pageToken } };
-        const page = await body(api.GET('/v1/agents/{agent_id}/cases', { params, signal }));
-        if (page.rows.length > 0 || !page.nextPageToken) return page;
-        pageToken = page.nextPageToken;
-      }
+    queryFn: ({ signal, pageParam }) => {
+      const params = { path: { agent_id }, query: { ...filter, pageToken: pageParam } };
+      return body(api.GET('/v1/agents/{agent_id}/cases', { params, signal }));
     },
     initialPageParam: '',
     getNextPageParam: (page) => page.nextPageToken || undefined,

@@ -45,8 +45,8 @@ export function CasePane(props: { agentId: string; threadId: string; row: CaseRo
     void queries.invalidateQueries({ queryKey: [CASE_LISTS_KEY] });
     return queries.invalidateQueries({ queryKey: control.messages.queryKey });
   };
-  const change = (it: CaseChange) => control.change(it).finally(refresh);
   const live = unlessClosed(thread?.case);
+  const change = (it: CaseChange) => control.change({ ...it, caseNumber: live?.caseNumber ?? '0' }).finally(refresh);
   const subject = thread?.case?.title || thread?.subject;
   const erased = thread?.state === 'THREAD_STATE_ERASED';
   const about = thread && [
