@@ -26,7 +26,7 @@ use crate::{erasure, opt_outs, recovery, reservations, search};
 const REFERENCES_TIME_MAX: Duration = Duration::from_secs(3);
 /// How often the gauges are set, and topics without a watcher are dropped.
 const SWEEP_EVERY: Duration = Duration::from_secs(5);
-/// A case returns this long after its time, at most.
+/// How often the owner looks for cases that should return.
 const RETURN_CASES_EVERY: Duration = Duration::from_secs(5);
 
 pub(crate) enum Effect {
