@@ -18,18 +18,8 @@ import { Home } from './routes/Home';
 import { Missing } from './routes/Missing';
 import { Administrator, Operator } from './routes/Operator';
 import { PageFailed } from './routes/PageFailed';
+import { values, type Search } from './searchValues';
 import { Shell } from './shell/Shell';
-
-type Search = Record<string, unknown>;
-
-/** The text of a value, if it is one. The router reads numbers as such. */
-const text = (value: unknown): string | undefined =>
-  typeof value === 'string' || typeof value === 'number' ? String(value) || undefined : undefined;
-
-/** The named values of an address. All are named, because the router keeps raw what it is not told of. */
-function values<K extends string>(...names: K[]): (search: Search) => { [name in K]?: string } {
-  return (search) => Object.fromEntries(names.map((name) => [name, text(search[name])])) as { [name in K]?: string };
-}
 
 /** These pages are small and share most of their code, so they load together. */
 const settingsPages = () => import('../pages/settings/pages');

@@ -60,7 +60,7 @@ async function download(path: string): Promise<Blob> {
   return response.blob();
 }
 
-/** The source of an agent, who may download raw e-mails. `at` is the path above `/messages`. */
+/** An agent’s source of files, which includes raw e-mails. `at` is the path above `/messages`. */
 export const agentSource = (key: string, at: string, html: MessageSource['html'], query = ''): MessageSource => ({
   key,
   html,
