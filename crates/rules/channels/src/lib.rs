@@ -51,7 +51,7 @@ pub use case_scope::CaseScope;
 pub use clock::FolderClock;
 pub use decision::{
     Added, CaseChange, Decision, Effect, FieldChange, Incoming, NewMessage, Offer, Outputs, OwnerState,
-    ThreadSigns, TransferTarget, due_at, hex_digest,
+    ThreadSigns, TransferTarget, check_meant_case, due_at, hex_digest,
 };
 pub use delivery::{DEFERRAL_MAX, SendWindow, split_sending_id};
 pub use fold::{fold_agents, fold_contacts, fold_threads, is_copied};

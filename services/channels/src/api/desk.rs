@@ -351,7 +351,8 @@ impl DeskService for ChannelsApi {
             remove_tags: it.remove_tags,
             case_number: None,
         };
-        let change = Box::pin(cases::change::prepare(&port, &thread, asked)).await?;
+        let latest = port.read(|index| index.case_of(&thread))?;
+        let change = Box::pin(cases::change::prepare(&port, &thread, latest, asked)).await?;
         let saved = port.decide(move |it| it.save_case(&agent_id, &contact_id, change)).await;
         let saved = port.purge_if_erased(&thread, saved).await?;
         Ok(Response::new(api::SaveCaseResponse { case: Some(views::case(&port, &saved).await?) }))

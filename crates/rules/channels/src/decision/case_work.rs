@@ -219,7 +219,7 @@ impl<'a> Decision<'a> {
         self.queue_or_inbox(last.as_ref().map(|(_, queue_id)| queue_id), thread)
     }
 
-    fn serves_channel(&self, agent_id: &AgentId, channel: Channel) -> bool {
+    pub(super) fn serves_channel(&self, agent_id: &AgentId, channel: Channel) -> bool {
         let agent = self.directory.agent(agent_id, self.now);
         agent.is_some_and(|it| it.channels.iter().any(|rule| rule.channel == channel))
     }

@@ -48,6 +48,25 @@ impl<T> FieldChange<T> {
     }
 }
 
+/// Checks that a thread's `latest` case is the one that a request means: that of `meant_number`, a new one for zero, and without a
+/// number any but a closed one. Returns the case if the request only repeats its closing.
+///
+/// # Errors
+/// When the thread has another case by now.
+pub fn check_meant_case(
+    latest: Option<&CaseRecord>,
+    meant_number: Option<u64>,
+    status: Option<CaseStatus>,
+) -> Result<Option<&CaseRecord>, Rejection> {
+    let is_meant = meant_number.is_none_or(|number| number == latest.map_or(0, |it| it.case_number));
+    match latest.filter(|it| it.status == CaseStatus::Closed) {
+        None if is_meant => Ok(None),
+        Some(_) if meant_number == Some(0) => Ok(None),
+        Some(closed) if is_meant && status == Some(CaseStatus::Closed) => Ok(Some(closed)),
+        _ => Err(Rejection::CaseChanged),
+    }
+}
+
 /// The instant at which `working_time` of a calendar's open hours has passed; `None` if that is more than 120 days ahead.
 pub fn due_at(calendar: Option<&Calendar>, from: Timestamp, working_time: Millis) -> Option<Timestamp> {
     let (mut at, mut left) = (from, working_time.0);

@@ -27,7 +27,7 @@ use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, Epoch, EventId, MessageId, Millis, OfferId, ThreadId, Timestamp,
 };
 
-pub use self::cases::{CaseChange, FieldChange, due_at};
+pub use self::cases::{CaseChange, FieldChange, check_meant_case, due_at};
 pub use self::contacts::TransferTarget;
 pub use self::messages::{Added, Incoming, NewMessage, ThreadSigns};
 pub use self::offers::Offer;

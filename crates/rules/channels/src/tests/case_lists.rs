@@ -138,7 +138,7 @@ fn after_random_work_each_list_equals_a_recount_and_no_case_is_forgotten() {
                 );
             }
         }
-        // No agent accepts anything, so whatever is overdue and awake must wait in the queue.
+        // This test accepts no offer, so each overdue case without a snooze must wait in the queue.
         let awake = |it: &CaseRecord| it.snoozed_until() <= Some(world.now);
         for thread_id in recounted(&world, &threads, CaseList::Overdue, awake) {
             assert!(world.index().live_of(&thread_id).is_some(), "{thread_id} at {step}");

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::Destination;
 use super::crashes::Step;
 use super::*;
 use crate::FieldChange::{Remove, Set};
-use crate::{LiveContact, tags};
+use crate::{LiveContact, TransferTarget, check_meant_case, tags};
 
 const BEGUN: &str = "Arrived Described ThreadAssigned CaseWorkBegun QueueRequested";
 
@@ -345,6 +345,48 @@ fn what_an_agent_may_not_do_is_refused_and_records_nothing() {
     let solved = |it: &mut CaseChange| (it.status, it.snoozed_until) = (Some(CaseStatus::Solved), Set(until));
     assert_eq!(world.change_case(&thread_id, solved), Err(Rejection::NotSnoozable));
     assert_eq!((world.threads.len(), world.contacts.len()), fact_counts);
+}
+
+#[test]
+fn transferred_work_waits_for_any_agent_and_the_case_next_returns_in_that_queue() {
+    let (mut world, thread_id) = due_case("inb_api");
+    world.decide(|it| it.work_on_case(&anna(), &thread_id)).unwrap();
+    let contact_id = world.serve(&thread_id).contact_id;
+    let target = TransferTarget::Queue(id("que_billing"));
+    world.decide(|it| it.transfer(&anna(), &contact_id, target, "", None)).unwrap();
+    world.wait(30 * MINUTE);
+    let reservation = world.offer(&contact_id, &ben());
+    world.decide(|it| it.take(&ben(), &contact_id)).unwrap();
+    world.decide(|it| it.acceptance_decided(&reservation, true)).unwrap();
+    world.decide(|it| it.complete(&ben(), &contact_id, 0, None)).unwrap();
+    let returned = world.returned(&thread_id, HOUR).unwrap();
+    assert_eq!(returned.visit.as_ref().unwrap().queue_id.as_str(), "que_billing");
+    assert_eq!(owner_of(returned), Some(anna()));
+}
+
+#[test]
+fn a_change_applies_only_to_the_case_that_it_means() {
+    use CaseStatus::{Closed, Open};
+    let (world, thread_id) = due_case("inb_api");
+    for (latest, meant_number, status, expected) in [
+        (None, None, Open, "applies"),
+        (None, Some(1), Open, "refused"),
+        (Some(Open), Some(1), Closed, "applies"),
+        (Some(Open), Some(0), Open, "refused"),
+        (Some(Closed), None, Open, "refused"),
+        (Some(Closed), Some(1), Open, "refused"),
+        (Some(Closed), Some(2), Closed, "refused"),
+        (Some(Closed), None, Closed, "repeats"),
+        (Some(Closed), Some(0), Open, "applies"),
+    ] {
+        let case = latest.map(|status| CaseRecord { status, ..world.case(&thread_id).unwrap() });
+        let verdict = match check_meant_case(case.as_ref(), meant_number, Some(status)) {
+            Ok(None) => "applies",
+            Ok(Some(_)) => "repeats",
+            Err(_) => "refused",
+        };
+        assert_eq!(verdict, expected, "{latest:?}, meant {meant_number:?}, set to {status:?}");
+    }
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use tonic::Status;
 use trunkline_channels_api::v1 as api;
 use trunkline_channels_rules::{
-    CaseChange, FieldChange, Rejection, ThreadRecord, due_at, hex_digest, reply, tags,
+    CaseChange, CaseRecord, FieldChange, ThreadRecord, due_at, hex_digest, reply, tags,
 };
 use trunkline_model::facts::CaseStatus;
 use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
@@ -17,10 +17,11 @@ use crate::port::{Port, refused};
 /// The key of the attributes that hold a case's tags.
 pub(in crate::api) const TAG_KEY: &str = "tag";
 
-/// Checks the request and stores the case's new content. The agent and the thread of the request are not read.
+/// Checks the request and stores the case's new content. `latest` is the thread's case; the ids of the request are not read.
 pub(in crate::api) async fn prepare(
     port: &Port,
     thread: &ThreadRecord,
+    latest: Option<CaseRecord>,
     it: api::ChangeCaseRequest,
 ) -> Result<CaseChange, Status> {
     reply::check_length(it.title.as_deref().unwrap_or_default(), 200).map_err(refused)?;
@@ -37,10 +38,7 @@ pub(in crate::api) async fn prepare(
         Some("") => FieldChange::Remove,
         Some(agent_id) => FieldChange::Set(id(agent_id)?),
     };
-    let current = port.read(|index| index.case_of(thread))?.filter(|case| case.status != CaseStatus::Closed);
-    if it.case_number.is_some_and(|number| number != current.as_ref().map_or(0, |case| case.case_number)) {
-        return Err(refused(Rejection::CaseChanged));
-    }
+    let current = latest.filter(|case| case.status != CaseStatus::Closed);
     let before = match &current {
         Some(case) => views::case(port, case).await?,
         None => api::Case { title: views::customer(port, thread).await?.1, ..api::Case::default() },

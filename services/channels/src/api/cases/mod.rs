@@ -6,8 +6,7 @@ mod lists;
 use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1 as api;
 use trunkline_channels_api::v1::case_service_server::CaseService;
-use trunkline_channels_rules::{CaseScope, Rejection, ThreadRecord};
-use trunkline_model::facts::CaseStatus;
+use trunkline_channels_rules::{CaseScope, Rejection, ThreadRecord, check_meant_case};
 use trunkline_model::text::search_key;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ThreadId};
 use trunkline_proto::convert::case_status;
@@ -150,17 +149,14 @@ impl CaseService for ChannelsApi {
             return Err(refused(Rejection::Erased));
         }
         let company_id = thread.company_id.to_string();
-        let closed =
-            port.read(|index| index.case_of(&thread))?.filter(|case| case.status == CaseStatus::Closed);
-        if let Some(closed) = closed.filter(|_| it.case_number != Some(0)) {
-            // A repeated request must not open another case.
-            if case_status(it.status) != Some(CaseStatus::Closed) {
-                return Err(refused(Rejection::CaseChanged));
-            }
-            let case = Some(views::case(&port, &closed).await?);
+        let latest = port.read(|index| index.case_of(&thread))?;
+        if let Some(closed) =
+            check_meant_case(latest.as_ref(), it.case_number, case_status(it.status)).map_err(refused)?
+        {
+            let case = Some(views::case(&port, closed).await?);
             return Ok(Response::new(api::ChangeCaseResponse { case, company_id }));
         }
-        let change = Box::pin(change::prepare(&port, &thread, request.into_inner())).await?;
+        let change = Box::pin(change::prepare(&port, &thread, latest, request.into_inner())).await?;
         let thread_id = thread.thread_id.clone();
         let changed = port.decide(move |it| it.change_case(&agent_id, &thread_id, change)).await;
         let changed = port.purge_if_erased(&thread, changed).await?;
