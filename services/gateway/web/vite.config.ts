@@ -66,7 +66,13 @@ export default defineConfig({
         hostType === 'js' ? files.filter((it) => !LOADED.test(it)) : files,
     },
     rolldownOptions: {
-      input: { index: 'index.html', chat: 'chat.html', case: 'case.html', loader: 'src/visitor/loader.ts' },
+      input: {
+        index: 'index.html',
+        chat: 'chat.html',
+        case: 'case.html',
+        rate: 'rate.html',
+        loader: 'src/visitor/loader.ts',
+      },
       output: {
         // Clients' pages name the loader, so its address never changes. As a classic script it needs a scope of its own.
         entryFileNames: ({ name }) => (name === 'loader' ? 'chat.js' : 'assets/[name]-[hash].js'),
@@ -91,5 +97,5 @@ export default defineConfig({
       },
     },
   },
-  server: { proxy: { '^/(v1/|session|openapi.json|mail-frame|call/.+/button$|(chat|case)/.+/)': gateway } },
+  server: { proxy: { '^/(v1/|session|openapi.json|mail-frame|call/.+/button$|(chat|case|rate)/.+/)': gateway } },
 });

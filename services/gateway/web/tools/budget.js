@@ -34,7 +34,7 @@ const rows = [
 const loader = manifest['src/visitor/loader.ts'];
 if (loader.imports?.length) throw new Error('the loader is a classic script, and cannot import');
 rows.push(['loader', 'chat.js, not packed', read(loader.file).length / 1000]);
-for (const id of ['chat.html', 'case.html']) {
+for (const id of ['chat.html', 'case.html', 'rate.html']) {
   const { scripts, styles } = closure(id);
   rows.push(['visitor page', id, kB([...scripts, ...styles])]);
 }

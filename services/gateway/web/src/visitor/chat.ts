@@ -5,6 +5,7 @@ import './visitor.css';
 import { Conversation, type Availability } from './conversation';
 import { button, element, setText } from './dom';
 import { composer, offlineForm } from './forms';
+import { mailOffer } from './mailOffer';
 import { MessageLog } from './messageLog';
 import type { ChatConfig, ToFrame, ToLoader } from './protocol';
 import { chooseTexts, type Texts } from './texts';
@@ -30,7 +31,7 @@ function start(config: ChatConfig, first: ToFrame): (next: ToFrame) => void {
   const warning = element('p', { className: 'warning', role: 'alert' });
   const context = { t, config, conversation, warn: (text: string) => setText(warning, text) };
   const log = new MessageLog(t, conversation, config.greeting, context.warn);
-  const [writing, offline] = [composer(context), offlineForm(context)];
+  const [writing, offline, mail] = [composer(context), offlineForm(context), mailOffer(context)];
   const status = element('p', { role: 'status' });
   const signIn = element('p', { className: 'offline' }, t.signIn);
   const end = button(t.end, 'end', () => conversation.signal({ ended: true }).catch(() => context.warn(t.tryAgain)));
@@ -50,6 +51,7 @@ function start(config: ChatConfig, first: ToFrame): (next: ToFrame) => void {
     end.hidden = !live;
     setText(status, statusOf(conversation, availability, t));
     log.render();
+    mail.render();
 
     const unread = thread.messages.filter((it) => it.from !== 'visitor' && it.number > readNumber);
     const reading = shown && !document.hidden;
@@ -75,7 +77,7 @@ function start(config: ChatConfig, first: ToFrame): (next: ToFrame) => void {
   if (config.color) document.body.style.setProperty('--brand', config.color);
   document.body.append(
     element('header', {}, element('div', {}, element('h1', {}, document.title), status), end, close),
-    element('main', { className: 'chat' }, log.element, warning, signIn, offline, writing.element),
+    element('main', { className: 'chat' }, log.element, mail.element, warning, signIn, offline, writing.element),
   );
   document.addEventListener('visibilitychange', () => document.hidden || conversation.reconnect());
   document.addEventListener('keydown', ({ key }) => key === 'Escape' && tell({ type: 'close' }));

@@ -4,6 +4,7 @@ import { randomId, upload } from '../api/attachments';
 import { EventText } from '../api/eventText';
 import { passing, Problem } from '../api/problem';
 import type { Visitor } from './protocol';
+import type { Survey } from './ratingForm';
 
 /** The service sends something every 5 s. */
 const SILENT_MS_MAX = 30_000;
@@ -32,6 +33,10 @@ export interface ChatEvent {
   agentName: string;
   agentTyping: boolean;
   place: number;
+  /** Whether unread replies go to the visitor by e-mail. */
+  answersByMail: boolean;
+  /** Only while the state is `finished`. */
+  survey: Survey | null;
 }
 
 export interface Outgoing {
@@ -50,7 +55,16 @@ export interface Availability {
 
 export class Conversation {
   /** The last event, with all messages of its thread. */
-  thread: ChatEvent = { threadId: '', state: 'none', messages: [], agentName: '', agentTyping: false, place: 0 };
+  thread: ChatEvent = {
+    threadId: '',
+    state: 'none',
+    messages: [],
+    agentName: '',
+    agentTyping: false,
+    place: 0,
+    answersByMail: false,
+    survey: null,
+  };
   outbox: Outgoing[] = [];
   connection: 'connecting' | 'open' | 'lost' | 'unauthorised' = 'connecting';
   private stream = new AbortController();
@@ -86,6 +100,11 @@ export class Conversation {
 
   async sendOffline(form: { id: string; name: string; email: string; text: string }): Promise<void> {
     await this.post('messages', { ...form, pageUrl: this.visitor.pageUrl, offline: true });
+  }
+
+  /** The address is no message: it bypasses the outbox, and the stream does not repeat it. */
+  async leaveAddress(email: string): Promise<void> {
+    await this.post('messages', { id: randomId(), email });
   }
 
   /** The draft itself never leaves the browser. */

@@ -21,6 +21,9 @@ export interface FormContext {
   warn: (text: string) => void;
 }
 
+export const addressInput = () =>
+  element('input', { type: 'email', autocomplete: 'email', required: true, maxLength: 254 });
+
 export function composer({ t, config, conversation, warn }: FormContext) {
   const name = element('input', { autocomplete: 'name', maxLength: NAME_LENGTH_MAX });
   Object.assign(name, { placeholder: t.nameOptional, ariaLabel: t.nameOptional });
@@ -69,7 +72,7 @@ export function composer({ t, config, conversation, warn }: FormContext) {
 /** The message goes to an e-mail inbox, so the answer does not depend on this browser. */
 export function offlineForm({ t, config, conversation, warn }: FormContext): HTMLElement {
   const name = element('input', { autocomplete: 'name', maxLength: NAME_LENGTH_MAX });
-  const email = element('input', { type: 'email', autocomplete: 'email', required: true, maxLength: 254 });
+  const email = addressInput();
   const text = element('textarea', { rows: 4, required: true, maxLength: config.textLengthMax });
   const submit = element('button', { className: 'main' }, t.send);
   const form = element(

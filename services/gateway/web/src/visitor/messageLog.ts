@@ -3,6 +3,7 @@
 import { isRaster, saveBlob, sizeOf } from '../api/attachments';
 import type { ChatMessage, Conversation, Outgoing } from './conversation';
 import { button, element, setText, withLinks } from './dom';
+import { RatingForm } from './ratingForm';
 import type { Texts } from './texts';
 
 /** The log follows new messages unless the visitor has scrolled further up than this. */
@@ -13,6 +14,7 @@ export class MessageLog {
   private readonly stored = element('div', { role: 'log' });
   private readonly pending = element('div');
   private readonly typing = element('p', { className: 'quiet typing' });
+  private rating: RatingForm | undefined;
   private shown = { threadId: '', count: 0, outbox: '' };
   private following = true;
 
@@ -48,6 +50,19 @@ export class MessageLog {
     }
     this.shown = { threadId: thread.threadId, count: thread.messages.length, outbox: key };
     setText(this.typing, thread.agentTyping ? this.t.typing(thread.agentName) : '');
+    this.renderSurvey();
+  }
+
+  /** The survey scrolls with the messages, so that it never pushes the composer out of a small frame. */
+  private renderSurvey(): void {
+    const { survey } = this.conversation.thread;
+    if (survey?.token !== this.rating?.token) {
+      this.rating?.element.remove();
+      // A visitor who returns after the survey has expired needs no word about it.
+      this.rating = survey && !survey.expired ? new RatingForm(this.t, survey.token, survey.question) : undefined;
+      if (this.rating) this.typing.after(this.rating.element);
+    }
+    if (survey) this.rating?.update(survey);
   }
 
   private message(of: ChatMessage): HTMLElement {

@@ -9,6 +9,8 @@ export interface ChatConfig {
   language: string;
   textLengthMax: number;
   fileBytesMax: number;
+  /** Whether a visitor can leave an address, and get the answer by e-mail. */
+  mailAnswers: boolean;
 }
 
 export interface Visitor {
