@@ -51,6 +51,7 @@ const TEXTS = new Set([
   'receipt',
   'greeting',
   'signature',
+  'question',
   'shortcut',
   'sender_name',
 ]);

@@ -18,6 +18,7 @@ import {
   TickField,
   useChoices,
   WordField,
+  type FieldProps,
 } from '../fields/Fields';
 import { More, OwnProblems, Rows, Section } from '../fields/Groups';
 import { OriginsField } from '../fields/Origins';
@@ -63,6 +64,7 @@ export function InboxForm(): ReactNode {
         </Part>
         <Suspense>{kind === 'web_chat' && <ChatEmbed inboxId={key} />}</Suspense>
       </Section>
+      <SurveySection kind={kind} />
       <Section title={t('secret.title')}>
         {secretsOf(value).map((it) => (
           <SecretField key={it} ownerId={key} kind={it} />
@@ -85,15 +87,35 @@ export function InboxForm(): ReactNode {
 }
 
 /** A part that a tick adds, with its fields below. */
-function OptionalPart({ k, blank, children }: { k: string; blank: Fields; children: ReactNode }): ReactNode {
+function OptionalPart({ k, label, blank, children }: FieldProps & { blank: Fields; children: ReactNode }): ReactNode {
   const present = useBound(k).value !== undefined;
   return (
     <>
       <div className="whole">
-        <TickField k={k} on={blank} />
+        <TickField k={k} label={label} on={blank} />
       </div>
       {present && <Part at={k}>{children}</Part>}
     </>
+  );
+}
+
+/** A web chat asks in its own frame, at once. Every other inbox sends a link. */
+function SurveySection({ kind }: { kind: InboxKind }): ReactNode {
+  const t = useText();
+  const url = usePublicAddress();
+  const linked = kind !== 'web_chat';
+  return (
+    <Section title={t('setup.word.survey')}>
+      <OptionalPart k="survey" label={t('setup.inbox.survey')} blank={{ question: '', ...(linked && { url }) }}>
+        <TextField k="question" required wide hint={t('setup.inbox.question')} />
+        {linked && (
+          <>
+            <TextField k="url" required label={t('setup.inbox.surveyUrl')} suggestions={[url]} />
+            <SpanField k="delay" unit="minutes" fallback={kind === 'email' ? 60 : 0} hint={t('setup.inbox.delay')} />
+          </>
+        )}
+      </OptionalPart>
+    </Section>
   );
 }
 
@@ -119,6 +141,7 @@ function WebChatFields(): ReactNode {
 }
 
 function MailboxFields(): ReactNode {
+  const t = useText();
   const address = textOf(useBound('address').value);
   return (
     <>
@@ -133,7 +156,7 @@ function MailboxFields(): ReactNode {
         suggestions={['windows-1251', 'koi8-r', 'iso-8859-2']}
       />
       <TextsField k="form_senders" wide />
-      <LongText k="signature" rows={3} />
+      <LongText k="signature" rows={3} hint={t('setup.inbox.signature', { variable: '{agent_name}' })} />
       <div className="whole">
         <TickField k="plus_addressing" />
       </div>
