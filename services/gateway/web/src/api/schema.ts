@@ -841,6 +841,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/mailDraft": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the recipients, subjects and quotation with which an e-mail about a message begins.
+         * @description Returns the recipients, subjects and quotation with which an e-mail about a message begins.
+         */
+        get: operations["GetMailDraft"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/contacts/{contact_id}/messages/{number}/file": {
         parameters: {
             query?: never;
@@ -1106,6 +1126,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/mailboxes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the e-mail inboxes from which the agent may write first.
+         * @description Lists the e-mail inboxes from which the agent may write first.
+         */
+        get: operations["ListDeskMailboxes"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/messages": {
         parameters: {
             query?: never;
@@ -1345,6 +1385,27 @@ export interface paths {
          * @description Asks a colleague to take or exchange a shift. A planner decides once the colleague has accepted.
          */
         post: operations["RequestSwap"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Opens a thread with a customer that has not written, and asks for its contact as WorkOnCase does. It sends nothing: the agent
+         * @description Opens a thread with a customer that has not written, and asks for its contact as WorkOnCase does. It sends nothing: the agent
+         *     writes the e-mail as a reply in that contact.
+         */
+        post: operations["StartMailThread"];
         delete?: never;
         options?: never;
         head?: never;
@@ -8390,6 +8451,17 @@ export interface components {
             /** @description Its title. */
             title: string;
         };
+        /** @description An e-mail inbox. */
+        "trunkline.channels.v1.DeskMailbox": {
+            /** @description The address from which its mail comes. */
+            address: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The company's name. */
+            companyName: string;
+            /** @description The inbox, `inb_…`. */
+            inboxId: string;
+        };
         /** @description Enables a webhook. */
         "trunkline.channels.v1.EnableWebhookRequest": {
             /** @description The company, `cmp_…`. */
@@ -8457,6 +8529,38 @@ export interface components {
             thread?: components["schemas"]["trunkline.channels.v1.Thread"];
             /** @description Whether more messages follow. Ask again after the last one. */
             truncated: boolean;
+        };
+        /** @description How a reply, a reply to all and a forward begin. */
+        "trunkline.channels.v1.GetMailDraftResponse": {
+            /**
+             * Format: uint64
+             * @description The message to answer or to forward; zero if the thread has no mail yet.
+             */
+            answeredNumber: string;
+            /** @description The blind copies of a reply to all. */
+            bcc: string[];
+            /** @description The addresses that are left out of these, because a mail to them was refused or has bounced. */
+            bounced: string[];
+            /** @description The copies of a reply to all. */
+            cc: string[];
+            /** @description The files of the message, which a forward may attach. */
+            files: components["schemas"]["trunkline.channels.v1.FileInfo"][];
+            /** @description The subject of a forward. */
+            forwardSubject: string;
+            /** @description The inbox's address. */
+            fromAddress: string;
+            /** @description The addresses that the thread's latest 50 messages have. */
+            knownAddresses: string[];
+            /** @description The quotation below a reply, as plain text; empty if the thread has no mail yet. */
+            quotation: string;
+            /** @description The subject of a reply. */
+            replySubject: string;
+            /** @description The inbox's signature for this agent; may be empty. */
+            signature: string;
+            /** @description Whether the message is a forward or an answer to one. A reply to it does not answer the customer. */
+            thirdParty: boolean;
+            /** @description The recipients of a reply and of a reply to all. */
+            to: string[];
         };
         /** @description The HTML of an e-mail. */
         "trunkline.channels.v1.GetThreadHtmlResponse": {
@@ -8562,6 +8666,13 @@ export interface components {
             /** @description The rows, in the order of the list. */
             rows: components["schemas"]["trunkline.channels.v1.CaseRow"][];
         };
+        /** @description An agent's e-mail inboxes. */
+        "trunkline.channels.v1.ListDeskMailboxesResponse": {
+            /** @description The inboxes, by id; none if the agent does not serve e-mail. */
+            mailboxes: components["schemas"]["trunkline.channels.v1.DeskMailbox"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+        };
         /** @description Events. */
         "trunkline.channels.v1.ListEventsResponse": {
             /** @description The position after these events. It is never empty, and does not expire. */
@@ -8587,6 +8698,17 @@ export interface components {
             /** @description The webhooks, by id. */
             webhooks: components["schemas"]["trunkline.channels.v1.WebhookStatus"][];
         };
+        "trunkline.channels.v1.MailFields": {
+            /** Format: uint64 */
+            answeredNumber: string;
+            bcc: string[];
+            forward: boolean;
+            forwardedFileIndexes: number[];
+            html: string;
+            quoted: boolean;
+            signatureOmitted: boolean;
+            to: string[];
+        };
         "trunkline.channels.v1.Message": {
             /** Format: int64 */
             addedAtMs: string;
@@ -8594,7 +8716,7 @@ export interface components {
             content?: components["schemas"]["trunkline.channels.v1.MessageContent"];
             failureReason: string;
             /** @enum {string} */
-            kind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE";
+            kind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE" | "MESSAGE_KIND_FORWARD";
             /** Format: uint64 */
             number: string;
             /** @enum {string} */
@@ -8608,6 +8730,7 @@ export interface components {
             externalId: string;
             files: components["schemas"]["trunkline.channels.v1.FileInfo"][];
             html: boolean;
+            mail?: components["schemas"]["trunkline.channels.v1.MailFields"];
             originalStored: boolean;
             senderAddress: string;
             senderName: string;
@@ -8893,7 +9016,7 @@ export interface components {
             agentId?: string;
             /** @description The canned reply that the agent inserted, `rpl_…`. The reply is refused while one of its variables is unfilled. */
             cannedReplyId?: string;
-            /** @description Further recipients of an e-mail; at most 10. */
+            /** @description The copies of an e-mail. */
             cc?: string[];
             /** @description The client's id for the reply. A repeat returns the first result. */
             commandId?: string;
@@ -8906,6 +9029,10 @@ export interface components {
              * @description The number of the last message that the agent has seen.
              */
             lastSeenNumber?: string;
+            /** @description The other fields of an e-mail. Without them it goes to the recipient or the sender of the last mail. */
+            mail?: components["schemas"]["trunkline.channels.v1.MailFields"];
+            /** @description The subject of an e-mail, at most 300 characters; empty for that of the answered message. The case number is added. */
+            subject?: string;
             /** @description An approved template with its parameters, instead of a text. */
             template?: components["schemas"]["trunkline.channels.v1.Template"];
             /** @description The text. Required unless there are files or a template. */
@@ -8928,6 +9055,35 @@ export interface components {
         };
         /** @description The signal was passed on. */
         "trunkline.channels.v1.SignalAgentTypingResponse": Record<string, never>;
+        /** @description Opens a thread for a new e-mail. */
+        "trunkline.channels.v1.StartMailThreadRequest": {
+            /** @description The customer's e-mail address. */
+            address?: string;
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The client's id for the request. A repeat opens no second thread. */
+            commandId?: string;
+            /** @description The e-mail inbox, `inb_…`. */
+            inboxId?: string;
+            /** @description The customer's name, at most 200 bytes; may be empty. */
+            name?: string;
+            /** @description The subject, of 1 to 300 characters. */
+            subject?: string;
+        };
+        /** @description The thread is durable, and its contact waits for the agent. */
+        "trunkline.channels.v1.StartMailThreadResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact, `ctc_…`. The agent accepts its offer like any other. */
+            contactId: string;
+            /** @description The thread, `thr_…`. */
+            threadId: string;
+            /**
+             * Format: int64
+             * @description Unix time until which it waits for the agent; zero if the agent has it or its offer.
+             */
+            waitsUntilMs: string;
+        };
         "trunkline.channels.v1.Template": {
             language: string;
             parameterNames: string[];
@@ -9130,7 +9286,7 @@ export interface components {
              * @description The kind of the last message.
              * @enum {string}
              */
-            lastKind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE";
+            lastKind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE" | "MESSAGE_KIND_FORWARD";
             /**
              * Format: uint64
              * @description The number of the last message or note.
@@ -13575,6 +13731,16 @@ export interface components {
              * @description The sampled evaluations that were cancelled.
              */
             cancelledCount: string;
+            /**
+             * Format: uint64
+             * @description Those that got one.
+             */
+            digitalRatedCount: string;
+            /**
+             * Format: uint64
+             * @description The digital contacts whose customer was asked for a rating.
+             */
+            digitalSurveyedCount: string;
             /** @description The figures. Targeted picks are left out. */
             figures: components["schemas"]["trunkline.quality.v1.QualityFigure"][];
             /**
@@ -19236,6 +19402,43 @@ export interface operations {
             };
         };
     };
+    GetMailDraft: {
+        parameters: {
+            query?: {
+                /** @description The message to answer or to forward; zero for the last mail to or from the customer's side. */
+                answeredNumber?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description How a reply, a reply to all and a forward begin. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetMailDraftResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetDeskFile: {
         parameters: {
             query?: {
@@ -19752,6 +19955,43 @@ export interface operations {
             };
         };
     };
+    ListDeskMailboxes: {
+        parameters: {
+            query?: {
+                /** @description How many inboxes, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description An agent's e-mail inboxes. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListDeskMailboxesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListAgentMessages: {
         parameters: {
             query?: {
@@ -20200,6 +20440,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.workforce.v1.RequestSwapResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    StartMailThread: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.StartMailThreadRequest"];
+            };
+        };
+        responses: {
+            /** @description The thread is durable, and its contact waits for the agent. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.StartMailThreadResponse"];
                 };
             };
             /** @description What went wrong. */
