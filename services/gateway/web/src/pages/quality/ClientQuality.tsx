@@ -81,8 +81,15 @@ function useValue(): (of: QualityFigure | undefined) => string {
 function Overall({ company, of }: { company: string; of: QualityFigures }): ReactNode {
   const t = useText();
   const [value, share, { number, date }, now] = [useValue(), useShare(), useFormats(), useNow(60_000)];
-  const rate = (count: string) =>
-    share(of.callCount === '0' ? undefined : (Number(count) * 10_000) / Number(of.callCount));
+  const rate = (count: string, whole = of.callCount) => share((Number(count) * 10_000) / Number(whole));
+  const [asked, rated] = [of.digitalSurveyedCount, of.digitalRatedCount];
+  const notes = [
+    Number(of.callCount) > 0 && t('scoring.response', { reached: rate(of.surveyedCount), rated: rate(of.ratedCount) }),
+    Number(asked) > 0 &&
+      t('scoring.digitalResponse', { rated: rate(rated, asked), ratedCount: number(rated), askedCount: number(asked) }),
+    t('scoring.unscored', { open: number(of.openCount), cancelled: number(of.cancelledCount) }),
+    now < Number(of.finalAtMs) && t('scoring.provisional', { date: date(of.finalAtMs) }),
+  ];
   return (
     <>
       <Rows
@@ -122,11 +129,7 @@ function Overall({ company, of }: { company: string; of: QualityFigures }): Reac
           },
         ]}
       />
-      <p className="small quiet said">
-        {t('scoring.response', { reached: rate(of.surveyedCount), rated: rate(of.ratedCount) })}{' '}
-        {t('scoring.unscored', { open: number(of.openCount), cancelled: number(of.cancelledCount) })}{' '}
-        {now < Number(of.finalAtMs) && t('scoring.provisional', { date: date(of.finalAtMs) })}
-      </p>
+      <p className="small quiet said">{notes.filter(Boolean).join(' ')}</p>
     </>
   );
 }
