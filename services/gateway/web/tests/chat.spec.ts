@@ -10,6 +10,7 @@ import { identityOf, SECRET_DIR, SITE_INBOX, withSite } from './support/site';
 import { until } from './support/until';
 
 const NOOR = 'agt_portal-noor';
+const QUESTION = 'How was <b>our</b> help?';
 /** One pixel. */
 const PNG = 'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==';
 
@@ -19,7 +20,7 @@ function withInboxes(document: string, site: string): string {
   const queues = `      - { id: que_portal-mail, name: Mail, channel: email, offer_timeout: 60s, required_skills: [skl_portal-h1] }
       - { id: que_portal-app, name: App, channel: chat, offer_timeout: 60s, required_skills: [skl_portal-h1], screen_pop: '${site}/crm?contact={contact_id}' }
     inboxes:
-      - { id: ${SITE_INBOX}, name: Site, queue: ${CHATS.id}, web_chat: { origins: ['${site}'], greeting: Welcome., offline_inbox: inb_portal-mail } }
+      - { id: ${SITE_INBOX}, name: Site, queue: ${CHATS.id}, survey: { question: '${QUESTION}' }, web_chat: { origins: ['${site}'], greeting: Welcome., offline_inbox: inb_portal-mail } }
       - { id: inb_portal-mail, name: Mail, queue: que_portal-mail, email: { address: help@helio.example, imap: 'imaps://${host}', smtp: 'smtps://${host}' } }
       - { id: inb_portal-app, name: App, queue: que_portal-app, api: { window: 24h } }
     canned_replies:
@@ -283,4 +284,107 @@ test('an agent resends a failed reply, transfers a chat, and has only templates 
   const [sent] = await Promise.all([desk.waitForRequest('**/*:reply'), button(desk, 'Send the template').click()]);
   expect(sent.postDataJSON()).toMatchObject({ template: { template: 'parcel', parameters: ['Monday'] } });
   await desk.unrouteAll({ behavior: 'ignoreErrors' });
+});
+
+test('a visitor leaves an address, and rates one chat in the widget and the next on its page', async ({
+  cluster,
+  site,
+  signIn,
+}) => {
+  await seat(cluster, VERA.id);
+  await staffed(cluster);
+  const phone = { viewport: { width: 360, height: 640 } };
+  const [desk, visitor] = await Promise.all([signIn('agent'), signIn(null, site, phone)]);
+  const chat = visitor.frameLocator('iframe');
+  const choice = (within: Within, name: string) => within.getByRole('radio', { name, exact: true });
+  const answer = async (text: string) => {
+    await button(desk, 'Accept').click();
+    await write(desk, 'Reply', text);
+    await expect(texts(chat).last()).toHaveText(text);
+    await button(desk, 'End chat').click();
+    await expect(chat.getByRole('radiogroup', { name: QUESTION })).toBeVisible();
+  };
+  await button(visitor, 'Chat').click();
+  await write(chat, 'Message', 'Where is my parcel?');
+  await button(chat, 'Get the answer by e-mail').click();
+  // The browser accepts this address.
+  await write(chat, 'Your e-mail address', 'ida@customer');
+  await expect(chat.getByText('Please check the e-mail address.')).toBeVisible();
+  await write(chat, 'Your e-mail address', 'ida@customer.example');
+  await expect(chat.getByText('we will send the answer to ida@customer.example.')).toBeVisible();
+  await visitor.reload();
+  await expect(chat.getByText('we will send the answer by e-mail.')).toBeVisible();
+  await button(chat, 'Change the address').click();
+  expect(await axeFindings(visitor.frames()[1]!)).toEqual([]);
+  await write(chat, 'Your e-mail address', 'ida@home.example');
+  await expect(chat.getByText('we will send the answer to ida@home.example.')).toBeVisible();
+  await expect(texts(chat)).toHaveText(['Where is my parcel?']);
+
+  await answer('It arrives today.');
+  await visitor.reload();
+  await button(chat, 'Send the rating').click();
+  await expect(chat.getByText('Please choose a rating.')).toBeVisible();
+  // Enter sends nothing, or the rating would stay at 1.
+  await choice(chat, 'Very dissatisfied').check();
+  await visitor.keyboard.press('Enter');
+  await choice(chat, 'Satisfied').check();
+  await field(chat, 'Comment (optional)').fill(MARKUP);
+  expect(await axeFindings(visitor.frames()[1]!)).toEqual([]);
+  const [sent] = await Promise.all([visitor.waitForRequest('**/rate/*'), button(chat, 'Send the rating').click()]);
+  expect(sent.postDataJSON()).toEqual({ rating: 4, comment: MARKUP });
+  await expect(chat.getByText('Thank you for your rating.')).toBeFocused();
+  await visitor.reload();
+  await expect(chat.getByText('Thank you for your rating.')).toBeVisible();
+
+  await write(chat, 'Message', 'And the invoice?');
+  await expect(chat.getByText('Thank you for your rating.')).toBeHidden();
+  await answer('It is in the parcel.');
+  await visitor.route('**/rate/*', (route) => route.abort());
+  await choice(chat, 'Satisfied').check();
+  const [lost] = await Promise.all([visitor.waitForRequest('**/rate/*'), button(chat, 'Send the rating').click()]);
+  await expect(chat.getByText('Not sent. Please try again.')).toBeVisible();
+
+  const [page, late] = await Promise.all([
+    signIn(null, lost.url(), phone),
+    signIn(null, lost.url(), { language: 'ru' }),
+  ]);
+  await choice(late, 'Плохо').check();
+  await choice(page, 'Very satisfied').check();
+  await expectAccessible(page);
+  await button(page, 'Send the rating').click();
+  for (const it of [page, chat]) await expect(it.getByText('Thank you for your rating.')).toBeVisible();
+  await button(late, 'Отправить оценку').click();
+  await expect(late.getByText('Мы уже получили вашу оценку')).toBeVisible();
+  await page.reload();
+  await expect(page.getByRole('main')).toHaveText('Helio MobileYour ratingThank you for your rating.');
+});
+
+test('the page of a rating says why it has no form', async ({ signIn }) => {
+  const page = await signIn(null, '/rate/unknown');
+  await expect(page.getByRole('heading')).toHaveText(/^There is no survey at this address/);
+  await page.route('**/status', (route) => route.fulfill({ status: 503 }));
+  await page.reload();
+  await expect(page.getByRole('heading')).toHaveText(/^The survey is not available/);
+  // A survey takes days to expire. The inbox's language comes before the browser's.
+  const json = { companyName: 'Helio', question: QUESTION, language: 'ru', rating: 0, expired: true };
+  await page.route('**/status', (route) => route.fulfill({ json }));
+  await page.reload();
+  await expect(page.getByRole('main')).toHaveText('HelioВаша оценкаОпрос завершён.');
+});
+
+test('the form of an inbox adds a survey, and keeps one', async ({ cluster, site, signIn }) => {
+  const page = await signIn('administrator', `/setup/inboxes?id=${SITE_INBOX}`);
+  await expect(field(page, 'Question')).toHaveValue(QUESTION);
+  await expect(field(page, 'Ask after')).toHaveCount(0);
+  await field(page, 'Title').fill('Helio help');
+  await page.getByRole('link', { name: 'Mail', exact: true }).click();
+  await page.getByLabel('Ask customers for a rating').check();
+  await field(page, 'Question').fill('Did we help?');
+  await expect(page.getByLabel('Portal address for the link')).toHaveValue(cluster.http);
+  await field(page, 'Ask after').fill('90');
+  await page.getByRole('button', { name: /^Apply 2 changes/ }).click();
+  await expect(page.getByText(/Revision \d+ is applied/)).toBeVisible();
+  const document = await cluster.run('get');
+  for (const it of [site, 'Helio help', QUESTION, 'Did we help?', cluster.http, 'delay: 1h30m'])
+    expect(document).toContain(it);
 });

@@ -133,14 +133,14 @@ export const readOnlyTest = test.extend({ cluster: ({ unchangedScene }, provide)
 /** Replaces the portal in the gateway's binary with the build in `dist`, under the gateway's own headers. */
 async function serveBuild(context: BrowserContext, cluster: Cluster, dist: string): Promise<void> {
   // Under another name than loopback's, Chromium would refuse such a page its requests.
-  await context.route(new RegExp(`^${cluster.http}/(?!v1/|session|mail-frame|(chat|case)/.+/)`), async (route) => {
+  await context.route(new RegExp(`^${cluster.http}/(?!v1/|session|mail-frame|(chat|case|rate)/.+/)`), async (route) => {
     const { pathname } = new URL(route.request().url());
     const file = path.join(dist, pathname);
     if (/^\/(assets\/|chat\.js$)/.test(pathname) && existsSync(file)) return route.fulfill({ path: file });
     if (!route.request().isNavigationRequest()) return route.fallback();
     const { headers } = await fetch(cluster.http + pathname, { headers: { accept: 'text/html' } });
     const policy = { 'content-security-policy': headers.get('content-security-policy') ?? '' };
-    const document = /^\/(chat|case)\//.exec(pathname)?.[1] ?? 'index';
+    const document = /^\/(chat|case|rate)\//.exec(pathname)?.[1] ?? 'index';
     return route.fulfill({ path: path.join(dist, `${document}.html`), headers: policy });
   });
 }
