@@ -1,12 +1,14 @@
 import './messages.css';
 
-import { Fragment, type ReactNode } from 'react';
+import { Fragment, lazy, Suspense, type ReactNode } from 'react';
 
 import type { MessageSource, Thread, ThreadMessage } from '../../api/desk/threads';
 import { useFormats, useText } from '../../i18n/text';
 import { Attachment } from './Attachment';
 import { MailBody } from './MailBody';
 import { reveal } from './reveal';
+
+const FormattedText = lazy(() => import('./FormattedText').then((it) => ({ default: it.FormattedText })));
 
 interface Props {
   thread: Thread;
@@ -18,6 +20,8 @@ interface Props {
   found?: string;
   /** What the reader can do about a reply that failed or is unconfirmed. */
   remedy?: (of: ThreadMessage) => ReactNode;
+  /** The buttons below an e-mail that can be answered or forwarded. */
+  mailActions?: (of: ThreadMessage) => ReactNode;
 }
 
 const INCOMING = new Set<ThreadMessage['kind']>([
@@ -31,6 +35,20 @@ type Content = NonNullable<ThreadMessage['content']>;
 const attributeOf = (content: Content | undefined, key: string): string =>
   content?.attributes.find((it) => it.key === key)?.value ?? '';
 
+const hasAttribute = (content: Content | undefined, key: string): boolean =>
+  content?.attributes.some((it) => it.key === key) ?? false;
+
+/** The message's kind, or the special case of it that is shown in a way of its own. */
+function roleOf({ kind, content }: ThreadMessage, { inboxKind }: Thread): string {
+  const word = wordOf(kind);
+  const marker = { bulk: 'third_party', note: 'opening', receipt: 'survey', automatic: 'rating' }[word];
+  if (marker && hasAttribute(content, marker)) return marker;
+  return word === 'automatic' && inboxKind === 'web_chat' && content?.claimedEmail ? 'address' : word;
+}
+
+/** Without `Re:` and the case number. */
+const bareSubject = (subject: string): string => subject.replace(/^(re: *)+| *\[#\d+\]/gi, '').trim();
+
 /** The last word of an enum's value in lower case, as the selectors of messages have it. */
 export const wordOf = (value: string): string => value.replace(/^.*_/, '').toLowerCase();
 
@@ -39,7 +57,7 @@ export function Messages({ messages, ...props }: Props): ReactNode {
   const t = useText();
   const { date } = useFormats();
   if (props.thread.state === 'THREAD_STATE_ERASED') return <p className="quiet">{t('thread.erased')}</p>;
-  const lastIncoming = messages.findLast((it) => INCOMING.has(it.kind));
+  const lastIncoming = messages.findLast((it) => INCOMING.has(it.kind) && !hasAttribute(it.content, 'rating'));
   return (
     <div className="messages" role="log" aria-label={t('thread.messages')}>
       {messages.map((it, index) => (
@@ -55,31 +73,55 @@ export function Messages({ messages, ...props }: Props): ReactNode {
 }
 
 function Message(props: Omit<Props, 'messages'> & { of: ThreadMessage; latest: boolean }): ReactNode {
-  const { of, latest, thread, source, agentName, remedy } = props;
+  const { of, latest, thread, source, agentName, remedy, mailActions } = props;
   const { number, content } = of;
   const t = useText();
   const { time } = useFormats();
-  const [kind, status] = [wordOf(of.kind), wordOf(of.status)];
+  const [kind, status] = [roleOf(of, thread), wordOf(of.status)];
   const incoming = INCOMING.has(of.kind);
-  const mail = thread.inboxKind === 'email' && kind !== 'note';
-  const customer = content?.senderName || thread.customer?.name || content?.senderAddress || t('desk.customer');
+  const mail = thread.inboxKind === 'email' && kind !== 'note' && kind !== 'rating';
+  const customer =
+    content?.senderName ||
+    (kind !== 'third_party' && thread.customer?.name) ||
+    content?.senderAddress ||
+    t('desk.customer');
   const name = incoming ? customer : agentName(of.agentId) || content?.senderName || t('thread.bot');
   const notice = attributeOf(content, 'notice') || (attributeOf(content, 'unreadable') && 'unreadable');
   const undelivered = status === 'failed' || status === 'unconfirmed';
+  const author = t('thread.author', { kind, name: `\u2068${name}\u2069`, time: time(of.addedAtMs) });
+  const marks = number === props.found && { ref: reveal, 'aria-current': true };
+  const mailing = of.failureReason === 'mailed' || (of.failureReason === 'mail_pending' && status === 'sent');
+  if (['opening', 'survey', 'address'].includes(kind)) {
+    return (
+      <p {...marks} className="small quiet message-event">
+        {author}
+        {kind === 'address' && `: ${content?.claimedEmail}`}
+        {(undelivered || status === 'queued') &&
+          ` · ${undelivered ? t('thread.notSent') : t('thread.status', { status })}`}
+      </p>
+    );
+  }
   return (
     <article
-      {...(number === props.found && { ref: reveal, 'aria-current': true })}
+      {...marks}
       className={`message ${kind === 'note' ? 'internal' : incoming ? '' : 'outgoing'} ${mail ? 'mail' : ''}`}
     >
       <p className="small quiet">
-        {t('thread.author', { kind, name: `\u2068${name}\u2069`, time: time(of.addedAtMs) })}
+        {author}
         {attributeOf(content, 'edited') && ` · ${t('thread.edited')}`}
-        {status !== 'unspecified' && !undelivered && ` · ${t('thread.status', { status })}`}
+        {status !== 'unspecified' &&
+          !undelivered &&
+          ` · ${t('thread.status', { status: mailing && status !== 'read' ? of.failureReason : status })}`}
       </p>
       <div className="bubble">
         {!content && <p className="quiet">{t('thread.erased')}</p>}
-        {content && mail && <MailHead of={content} customerAddress={thread.customer?.address ?? ''} />}
-        {content && mail && source ? (
+        {content && mail && <MailHead of={content} thread={thread} kind={kind} />}
+        {kind === 'rating' && <b>{t('thread.rated', { rating: attributeOf(content, 'rating') })}</b>}
+        {content?.mail?.html ? (
+          <Suspense fallback={<p dir="auto">{content.text}</p>}>
+            <FormattedText html={content.mail.html} />
+          </Suspense>
+        ) : content && mail && source ? (
           <MailBody
             source={source}
             number={number}
@@ -108,6 +150,9 @@ function Message(props: Omit<Props, 'messages'> & { of: ThreadMessage; latest: b
             />
           </div>
         )}
+        {content && mail && kind !== 'receipt' && mailActions && (
+          <div className="small mail-actions">{mailActions(of)}</div>
+        )}
       </div>
       {status === 'queued' && of.failureReason && (
         <div className="small missed">{t('thread.deferred', { code: of.failureReason })}</div>
@@ -127,18 +172,20 @@ function Message(props: Omit<Props, 'messages'> & { of: ThreadMessage; latest: b
   );
 }
 
-function MailHead({ of, customerAddress }: { of: Content; customerAddress: string }): ReactNode {
+function MailHead({ of, thread, kind }: { of: Content; thread: Thread; kind: string }): ReactNode {
   const t = useText();
   const attribute = (key: string) => attributeOf(of, key);
   const fields = [
     [t('thread.from'), attribute('from') || of.senderAddress],
     [t('thread.replyTo'), attribute('reply_to') || (attribute('from') && of.senderAddress)],
-    [t('thread.to'), attribute('to')],
+    [t('thread.to'), of.mail?.to.join(', ') || attribute('to')],
     [t('thread.cc'), attribute('cc') || of.cc.join(', ')],
+    [t('thread.bcc'), of.mail?.bcc.join(', ')],
   ].filter(([, value]) => value);
+  const usualSubject = kind === 'agent' && bareSubject(of.subject) === bareSubject(thread.subject);
   return (
     <>
-      {of.subject && <b dir="auto">{of.subject}</b>}
+      {of.subject && !usualSubject && <b dir="auto">{of.subject}</b>}
       <dl className="small quiet mail-head">
         {fields.map(([label, value]) => (
           <div key={label}>
@@ -146,7 +193,7 @@ function MailHead({ of, customerAddress }: { of: Content; customerAddress: strin
           </div>
         ))}
       </dl>
-      {of.senderAddress && of.senderAddress !== customerAddress && (
+      {kind !== 'third_party' && of.senderAddress && of.senderAddress !== thread.customer?.address && (
         <p className="small missed">{t('thread.newSender')}</p>
       )}
     </>
