@@ -12,6 +12,7 @@ import type facts from './facts/en.json';
 import type floor from './floor/en.json';
 import type forecast from './forecast/en.json';
 import type forms from './forms/en.json';
+import type mail from './mail/en.json';
 import type more from './more/en.json';
 import type navigation from './navigation/en.json';
 import type oversight from './oversight/en.json';
@@ -28,6 +29,7 @@ import type views from './views/en.json';
 
 export type MessageId =
   | keyof typeof en
+  | keyof typeof mail
   | keyof typeof more
   | keyof typeof navigation
   | keyof typeof facts

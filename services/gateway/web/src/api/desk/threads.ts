@@ -14,7 +14,8 @@ export type Template = Schemas['trunkline.channels.v1.Template'];
 export type Case = Schemas['trunkline.channels.v1.Case'];
 export type TimelineItem = Schemas['trunkline.channels.v1.TimelineItem'];
 export type CustomerTimeline = Schemas['trunkline.channels.v1.GetTimelineResponse'];
-type Reply = Schemas['trunkline.channels.v1.SendReplyRequest'];
+export type MailSuggestion = Schemas['trunkline.channels.v1.GetMailDraftResponse'];
+export type Reply = Schemas['trunkline.channels.v1.SendReplyRequest'];
 type CaseChange = Schemas['trunkline.channels.v1.SaveCaseRequest'];
 type Link = Schemas['trunkline.channels.v1.LinkCustomerRequest'];
 
@@ -95,6 +96,14 @@ export function deskThread(agent_id: string, contact_id: string, threadId = '') 
       queryKey: [...key, 'canned replies'],
       queryFn: ({ signal }) => body(api.GET(`${AT}/cannedReplies`, { params: { path }, signal })),
     }),
+    /** How an e-mail about a message begins. Each newer message may change that. */
+    mailSuggestion: (answeredNumber: string, lastNumber: string) =>
+      queryOptions({
+        queryKey: [...key, 'mail', answeredNumber, lastNumber],
+        queryFn: ({ signal }) =>
+          body(api.GET(`${AT}/mailDraft`, { params: { path, query: { answeredNumber } }, signal })),
+        refetchInterval: ({ state }) => (state.error ? TIMELINE_RETRY_MS : false),
+      }),
     timeline: queryOptions({
       queryKey: [...key, 'timeline'],
       queryFn: ({ signal }) => body(api.GET(`${AT}/timeline`, { params: { path }, signal })),

@@ -19,7 +19,7 @@ export function useRequestedCases(agentId: string, agent: Agent | undefined): vo
   const requests = useCaseRequests(agentId);
   const open = (slot: Slot) => {
     // A call, or a text that is being typed, stays on the screen. The contact is in the work list.
-    if ((agent && liveCall(agent)) || document.activeElement?.matches('textarea')) return;
+    if ((agent && liveCall(agent)) || document.activeElement?.matches('textarea, [contenteditable]')) return;
     openSlot(slot, undefined);
     void navigate({ to: '/desk', search: { agent: agentId } });
   };

@@ -18,6 +18,8 @@ const PATHS = {
   queue: 'M2.5 4h11M2.5 8h11M2.5 12h7',
   attach: 'M12.5 7.5l-4.6 4.6a3 3 0 0 1-4.2-4.2l5-5a2 2 0 0 1 2.8 2.8l-4.8 4.8a1 1 0 0 1-1.4-1.4L9.5 5',
   lock: 'M3.5 7h9v6.5h-9zM5.5 7V5a2.5 2.5 0 0 1 5 0v2',
+  bullets: 'M2.5 4h.5M2.5 8h.5M2.5 12h.5M6 4h8M6 8h8M6 12h8',
+  numbers: 'M2 3l1-.5v4M1.8 9.5H4v2H2v2h2.2M7 4h7M7 8h7M7 12h7',
   close: 'M4 4l8 8M12 4l-8 8',
 };
 export type IconName = keyof typeof PATHS;

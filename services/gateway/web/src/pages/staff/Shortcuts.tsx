@@ -38,7 +38,7 @@ function activate(event: KeyboardEvent): void {
   const target = document.querySelector<HTMLElement>(`[data-key="${shortcutOf(event)}"]:not(:disabled)`);
   if (!target) return;
   event.preventDefault();
-  if (target.matches('input, textarea')) target.focus();
+  if (target.matches('input, textarea, [contenteditable]')) target.focus();
   else target.click();
 }
 

@@ -18,18 +18,22 @@ const NOTE_LENGTH_MAX = 10_000;
 /** A request carries no more, whatever the inbox allows. */
 const UPLOAD_BYTES_MAX = 10_000_000;
 
-interface Props {
+export interface ComposerProps {
   editor: Editor;
   control: DeskThread;
   thread: Thread;
   lastSeenNumber: string;
 }
 
+/** The sender outlives a form, so that a failure is shown after a change of the tab too. */
+export type FormProps = ComposerProps & { sender: ReturnType<typeof useSending> };
+
 /** Writes a reply or an internal note. */
-export function Composer(props: Props): ReactNode {
+export function Composer(props: ComposerProps): ReactNode {
   const { editor, control, thread, lastSeenNumber } = props;
   const t = useText();
   const now = useNow(1000);
+  const sender = useSending(editor.owner, control, lastSeenNumber);
   const { mode } = editor.draft;
   const windowEnd = Number(thread.capabilities?.windowEndsAtMs ?? 0);
   const templatesOnly = mode === 'reply' && windowEnd > 0 && now >= windowEnd;
@@ -53,13 +57,17 @@ export function Composer(props: Props): ReactNode {
           </button>
         ))}
       </div>
-      {templatesOnly ? <TemplateForm {...{ control, thread, lastSeenNumber }} /> : <FreeText {...props} />}
+      {templatesOnly ? (
+        <TemplateForm {...{ control, thread, lastSeenNumber }} />
+      ) : (
+        <FreeText {...props} sender={sender} />
+      )}
     </div>
   );
 }
 
 /** Why the draft cannot be sent; empty if it can. */
-function useObstacle({ draft, unfilled }: Editor, { capabilities, customer }: Thread): string {
+export function useObstacle({ draft, unfilled }: Editor, { capabilities, customer }: Thread): string {
   const t = useText();
   const { list, locale } = useFormats();
   const max = draft.mode === 'note' ? NOTE_LENGTH_MAX : (capabilities?.characterCountMax ?? Infinity);
@@ -73,13 +81,16 @@ function useObstacle({ draft, unfilled }: Editor, { capabilities, customer }: Th
   return tooLarge ? t('thread.tooLarge', { count: FILE_COUNT_MAX, size: sizeOf(bytesMax, locale) }) : '';
 }
 
-function FreeText({ editor, control, thread, lastSeenNumber }: Props): ReactNode {
+export const isSolvable = (thread: Thread): boolean =>
+  ['CASE_STATUS_OPEN', 'CASE_STATUS_WAITING'].includes(thread.case?.status ?? '');
+
+/** A plain reply, or a note in any channel. */
+export function FreeText({ editor, control, thread, sender }: FormProps): ReactNode {
   const { draft, edit, field, search, setSearch, unfilled } = editor;
   const t = useText();
   const { dayTime } = useFormats();
-  const { sending, send } = useSending(editor.owner, control, lastSeenNumber);
+  const { sending, send } = sender;
   const obstacle = useObstacle(editor, thread);
-  const picker = useRef<HTMLInputElement>(null);
   const typedAt = useRef(0);
   const { mode } = draft;
   const text = draft[mode];
@@ -88,7 +99,7 @@ function FreeText({ editor, control, thread, lastSeenNumber }: Props): ReactNode
   const attaches = replying && Number(thread.capabilities?.fileByteCountMax) > 0;
   const ready = !obstacle && (text.trim() !== '' || (replying && draft.files.length > 0));
   const windowEnd = Number(thread.capabilities?.windowEndsAtMs ?? 0);
-  const solvable = replying && thread.case && ['CASE_STATUS_OPEN', 'CASE_STATUS_WAITING'].includes(thread.case.status);
+  const solvable = replying && isSolvable(thread);
   useEffect(() => {
     // The agent may be typing elsewhere when the composer appears.
     if (mode && !document.activeElement?.matches('input, textarea')) field.current?.focus({ preventScroll: true });
@@ -120,25 +131,6 @@ function FreeText({ editor, control, thread, lastSeenNumber }: Props): ReactNode
   const mark = (piece: string): ReactNode => (replying && unfilled.includes(piece) ? <mark>{piece}</mark> : piece);
   return (
     <>
-      {mail && replying && (
-        <div className="small mail-fields">
-          <span className="quiet">{t('thread.to')}</span>
-          <span className="cut">{thread.customer?.claimedEmail || thread.customer?.address}</span>
-          <label className="quiet" htmlFor="reply-cc">
-            {t('thread.cc')}
-          </label>
-          <input
-            id="reply-cc"
-            type="email"
-            multiple
-            autoComplete="off"
-            value={draft.cc}
-            onChange={(it) => edit({ cc: it.target.value })}
-          />
-          <span className="quiet">{t('desk.subject')}:</span>
-          <span className="cut">{thread.subject}</span>
-        </div>
-      )}
       <div className="reply-field">
         {/* A copy of the text behind the field marks the variables, and gives the field its height. */}
         <div aria-hidden="true">{Children.toArray(piecesOf(text).map((it) => mark(it)))} </div>
@@ -160,17 +152,7 @@ function FreeText({ editor, control, thread, lastSeenNumber }: Props): ReactNode
       </p>
       <Failed of={sending} />
       <div className="acts call-controls">
-        {attaches && <Control title={t('thread.attach')} icon="attach" onClick={() => picker.current?.click()} />}
-        <input
-          ref={picker}
-          type="file"
-          multiple
-          hidden
-          onChange={({ target }) => {
-            attach(target.files);
-            target.value = '';
-          }}
-        />
+        {attaches && <AttachButton attach={attach} />}
         <span className="small quiet composer-hint">
           {[
             sending.isPending ? t('thread.sending') : text && t('thread.draftSaved'),
@@ -186,6 +168,25 @@ function FreeText({ editor, control, thread, lastSeenNumber }: Props): ReactNode
           <kbd aria-hidden="true">{mail ? 'Ctrl Enter' : 'Enter'}</kbd>
         </button>
       </div>
+    </>
+  );
+}
+
+export function AttachButton({ attach }: { attach: (files: FileList | null) => void }): ReactNode {
+  const picker = useRef<HTMLInputElement>(null);
+  return (
+    <>
+      <Control title={useText()('thread.attach')} icon="attach" onClick={() => picker.current?.click()} />
+      <input
+        ref={picker}
+        type="file"
+        multiple
+        hidden
+        onChange={({ target }) => {
+          attach(target.files);
+          target.value = '';
+        }}
+      />
     </>
   );
 }

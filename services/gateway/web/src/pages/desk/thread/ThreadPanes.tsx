@@ -1,6 +1,6 @@
 import './thread.css';
 
-import { useState, type ReactNode } from 'react';
+import { lazy, Suspense, useState, type ReactNode } from 'react';
 
 import type { AtDesk, Slot } from '../../../api/desk/desk';
 import type { DeskThread, Thread, ThreadMessage } from '../../../api/desk/threads';
@@ -13,10 +13,14 @@ import { Command } from '../Command';
 import { ResultAndNote } from '../contact/ResultAndNote';
 import { Scripts } from '../contact/Scripts';
 import { CannedReplies } from './CannedReplies';
-import { Composer } from './Composer';
 import { CustomerPane } from './CustomerPane';
 import { EarlierThread } from './EarlierThread';
 import { useEditor } from './useEditor';
+
+// It loads while the agent reads the offer.
+const loadingComposer = import('./Composer');
+const Composer = lazy(() => loadingComposer.then((it) => ({ default: it.Composer })));
+const MailComposer = lazy(() => import('../mail/MailComposer').then((it) => ({ default: it.MailComposer })));
 
 interface Props {
   agentId: string;
@@ -35,12 +39,21 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
   const t = useText();
   const name = useNames();
   const serving = isConnected(slot);
-  const editor = useEditor(`${agentId} ${slot.contactId}`, control, serving);
   const [earlierId, setEarlierId] = useState('');
+  const mail = thread.inboxKind === 'email';
+  const editor = useEditor(`${agentId} ${slot.contactId}`, control, serving, mail ? () => setEarlierId('') : undefined);
+  const composer = { editor, control, thread, lastSeenNumber: messages.at(-1)?.number ?? '0' };
   const agentName = (id: string) => (id === agentId ? t('thread.you') : name(id));
   const customer = thread.customer?.name || t('desk.customer');
   const resend = ({ number }: ThreadMessage) =>
     serving && <Command title={t('thread.resend')} className="link" act={() => control.resend(number)} />;
+  const mailActions = ({ number }: ThreadMessage) =>
+    serving &&
+    (['reply', 'replyAll', 'forward'] as const).map((it) => (
+      <button key={it} type="button" className="link" onClick={() => editor.mailComposer.current?.choose(it, number)}>
+        {t(`mail.${it}`)}
+      </button>
+    ));
   return (
     <div className="work-panes threaded">
       <CustomerPane
@@ -68,6 +81,7 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
               source={control.source}
               agentName={agentName}
               remedy={resend}
+              mailActions={mailActions}
             />
           )}
         </div>
@@ -76,7 +90,7 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
           {item?.inboxKind === 'web_chat' && !item.customerOnline && t('thread.visitorAway')}
         </p>
         {serving && !earlierId && (
-          <Composer editor={editor} control={control} thread={thread} lastSeenNumber={messages.at(-1)?.number ?? '0'} />
+          <Suspense>{mail ? <MailComposer {...composer} /> : <Composer {...composer} />}</Suspense>
         )}
       </section>
       {dock || (

@@ -2,11 +2,44 @@
 
 import { useSyncExternalStore } from 'react';
 
+export type MailAction = 'reply' | 'replyAll' | 'forward';
+export type RecipientField = 'to' | 'cc' | 'bcc';
+
+/** The fields of an e-mail that the agent has edited. An absent one follows the server's suggestion. */
+export interface HeaderEdits extends Partial<Record<RecipientField, string[]>> {
+  /** The message to answer or to forward; zero for the latest. */
+  answeredNumber: string;
+  subject?: string;
+  /** The text after the chips of each field. */
+  typed?: Partial<Record<RecipientField, string>>;
+  /** The places of the message's files that a forward leaves out. */
+  removedFiles?: number[];
+}
+
+export interface MailDraft {
+  action: MailAction;
+  /** A reply and a forward have their own recipients, so that a change of the tab cannot misdirect either. */
+  reply: HeaderEdits;
+  forward: HeaderEdits;
+  quoted: boolean;
+  signatureOmitted: boolean;
+}
+
+export const EMPTY_MAIL: MailDraft = {
+  action: 'reply',
+  reply: { answeredNumber: '0' },
+  forward: { answeredNumber: '0' },
+  quoted: true,
+  signatureOmitted: false,
+};
+
 export interface ReplyDraft {
   mode: 'reply' | 'note';
   reply: string;
   note: string;
-  cc: string;
+  /** The reply of an e-mail thread with its formatting. `reply` is its plain text. */
+  html: string;
+  mail: MailDraft;
   files: File[];
   cannedReplyId: string;
   /** The variables of the inserted canned replies. The reply cannot be sent while it contains one. */
@@ -19,7 +52,8 @@ const EMPTY: ReplyDraft = {
   mode: 'reply',
   reply: '',
   note: '',
-  cc: '',
+  html: '',
+  mail: EMPTY_MAIL,
   files: [],
   cannedReplyId: '',
   variables: [],

@@ -3,13 +3,18 @@ import { useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 
 import type { CannedReply, DeskThread } from '../../../api/desk/threads';
-import { editDraft, useReplyDraft, type ReplyDraft } from './replyDrafts';
+import { editDraft, useReplyDraft, type MailAction, type ReplyDraft } from './replyDrafts';
 import { matching, searchBefore, variablesIn } from './variables';
 
-/** The draft of a contact and the search for canned replies, which the composer and the list of replies share. */
-export function useEditor(owner: string, control: DeskThread, serving: boolean) {
+/**
+ * The draft of a contact and the search for canned replies, which the composer and the list of replies share. Only an e-mail
+ * thread has `showMailComposer`: its text can be changed only while it is on the screen.
+ */
+export function useEditor(owner: string, control: DeskThread, serving: boolean, showMailComposer?: () => void) {
   const draft = useReplyDraft(owner);
   const field = useRef<HTMLTextAreaElement>(null);
+  const richField = useRef<{ write: (text: string) => void }>(null);
+  const mailComposer = useRef<{ choose: (action: MailAction, number: string) => void }>(null);
   const canned = useQuery({ ...control.cannedReplies, enabled: serving });
   const [search, setSearch] = useState({ text: '', inline: false, index: 0 });
   const found = matching(canned.data?.replies ?? [], search.text);
@@ -20,8 +25,7 @@ export function useEditor(owner: string, control: DeskThread, serving: boolean) 
     field.current?.focus();
     field.current?.setSelectionRange(start, start + length);
   };
-  /** Puts a text at the caret of the reply, in the place of a `#word`, and selects its first variable. */
-  const write = (text: string, change: Partial<ReplyDraft> = {}) => {
+  const writePlain = (text: string, change: Partial<ReplyDraft>) => {
     const typing = draft.mode === 'reply' ? field.current : null;
     const end = typing?.selectionEnd ?? draft.reply.length;
     const word = searchBefore(draft.reply, end);
@@ -29,9 +33,20 @@ export function useEditor(owner: string, control: DeskThread, serving: boolean) 
     flushSync(() =>
       edit({ ...change, mode: 'reply', reply: draft.reply.slice(0, start) + text + draft.reply.slice(end) }),
     );
-    setSearch((old) => ({ text: old.inline ? '' : old.text, inline: false, index: old.inline ? 0 : old.index }));
     const [variable = ''] = variablesIn(text);
     select(start + (variable ? text.indexOf(variable) : text.length), variable.length);
+  };
+  /** Puts a text at the caret of the reply, in the place of a `#word`, and selects its first variable. */
+  const write = (text: string, change: Partial<ReplyDraft> = {}) => {
+    if (showMailComposer) {
+      flushSync(() => {
+        showMailComposer();
+        edit({ mode: 'reply' });
+      });
+      richField.current?.write(text);
+      edit(change);
+    } else writePlain(text, change);
+    setSearch((old) => ({ text: old.inline ? '' : old.text, inline: false, index: old.inline ? 0 : old.index }));
   };
   const insert = ({ cannedReplyId, text }: CannedReply) =>
     write(text, { cannedReplyId, variables: [...new Set([...draft.variables, ...variablesIn(text)])] });
@@ -50,6 +65,8 @@ export function useEditor(owner: string, control: DeskThread, serving: boolean) 
     draft,
     edit,
     field,
+    richField,
+    mailComposer,
     select,
     write,
     unfilled,

@@ -1,28 +1,46 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 
 import { randomId, upload } from '../../../api/attachments';
-import type { DeskThread } from '../../../api/desk/threads';
-import { draftOf, editDraft, type ReplyDraft } from './replyDrafts';
+import type { DeskThread, Reply } from '../../../api/desk/threads';
+import { draftOf, editDraft, EMPTY_MAIL, type ReplyDraft } from './replyDrafts';
+
+const SENT: Partial<ReplyDraft> = {
+  reply: '',
+  html: '',
+  mail: EMPTY_MAIL,
+  files: [],
+  cannedReplyId: '',
+  variables: [],
+};
 
 export const newCommandId = (): string => `cmd_${randomId()}`;
 
 /** Sends the draft. The composer is free at once for the next message, and gets back what could not be sent. */
 export function useSending(owner: string, control: DeskThread, lastSeenNumber: string) {
   const queries = useQueryClient();
-  const deliver = async (draft: ReplyDraft, seen: string) => {
+  const deliver = async (draft: ReplyDraft, seen: string, mail?: Reply) => {
     const { commandId, cannedReplyId } = draft;
     if (draft.mode === 'note') return control.addNote(commandId, draft.note.trim());
     const files = await Promise.all(draft.files.map(upload));
-    const cc = draft.cc.split(/[\s,;]+/).filter(Boolean);
-    return control.reply({ commandId, lastSeenNumber: seen, text: draft.reply.trim(), files, cannedReplyId, cc });
+    return control.reply({ commandId, lastSeenNumber: seen, text: draft.reply.trim(), files, cannedReplyId, ...mail });
   };
   const sending = useMutation({
     // One after the other, so that they keep their order.
     scope: { id: owner },
     networkMode: 'always',
-    mutationFn: async ({ draft, seen, solve }: { draft: ReplyDraft; seen: string; solve: boolean }) => {
+    mutationFn: async ({
+      draft,
+      seen,
+      solve,
+      mail,
+    }: {
+      draft: ReplyDraft;
+      seen: string;
+      solve: boolean;
+      mail?: Reply;
+    }) => {
       try {
-        await deliver(draft, seen);
+        await deliver(draft, seen, mail);
       } catch (error) {
         restore(owner, draft);
         throw error;
@@ -31,10 +49,16 @@ export function useSending(owner: string, control: DeskThread, lastSeenNumber: s
     },
     onSettled: () => void queries.invalidateQueries({ queryKey: control.messages.queryKey }),
   });
-  const send = (solve = false) => {
+  /** `mail` has the fields that only an e-mail has. */
+  const send = (solve = false, mail?: Reply) => {
     const draft = draftOf(owner);
-    editDraft(owner, draft.mode === 'note' ? { note: '' } : { reply: '', files: [], cannedReplyId: '', variables: [] });
-    sending.mutate({ draft: { ...draft, commandId: draft.commandId || newCommandId() }, seen: lastSeenNumber, solve });
+    editDraft(owner, draft.mode === 'note' ? { note: '' } : SENT);
+    sending.mutate({
+      draft: { ...draft, commandId: draft.commandId || newCommandId() },
+      seen: lastSeenNumber,
+      solve,
+      mail,
+    });
   };
   return { sending, send };
 }
@@ -44,8 +68,10 @@ function restore(owner: string, failed: ReplyDraft): void {
   const now = draftOf(owner);
   const text = [failed[mode], now[mode]].filter(Boolean).join('\n');
   const commandId = now[mode] || now.files.length > 0 ? '' : failed.commandId;
-  const { files, cannedReplyId } = failed;
+  const { files, cannedReplyId, mail } = failed;
   const rest = mode === 'reply' && {
+    mail,
+    html: failed.html + (now.reply && now.html && `<div>${now.html}</div>`),
     files: [...files, ...now.files],
     cannedReplyId: now.cannedReplyId || cannedReplyId,
   };

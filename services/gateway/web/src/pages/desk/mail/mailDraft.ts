@@ -1,0 +1,98 @@
+/** What an e-mail's fields hold: the agent's edits, and the server's suggestion for all others. */
+
+import type { MailSuggestion, Reply } from '../../../api/desk/threads';
+import { parseRichText } from '../../../report/threads/richText';
+import type { HeaderEdits, MailAction, MailDraft, RecipientField, ReplyDraft } from '../thread/replyDrafts';
+import { distinct, includesAddress, parseAddresses } from './addresses';
+import { isFormatted } from './markup';
+
+export const RECIPIENT_FIELDS = ['to', 'cc', 'bcc'] as const;
+export const RECIPIENT_COUNT_MAX = 20;
+
+export const editsOf = (mail: MailDraft): HeaderEdits => (mail.action === 'forward' ? mail.forward : mail.reply);
+
+export const withEdits = (mail: MailDraft, change: Partial<HeaderEdits>): MailDraft => ({
+  ...mail,
+  [mail.action === 'forward' ? 'forward' : 'reply']: { ...editsOf(mail), ...change },
+});
+
+export function chipsOf(mail: MailDraft, suggestion: MailSuggestion | undefined, field: RecipientField): string[] {
+  const suggested = mail.action === 'replyAll' || (mail.action === 'reply' && field === 'to');
+  return editsOf(mail)[field] ?? (suggested ? suggestion?.[field] : undefined) ?? [];
+}
+
+export const subjectOf = (mail: MailDraft, suggestion: MailSuggestion | undefined): string =>
+  editsOf(mail).subject ?? suggestion?.[mail.action === 'forward' ? 'forwardSubject' : 'replySubject'] ?? '';
+
+/** The recipients, with those that are typed and no chip yet. An address counts only in its first field. */
+export function recipientsOf(mail: MailDraft, suggestion: MailSuggestion | undefined) {
+  const found = { to: [], cc: [], bcc: [], all: [], invalid: [] } as Record<
+    RecipientField | 'all' | 'invalid',
+    string[]
+  >;
+  for (const field of RECIPIENT_FIELDS) {
+    const { valid, invalid } = parseAddresses(editsOf(mail).typed?.[field] ?? '');
+    const named = distinct([...chipsOf(mail, suggestion, field), ...valid]);
+    found[field] = named.filter((it) => !includesAddress(found.all, it));
+    found.all.push(...found[field]);
+    found.invalid.push(...invalid);
+  }
+  return found;
+}
+
+/**
+ * Changes the tab, and with `number` the message. Edits for another message are dropped: its recipients may be other people.
+ * `suggestion` is the one for the present tab.
+ */
+export function withAction(
+  mail: MailDraft,
+  action: MailAction,
+  suggestion?: MailSuggestion,
+  number?: string,
+): MailDraft {
+  const shown = suggestion?.answeredNumber ?? editsOf(mail).answeredNumber;
+  if (action === 'forward') {
+    // A forward stays with its message and its files when a newer one arrives.
+    const begun = Object.keys(mail.forward).length > 1;
+    const answeredNumber = number ?? (begun ? mail.forward.answeredNumber : shown);
+    const same = answeredNumber === mail.forward.answeredNumber;
+    return { ...mail, action, forward: same ? mail.forward : { answeredNumber } };
+  }
+  const { reply } = mail;
+  const own = mail.action === 'forward' ? undefined : suggestion;
+  if (number && number !== (own?.answeredNumber ?? reply.answeredNumber))
+    return { ...mail, action, reply: { answeredNumber: number } };
+  if (!own || action === mail.action) return { ...mail, action };
+  // Edited copies gain or lose the other recipients of the message, and keep what the agent has added.
+  const adjust = (edited: string[] | undefined, others: string[]) =>
+    edited &&
+    (action === 'replyAll' ? distinct([...others, ...edited]) : edited.filter((it) => !includesAddress(others, it)));
+  return { ...mail, action, reply: { ...reply, cc: adjust(reply.cc, own.cc), bcc: adjust(reply.bcc, own.bcc) } };
+}
+
+/** The files of the forwarded message that are still attached, with their places in it. */
+export const forwardedFiles = (mail: MailDraft, suggestion: MailSuggestion | undefined) =>
+  (mail.action === 'forward' ? (suggestion?.files ?? []) : [])
+    .map((file, index) => ({ file, index }))
+    .filter(({ index }) => !mail.forward.removedFiles?.includes(index));
+
+/** The part of the request that only an e-mail has. */
+export function mailRequest({ mail, html }: Pick<ReplyDraft, 'mail' | 'html'>, suggestion: MailSuggestion): Reply {
+  const { to, cc, bcc } = recipientsOf(mail, suggestion);
+  const forward = mail.action === 'forward';
+  return {
+    cc,
+    // The server's own subject may be longer than a request's.
+    subject: editsOf(mail).subject?.trim() ?? '',
+    mail: {
+      to,
+      bcc,
+      html: isFormatted(parseRichText(html)) ? html : '',
+      answeredNumber: suggestion.answeredNumber,
+      forward,
+      quoted: forward || (mail.quoted && suggestion.quotation !== ''),
+      forwardedFileIndexes: forwardedFiles(mail, suggestion).map((it) => it.index),
+      signatureOmitted: mail.signatureOmitted,
+    },
+  };
+}
