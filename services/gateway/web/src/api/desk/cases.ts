@@ -35,6 +35,17 @@ export const caseOwnersQuery = (agent_id: string, thread_id: string, query: stri
       body(api.GET(`${AT}/owners`, { params: { path: { agent_id, thread_id }, query: { query, pageSize } }, signal })),
   });
 
+/** The e-mail inboxes from which the agent may write first. */
+export const mailboxesQuery = (agent_id: string) =>
+  queryOptions({
+    queryKey: ['mailboxes', agent_id],
+    queryFn: ({ signal }) =>
+      body(api.GET('/v1/agents/{agent_id}/mailboxes', { params: { path: { agent_id } }, signal })),
+  });
+
+export const startMailThread = (agent_id: string, mail: Schemas['trunkline.channels.v1.StartMailThreadRequest']) =>
+  body(api.POST('/v1/agents/{agent_id}/threads', { params: { path: { agent_id } }, body: mail }));
+
 /** What an agent reads and does about one thread without a contact. */
 export function caseThread(agent_id: string, thread_id: string) {
   const path = { agent_id, thread_id };

@@ -17,6 +17,7 @@ import { Late } from '../../parts/Late';
 import { useRowKeys } from '../../parts/rowKeys';
 import { CasePane } from './CasePane';
 import { CaseRows } from './CaseRows';
+import { NewMail } from './NewMail';
 import { useCaseClient } from './useCaseClient';
 import { caseView } from './views';
 
@@ -40,7 +41,10 @@ function AgentCases({ agentId }: { agentId: string }): ReactNode {
   return (
     <main id="main" className={thread ? 'workplace cases chosen' : 'workplace cases'}>
       <section ref={element} className="pane case-list" aria-label={title}>
-        <h1>{title}</h1>
+        <header className="heading">
+          <h1>{title}</h1>
+          <NewMail agentId={agentId} />
+        </header>
         <Filters agentId={agentId} rows={[...rows.values()]} />
         <Late of={read} />
         {read.data && rows.size === 0 && <p className="quiet">{t(tag ? 'cases.noneTagged' : 'cases.none')}</p>}
