@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-5BbzdnGu.js";

@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-Bg-w-A7K.js";
