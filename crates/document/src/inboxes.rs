@@ -1,8 +1,8 @@
 //! Reads inboxes and canned replies.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxTransport, MailOauth, SmsAlphabet,
-    SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxSurvey, InboxTransport, MailOauth,
+    SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
 };
 use trunkline_model::vocabulary::{CompanyId, Millis};
 
@@ -32,7 +32,20 @@ impl Lower {
                 default.customer_idle_ms,
             ),
             agent_idle_ms: self.span_or(at, "agent_idle", node.agent_idle.as_ref(), default.agent_idle_ms),
+            survey: node.survey.as_ref().map(|node| {
+                let read =
+                    |lower: &mut Self, at: &str, node: &_| lower.inbox_survey(at, node, default.kind());
+                self.one(format!("{at}.survey"), node, read).wanted
+            }),
             ..default
+        }
+    }
+
+    fn inbox_survey(&mut self, at: &str, node: &schema::Survey, kind: InboxKind) -> InboxSurvey {
+        InboxSurvey {
+            question: self.text(at, "question", &node.question),
+            url: self.optional_text(at, "url", node.url.as_ref()),
+            delay_ms: self.span_or(at, "delay", node.delay.as_ref(), InboxSurvey::delay_default(kind)),
         }
     }
 

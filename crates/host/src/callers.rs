@@ -72,6 +72,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.CaseService", &[
         (&[Gateway], &[
             "ListDeskCases", "CountDeskCases", "GetCaseThread", "GetCaseFile", "GetCaseHtml", "ListCaseOwners", "ChangeCase", "WorkOnCase",
+            "ListDeskMailboxes", "StartMailThread",
         ]),
     ]),
     ("trunkline.channels.v1.ContactSubjectService", &[(&[Gateway], &["GetContactSubjects"])]),
@@ -81,7 +82,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.DeskService", &[
         (&[Gateway], &[
             "WatchWork", "GetDeskThread", "SendReply", "AddNote", "ResendReply", "SignalAgentTyping", "GetDeskFile", "GetDeskHtml",
-            "ListCannedReplies", "GetTimeline", "LinkCustomer", "SaveCase", "TransferContact",
+            "ListCannedReplies", "GetTimeline", "LinkCustomer", "SaveCase", "TransferContact", "GetMailDraft",
         ]),
     ]),
     ("trunkline.channels.v1.InboxService", &[
@@ -100,7 +101,10 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway, Quality], &["GetTranscript"]),
     ]),
     ("trunkline.channels.v1.VisitorService", &[
-        (&[Gateway], &["DescribeChat", "SendVisitorMessage", "WatchVisitorThread", "SignalVisitor", "GetVisitorFile", "GetCaseStatus"]),
+        (&[Gateway], &[
+            "DescribeChat", "SendVisitorMessage", "WatchVisitorThread", "SignalVisitor", "GetVisitorFile", "GetCaseStatus", "GetSurvey",
+            "SubmitRating",
+        ]),
     ]),
     ("trunkline.channels.v1.WebhookService", &[
         (&[Gateway], &["ListEvents", "ListWebhooks", "ListWebhookDeliveries", "TestWebhook", "EnableWebhook", "RetryWebhookDelivery"]),

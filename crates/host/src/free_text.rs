@@ -122,8 +122,8 @@ mod tests {
     const NOT_FREE: [(&str, &str); 6] = [
         (
             "channels masks a message where it stores it",
-            "AddNoteRequest ChangeCaseRequest FileUpload HandOverThreadRequest PostMessageRequest SaveCaseRequest \
-             SendBotReplyRequest SendReplyRequest Template",
+            "AddNoteRequest ChangeCaseRequest FileUpload HandOverThreadRequest MailFields PostMessageRequest \
+             SaveCaseRequest SendBotReplyRequest SendReplyRequest StartMailThreadRequest Template",
         ),
         (
             "an address, or a value by which another system finds a record",

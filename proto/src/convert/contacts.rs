@@ -11,7 +11,7 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 15 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 16 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
@@ -24,6 +24,8 @@ facts! {
         | written_at as written_at_ms
         ; answered_at as answered_at_ms
     }
+    RatingRequested { contact_id, company_id, thread_id | due_at as due_at_ms }
+    RatingGiven { contact_id, company_id, thread_id | rating as rating_number }
     ContactClosedUnanswered { contact_id, company_id, queue_id, agent_id, result, replied | arrived_at as arrived_at_ms }
     BusinessHoursChecked { contact_id, calendar_id, open }
     LegAnswered { contact_id, leg_id, party, agent_id, dialog }
@@ -105,8 +107,10 @@ facts! {
 /// Version 13: replies are updated. A reader before it does not know that fact.
 /// Version 14: answering machines are detected, and get messages. A reader before it does not know those facts.
 /// Version 15: contacts work on cases. A reader before it does not know that fact.
+/// Version 16: digital contacts are rated. A reader before it does not know those facts.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::RatingRequested { .. } | ContactFact::RatingGiven { .. } => 16,
         ContactFact::CaseWorkBegun { .. } => 15,
         ContactFact::AnswerClassified { .. }
         | ContactFact::MachineMessageRequested { .. }

@@ -8,7 +8,7 @@ use super::{DecodeError, Field, WireEnum};
 use crate::threads::v1 as wire;
 
 facts! {
-    ThreadFact as thread_fact, body Threads, schema version 4 by version_of;
+    ThreadFact as thread_fact, body Threads, schema version 5 by version_of;
     ThreadOpened { thread_id, company_id, inbox_id, customer_id }
     MessageAdded {
         thread_id, company_id, inbox_id, number, message_id, kind, agent_id, byte_count, file_count, dedup_digest,
@@ -34,6 +34,11 @@ facts! {
 
 fn version_of(fact: &ThreadFact) -> u32 {
     match fact {
+        ThreadFact::MessageAdded { kind: MessageKind::Forward, .. }
+        | ThreadFact::MessageStatusChanged {
+            message: Some(OutgoingMessageRef { kind: MessageKind::Forward, .. }),
+            ..
+        } => 5,
         ThreadFact::CaseChanged { handling: Some(_), .. }
         | ThreadFact::ThreadInterrupted { case_work_reason: Some(_), .. } => 4,
         ThreadFact::ThreadInterrupted { .. } | ThreadFact::MoveAdvanced { .. } => 3,
@@ -46,7 +51,7 @@ message!(OutgoingMessageRef { inbox_id, message_id, kind, contact_id });
 message!(CaseHandling { owner_agent_id, tag_digests | snoozed_until as snoozed_until_ms });
 optional!(OutgoingMessageRef, CaseHandling);
 
-values!(MessageKind as wire::MessageKind [Customer, Automatic, Bulk, Agent, Bot, Receipt, Note]);
+values!(MessageKind as wire::MessageKind [Customer, Automatic, Bulk, Agent, Bot, Receipt, Note, Forward]);
 values!(DeliveryStatus as wire::DeliveryStatus [Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read]);
 values!(CaseStatus as wire::CaseStatus [Open, Waiting, Solved, Closed]);
 values!(CaseWorkReason as wire::CaseWorkReason [Due, SnoozeEnded, Requested]);

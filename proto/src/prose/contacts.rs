@@ -230,6 +230,9 @@ pub(super) fn contact(fact: &Fact) -> String {
             let later = if replaced { ", and a later one is sent" } else { "" };
             format!("reply {message_number} is {}{later}", status.as_str())
         }
+        Fact::RatingRequested { due_at: Some(_), .. } => "will be asked for a rating".to_owned(),
+        Fact::RatingRequested { due_at: None, .. } => "asked for a rating".to_owned(),
+        Fact::RatingGiven { rating, .. } => format!("rated {rating} for csat"),
         Fact::ContactClosedUnanswered { agent_id, result, replied, .. } => {
             let reply = if *replied { "a last reply" } else { "a reply" };
             format!("closed by {} without {reply}: {}", short(agent_id), words(result.as_str()))

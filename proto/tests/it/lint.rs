@@ -150,6 +150,7 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.reporting.v1.Export.file_name", "says company, table and period"),
     ("trunkline.reporting.v1.FactLine.name", "of a fact"),
     ("trunkline.channels.v1.CaseRow.company_name", "a company, not a person"),
+    ("trunkline.channels.v1.DeskMailbox.company_name", "a company, not a person"),
     ("trunkline.channels.v1.GetCaseThreadResponse.company_name", "a company, not a person"),
     ("trunkline.reporting.v1.GetDeskContactResponse.company_name", "a company, not a person"),
     ("trunkline.reporting.v1.GetDeskContactResponse.queue_name", "a queue, not a person"),

@@ -2,13 +2,16 @@
 
 use bytes::Bytes;
 use trunkline_channels_api::v1::{FileInfo, FileUpload, MessageContent};
-use trunkline_channels_rules::{Added, Incoming, NewMessage, Rejection, ThreadRecord, ThreadSigns, address};
+use trunkline_channels_rules::{
+    Added, Incoming, NewMessage, Rejection, ThreadRecord, ThreadSigns, address, mask_survey_tokens,
+};
 use trunkline_connectors::files;
 use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
 use trunkline_model::stores::{RAW_PART, message_part};
 use trunkline_model::vocabulary::{AttemptId, MessageId, ThreadId, Timestamp};
 
+use crate::attributes::{THIRD_PARTY, attributes};
 use crate::content::Digests;
 use crate::port::{Port, PortError};
 
@@ -134,7 +137,17 @@ impl Port {
             automatic: message.origin == Origin::Filed,
         };
         let thread = self.thread_for(inbox, signs).await?;
+        // A plus token names the thread, and no message of it.
+        let ids = referenced.iter().filter(|it| !it.bytes().all(|it| it.is_ascii_hexdigit()));
+        let ids: Vec<String> = ids.map(|it| digests.reference(it)).collect();
+        let third_party = matches!(inbox.transport, InboxTransport::Email(_))
+            && message.content.claimed_email.is_empty()
+            && Box::pin(self.is_third_party(&thread, sender, &ids)).await?;
+        if third_party {
+            message.content.attributes.extend(attributes([(THIRD_PARTY, "true".to_owned())]));
+        }
         let kind = match message.origin {
+            Origin::Person if third_party => MessageKind::Bulk,
             Origin::Person => MessageKind::Customer,
             Origin::Automatic if thread.last_number == 0 => MessageKind::Bulk,
             Origin::Automatic | Origin::Filed => MessageKind::Automatic,
@@ -159,6 +172,7 @@ impl Port {
         let incoming = Incoming {
             message: NewMessage { dedup_digest, customer_ids, ..stored },
             kind,
+            third_party,
             sent_at: message.sent_at,
             receipt,
             opt_out: message.opt_out,
@@ -213,7 +227,7 @@ impl Port {
         self.purge_if_erased(&thread, queued.await).await
     }
 
-    async fn thread_for(&self, inbox: &Inbox, signs: ThreadSigns) -> Result<ThreadRecord, PortError> {
+    pub async fn thread_for(&self, inbox: &Inbox, signs: ThreadSigns) -> Result<ThreadRecord, PortError> {
         let now = self.platform().clock.now();
         if let Some(thread) = self.read(|index| index.thread_for(inbox, &signs, now))? {
             return Ok(thread);
@@ -268,9 +282,11 @@ impl Port {
                 byte_count: file.content.len() as u64,
             });
         }
-        // A raw e-mail cannot be masked within its encodings, so one with a card number is not kept.
+        // A raw e-mail cannot be masked within its encodings, so one with a card number or a survey's token is not kept.
         had_card |= mask_cards(&mut content);
-        let original = original.filter(|_| !had_card);
+        let text = mask_survey_tokens(&content.text);
+        let had_token = std::mem::replace(&mut content.text, text) != content.text;
+        let original = original.filter(|_| !had_card && !had_token);
         content.original_stored = original.is_some();
         content.html &= content.original_stored;
         if let Some(original) = original {
@@ -337,6 +353,10 @@ fn mask_cards(content: &mut MessageContent) -> bool {
         let masked = mask_typed_cards(text);
         found |= masked != *text;
         *text = masked;
+    }
+    // Tags may lie between the digits. The plain text says the same, and is sent instead.
+    if let Some(mail) = content.mail.as_mut().filter(|_| found) {
+        mail.html.clear();
     }
     found
 }

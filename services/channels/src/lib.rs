@@ -9,11 +9,13 @@
 //! | a tenure's handle for requests and inboxes; messages in and out | `port.rs`; `intake.rs`, `outbox.rs` |
 //! | reservations at agent-state; wake-ups of streams; erasure and retention | `reservations.rs`; `watchers.rs`; `erasure.rs` |
 //! | opt-outs by address; in the journal, and notices after a recovery | `opt_outs.rs`; `recovery.rs` |
-//! | the recipients of e-mails, for erasure; the threads that a recovery lost | `recipients.rs`; `lost_threads.rs` |
+//! | the recipients and quotations of e-mails, and a chat's replies by e-mail; ratings | `mail/`; `surveys.rs` |
+//! | the threads that a recovery lost | `lost_threads.rs` |
 //! | fill and prune the search index | `search/` |
 //! | gRPC; the tasks of mailboxes and messengers | `api/`; `inboxes/` |
 
 mod api;
+mod attributes;
 mod config;
 mod content;
 mod context;
@@ -21,17 +23,18 @@ mod erasure;
 mod inboxes;
 mod intake;
 mod lost_threads;
+mod mail;
 mod moves;
 mod opt_outs;
 mod outbox;
 mod port;
-mod recipients;
 mod recovery;
 mod reservations;
 mod search;
 mod secrets;
 mod sender;
 mod service;
+mod surveys;
 mod watchers;
 
 use std::net::TcpListener;

@@ -3,12 +3,13 @@
 use bytes::Bytes;
 use trunkline_channels_api::v1::{FileInfo, MessageContent};
 use trunkline_channels_rules::{
-    Decision, Index, Rejection, SendWindow, ThreadRecord, address, split_sending_id,
+    Decision, Index, MessageRecord, Rejection, SendWindow, ThreadRecord, address, split_sending_id,
 };
 use trunkline_model::facts::{DeliveryStatus, Inbox, InboxKind, MessageKind};
 use trunkline_model::stores::message_part;
 use trunkline_model::vocabulary::{ContactId, ThreadId, Timestamp};
 
+use crate::attributes::{SURVEY, attribute};
 use crate::intake::reply_token;
 use crate::port::{Port, PortError};
 
@@ -31,7 +32,6 @@ pub(crate) struct OutgoingMessage {
     /// The customer's address at the provider.
     pub address: String,
     pub first_incoming: MessageContent,
-    pub last_incoming: MessageContent,
     /// When the customer last wrote, by the provider's clock.
     pub last_incoming_at: Timestamp,
     /// The token for a plus address. It is a known reference of the thread.
@@ -60,20 +60,34 @@ impl Port {
         Ok(self.content().cached_message(&thread.company_id, &thread.thread_id, &message.message_id).await?)
     }
 
-    pub async fn load(&self, thread_id: &ThreadId, number: u64) -> Result<OutgoingMessage, PortError> {
-        let found = self.read(|index| index.thread(thread_id).zip(index.message(thread_id, number)))?;
-        let (thread, message) = found.ok_or(Rejection::UnknownMessage)?;
-        let content = self.content_of(&thread, number).await?.ok_or(Rejection::Erased)?;
+    pub async fn files_of(
+        &self,
+        thread: &ThreadRecord,
+        message: &MessageRecord,
+        content: &MessageContent,
+    ) -> Result<Vec<(FileInfo, Bytes)>, PortError> {
         let mut files = Vec::new();
         for (place, info) in content.files.iter().enumerate() {
             let name = message_part(&message.message_id, place);
-            let bytes =
-                self.content().get(&thread.company_id, thread_id, &name).await?.ok_or(Rejection::Erased)?;
-            files.push((info.clone(), Bytes::from(bytes)));
+            let bytes = self.content().get(&thread.company_id, &thread.thread_id, &name).await?;
+            files.push((info.clone(), Bytes::from(bytes.ok_or(Rejection::Erased)?)));
+        }
+        Ok(files)
+    }
+
+    pub async fn load(&self, thread_id: &ThreadId, number: u64) -> Result<OutgoingMessage, PortError> {
+        let found = self.read(|index| index.thread(thread_id).zip(index.message(thread_id, number)))?;
+        let (thread, message) = found.ok_or(Rejection::UnknownMessage)?;
+        let mut content = self.content_of(&thread, number).await?.ok_or(Rejection::Erased)?;
+        let (inbox, files) =
+            (self.inbox(&thread.inbox_id)?, self.files_of(&thread, &message, &content).await?);
+        if message.kind == MessageKind::Receipt && !attribute(&content, SURVEY).is_empty() {
+            let url = inbox.survey.as_ref().map(|it| &it.url).ok_or(Rejection::UnknownSurvey)?;
+            let token = self.survey_token(&thread, attribute(&content, SURVEY)).await?;
+            content.text = format!("{}\n\n{url}/rate/{token}", content.text);
         }
         let first_incoming = self.content_of(&thread, 1).await?.unwrap_or_default();
-        let last_incoming = self.content_of(&thread, thread.last_incoming_number).await?.unwrap_or_default();
-        let kind = self.inbox(&thread.inbox_id)?.kind();
+        let kind = inbox.kind();
         // The offline form of a web chat is answered at the address that the visitor typed.
         let typed = kind == InboxKind::Email && !first_incoming.claimed_email.is_empty();
         let address =
@@ -101,7 +115,6 @@ impl Port {
             files,
             address,
             first_incoming,
-            last_incoming,
             last_incoming_at: thread.last_incoming_at,
             reply_token: reply_token(&digests, thread_id),
             case_number: Some(thread.case_number).filter(|number| *number > 0),

@@ -70,9 +70,12 @@ impl From<ContentError> for Status {
 pub(crate) fn refused(rejection: Rejection) -> Status {
     use Rejection as R;
     let kind = match &rejection {
-        R::UnknownContact | R::UnknownThread | R::UnknownMessage | R::UnknownInbox | R::UnknownRecipient => {
-            RejectionKind::NotFound
-        }
+        R::UnknownContact
+        | R::UnknownThread
+        | R::UnknownMessage
+        | R::UnknownInbox
+        | R::UnknownRecipient
+        | R::UnknownSurvey => RejectionKind::NotFound,
         R::UnknownQueue(_)
         | R::OtherChannel { .. }
         | R::Empty
@@ -83,6 +86,10 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::FilesTooLarge { .. }
         | R::UnknownTemplate
         | R::TooManyTags { .. }
+        | R::NotMail
+        | R::NoRecipient
+        | R::TooManyRecipients { .. }
+        | R::BadRating
         | R::UnfilledVariable(_) => RejectionKind::InvalidArgument,
         R::NewerMessage { .. } | R::CaseChanged => RejectionKind::Conflict,
         R::NotAdopted | R::Full => RejectionKind::Unavailable,
@@ -101,6 +108,8 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::WindowClosed
         | R::OptedOut
         | R::NotResendable
+        | R::AlreadyRated
+        | R::SurveyExpired
         | R::NoCallerNumber
         | R::NothingToLink
         | R::TooManyUnread { .. }

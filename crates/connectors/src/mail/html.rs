@@ -256,6 +256,13 @@ fn unescape(text: &str) -> String {
 
 /// Plain text as an HTML element that keeps its lines.
 pub(super) fn from_text(text: &str) -> String {
-    let escaped = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+    keep_lines(&escape(text))
+}
+
+pub(super) fn escape(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+}
+
+pub(super) fn keep_lines(escaped: &str) -> String {
     format!("<div>{}</div>", escaped.replace("  ", " &nbsp;").replace('\n', "<br>\n"))
 }

@@ -1,5 +1,6 @@
 //! E-mail: reading and classifying messages, showing their HTML safely, composing replies, IMAP and SMTP.
 
+mod body;
 mod charset;
 mod compose;
 mod html;
@@ -14,7 +15,8 @@ mod sanitise;
 mod smtp;
 mod transfer_encoding;
 
-pub use compose::{ComposedMail, Draft, plus_address, reply_subject};
+pub use body::Body;
+pub use compose::{ComposedMail, Draft, forward_subject, plus_address, reply_subject, with_case_number};
 pub use imap::{FetchedMail, ImapSession};
 pub use kind::MailKind;
 pub use mime::{MailFile, Unreadable};

@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime};
 
 use expect_test::expect;
 use trunkline_connectors::mail::{
-    Draft, Mail, MailKind, Unreadable, render_html, reply_subject, split_quotation,
+    Body, Draft, Mail, MailKind, Unreadable, render_html, reply_subject, split_quotation, with_case_number,
 };
 
 const HEAD: &str = "From: Ann <ann@example.com>\r\nSubject: Help\r\n";
@@ -263,13 +263,14 @@ fn draft(text: &str) -> Draft<'static> {
         from: "help@shop.example",
         from_name: "Магазин",
         reply_to: Some("help+t@shop.example".to_owned()),
-        to: "ann@example.com",
+        to: vec!["ann@example.com".to_owned()].leak(),
         cc: &[],
-        subject: reply_subject("RE: Aw: Заказ\r\nBcc: eve@example.com", Some(7)),
+        bcc: &[],
+        subject: with_case_number(&reply_subject("RE: Aw: Заказ\r\nBcc: eve@example.com"), Some(7)),
         message_id: "ours@shop.example".to_owned(),
         references: (0..30).map(|it| format!("{it}@example.com")).collect(),
         date: SystemTime::UNIX_EPOCH + Duration::from_secs(1_800_000_000),
-        text: text.to_owned(),
+        body: Body::plain(text),
         files: vec![("счёт.pdf", &b"%PDF-1.4\n\xff"[..])],
         automatic: false,
     }
@@ -301,6 +302,7 @@ fn a_reply_reads_back_whole_and_its_text_stays_text() {
 fn a_receipt_says_that_it_is_automatic_and_a_bad_address_is_refused() {
     let receipt = Draft { automatic: true, ..draft("Thank you") }.compose().unwrap();
     assert_eq!(Mail::parse(&receipt.raw, "").kind, MailKind::AutoReply);
-    let refused = Draft { to: "ann@example.com\r\nRCPT TO:<eve@example.com>", ..draft("x") }.compose();
+    let refused =
+        Draft { to: &["ann@example.com\r\nRCPT TO:<eve@example.com>".to_owned()], ..draft("x") }.compose();
     assert_eq!(refused.unwrap_err().code, "invalid_address");
 }

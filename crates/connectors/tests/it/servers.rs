@@ -3,7 +3,7 @@
 use std::time::{Duration, SystemTime};
 
 use tokio::sync::mpsc;
-use trunkline_connectors::mail::{ComposedMail, Draft, ImapSession, Mail, MailLogin, SmtpClient};
+use trunkline_connectors::mail::{Body, ComposedMail, Draft, ImapSession, Mail, MailLogin, SmtpClient};
 use trunkline_connectors::sms::{DefaultAlphabet, SmppAccount, SmppEvent, SmppLink, segments};
 use trunkline_connectors::{DeliveryState, Dialer, FailureKind};
 
@@ -76,13 +76,14 @@ fn reply(to: &str) -> ComposedMail {
         from: USER,
         from_name: "",
         reply_to: None,
-        to,
+        to: &[to.to_owned()],
         cc: &[],
+        bcc: &[],
         subject: "Re: order".to_owned(),
         message_id: "one@aurora.example".to_owned(),
         references: Vec::new(),
         date: SystemTime::UNIX_EPOCH,
-        text: "first\n.\nlast".to_owned(),
+        body: Body::plain("first\n.\nlast"),
         files: Vec::new(),
         automatic: false,
     };

@@ -5,7 +5,7 @@ use std::time::SystemTime;
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpListener;
 use trunkline_connectors::Dialer;
-use trunkline_connectors::mail::{Draft, MailLogin, SmtpClient};
+use trunkline_connectors::mail::{Body, Draft, MailLogin, SmtpClient};
 
 /// Serves one connection. A command with the words of a refusal gets its reply. Returns the names of those who got the mail.
 async fn serve(listener: TcpListener, refusals: &[(&str, &str)]) -> String {
@@ -36,13 +36,14 @@ async fn submit(refusals: &[(&str, &str)]) -> String {
         from: "help@aurora.example",
         from_name: "",
         reply_to: None,
-        to: "ann@example.com",
-        cc: &["bob@example.com".to_owned(), "cleo@example.com".to_owned()],
+        to: &["ann@example.com".to_owned()],
+        cc: &["bob@example.com".to_owned()],
+        bcc: &["cleo@example.com".to_owned()],
         subject: "Order".to_owned(),
         message_id: "msg_1@aurora.example".to_owned(),
         references: Vec::new(),
         date: SystemTime::UNIX_EPOCH,
-        text: "Hello".to_owned(),
+        body: Body::plain("Hello"),
         files: Vec::new(),
         automatic: false,
     };

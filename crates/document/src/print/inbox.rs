@@ -1,6 +1,8 @@
 //! Writes inboxes and canned replies.
 
-use trunkline_model::facts::{ApiInbox, CannedReply, Inbox, InboxBot, InboxTransport, SmsAlphabet};
+use trunkline_model::facts::{
+    ApiInbox, CannedReply, Inbox, InboxBot, InboxSurvey, InboxTransport, SmsAlphabet,
+};
 
 use super::tree::Map;
 
@@ -10,6 +12,10 @@ pub(super) fn inbox(it: &Inbox) -> Map {
     let bot = it.bot.as_ref().map(|it| {
         let bot = Map::default().text("name", &it.name).text("url", &it.url);
         bot.span("silence", it.silence_ms, InboxBot::SILENCE_DEFAULT.0)
+    });
+    let survey = it.survey.as_ref().map(|survey| {
+        let map = Map::default().text("question", &survey.question).nonempty("url", &survey.url);
+        map.span("delay", survey.delay_ms, InboxSurvey::delay_default(it.kind()).0)
     });
     Map::default()
         .text("id", &it.inbox_id)
@@ -22,6 +28,7 @@ pub(super) fn inbox(it: &Inbox) -> Map {
         .span("continue_within", it.continue_ms, default.continue_ms.0)
         .span("customer_idle", it.customer_idle_ms, default.customer_idle_ms.0)
         .span("agent_idle", it.agent_idle_ms, default.agent_idle_ms.0)
+        .part("survey", survey)
         .part(it.kind().as_str(), Some(transport(&it.transport)))
 }
 

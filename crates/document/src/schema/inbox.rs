@@ -30,6 +30,8 @@ parts! {
         /// A contact whose agent is silent for this long returns to the queue; 0s for never. Without it, never for `email` and
         /// `api`, otherwise 3m.
         agent_idle: Option<Text> = NOTHING, "span";
+        /// Asks customers for a [rating](configure/quality.md#ratings).
+        survey: Option<Spanned<Survey>> = NOTHING, "keys";
         /// A chat widget on the company's web site.
         web_chat: Option<Spanned<WebChat>> = NOTHING, "keys";
         /// A mailbox.
@@ -54,6 +56,16 @@ parts! {
         silence: Option<Text> = "15s", "span, 1s to 10m";
     }
 
+    /// The request for a rating from 1 to 5, after a contact in which an agent has replied.
+    Survey at "companies[].inboxes[].survey" {
+        /// What the customer is asked.
+        question: Text = NEEDED, "text, at most 500 characters";
+        /// Where customers reach the gateway. Every inbox but a web chat needs it for its link.
+        url: Option<Text> = NOTHING, "`https://portal.example`";
+        /// The time between the contact's end and the request. Without it, 1h for `email` and otherwise 0s. A web chat has none.
+        delay: Option<Text> = NOTHING, "span, at most 3d";
+    }
+
     /// A chat widget. Secret: `identity_secret`, with which the company's server signs visitors' identities.
     WebChat at "companies[].inboxes[].web_chat" {
         /// The sites that may show it.
@@ -66,7 +78,7 @@ parts! {
         greeting: Option<Text> = NOTHING, "text, at most 1500 characters";
         /// Its accent colour.
         color: Option<Text> = NOTHING, "`\"#1a73e8\"`";
-        /// The e-mail inbox that gets the offline form.
+        /// The e-mail inbox that gets the offline form, and sends the replies that a visitor has not read.
         offline_inbox: Option<Text> = NOTHING, "`inb_…`";
     }
 
@@ -90,7 +102,7 @@ parts! {
         fallback_charset: Option<Text> = "windows-1252", "`windows-1251`";
         /// Senders such as web forms, whose `Reply-To` is the customer.
         form_senders: Vec<Text> = NOTHING, "list of e-mail addresses";
-        /// Appended to each reply.
+        /// Appended to each reply. `{agent_name}` stands for the [agent's name](configure/channels.md#the-agents-name).
         signature: Option<Text> = NOTHING, "text, at most 1500 characters";
     }
 

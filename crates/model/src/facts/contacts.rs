@@ -71,6 +71,16 @@ facts! {
             /// Whether this change calls for an agent, so that the thread returns to its queue.
             needs_agent: bool,
         },
+        /// The customer of a digital contact that has ended is asked for a rating.
+        RatingRequested {
+            contact_id: ContactId,
+            company_id: CompanyId,
+            thread_id: ThreadId,
+            /// From when the request may be sent. `None` once the customer is asked, which is then a second fact.
+            due_at: Option<Timestamp>,
+        },
+        /// That customer gave a rating for CSAT.
+        RatingGiven { contact_id: ContactId, company_id: CompanyId, thread_id: ThreadId, rating: u8 },
         /// An agent completes a digital contact without replying to the customer's last message, or to the contact at all.
         /// The end of the contact follows in the same record.
         ContactClosedUnanswered {
@@ -501,7 +511,10 @@ impl ContactFact {
 
     /// Whether the fact may come after its contact's end. A fold of live contacts must not take it for a new one.
     pub fn may_follow_end(&self) -> bool {
-        matches!(self, Self::ContactReplyUpdated { .. })
+        matches!(
+            self,
+            Self::ContactReplyUpdated { .. } | Self::RatingRequested { .. } | Self::RatingGiven { .. }
+        )
     }
 
     /// Whether the write may be delayed and batched, because no service acts on the fact at once. Facts not listed here are

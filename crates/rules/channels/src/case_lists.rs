@@ -18,6 +18,8 @@ const RETURN_AGAIN_AFTER: Millis = Millis::from_secs(15 * 60);
 const CHUNK_LEN: usize = 128;
 /// The cases that will return, by that time. It has only the selection of all.
 const RETURNS: &str = "returns";
+/// The threads whose customers will be asked for a rating, by that time. It has only the selection of all.
+const SURVEYS: &str = "surveys";
 const ALL: &str = "all";
 const UNOWNED: &str = "unowned";
 
@@ -115,6 +117,17 @@ impl<'a> Index<'a> {
         self.list_rows(prefix, from, to).map(|row| row.thread_id)
     }
 
+    /// The threads of a company whose surveys fell due in a period.
+    pub(crate) fn surveyed_threads(
+        self,
+        company_id: &CompanyId,
+        (from, until): (Timestamp, Timestamp),
+    ) -> impl Iterator<Item = ThreadId> + use<'a> {
+        let prefix = key::list(company_id, SURVEYS, ALL);
+        let (from, to) = (row_key(&prefix, from.0.max(0), ""), row_key(&prefix, until.0 + 1, ""));
+        self.list_rows(prefix, from, to).map(|row| row.thread_id)
+    }
+
     /// When and why a thread's case next returns; `None` also while the thread waits or has an agent.
     pub(crate) fn next_return(self, case: &CaseRecord) -> Option<(Timestamp, CaseWorkReason)> {
         let work = self.work(&case.thread_id);
@@ -177,6 +190,7 @@ impl<'a> Index<'a> {
             let selections = [ALL, owner].into_iter().chain(handling.tag_digests.iter().map(String::as_str));
             rows.extend(selections.map(|selection| row(list.rows_name(), selection, rank)));
         }
+        rows.extend(self.unsent_survey(thread).and_then(|it| it.due_at).map(|at| row(SURVEYS, ALL, at.0)));
         rows.extend(case.and_then(|it| self.next_return(&it)).map(|(at, _)| row(RETURNS, ALL, at.0)));
         rows
     }

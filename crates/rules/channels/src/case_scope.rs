@@ -1,8 +1,8 @@
 //! Which cases an agent may read, change and own: those of the companies whose contacts the agent may get.
 
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::Agent;
-use trunkline_model::vocabulary::{AgentId, CompanyId, ThreadId, Timestamp};
+use trunkline_model::facts::{Agent, Inbox, InboxKind};
+use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, InboxId, ThreadId, Timestamp};
 
 use crate::index::Index;
 use crate::records::ThreadRecord;
@@ -43,6 +43,24 @@ impl<'a> CaseScope<'a> {
         let thread =
             index.thread(thread_id).filter(|it| it.last_number > 0 && self.covers(agent_id, &it.company_id));
         thread.ok_or(Rejection::UnknownThread)
+    }
+
+    /// An inbox from which an agent may write first.
+    ///
+    /// # Errors
+    /// Unless it is an e-mail inbox within the agent's scope, and the agent serves e-mail.
+    pub fn mailbox(self, agent_id: &AgentId, inbox_id: &InboxId) -> Result<&'a Inbox, Rejection> {
+        let inbox =
+            self.directory.inbox(inbox_id, self.now).filter(|it| self.covers(agent_id, &it.company_id));
+        let inbox = inbox.ok_or(Rejection::UnknownInbox)?;
+        let agent = self.directory.agent(agent_id, self.now);
+        if inbox.kind() != InboxKind::Email {
+            Err(Rejection::NotMail)
+        } else if agent.is_some_and(|it| it.channels.iter().any(|rule| rule.channel == Channel::Email)) {
+            Ok(inbox)
+        } else {
+            Err(Rejection::ChannelNotServed)
+        }
     }
 
     fn admits(self, agent_id: &AgentId, company_id: &CompanyId) -> bool {

@@ -22,6 +22,9 @@ pub const DEFERRAL_MAX: Millis = Millis::from_secs(15 * 60);
 /// The reason of a message that was in the outbox when its thread was erased.
 pub(crate) const ERASED_REASON: &str = "erased";
 
+/// The reason of a reply in a web chat that is e-mailed unless the visitor reads it.
+pub(crate) const MAIL_PENDING_REASON: &str = "mail_pending";
+
 /// Separates a message's id from the number of its round.
 const ROUND_MARK: &str = "-r";
 
@@ -92,9 +95,15 @@ impl MessageRecord {
         self.status == Some(DeliveryStatus::Queued) && !self.reason.is_empty()
     }
 
-    /// Whether it is a reply that has not arrived. After an opt-out or an erasure, an agent cannot write to the customer.
+    /// Whether its recipient's mail server has refused it for good.
+    pub fn has_bounced(&self) -> bool {
+        self.status == Some(DeliveryStatus::Failed)
+            && ["bounced", "smtp_5"].iter().any(|it| self.reason.starts_with(it))
+    }
+
+    /// Whether it is a reply or a forward that has not arrived. After an opt-out or an erasure, an agent cannot write.
     pub(crate) fn needs_agent(&self) -> bool {
-        self.kind.is_reply()
+        (self.kind.is_reply() || self.kind == MessageKind::Forward)
             && matches!(self.status, Some(DeliveryStatus::Failed | DeliveryStatus::Unconfirmed))
             && ![OPTED_OUT_REASON, ERASED_REASON].contains(&self.reason.as_str())
     }
@@ -149,7 +158,7 @@ impl Index<'_> {
             |it: Requeued| it.last_at + it.last_at.since(it.queued_at).clamp(DEFERRAL_MIN, DEFERRAL_MAX);
         SendWindow {
             queued_at: requeued.map_or(message.added_at, |it| it.queued_at),
-            reply: message.kind.is_reply(),
+            reply: message.kind.is_reply() || message.kind == MessageKind::Forward,
             notice: self.0.get(&key::notice(thread_id, message.number)).is_some(),
             not_before: requeued.filter(|_| message.is_deferred()).map(pause_end),
         }

@@ -13,6 +13,8 @@
 //! | whether a message may leave now | `sending.rs` |
 //! | contacts; their offers; their timers and takeover | `decision/contacts.rs`; `decision/offers.rs`; `decision/timers.rs` |
 //! | when a customer's wait begins | `clock.rs` |
+//! | the recipients and quotations of e-mails; a chat's replies by e-mail | `mail/`; `decision/visitor_mail.rs` |
+//! | ratings | `decision/surveys.rs`, `fold/surveys.rs` |
 //! | STOP and START | `decision/opt_outs.rs` |
 //! | opt-outs for the journal, and notices after a recovery | `fold/recovery.rs`, `decision/recovery.rs` |
 //! | a company that leaves or joins the cell | `fold/moves.rs`, `decision/moves.rs` |
@@ -31,6 +33,7 @@ mod decision;
 mod delivery;
 mod fold;
 mod index;
+pub mod mail;
 pub mod names;
 mod parties;
 mod records;
@@ -51,15 +54,15 @@ pub use case_scope::CaseScope;
 pub use clock::FolderClock;
 pub use decision::{
     Added, CaseChange, Decision, Effect, FieldChange, Incoming, NewMessage, Offer, Outputs, OwnerState,
-    ThreadSigns, TransferTarget, check_meant_case, due_at, hex_digest,
+    ThreadSigns, TransferTarget, check_meant_case, due_at, hex_digest, mask_survey_tokens,
 };
 pub use delivery::{DEFERRAL_MAX, SendWindow, split_sending_id};
 pub use fold::{fold_agents, fold_contacts, fold_threads, is_copied};
 pub use index::Index;
 pub use parties::{MessageParties, PartyRole};
 pub use records::{
-    CaseRecord, ContactRecord, LiveContact, MessageRecord, OpenOffer, Phase, Reservation, ThreadRecord,
-    ThreadWork, Visit,
+    CaseRecord, ContactRecord, LiveContact, MessageRecord, OpenOffer, Phase, Reservation, SurveyRecord,
+    ThreadRecord, ThreadWork, Visit,
 };
 pub use recovery::OptOut;
 pub use rejection::Rejection;

@@ -113,6 +113,18 @@ impl CaseRecord {
     }
 }
 
+/// The request for a rating of a contact.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SurveyRecord {
+    pub contact_id: ContactId,
+    pub thread_id: ThreadId,
+    /// When the contact ended.
+    pub ended_at: Timestamp,
+    /// From when the request may be sent; `None` once the customer is asked.
+    pub due_at: Option<Timestamp>,
+    pub rating: Option<u8>,
+}
+
 /// A contact of a thread, live or ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ContactRecord {
@@ -275,6 +287,7 @@ trunkline_model::saved_records! {
         case_number, company_id, thread_id, status, changed_at, due_at, content_id, token_digest, previous_case_number, handling,
         snoozed_at
     }
+    SurveyRecord { contact_id, thread_id, ended_at, due_at, rating }
     ContactRecord { thread_id, agent_ids }
     LiveContact {
         contact_id, company_id, about, held, thread, arrived_at, received_at, last_at, visit, phase, offers, agent_replied,

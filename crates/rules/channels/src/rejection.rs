@@ -66,6 +66,20 @@ pub enum Rejection {
     UnknownTemplate,
     #[error("the variable {{{0}}} of the canned reply is not filled in")]
     UnfilledVariable(String),
+    #[error("only an e-mail has recipients, a subject and formatting")]
+    NotMail,
+    #[error("the e-mail needs a recipient, and the first cannot be the inbox itself")]
+    NoRecipient,
+    #[error("an e-mail may have {count_max} recipients in all")]
+    TooManyRecipients { count_max: usize },
+    #[error("there is no such survey")]
+    UnknownSurvey,
+    #[error("a rating is a number from 1 to 5")]
+    BadRating,
+    #[error("the contact has been rated already")]
+    AlreadyRated,
+    #[error("the time for a rating has passed")]
+    SurveyExpired,
     #[error("only a failed or unconfirmed reply can be sent again")]
     NotResendable,
     #[error("the call has no number to link")]
@@ -92,7 +106,9 @@ impl Rejection {
     pub const fn code(&self) -> &'static str {
         match self {
             Self::UnknownContact => "CONTACT_GONE",
-            Self::UnknownThread | Self::UnknownMessage | Self::UnknownInbox => "NOT_FOUND",
+            Self::UnknownThread | Self::UnknownMessage | Self::UnknownInbox | Self::UnknownSurvey => {
+                "NOT_FOUND"
+            }
             Self::UnknownQueue(_) => "UNKNOWN_QUEUE",
             Self::OtherChannel { .. } => "OTHER_CHANNEL",
             Self::NotTheirs => "NOT_THEIRS",
@@ -119,6 +135,12 @@ impl Rejection {
             Self::FileTypeRefused(_) => "FILE_TYPE_REFUSED",
             Self::UnknownTemplate => "UNKNOWN_TEMPLATE",
             Self::UnfilledVariable(_) => "UNFILLED_VARIABLE",
+            Self::NotMail => "NOT_MAIL",
+            Self::NoRecipient => "NO_RECIPIENT",
+            Self::TooManyRecipients { .. } => "TOO_MANY_RECIPIENTS",
+            Self::BadRating => "BAD_RATING",
+            Self::AlreadyRated => "ALREADY_RATED",
+            Self::SurveyExpired => "SURVEY_EXPIRED",
             Self::NotResendable => "NOT_RESENDABLE",
             Self::NoCallerNumber => "NO_CALLER_NUMBER",
             Self::NothingToLink => "NOTHING_TO_LINK",

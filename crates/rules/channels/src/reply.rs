@@ -29,6 +29,19 @@ pub fn check_content(inbox: &Inbox, text: &str, file_sizes: &[u64]) -> Result<()
     Ok(())
 }
 
+/// Checks the bytes of an e-mail's uploaded and forwarded files in all.
+///
+/// # Errors
+/// When mail servers would refuse so many.
+pub fn check_mail_size(inbox: &Inbox, byte_count: u64) -> Result<(), Rejection> {
+    match inbox.capabilities().file_bytes_max {
+        bytes_max if byte_count > bytes_max => {
+            Err(Rejection::FilesTooLarge { count_max: FILE_COUNT_MAX, bytes_max })
+        }
+        _ => Ok(()),
+    }
+}
+
 /// Checks the length of a text, in characters.
 ///
 /// # Errors

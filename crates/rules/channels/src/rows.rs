@@ -98,6 +98,14 @@ pub(crate) mod key {
         interrupted_threads(company_id: &CompanyId) "interrupted/{}/";
         /// A thread whose contact a move has ended.
         interrupted(company_id: &CompanyId, thread_id: &ThreadId) "interrupted/{}/{}";
+        survey(contact_id: &ContactId) "survey/{}";
+        /// The contact of a thread's newest survey.
+        last_survey(thread_id: &ThreadId) "last-survey/{}";
+        /// When a thread's customer was last asked for a rating.
+        last_asked(thread_id: &ThreadId) "last-asked/{}";
+        unread_replies(thread_id: &ThreadId) "unread/{}/";
+        /// A reply in a web chat that is e-mailed unless it is read.
+        unread_reply(thread_id: &ThreadId, number: u64) "unread/{}/{:020}";
         reservation(offer_id: &OfferId) "reservation/{}";
     }
 

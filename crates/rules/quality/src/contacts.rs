@@ -38,7 +38,7 @@ pub struct ContactSummary {
     pub customer: String,
     /// Whether the customer came back within seven days.
     pub returned: bool,
-    /// Whether the caller entered a flow after the last agent had left.
+    /// Whether the caller entered a flow after the last agent had left, or the customer of a thread was asked for a rating.
     pub surveyed: bool,
     /// The rating from 1 to 5.
     pub csat: Option<u8>,
@@ -189,6 +189,8 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
         }
         ContactFact::ContactRated { scale: RatingScale::Csat, rating, .. } => summary.csat = Some(*rating),
         ContactFact::ContactRated { scale: RatingScale::Nps, rating, .. } => summary.nps = Some(*rating),
+        ContactFact::RatingRequested { due_at: None, .. } => summary.surveyed = true,
+        ContactFact::RatingGiven { rating, .. } => summary.csat = Some(*rating),
         ContactFact::ContactConnected { .. } => summary.surveyed = false,
         ContactFact::FlowEntered { .. } => summary.surveyed = summary.history.served(),
         ContactFact::ContactEnded { .. } if !summary.history.served() => {

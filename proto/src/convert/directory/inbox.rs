@@ -1,8 +1,8 @@
 //! Converts inboxes and canned replies.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxTransport, MailOauth, SmsAlphabet,
-    SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxSurvey, InboxTransport, MailOauth,
+    SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
 };
 
 use crate::convert::{DecodeError, Field};
@@ -20,9 +20,11 @@ message!(Inbox {
     continue_ms,
     customer_idle_ms,
     agent_idle_ms,
+    survey,
     transport
 });
 message!(InboxBot { name, url, silence_ms });
+message!(InboxSurvey { question, url, delay_ms });
 message!(WebChatInbox { origins, identity_required, title, greeting, color, offline_inbox_id });
 message!(EmailInbox {
     address,
@@ -56,7 +58,7 @@ message!(ApiInbox { url, files, window_ms | text_length_max as character_count_m
 message!(CannedReply { reply_id, company_id, title, shortcut, language, queues, text });
 values!(InboxKind as wire::InboxKind [WebChat, Email, Telegram, WhatsApp, Sms, Api]);
 
-optional!(InboxBot, MailOauth);
+optional!(InboxBot, InboxSurvey, MailOauth);
 
 /// Whether an inbox has a setting of schema version 29.
 pub(super) fn has_numbers_or_template_parts(inbox: &Inbox) -> bool {

@@ -1,8 +1,8 @@
 //! Inboxes of each kind, and a canned reply.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, DirectoryFact, EmailInbox, Inbox, InboxBot, InboxTransport, MailOauth,
-    SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+    ApiInbox, CannedReply, DirectoryFact, EmailInbox, Inbox, InboxBot, InboxSurvey, InboxTransport,
+    MailOauth, SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
 };
 use trunkline_model::vocabulary::Millis;
 
@@ -79,7 +79,18 @@ pub fn inboxes() -> Vec<Sample<DirectoryFact>> {
         text: "Hello {first_name}".into(),
     };
     let telegram = TelegramInbox { api_url, webhook_url };
+    let survey = InboxSurvey {
+        question: "Satisfied?".into(),
+        url: "https://cc.example".into(),
+        delay_ms: Millis(60_000),
+    };
+    let transport = InboxTransport::Api(ApiInbox::default());
+    let surveyed = Inbox {
+        survey: Some(survey),
+        ..Inbox::new(id("inb_help"), id("cmp_aurora"), id("que_help"), transport)
+    };
     vec![
+        ("survey", DirectoryFact::InboxDefined(surveyed), "inbox inb_help of cmp_aurora defined: api"),
         ("", defined(InboxTransport::WebChat(chat)), "inbox inb_help of cmp_aurora defined: web chat"),
         (
             "email",

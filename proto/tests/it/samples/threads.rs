@@ -40,6 +40,27 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
             "message 2 added: agent, 1200 bytes",
         ),
         (
+            "forward",
+            ThreadFact::MessageAdded {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                inbox_id: id("inb_mail"),
+                number: 3,
+                message_id: id("msg_three"),
+                kind: MessageKind::Forward,
+                agent_id: Some(id("agt_anna")),
+                sent_at: NOON,
+                byte_count: 40,
+                file_count: 0,
+                dedup_digest: String::new(),
+                reference_digests: vec!["90b0".to_owned()],
+                canned_reply: String::new(),
+                other_customer_ids: vec![id("cus_supplier")],
+                attempt_id: None,
+            },
+            "message 3 added: forward, 40 bytes",
+        ),
+        (
             "notice",
             ThreadFact::MessageAdded {
                 thread_id: id("thr_one"),
@@ -212,9 +233,24 @@ pub fn assigned() -> Vec<Sample<ContactFact>> {
         message_number: 3,
     };
     let begun = ContactFact::CaseWorkBegun { contact_id: id("ctc_one"), reason: CaseWorkReason::Due };
+    let requested = |due_at| ContactFact::RatingRequested {
+        contact_id: id("ctc_one"),
+        company_id: id("cmp_aurora"),
+        thread_id: id("thr_one"),
+        due_at,
+    };
+    let given = ContactFact::RatingGiven {
+        contact_id: id("ctc_one"),
+        company_id: id("cmp_aurora"),
+        thread_id: id("thr_one"),
+        rating: 4,
+    };
     vec![
         ("", assigned, "belongs to thr_one at inb_site, from message 3"),
         ("", begun, "works on a case that is due"),
+        ("", requested(Some(NOON)), "will be asked for a rating"),
+        ("asked", requested(None), "asked for a rating"),
+        ("", given, "rated 4 for csat"),
     ]
 }
 

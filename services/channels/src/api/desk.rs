@@ -7,19 +7,18 @@ use trunkline_channels_api::v1::desk_service_server::DeskService;
 use trunkline_channels_rules::{
     NewMessage, Rejection, ThreadRecord, TransferTarget, address, names, reply, template,
 };
-use trunkline_model::facts::{Inbox, InboxKind};
+use trunkline_model::facts::{Inbox, InboxKind, MessageKind};
 use trunkline_model::text::search_key;
 use trunkline_model::vocabulary::{AgentId, CannedReplyId, ContactId, CustomerId, Party, ThreadId};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 
 use super::customer::DeskCustomer;
+use super::mail::MailContext;
 use super::threads::NOTE_LEN_MAX;
 use super::views::{self, Audience, Download};
-use super::{ChannelsApi, cases, check_content, email, id, invalid, optional_id, streams, text};
+use super::{ChannelsApi, cases, check_content, id, invalid, optional_id, streams, text};
 use crate::port::{Port, refused};
 use crate::watchers::Topic;
-
-const CC_COUNT_MAX: usize = 10;
 
 /// An agent and a contact of a request, with the port of their cell.
 struct Desk {
@@ -92,32 +91,31 @@ impl Desk {
         })
     }
 
-    /// The content of a reply, checked against the inbox's limits.
-    fn reply_content(
+    /// The kind and the content of a reply, checked against the inbox's limits.
+    async fn reply_content(
         &self,
-        inbox: &Inbox,
+        (inbox, thread): (&Inbox, &ThreadRecord),
         it: &api::SendReplyRequest,
-    ) -> Result<api::MessageContent, Status> {
+    ) -> Result<(MessageKind, api::MessageContent), Status> {
+        let sender_name = streams::public_name(&self.port, &self.agent_id);
         let text = match &it.template {
             Some(used) => {
                 template::filled(inbox, &used.template, &used.language, &used.parameters).map_err(refused)?
             }
             None => it.text.clone(),
         };
-        check_content(inbox, &text, &it.files)?;
-        if it.cc.len() > CC_COUNT_MAX || (!it.cc.is_empty() && inbox.kind() != InboxKind::Email) {
-            return Err(invalid(
-                "BAD_ADDRESS",
-                format!("cc: only an e-mail has further recipients, at most {CC_COUNT_MAX}"),
-            ));
+        if inbox.kind() == InboxKind::Email || it.mail.is_some() || !it.subject.is_empty() {
+            let answered_number = it.mail.as_ref().map_or(0, |it| it.answered_number);
+            let context = Box::pin(MailContext::read(&self.port, inbox, thread, answered_number)).await?;
+            let (kind, content) = Box::pin(context.content(it)).await?;
+            return Ok((kind, api::MessageContent { sender_name, ..content }));
         }
-        Ok(api::MessageContent {
-            text,
-            sender_name: streams::public_name(&self.port, &self.agent_id),
-            template: it.template.clone(),
-            cc: it.cc.iter().map(|typed| email("cc", typed)).collect::<Result<_, _>>()?,
-            ..api::MessageContent::default()
-        })
+        check_content(inbox, &text, &it.files)?;
+        if !it.cc.is_empty() {
+            return Err(invalid("BAD_ADDRESS", "cc: only an e-mail has further recipients"));
+        }
+        let template = it.template.clone();
+        Ok((MessageKind::Agent, api::MessageContent { text, sender_name, template, ..Default::default() }))
     }
 }
 
@@ -161,7 +159,7 @@ impl DeskService for ChannelsApi {
         desk.served()?.check_seen(last_seen_number).map_err(refused)?;
         let now = desk.port.platform().clock.now();
         desk.port.query(|index| index.check_sendable(&inbox, &thread, template, now))?;
-        let content = desk.reply_content(&inbox, &it)?;
+        let (kind, content) = Box::pin(desk.reply_content((&inbox, &thread), &it)).await?;
         let canned_reply = desk.canned_reply(&inbox, &it.canned_reply_id, &content.text)?;
         let Desk { port, agent_id, contact_id } = desk;
         let digests = port.content().digests(&thread.company_id, &thread.inbox_id).await?;
@@ -171,11 +169,24 @@ impl DeskService for ChannelsApi {
         let message = NewMessage { dedup_digest, canned_reply, customer_ids, ..stored };
         port.watchers().set_typing(&thread.thread_id, Party::Agent, false);
         let added = port
-            .decide(move |it| it.reply(&agent_id, &contact_id, last_seen_number, template, message))
+            .decide(move |it| it.reply(&agent_id, &contact_id, last_seen_number, template, (kind, message)))
             .await;
         Ok(Response::new(api::SendReplyResponse {
             number: port.purge_if_erased(&thread, added).await?.number,
         }))
+    }
+
+    async fn get_mail_draft(
+        &self,
+        request: Request<api::GetMailDraftRequest>,
+    ) -> Result<Response<api::GetMailDraftResponse>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let thread = desk.readable()?;
+        let (inbox, agent_name) =
+            (desk.port.inbox(&thread.inbox_id)?, streams::public_name(&desk.port, &desk.agent_id));
+        let context = Box::pin(MailContext::read(&desk.port, &inbox, &thread, it.answered_number)).await?;
+        Ok(Response::new(Box::pin(context.draft(&agent_name)).await?))
     }
 
     async fn add_note(

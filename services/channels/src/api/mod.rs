@@ -8,6 +8,7 @@ mod customer;
 mod desk;
 mod identity;
 mod inboxes;
+mod mail;
 mod notices;
 mod person;
 mod privacy;

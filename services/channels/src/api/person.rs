@@ -9,8 +9,8 @@ use trunkline_channels_rules::{MessageParties, MessageRecord, PartyRole, ThreadR
 use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, ThreadId};
 
 use super::{invalid, text};
+use crate::mail::recipients;
 use crate::port::{Port, PortError};
-use crate::recipients;
 
 /// So many threads are read at a time, and so many messages of each. Each message is an object, and a bucket answers slowly.
 const READ_COUNT_MAX: usize = 8;

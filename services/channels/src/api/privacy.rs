@@ -52,6 +52,7 @@ fn export_message(stored: &StoredFields, PersonalMessage { record, content, .. }
         "attributes": attributes,
         "files": content.files.iter().map(file).collect::<Vec<_>>(),
         "externalId": content.external_id,
+        "to": content.mail.iter().flat_map(|it| &it.to).collect::<Vec<_>>(),
         "cc": content.cc,
         "templateParameters": content.template.iter().flat_map(|it| &it.parameters).collect::<Vec<_>>(),
         "fields": fields,

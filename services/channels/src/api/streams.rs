@@ -255,7 +255,14 @@ impl VisitorStream {
         };
         let agent_name =
             live.as_ref().and_then(LiveContact::agent_id).map(|agent_id| public_name(port, agent_id));
+        let asked = port.read(|index| index.last_survey(thread_id))?;
+        let survey = match asked.filter(|it| live.is_none() && it.ended_at >= thread.last_incoming_at) {
+            Some(survey) => Box::pin(port.survey_view(thread, &survey)).await?,
+            None => None,
+        };
         Ok(api::WatchVisitorThreadResponse {
+            answers_by_mail: thread.answering_inbox(&self.inbox).is_some(),
+            survey,
             thread_id: thread_id.to_string(),
             state: views::state(thread, live.as_ref()).into(),
             messages: page.messages,

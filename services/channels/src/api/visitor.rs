@@ -1,11 +1,11 @@
-//! The web chat, and the status page of cases.
+//! The web chat, the status page of cases, and surveys.
 
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
 use trunkline_agent_state_api::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_channels_api::v1 as api;
 use trunkline_channels_api::v1::visitor_service_server::VisitorService;
-use trunkline_channels_rules::{Rejection, ThreadRecord, hex_digest};
+use trunkline_channels_rules::{NewMessage, Rejection, SurveyRecord, ThreadRecord, hex_digest, reply};
 use trunkline_model::facts::{Agent, Inbox, InboxTransport, WebChatInbox};
 use trunkline_model::vocabulary::{Party, level_of};
 
@@ -13,9 +13,12 @@ use super::identity::{self, VisitorIdentity};
 use super::streams::VisitorStream;
 use super::views::{self, Download};
 use super::{ChannelsApi, check_content, email, id, invalid, optional_id, text};
-use crate::intake::IncomingMessage;
+use crate::attributes::{RATING, attributes};
+use crate::intake::{IncomingMessage, Origin};
 use crate::port::{Port, refused};
 use crate::watchers::Topic;
+
+const COMMENT_LEN_MAX: usize = 2_000;
 
 struct Visit {
     port: Port,
@@ -38,6 +41,15 @@ impl ChannelsApi {
         let (port, inbox, chat) = self.web_chat(&visitor.inbox_id)?;
         let identity = identity::of(&port, &inbox, &chat, &visitor).await?;
         Ok(Visit { port, inbox, chat, identity })
+    }
+
+    async fn survey(&self, token: &str) -> Result<(Port, ThreadRecord, SurveyRecord), Status> {
+        for port in self.0.ports() {
+            if let Some((thread, survey)) = Box::pin(port.survey_by_token(token)).await? {
+                return Ok((port, thread, survey));
+            }
+        }
+        Err(refused(Rejection::UnknownSurvey))
     }
 }
 
@@ -93,8 +105,13 @@ impl VisitorService for ChannelsApi {
         request: Request<api::SendVisitorMessageRequest>,
     ) -> Result<Response<api::SendVisitorMessageResponse>, Status> {
         let it = request.into_inner();
-        let Visit { port, inbox, chat, identity } = self.visit(it.visitor).await?;
-        check_content(&inbox, &it.text, &it.files)?;
+        let visit = self.visit(it.visitor).await?;
+        let only_address =
+            it.text.is_empty() && it.files.is_empty() && !it.offline && !it.email.trim().is_empty();
+        if !only_address || visit.thread().await?.is_none_or(|it| it.last_number == 0) {
+            check_content(&visit.inbox, &it.text, &it.files)?;
+        }
+        let Visit { port, inbox, chat, identity } = visit;
         let external_id = text("client_message_id", &it.client_message_id, 1..=64)?;
         let page_url = text("page_url", &it.page_url, 0..=500)?;
         let page =
@@ -123,7 +140,9 @@ impl VisitorService for ChannelsApi {
             (true, None) => return Err(invalid("NO_OFFLINE_FORM", "this chat has no offline form")),
         };
         let dedup_id = format!("{}/{external_id}", identity.address);
-        let message = IncomingMessage { dedup_id, content, files: it.files, ..IncomingMessage::default() };
+        let origin = if only_address { Origin::Filed } else { Origin::Person };
+        let message =
+            IncomingMessage { dedup_id, origin, content, files: it.files, ..IncomingMessage::default() };
         if let Ok(Some(customer_id)) =
             port.content().find_customer(&inbox.company_id, &identity.address).await
             && let Some(thread) = port.read(|index| index.latest_thread(&inbox.inbox_id, &customer_id))?
@@ -225,5 +244,50 @@ impl VisitorService for ChannelsApi {
             }
         }
         Err(refused(Rejection::UnknownThread))
+    }
+
+    async fn get_survey(
+        &self,
+        request: Request<api::GetSurveyRequest>,
+    ) -> Result<Response<api::GetSurveyResponse>, Status> {
+        let (port, thread, survey) = self.survey(&request.get_ref().survey_token).await?;
+        let survey =
+            port.survey_view(&thread, &survey).await?.ok_or_else(|| refused(Rejection::UnknownSurvey))?;
+        Ok(Response::new(api::GetSurveyResponse {
+            company_id: thread.company_id.to_string(),
+            language: port.inbox(&thread.inbox_id)?.language,
+            survey: Some(survey),
+        }))
+    }
+
+    async fn submit_rating(
+        &self,
+        request: Request<api::SubmitRatingRequest>,
+    ) -> Result<Response<api::SubmitRatingResponse>, Status> {
+        let api::SubmitRatingRequest { survey_token, rating_number: rating, comment } = request.into_inner();
+        let (port, thread, survey) = self.survey(&survey_token).await?;
+        reply::check_length(&comment, COMMENT_LEN_MAX).map_err(refused)?;
+        // The owner checks this again. Here it keeps a refused comment out of the store.
+        if survey.check_rating(rating, port.platform().clock.now()).map_err(refused)?.is_none() {
+            return Ok(Response::new(api::SubmitRatingResponse {}));
+        }
+        // The comment is erased with its author, who may not be the thread's customer.
+        let author =
+            Box::pin(port.mail_history(&thread)).await?.last_customer_mail().map_or(1, |it| it.number);
+        let entry = api::MessageContent {
+            text: comment.trim().to_owned(),
+            sender_address: port.content_of(&thread, author).await?.unwrap_or_default().sender_address,
+            attributes: attributes([(RATING, rating.to_string())]),
+            ..api::MessageContent::default()
+        };
+        let digests = port.content().digests(&thread.company_id, &thread.inbox_id).await?;
+        let stored = Box::pin(port.store(&thread, entry, Vec::new(), None)).await?;
+        let entry = NewMessage {
+            dedup_digest: digests.of("rating", &format!("{}/{rating}", survey.contact_id)),
+            ..stored
+        };
+        let rated = port.decide(move |it| it.rate(&survey.contact_id, rating, entry)).await;
+        port.purge_if_erased(&thread, rated).await?;
+        Ok(Response::new(api::SubmitRatingResponse {}))
     }
 }

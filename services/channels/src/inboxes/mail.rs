@@ -3,15 +3,22 @@
 use std::time::{Duration, SystemTime};
 
 use tokio::sync::OnceCell;
+use trunkline_channels_api::v1::MailFields;
+use trunkline_channels_rules::{Rejection, ThreadRecord};
 use trunkline_connectors::ProviderError;
-use trunkline_connectors::mail::{Draft, SmtpClient, plus_address, reply_subject};
+use trunkline_connectors::mail::{
+    Body, ComposedMail, Draft, SmtpClient, plus_address, reply_subject, with_case_number,
+};
 use trunkline_model::facts::{EmailInbox, MessageKind};
 
 use super::mail_login::MailCredentials;
 use super::mailbox::MailboxReader;
 use super::outbox::{self, Accepted, Transport};
-use super::task::{InboxTask, attribute};
+use super::task::{InboxTask, not_stored};
+use crate::attributes::{SURVEY, attribute};
+use crate::mail::{AnsweredMail, message_id, signature};
 use crate::outbox::OutgoingMessage;
+use crate::port::PortError;
 
 /// Runs until it is dropped.
 pub(super) async fn run(task: &InboxTask, mailbox: &EmailInbox) {
@@ -37,7 +44,11 @@ impl Transport for Submission<'_> {
     const IDEMPOTENT: bool = true;
 
     async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Accepted, ProviderError> {
-        let mail = self.draft(reply).compose()?;
+        let mail = match Box::pin(self.compose(reply)).await {
+            Ok(composed) => composed?,
+            Err(PortError::Rejected(_)) => return Err(ProviderError::rejected("content_gone")),
+            Err(error) => return Err(not_stored(error)),
+        };
         let client = self
             .client
             .get_or_try_init(|| async { SmtpClient::new(&self.task.dialer, &self.mailbox.smtp_url) })
@@ -52,37 +63,78 @@ impl Transport for Submission<'_> {
 }
 
 impl Submission<'_> {
-    fn draft<'m>(&'m self, reply: &'m OutgoingMessage) -> Draft<'m> {
-        let EmailInbox { address, sender_name, signature, .. } = self.mailbox;
-        let (answered, text) = (&reply.last_incoming, &reply.content.text);
-        let subjects = [&reply.content.subject, &answered.subject, &reply.first_incoming.subject];
-        let subject = subjects.into_iter().find(|it| !it.is_empty()).unwrap_or(&self.task.inbox.name);
-        let references = attribute(answered, "references")
-            .split_whitespace()
-            .chain(attribute(answered, "message_id").split_whitespace());
-        Draft {
+    async fn compose(
+        &self,
+        reply: &OutgoingMessage,
+    ) -> Result<Result<ComposedMail, ProviderError>, PortError> {
+        let (InboxTask { port, inbox, .. }, content) = (self.task, &reply.content);
+        let thread = port.query(|index| index.thread(&reply.thread_id).ok_or(Rejection::UnknownThread))?;
+        let (fields, subject) = match &content.mail {
+            Some(fields) => (fields.clone(), content.subject.clone()),
+            None => Box::pin(self.default_fields(&thread, reply)).await?,
+        };
+        let answered =
+            Box::pin(AnsweredMail::read(port, &thread, self.mailbox, fields.answered_number)).await?;
+        let mut body = match fields.html.as_str() {
+            "" => Body::plain(&content.text),
+            html => Body { text: content.text.clone(), html: html.to_owned() },
+        };
+        let by_agent = matches!(reply.kind, MessageKind::Agent | MessageKind::Forward);
+        if !fields.signature_omitted {
+            body.add_signature(&signature(self.mailbox, if by_agent { &content.sender_name } else { "" }));
+        }
+        if fields.forward || fields.quoted {
+            answered.add_to(&mut body, &inbox.language, fields.forward);
+        }
+        let forwarded = match answered.first() {
+            Some((record, source)) if !fields.forwarded_file_index.is_empty() => {
+                port.files_of(&thread, record, source).await?
+            }
+            None if fields.forward => return Err(Rejection::Erased.into()),
+            _ => Vec::new(),
+        };
+        let forwarded = fields.forwarded_file_index.iter().filter_map(|it| forwarded.get(*it as usize));
+        let EmailInbox { address, sender_name, .. } = self.mailbox;
+        let draft = Draft {
             from: address,
             from_name: sender_name,
             reply_to: self.mailbox.plus_addressing.then(|| plus_address(address, &reply.reply_token)),
-            to: &reply.address,
-            cc: &reply.content.cc,
-            // A notice answers nothing.
-            subject: if reply.last_incoming_at.0 == 0 && reply.kind == MessageKind::Receipt {
-                subject.clone()
-            } else {
-                reply_subject(subject, reply.case_number)
-            },
-            message_id: format!("{}@{}", reply.sending_id, address.rsplit('@').next().unwrap_or_default()),
-            references: references.map(str::to_owned).collect(),
+            to: &fields.to,
+            cc: &content.cc,
+            bcc: &fields.bcc,
+            subject: with_case_number(&subject, reply.case_number),
+            message_id: message_id(&reply.sending_id, self.mailbox),
+            references: if fields.forward { Vec::new() } else { answered.references() },
             date: SystemTime::UNIX_EPOCH
                 + Duration::from_millis(u64::try_from(reply.queued_at.0).unwrap_or(0)),
-            text: if signature.is_empty() { text.clone() } else { format!("{text}\n\n-- \n{signature}") },
-            files: reply
-                .files
-                .iter()
+            body,
+            files: forwarded
+                .chain(&reply.files)
                 .map(|(file, content)| (file.file_name.as_str(), &content[..]))
                 .collect(),
-            automatic: reply.kind != MessageKind::Agent,
-        }
+            automatic: !by_agent,
+        };
+        Ok(draft.compose())
+    }
+
+    /// The fields and the subject of automatic mail, and of a reply that an earlier release has queued.
+    async fn default_fields(
+        &self,
+        thread: &ThreadRecord,
+        reply: &OutgoingMessage,
+    ) -> Result<(MailFields, String), PortError> {
+        let InboxTask { port, inbox, .. } = self.task;
+        let history = Box::pin(port.mail_history(thread)).await?;
+        let last = history.last_customer_mail();
+        let follows_writer = reply.kind == MessageKind::Bot || !attribute(&reply.content, SURVEY).is_empty();
+        let to = last.filter(|_| follows_writer).map_or(&reply.address, |it| &it.sender).clone();
+        let answered_number = last.map_or(0, |it| it.number);
+        let answered = port.content_of(thread, answered_number).await?.unwrap_or_default();
+        let subjects = [&reply.content.subject, &answered.subject, &reply.first_incoming.subject];
+        let subject = subjects.into_iter().find(|it| !it.is_empty()).unwrap_or(&inbox.name);
+        // A notice answers nothing.
+        let is_notice = reply.last_incoming_at.0 == 0 && reply.kind == MessageKind::Receipt;
+        let subject = if is_notice { subject.clone() } else { reply_subject(subject) };
+        Ok((MailFields { to: vec![to], answered_number, ..MailFields::default() }, subject))
     }
 }

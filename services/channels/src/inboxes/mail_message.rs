@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 use trunkline_channels_api::v1::{FileUpload, MessageContent};
-use trunkline_channels_rules::split_sending_id;
+use trunkline_channels_rules::{mask_survey_tokens, split_sending_id};
 use trunkline_connectors::mail::{Mail, MailAddress, MailKind, forwarded, split_quotation};
 use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::EmailInbox;
 
-use super::task::{attribute, attributes};
+use crate::attributes::{attribute, attributes};
 use crate::intake::{IncomingMessage, Origin};
 
 /// A sender's mail is held beyond this many messages in [`FLOOD_WINDOW_S`] seconds.
@@ -61,7 +61,8 @@ pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> Incoming
         None => format!("<{it}>"),
     });
     // The HTML part may say more than the text, and only the raw e-mail has it.
-    let card_in_html = [&mail.html_text, &mail.html_source].into_iter().any(|it| mask_typed_cards(it) != *it);
+    let has_secret = |it: &String| mask_typed_cards(it) != *it || mask_survey_tokens(it) != *it;
+    let secret_in_html = [&mail.html_text, &mail.html_source].into_iter().any(has_secret);
     IncomingMessage {
         references: tokens.chain(ids).collect(),
         own_reference: Some(format!("<{}>", mail.message_id.as_ref().unwrap_or(&mail.digest))),
@@ -69,7 +70,7 @@ pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> Incoming
         address: customer.address,
         origin,
         content,
-        original: (mail.unreadable.is_none() && !card_in_html).then_some(raw),
+        original: (mail.unreadable.is_none() && !secret_in_html).then_some(raw),
         dedup_id: mail.digest,
         files: mail
             .files

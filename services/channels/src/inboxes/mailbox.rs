@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tokio::time::Instant;
-use trunkline_channels_rules::{FolderClock, split_sending_id};
+use trunkline_channels_rules::{FolderClock, Rejection, split_sending_id};
 use trunkline_connectors::ProviderError;
 use trunkline_connectors::mail::{FetchedMail, ImapSession, Mail, MailKind};
 use trunkline_model::facts::{DeliveryStatus, EmailInbox};
@@ -293,13 +293,12 @@ impl<'a> MailboxReader<'a> {
         let Some((thread_id, number)) = port.read(|index| index.referenced(&digest))? else {
             return Ok(false);
         };
-        let cc = match port.load(&thread_id, number).await {
-            Ok(reply) => reply.content.cc,
-            Err(PortError::Rejected(_)) => return Ok(false),
-            Err(error) => return Err(error),
-        };
-        let recipients = &mail.reported_recipients;
-        let only_copies = !recipients.is_empty() && recipients.iter().all(|it| cc.contains(it));
+        let thread = port.query(|index| index.thread(&thread_id).ok_or(Rejection::UnknownThread))?;
+        let Some(reply) = port.mail_summary(&thread, number).await? else { return Ok(false) };
+        let (recipients, first) = (&mail.reported_recipients, reply.recipients.to.first());
+        let is_copy =
+            |address: &String| Some(address) != first && reply.recipients.all().any(|it| it == address);
+        let only_copies = !recipients.is_empty() && recipients.iter().all(is_copy);
         let (status, reason) = match (mail.kind, &mail.status) {
             // The status of a reply says whether the customer has it.
             _ if only_copies => return Ok(true),

@@ -12,7 +12,8 @@ use trunkline_runtime_host::cell_host::RequestError;
 
 use super::health::Job;
 use super::parked::{self, Parked};
-use super::task::{InboxTask, attribute, attributes, not_stored};
+use super::task::{InboxTask, not_stored};
+use crate::attributes::{attribute, attributes};
 use crate::intake::{IncomingMessage, Origin};
 use crate::outbox::OutgoingMessage;
 use crate::port::PortError;

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use trunkline_channels_api::v1::{Attribute, MessageContent};
 use trunkline_connectors::{Dialer, FailureKind, ProviderError};
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::Timestamp;
@@ -90,14 +89,4 @@ pub(super) fn asked_pause(error: &ProviderError) -> Duration {
 /// The provider keeps what could not be stored, so the task tries again.
 pub(super) fn not_stored(error: impl std::fmt::Display) -> ProviderError {
     ProviderError::new(FailureKind::Transient, "not_stored", format!("could not store a message: {error}"))
-}
-
-pub(super) fn attributes<'a>(all: impl IntoIterator<Item = (&'a str, String)>) -> Vec<Attribute> {
-    let stated = all.into_iter().filter(|(_, value)| !value.is_empty());
-    stated.map(|(key, value)| Attribute { key: key.to_owned(), value }).collect()
-}
-
-/// The value of an attribute; empty if it is absent.
-pub(super) fn attribute<'a>(content: &'a MessageContent, key: &str) -> &'a str {
-    content.attributes.iter().find(|it| it.key == key).map_or("", |it| it.value.as_str())
 }

@@ -218,6 +218,7 @@ companies:
       - id: inb_mail
         name: Mail
         queue: que_mail
+        survey: { question: "Were you satisfied?", url: "https://rate.delphi.example", delay: 2h }
         email:
           address: help@delphi.example
           sender_name: Delphi Bank

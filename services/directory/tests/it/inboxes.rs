@@ -39,6 +39,8 @@ fn an_inbox_that_cannot_work_is_refused_with_the_cause() {
         ("smtp://mail.delphi.example:587", "mail.delphi.example:587"),
         ("smtp://mail.delphi.example:587", "smtp://mail.delphi.example:70000"),
         ("windows-1253", "greek-ish"),
+        ("url: \"https://rate.delphi.example\", ", ""),
+        ("agent_idle: 0s", "survey: { question: Good?, delay: 5m }"),
         ("phone_number_id: \"0123\"", "phone_number_id: \"+30 210\""),
         ("account: delphi, sender", "account: delphi-bank-of-athens, sender"),
         ("shortcut: hi", "shortcut: hi there"),
@@ -61,6 +63,8 @@ fn an_inbox_that_cannot_work_is_refused_with_the_cause() {
         expected a URL that begins as smtps://HOST or smtp://HOST
         expected a URL that begins as smtps://HOST or smtp://HOST
         `greek-ish` is not a charset such as windows-1251 or koi8-r
+        expected the origin at which customers reach the portal, such as https://portal.example
+        a web chat asks at once and in its widget: remove `url` and `delay`
         `+30 210` is not the id of a number at Meta: expected digits
         expected one line of 1 to 15 bytes
         a shortcut is one word of at most 32 characters

@@ -86,6 +86,10 @@ fn event(update: &WatchVisitorThreadResponse) -> Value {
         "agentName": update.agent_name,
         "agentTyping": update.agent_typing,
         "place": update.place,
+        "answersByMail": update.answers_by_mail,
+        "survey": update.survey.as_ref().map(|it| {
+            json!({ "token": it.survey_token, "question": it.question, "rating": it.rating_number, "expired": it.expired })
+        }),
     })
 }
 
@@ -96,7 +100,11 @@ fn message(message: &Message) -> Option<Value> {
         MessageKind::Customer => ("visitor", content.external_id.as_str()),
         MessageKind::Agent => ("agent", ""),
         MessageKind::Bot | MessageKind::Receipt => ("automatic", ""),
-        MessageKind::Note | MessageKind::Automatic | MessageKind::Bulk | MessageKind::Unspecified => {
+        MessageKind::Note
+        | MessageKind::Automatic
+        | MessageKind::Bulk
+        | MessageKind::Forward
+        | MessageKind::Unspecified => {
             return None;
         }
     };

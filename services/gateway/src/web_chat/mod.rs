@@ -1,10 +1,11 @@
-//! The routes for visitors of a client's site: the web chat, and the status page of a case. None needs a key or sets a cookie.
+//! The routes for visitors of a client's site: the web chat, the status page of a case, and surveys. None needs a key or a cookie.
 //!
 //! The gateway limits visitors, and picks the fields that they see. Channels checks identities and decides everything else.
 
 mod events;
 mod limits;
 mod pages;
+mod surveys;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -61,6 +62,8 @@ pub(crate) fn routes() -> Router<Arc<Gateway>> {
         .route("/chat/{inbox_id}/files/{number}/{file_index}", get(file))
         .route("/case/{token}", get(pages::case))
         .route("/case/{token}/status", get(pages::case_status))
+        .route("/rate/{token}", get(surveys::page).post(surveys::rate))
+        .route("/rate/{token}/status", get(surveys::status))
 }
 
 #[derive(Default, Deserialize)]

@@ -57,6 +57,7 @@ pub(super) async fn config(
             "greeting": chat.greeting,
             "color": chat.color,
             "language": inbox.language,
+            "mailAnswers": chat.offline_inbox_id.is_some(),
             "textLengthMax": limits.text_length_max,
             "fileBytesMax": limits.file_bytes_max,
         });

@@ -26,6 +26,7 @@ pub struct Inbox {
     pub customer_idle_ms: Millis,
     /// A contact whose agent is silent for this long returns to the queue; zero for never.
     pub agent_idle_ms: Millis,
+    pub survey: Option<InboxSurvey>,
     pub transport: InboxTransport,
 }
 
@@ -51,6 +52,7 @@ impl Inbox {
             continue_ms: Millis(if kind == InboxKind::Email { 30 * DAY_MS } else { 3 * DAY_MS }),
             customer_idle_ms: Millis(if live { 10 * MINUTE_MS } else { 0 }),
             agent_idle_ms: Millis(if live { 3 * MINUTE_MS } else { 0 }),
+            survey: None,
             transport,
         }
     }
@@ -102,6 +104,23 @@ pub struct InboxBot {
 impl InboxBot {
     /// The silence of a bot that states none.
     pub const SILENCE_DEFAULT: Millis = Millis::from_secs(15);
+}
+
+/// The request for a rating after a contact.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct InboxSurvey {
+    pub question: String,
+    /// The origin at which customers reach the gateway; empty for a web chat.
+    pub url: String,
+    /// The time between the contact's end and the request.
+    pub delay_ms: Millis,
+}
+
+impl InboxSurvey {
+    /// The delay of a survey that states none. The customer of an e-mail needs time to read the reply.
+    pub fn delay_default(kind: InboxKind) -> Millis {
+        Millis(if kind == InboxKind::Email { 60 * MINUTE_MS } else { 0 })
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -176,7 +195,7 @@ pub struct WebChatInbox {
     pub greeting: String,
     /// Its accent colour as `#rrggbb`; may be empty.
     pub color: String,
-    /// The e-mail inbox that gets the offline form.
+    /// The e-mail inbox that gets the offline form, and sends the replies that a visitor has not read.
     pub offline_inbox_id: Option<InboxId>,
 }
 
@@ -200,7 +219,7 @@ pub struct EmailInbox {
     pub fallback_charset: String,
     /// Senders such as web forms, whose `Reply-To` is the customer.
     pub form_senders: Vec<String>,
-    /// Appended to each reply.
+    /// Appended to each reply, with the agent's name for `{agent_name}`.
     pub signature: String,
 }
 

@@ -142,16 +142,19 @@ pub const HELD_REASON: &str = "recovery";
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MessageKind {
     Customer,
-    /// An incoming automatic reply or bounce. It is filed, and opens no contact.
+    /// An incoming automatic reply or bounce, a rating, or a visitor's e-mail address. It is filed, and opens no contact.
     Automatic,
-    /// An incoming automatic message that needs an agent, such as a web form. It gets no receipt and is not billed.
+    /// An incoming automatic message that needs an agent, such as a web form, or a third party's answer. It gets no receipt and is not
+    /// billed.
     Bulk,
     Agent,
     Bot,
-    /// The inbox's automatic receipt, or a campaign's notice.
+    /// The inbox's automatic receipt, a campaign's notice, the request for a rating, or the e-mail with a chat's unread replies.
     Receipt,
     /// An internal note by an agent, or a bot's summary.
     Note,
+    /// An agent's e-mail to a third party. It does not answer the customer.
+    Forward,
 }
 
 impl MessageKind {
@@ -165,11 +168,12 @@ impl MessageKind {
             Self::Bot => "bot",
             Self::Receipt => "receipt",
             Self::Note => "note",
+            Self::Forward => "forward",
         }
     }
 
     pub const fn is_outgoing(self) -> bool {
-        matches!(self, Self::Agent | Self::Bot | Self::Receipt)
+        matches!(self, Self::Agent | Self::Bot | Self::Receipt | Self::Forward)
     }
 
     pub const fn is_reply(self) -> bool {

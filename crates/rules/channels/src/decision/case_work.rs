@@ -4,13 +4,13 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_model::facts::{CaseWorkReason, Company, ContactFact, FlowOutReason, Queue};
+use trunkline_model::facts::{CaseWorkReason, Company, ContactFact, FlowOutReason, MessageKind, Queue};
 use trunkline_model::vocabulary::{
     AgentId, Channel, ContactEndCause, ContactId, Millis, Owner, Party, QueueId, ThreadId, Timestamp,
 };
 
-use super::Decision;
 use super::contacts::TRANSFER_WAIT;
+use super::{Decision, NewMessage};
 use crate::records::{LiveContact, Phase, ThreadRecord, Visit};
 use crate::rejection::Rejection;
 use crate::rows::{Order, below, key};
@@ -144,6 +144,28 @@ impl<'a> Decision<'a> {
         self.flow_out(&contact, visit, *since, FlowOutReason::Overflowed);
         self.enqueue(&contact, next);
         Ok((contact.contact_id, Some(self.now + wait)))
+    }
+
+    /// Begins a thread for an agent that writes first, and asks for its contact. `opening` is a note with the customer and the subject.
+    ///
+    /// # Errors
+    /// As [`Decision::work_on_case`].
+    pub fn start_thread(
+        &mut self,
+        agent_id: &AgentId,
+        thread_id: &ThreadId,
+        opening: NewMessage,
+    ) -> Result<(ThreadId, ContactId, Option<Timestamp>), Rejection> {
+        let thread_id = match self.index().added_before(&opening.dedup_digest) {
+            Some(added) => added.thread_id,
+            None => {
+                let thread = self.writable(thread_id)?;
+                self.case_scope().mailbox(agent_id, &thread.inbox_id)?;
+                self.add(&thread, MessageKind::Note, Some(agent_id), self.now, opening).thread_id
+            }
+        };
+        let (contact_id, waits_until) = self.work_on_case(agent_id, &thread_id)?;
+        Ok((thread_id, contact_id, waits_until))
     }
 
     fn open_case_work(

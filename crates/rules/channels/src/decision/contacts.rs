@@ -168,7 +168,9 @@ impl<'a> Decision<'a> {
                     ContactFact::ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number };
                 return self.record_contact(&contact.company_id, vec![assigned]);
             }
-            MessageKind::Automatic | MessageKind::Receipt | MessageKind::Note => return,
+            MessageKind::Automatic | MessageKind::Receipt | MessageKind::Note | MessageKind::Forward => {
+                return;
+            }
         };
         let Some(queue_id) = self.queue_id_of(contact) else { return };
         let added = ContactFact::ContactMessageAdded {
@@ -252,6 +254,9 @@ impl<'a> Decision<'a> {
                 &contact.company_id,
                 vec![ended(&contact, ContactEndCause::Completed, Party::Agent)],
             );
+            if chosen != Some(CompletionResult::Spam) {
+                self.request_rating(&contact);
+            }
         } else {
             self.leave(&contact, Party::Agent);
         }
@@ -411,6 +416,9 @@ impl<'a> Decision<'a> {
             _ => ContactEndCause::LeftInFlow,
         };
         self.end(contact, cause, by);
+        if cause == ContactEndCause::Completed {
+            self.request_rating(contact);
+        }
     }
 
     /// A reply may fail a moment before the end, when no agent has seen that. So its thread returns.
@@ -419,6 +427,8 @@ impl<'a> Decision<'a> {
         self.record_contact(&contact.company_id, vec![ended(contact, cause, by)]);
         if let Some((thread_id, number)) = contact.thread_id().zip(undelivered) {
             self.return_reply(thread_id, number);
+        } else if let Some(thread_id) = contact.thread_id() {
+            self.return_forward(thread_id, contact.arrived_at);
         }
     }
 

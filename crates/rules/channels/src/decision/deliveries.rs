@@ -6,7 +6,7 @@ use trunkline_model::facts::{
     ContactFact, DeliveryStatus, EXPIRED_REASON, HELD_REASON, MessageAuthor, MessageKind, OutgoingMessageRef,
     ThreadFact,
 };
-use trunkline_model::vocabulary::{AgentId, ContactId, InboxId, ThreadId};
+use trunkline_model::vocabulary::{AgentId, ContactId, InboxId, ThreadId, Timestamp};
 
 use super::Decision;
 use crate::delivery::{ERASED_REASON, PROMPT_MAX, ReplyState};
@@ -151,6 +151,7 @@ impl Decision<'_> {
             (thread.thread_id.clone(), thread.company_id.clone(), self.index());
         let changed =
             index.message(&thread_id, number).filter(|it| it.status != Some(status) || it.reason != reason);
+        let is_new = changed.is_some();
         let message = changed.map(|it| OutgoingMessageRef {
             inbox_id: thread.inbox_id.clone(),
             message_id: it.message_id,
@@ -167,6 +168,22 @@ impl Decision<'_> {
             message,
         });
         self.update_replies(thread);
+        let message = self.index().message(&thread.thread_id, number);
+        if is_new && message.is_some_and(|it| it.kind == MessageKind::Forward && it.needs_agent()) {
+            self.reopen_case(thread);
+            self.return_forward(&thread.thread_id, Timestamp(0));
+        }
+    }
+
+    /// Returns a thread to its last queue if a forward that was written from `since` on has not arrived. The contacts log has no
+    /// forwards, so after a crash between the logs the thread is only in the list of undelivered ones.
+    pub(super) fn return_forward(&mut self, thread_id: &ThreadId, since: Timestamp) {
+        let index = self.index();
+        let failed = index.thread(thread_id).and_then(|it| index.message(thread_id, it.undelivered_number));
+        let failed = failed.filter(|it| it.kind == MessageKind::Forward && it.added_at >= since);
+        if let Some((forward, (_, queue_id))) = failed.zip(index.work(thread_id).accepted) {
+            self.return_thread(thread_id, forward.number, &queue_id);
+        }
     }
 
     /// Brings the contacts log up to date with the delivery of a thread's replies, and finds an agent for one that has not arrived.

@@ -6,6 +6,7 @@ use trunkline_model::vocabulary::{
 };
 
 use super::Decision;
+use crate::delivery::MAIL_PENDING_REASON;
 use crate::index::Index;
 use crate::records::ThreadRecord;
 use crate::rejection::Rejection;
@@ -38,6 +39,8 @@ pub struct Incoming {
     pub message: NewMessage,
     /// `Customer`, `Bulk` or `Automatic`.
     pub kind: MessageKind,
+    /// Whether it is a third party's answer to a forward. Unless it is automatic, it reopens the case.
+    pub third_party: bool,
     /// When the provider received it, by the provider's clock. The customer's wait counts from then.
     pub sent_at: Option<Timestamp>,
     /// The inbox's receipt, if [`Index::wants_receipt`] said that one is due.
@@ -177,7 +180,8 @@ impl Decision<'_> {
         thread_id: &ThreadId,
         incoming: Incoming,
     ) -> Result<Added, Rejection> {
-        let Incoming { message, kind, sent_at, receipt, opt_out, address_ids, position } = incoming;
+        let Incoming { message, kind, third_party, sent_at, receipt, opt_out, address_ids, position } =
+            incoming;
         if let Some(added) = self.index().added_before(&message.dedup_digest) {
             self.advance_inbox(inbox, position);
             return Ok(added);
@@ -201,6 +205,8 @@ impl Decision<'_> {
         self.count_messages(thread_id);
         if kind == MessageKind::Customer {
             self.reopen_or_follow_case(&thread);
+        } else if third_party && kind.needs_answer() {
+            self.reopen_case(&thread);
         }
         Ok(added)
     }
@@ -214,7 +220,7 @@ impl Decision<'_> {
         }
     }
 
-    /// Queues an agent's reply.
+    /// Queues an agent's message, whose kind is `Agent` or `Forward`.
     ///
     /// # Errors
     /// Unless the agent serves the contact, has seen the customer's last message, and the reply may leave now.
@@ -224,7 +230,7 @@ impl Decision<'_> {
         contact_id: &ContactId,
         last_seen_number: u64,
         template: bool,
-        message: NewMessage,
+        (kind, message): (MessageKind, NewMessage),
     ) -> Result<Added, Rejection> {
         if let Some(added) = self.index().added_before(&message.dedup_digest) {
             return Ok(added);
@@ -232,7 +238,7 @@ impl Decision<'_> {
         let thread = self.index().served_thread(agent_id, contact_id)?;
         thread.check_seen(last_seen_number)?;
         self.check_sendable(&thread, template)?;
-        let added = self.add(&thread, MessageKind::Agent, Some(agent_id), self.now, message);
+        let added = self.add(&thread, kind, Some(agent_id), self.now, message);
         self.count_messages(&thread.thread_id);
         Ok(added)
     }
@@ -363,8 +369,10 @@ impl Decision<'_> {
         });
         // A visitor's stream reads the thread itself, so there is nothing left to send.
         let inbox = self.directory.last_inbox(&thread.inbox_id, self.now);
-        if kind.is_outgoing() && inbox.is_some_and(|inbox| inbox.kind() == InboxKind::WebChat) {
-            self.set_status(thread, number, DeliveryStatus::Sent, String::new(), Vec::new());
+        if let Some(chat) = inbox.filter(|it| kind.is_outgoing() && it.kind() == InboxKind::WebChat) {
+            let mailed = kind == MessageKind::Agent && thread.answering_inbox(chat).is_some();
+            let reason = if mailed { MAIL_PENDING_REASON } else { "" };
+            self.set_status(thread, number, DeliveryStatus::Sent, reason.to_owned(), Vec::new());
         } else if kind.is_outgoing() {
             self.defer_followers(thread);
         }

@@ -14,7 +14,9 @@ mod moves;
 mod offers;
 mod opt_outs;
 mod recovery;
+mod surveys;
 mod timers;
+mod visitor_mail;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -31,6 +33,7 @@ pub use self::cases::{CaseChange, FieldChange, check_meant_case, due_at};
 pub use self::contacts::TransferTarget;
 pub use self::messages::{Added, Incoming, NewMessage, ThreadSigns};
 pub use self::offers::Offer;
+pub use self::surveys::mask_survey_tokens;
 use crate::case_scope::CaseScope;
 use crate::fold::{fold_contacts, fold_threads};
 use crate::index::Index;

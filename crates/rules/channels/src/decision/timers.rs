@@ -171,7 +171,9 @@ impl Decision<'_> {
                 Some((after(quiet_since.max(*since), inbox.agent_idle_ms)?, timeout))
             }
             (Phase::Waiting { .. }, _) => {
-                let away = inbox.kind() == InboxKind::WebChat && !self.state.online.contains(thread_id);
+                let away = inbox.kind() == InboxKind::WebChat
+                    && !self.state.online.contains(thread_id)
+                    && thread.answering_inbox(inbox).is_none();
                 let left_at = self
                     .state
                     .left_at

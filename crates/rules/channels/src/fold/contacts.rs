@@ -3,7 +3,7 @@
 use trunkline_model::facts::{AgentFact, CompletionResult, ContactFact, MessageAuthor, Recorded};
 use trunkline_model::vocabulary::{Cell, Channel, ContactEndCause, ThreadId, Timestamp};
 
-use super::{advance, compare_logs, deliveries};
+use super::{advance, compare_logs, deliveries, surveys};
 use crate::case_lists::relist;
 use crate::index::Index;
 use crate::records::{ContactRecord, LiveContact, OpenOffer, Phase, Reservation, ThreadWork, Visit};
@@ -34,6 +34,12 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, facts: &[Recorded<ContactFact>]) {
         if let ContactFact::ContactReplyUpdated { thread_id, .. } = fact {
             if advance(rows, meta) {
                 deliveries::contact_fact(rows, thread_id, event);
+            }
+            continue;
+        }
+        if fact.may_follow_end() {
+            if advance(rows, meta) {
+                surveys::fold_survey(rows, event);
             }
             continue;
         }

@@ -7,6 +7,7 @@ mod contacts;
 mod deliveries;
 mod moves;
 mod recovery;
+mod surveys;
 mod threads;
 
 use trunkline_model::facts::Meta;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use trunkline_model::facts::{AnyFact, ContactFact, Recorded};
 use trunkline_model::vocabulary::{CompanyId, ContactId, ThreadId, Timestamp};
 
-use super::{contacts, deliveries};
+use super::{contacts, deliveries, surveys};
 use crate::case_lists::relist;
 use crate::index::Index;
 use crate::rows::{RowsMut, key, read, write};
@@ -32,6 +32,8 @@ pub fn is_copied(
             | F::ContactConnected { contact_id, company_id: of, .. }
             | F::ContactClosedUnanswered { contact_id, company_id: of, .. }
             | F::ContactReplyUpdated { contact_id, company_id: of, .. }
+            | F::RatingRequested { contact_id, company_id: of, .. }
+            | F::RatingGiven { contact_id, company_id: of, .. }
             | F::ContactEnded { contact_id, company_id: Some(of), .. },
         ) => of == company_id && (seen.contains(contact_id) || index.contact(contact_id).is_some()),
         // The other facts matter only while a contact is live.
@@ -52,11 +54,14 @@ pub(super) fn fold_former_contact(
     write(rows, &key::last_copied_contact(company_id), &latest.max(meta.recorded_at));
     let thread_id = match fact {
         ContactFact::ContactThreadAssigned { thread_id, .. }
-        | ContactFact::ContactReplyUpdated { thread_id, .. } => thread_id.clone(),
+        | ContactFact::ContactReplyUpdated { thread_id, .. }
+        | ContactFact::RatingRequested { thread_id, .. }
+        | ContactFact::RatingGiven { thread_id, .. } => thread_id.clone(),
         _ => Index(&*rows).contact(fact.contact_id())?.thread_id,
     };
     deliveries::count_reply(rows, &thread_id, event);
     contacts::fold_work(rows, &thread_id, event);
+    surveys::fold_survey(rows, event);
     relist(rows, &thread_id);
     Some(thread_id)
 }

@@ -7,6 +7,7 @@ use trunkline_model::vocabulary::{LogName, ThreadId, Timestamp};
 use super::{advance, compare_logs, deliveries};
 use crate::agent_messages::{self, AgentMessageRecord};
 use crate::case_lists::relist;
+use crate::delivery::MAIL_PENDING_REASON;
 use crate::index::Index;
 use crate::records::{CaseRecord, MessageRecord, NextContact, ThreadRecord};
 use crate::rows::{RowsMut, key, write};
@@ -67,6 +68,11 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
             };
             let message = MessageRecord { status: Some(*status), reason: reason.clone(), ..before.clone() };
             write_message(rows, &thread, &message);
+            if reason == MAIL_PENDING_REASON {
+                write(rows, &key::unread_reply(thread_id, *number), &(thread_id.clone(), *number));
+            } else if before.reason == MAIL_PENDING_REASON {
+                rows.remove(&key::unread_reply(thread_id, *number));
+            }
             // The failures that an earlier release recorded must not bring their threads back when the rows are rebuilt.
             if named.is_some() {
                 deliveries::status_changed(rows, at, thread_id, (&before, &message));
@@ -224,6 +230,12 @@ fn message_added(rows: &mut dyn RowsMut, at: Timestamp, fact: &ThreadFact) {
         }
         MessageKind::Receipt => write(rows, &key::last_receipt(&thread.inbox_id, &thread.customer_id), &at),
         MessageKind::Automatic | MessageKind::Note => {}
+        MessageKind::Forward => {
+            let failed = Index(&*rows).message(thread_id, thread.undelivered_number);
+            if failed.is_some_and(|it| it.kind == MessageKind::Forward) {
+                thread.undelivered_number = 0;
+            }
+        }
     }
     for other in other_customer_ids {
         if !thread.other_customer_ids.contains(other) {
@@ -289,6 +301,7 @@ fn erased(rows: &mut dyn RowsMut, thread_id: &ThreadId) {
     }
     keys.extend(thread.other_customer_ids.iter().map(|other| key::mention(other, thread_id)));
     keys.extend((1..=thread.last_number).map(|number| key::outgoing(inbox_id, thread_id, number)));
+    keys.extend(index.unread_replies(thread_id).iter().map(|it| key::unread_reply(thread_id, it.number)));
     let mut case = index.case_of(&thread);
     while let Some(CaseRecord { token_digest, previous_case_number, .. }) = case {
         keys.push(key::case_token(&token_digest));

@@ -110,7 +110,9 @@ fn kill_at_each_step(message_count: u64) {
         let attempt = |world: &mut World, step: Option<Step>| {
             let incoming = world.incoming(&dedup, MessageKind::Customer);
             let command = |it: &mut Decision<'_>| match &by_agent {
-                Some(contact_id) => it.reply(&anna(), contact_id, u64::MAX, false, incoming.message),
+                Some(contact_id) => {
+                    it.reply(&anna(), contact_id, u64::MAX, false, (MessageKind::Agent, incoming.message))
+                }
                 None => it.receive(&inbox, &thread_id, incoming),
             };
             match step {

@@ -226,7 +226,9 @@ fn killed_at_any_step_the_contacts_log_learns_each_status_and_no_failure_goes_un
             let (contact_id, message) = (&contact.contact_id, world.message(""));
             match rng.one_of(&[0, 1, 2]) {
                 0 => world.killed(step, |it| it.resend(&anna(), contact_id, number)),
-                1 => world.killed(step, |it| it.reply(&anna(), contact_id, 1, false, message)),
+                1 => world.killed(step, |it| {
+                    it.reply(&anna(), contact_id, 1, false, (MessageKind::Agent, message))
+                }),
                 _ => world.killed(step, |it| it.complete(&anna(), contact_id, 0, None)),
             }
         }

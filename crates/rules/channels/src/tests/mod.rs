@@ -10,17 +10,20 @@ mod completion;
 mod contacts;
 mod crashes;
 mod deliveries;
+mod mail;
 mod moves;
 mod recovery;
+mod surveys;
 mod texts;
 mod threads;
+mod visitor_mail;
 
 use std::collections::BTreeMap;
 
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{
-    Agent, AgentFact, ApiInbox, CaseStatus, ContactFact, DirectoryFact, Inbox, InboxBot, InboxTransport,
-    LogFact, MessageKind, Queue, Recorded, ThreadFact, WebChatInbox, WhatsAppInbox,
+    Agent, AgentFact, ApiInbox, CaseStatus, ContactFact, DirectoryFact, Inbox, InboxBot, InboxSurvey,
+    InboxTransport, LogFact, MessageKind, Queue, Recorded, ThreadFact, WebChatInbox, WhatsAppInbox,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, FactRecorder, id};
@@ -65,7 +68,16 @@ fn directory() -> Directory {
         |name: &str, queue: &str, transport| Inbox::new(id(name), id("cmp_aurora"), id(queue), transport);
     let mail = |name| inbox(name, "que_mail", InboxTransport::Email(Box::default()));
     let bot = InboxBot { name: "Ada".to_owned(), url: String::new(), silence_ms: InboxBot::SILENCE_DEFAULT };
+    let survey = |delay_ms| {
+        Some(InboxSurvey { question: "Good?".to_owned(), url: String::new(), delay_ms: Millis(delay_ms) })
+    };
+    let shop = WebChatInbox { offline_inbox_id: Some(id("inb_mail")), ..WebChatInbox::default() };
     let inboxes = [
+        Inbox { survey: survey(0), ..inbox("inb_shop", "que_chat", InboxTransport::WebChat(shop)) },
+        Inbox {
+            survey: survey(HOUR),
+            ..inbox("inb_rated", "que_chat", InboxTransport::Api(ApiInbox::default()))
+        },
         inbox("inb_site", "que_chat", InboxTransport::WebChat(WebChatInbox::default())),
         inbox("inb_api", "que_chat", InboxTransport::Api(ApiInbox::default())),
         inbox("inb_whatsapp", "que_chat", InboxTransport::WhatsApp(WhatsAppInbox::default())),
@@ -83,6 +95,7 @@ fn directory() -> Directory {
         queue("calls", Channel::Voice, 0),
         agent("anna", Channel::Chat),
         agent("ben", Channel::Chat),
+        agent("mia", Channel::Email),
         agent("vera", Channel::Voice),
     ];
     let (mut directory, mut recorder) = (Directory::default(), FactRecorder::default());
@@ -232,6 +245,7 @@ impl World {
         Incoming {
             message,
             kind,
+            third_party: false,
             sent_at: None,
             receipt,
             opt_out: None,
@@ -352,8 +366,10 @@ impl World {
 
     fn reply(&mut self, contact_id: &ContactId, last_seen_number: u64) -> Result<u64, Rejection> {
         let message = self.message("");
-        self.decide(|it| it.reply(&anna(), contact_id, last_seen_number, false, message))
-            .map(|added| added.number)
+        self.decide(|it| {
+            it.reply(&anna(), contact_id, last_seen_number, false, (MessageKind::Agent, message))
+        })
+        .map(|added| added.number)
     }
 }
 

@@ -7,7 +7,7 @@ use trunkline_model::vocabulary::{LogName, Position};
 use super::*;
 use crate::is_copied;
 
-fn two_cells() -> [World; 2] {
+pub(super) fn two_cells() -> [World; 2] {
     [0, 1].map(|cell| {
         let world = World::new();
         World { state: OwnerState::new(Cell(cell), world.now), name_count: 1_000 * u64::from(cell), ..world }
@@ -15,7 +15,7 @@ fn two_cells() -> [World; 2] {
 }
 
 /// Moves the company as the host does, but opens no contact yet.
-fn hand_over(from: &mut World, to: &mut World) {
+pub(super) fn hand_over(from: &mut World, to: &mut World) {
     let [former, cell] = [&mut *from, &mut *to].map(|world| world.decide(|it| it.moves().cell));
     let moved = CompanyMove { company_id: id("cmp_aurora"), at: from.now, from: former, to: cell };
     for contact_id in from.index().thread_contacts_of(&moved.company_id) {

@@ -175,7 +175,9 @@ fn the_window_counts_from_the_customers_sending_and_stop_blocks_every_reply() {
     world.wait(1);
     assert_eq!(world.reply(&contact_id, 1), Err(Rejection::WindowClosed));
     let template = world.message("");
-    assert!(world.decide(|it| it.reply(&anna(), &contact_id, 1, true, template)).is_ok());
+    assert!(
+        world.decide(|it| it.reply(&anna(), &contact_id, 1, true, (MessageKind::Agent, template))).is_ok()
+    );
 
     let stop = Incoming { opt_out: Some(true), ..world.incoming("", MessageKind::Customer) };
     let number = world.deliver("inb_whatsapp", &signs("tom"), stop).number;

@@ -4,7 +4,7 @@ use core::net::IpAddr;
 use std::collections::BTreeSet;
 
 use trunkline_model::facts::{
-    EmailInbox, Inbox, InboxKind, InboxTransport, SmsInbox, WebChatInbox, WhatsAppInbox,
+    EmailInbox, Inbox, InboxKind, InboxSurvey, InboxTransport, SmsInbox, WebChatInbox, WhatsAppInbox,
 };
 use trunkline_model::vocabulary::{Channel, Millis};
 
@@ -20,6 +20,9 @@ const URL_LEN_MAX: usize = 2_000;
 /// The most origins, form senders, numbers or templates of an inbox.
 const LIST_LEN_MAX: usize = 100;
 const YEAR: Millis = Millis::from_secs(366 * 86_400);
+/// With its link, a survey's question fits the longest SMS.
+const QUESTION_LEN_MAX: usize = 500;
+const SURVEY_DELAY_MAX: Millis = Millis::from_secs(3 * 86_400);
 const HTTP: &[&str] = &["https", "http"];
 
 impl Check<'_> {
@@ -71,6 +74,9 @@ impl Check<'_> {
             let (least, most) = (Millis::from_secs(1), Millis::from_secs(600));
             self.span(format!("{path}.bot.silence"), bot.silence_ms, least, most);
         }
+        if let Some(survey) = &inbox.survey {
+            self.inbox_survey(&format!("{path}.survey"), survey, kind);
+        }
         let path = &format!("{path}.{}", kind.as_str());
         match &inbox.transport {
             InboxTransport::WebChat(it) => self.web_chat(path, inbox, it),
@@ -89,6 +95,24 @@ impl Check<'_> {
                     self.problem(format!("{path}.text_length_max"), reason);
                 }
             }
+        }
+    }
+
+    fn inbox_survey(&mut self, path: &str, survey: &InboxSurvey, kind: InboxKind) {
+        let length = survey.question.trim().chars().count();
+        if !(1..=QUESTION_LEN_MAX).contains(&length) {
+            let reason = format!("it has {length} characters: expected 1 to {QUESTION_LEN_MAX}");
+            self.problem(format!("{path}.question"), reason);
+        }
+        self.span(format!("{path}.delay"), survey.delay_ms, Millis::ZERO, SURVEY_DELAY_MAX);
+        if kind != InboxKind::WebChat && !is_origin(&survey.url) {
+            let reason =
+                "expected the origin at which customers reach the portal, such as https://portal.example";
+            self.problem(format!("{path}.url"), reason.to_owned());
+        }
+        if kind == InboxKind::WebChat && (!survey.url.is_empty() || survey.delay_ms > Millis::ZERO) {
+            let reason = "a web chat asks at once and in its widget: remove `url` and `delay`";
+            self.problem(path.to_owned(), reason.to_owned());
         }
     }
 

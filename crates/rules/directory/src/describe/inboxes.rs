@@ -11,6 +11,8 @@ fn text(name: &'static str, value: &str) -> Field {
 /// An inbox never changes its kind, so two versions have the same fields.
 pub(super) fn inbox(it: &Inbox) -> Vec<Field> {
     let bot = it.bot.as_ref().map(|it| format!("{} at {}, {}", it.name, it.url, span_text(it.silence_ms)));
+    let survey =
+        it.survey.as_ref().map(|it| format!("{} {} after {}", it.question, it.url, span_text(it.delay_ms)));
     let mut fields = vec![
         field("kind", it.kind().as_str()),
         field("queue", &it.queue_id),
@@ -24,6 +26,7 @@ pub(super) fn inbox(it: &Inbox) -> Vec<Field> {
         field("continue_within", span_text(it.continue_ms)),
         field("customer_idle", span_text(it.customer_idle_ms)),
         field("agent_idle", span_text(it.agent_idle_ms)),
+        optional("survey", survey),
     ];
     fields.extend(match &it.transport {
         InboxTransport::WebChat(it) => vec![

@@ -34,6 +34,9 @@ pub struct QualityFigures {
     pub call_count: u64,
     pub surveyed_count: u64,
     pub rated_count: u64,
+    /// The digital contacts whose customer was asked for a rating, and those that got one.
+    pub digital_surveyed_count: u64,
+    pub digital_rated_count: u64,
     score_sum: u64,
     /// Whether a contact has an error of a class. Two agents' errors in one contact count once.
     errors: BTreeMap<(ErrorClass, ContactId), bool>,
@@ -120,8 +123,12 @@ impl QualityFigures {
         let rated = contact.csat.is_some() || contact.nps.is_some();
         self.served_count += 1;
         self.call_count += u64::from(contact.channel == Channel::Voice);
-        self.surveyed_count += u64::from(contact.surveyed || rated);
-        self.rated_count += u64::from(rated);
+        let (surveyed_count, rated_count) = match contact.channel {
+            Channel::Voice => (&mut self.surveyed_count, &mut self.rated_count),
+            _ => (&mut self.digital_surveyed_count, &mut self.digital_rated_count),
+        };
+        *surveyed_count += u64::from(contact.surveyed || rated);
+        *rated_count += u64::from(rated);
         for metric in [TermMetric::Csat, TermMetric::Nps, TermMetric::FirstContactResolution] {
             if let Some(contribution) = contribution(metric, contact) {
                 let tally = self.tallies.entry(metric).or_default();

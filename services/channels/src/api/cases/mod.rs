@@ -2,6 +2,7 @@
 
 pub(super) mod change;
 mod lists;
+mod new_mail;
 
 use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1 as api;
@@ -178,5 +179,26 @@ impl CaseService for ChannelsApi {
             waits_until_ms: waits_until.map_or(0, |at| at.0),
             company_id,
         }))
+    }
+
+    async fn list_desk_mailboxes(
+        &self,
+        request: Request<api::ListDeskMailboxesRequest>,
+    ) -> Result<Response<api::ListDeskMailboxesResponse>, Status> {
+        let it = request.get_ref();
+        let agent_id: AgentId = id(&it.agent_id)?;
+        let all = new_mail::mailboxes(&self.0.of_agent(&agent_id)?, &agent_id);
+        let pager = Pager::new(it.page_size, &it.page_token, PageSizes::WHOLE)?;
+        let (mailboxes, next_page_token) = pager.page(all, |it| it.inbox_id.clone());
+        Ok(Response::new(api::ListDeskMailboxesResponse { mailboxes, next_page_token }))
+    }
+
+    async fn start_mail_thread(
+        &self,
+        request: Request<api::StartMailThreadRequest>,
+    ) -> Result<Response<api::StartMailThreadResponse>, Status> {
+        let agent_id: AgentId = id(&request.get_ref().agent_id)?;
+        let port = self.0.of_agent(&agent_id)?.traced(&request);
+        Ok(Response::new(Box::pin(new_mail::start(&port, agent_id, request.get_ref())).await?))
     }
 }

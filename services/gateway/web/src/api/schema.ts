@@ -8703,7 +8703,7 @@ export interface components {
             answeredNumber: string;
             bcc: string[];
             forward: boolean;
-            forwardedFileIndexes: number[];
+            forwardedFileIndex: number[];
             html: string;
             quoted: boolean;
             signatureOmitted: boolean;

@@ -76,6 +76,8 @@ fn report(rows: &dyn Rows, selection: &ContactSelection) -> GetQualityFiguresRes
         call_count: all.call_count,
         surveyed_count: all.surveyed_count,
         rated_count: all.rated_count,
+        digital_surveyed_count: all.digital_surveyed_count,
+        digital_rated_count: all.digital_rated_count,
         open_count: all.open_count,
         cancelled_count: all.cancelled_count,
         reasons,

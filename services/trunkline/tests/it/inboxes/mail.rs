@@ -36,7 +36,7 @@ pub(super) fn connected(centre: &Centre, count: usize) {
     advanced.unwrap();
 }
 
-fn sent(mailpit: &Mailpit, count: usize) -> Vec<Mail> {
+pub(super) fn sent(mailpit: &Mailpit, count: usize) -> Vec<Mail> {
     until("mail at Mailpit", || {
         let all: Vec<Mail> = mailpit.messages().iter().map(|it| Mail::parse(it, "")).collect();
         hold(all.len() == count, all.len()).map(|()| all)

@@ -3,6 +3,7 @@
 mod backups;
 mod callers;
 mod cases;
+mod composer;
 mod deliveries;
 mod doctor;
 mod intake;
@@ -13,6 +14,7 @@ mod notices;
 #[path = "../../../../../crates/connectors/tests/peers/mod.rs"]
 mod peers;
 pub(crate) mod provider;
+mod ratings;
 mod rehearsals;
 mod results;
 mod secrets;

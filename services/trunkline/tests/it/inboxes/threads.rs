@@ -16,7 +16,7 @@ use crate::support::{hold, until};
 
 const MESSAGES: &str = "/v1/companies/cmp_alpha/inboxes/inb_app/messages";
 const ANN: &str = "ann@example.com";
-const VISITOR: (&str, &str) = ("X-Visitor-Token", "the-token-of-one-visitor");
+pub(super) const VISITOR: (&str, &str) = ("X-Visitor-Token", "the-token-of-one-visitor");
 
 pub(super) fn start() -> Centre {
     let inboxes = [
@@ -48,7 +48,7 @@ pub(super) fn found(centre: &Centre, query: &str) -> [usize; 3] {
 }
 
 /// The first event of the visitor's stream.
-fn visitor_sees(gateway: SocketAddr, query: &str) -> Value {
+pub(super) fn visitor_sees(gateway: SocketAddr, query: &str) -> Value {
     let mut stream = TcpStream::connect(gateway).unwrap();
     stream.set_read_timeout(Some(Duration::from_secs(30))).unwrap();
     let head = format!("Host: localhost\r\n{}: {}", VISITOR.0, VISITOR.1);

@@ -188,6 +188,7 @@ impl Cluster {
         let signs =
             ThreadSigns { customer_id, reference_digests: Vec::new(), case_number: None, automatic: false };
         let incoming = Incoming {
+            third_party: false,
             message: self.channels.new_message(),
             kind: MessageKind::Customer,
             sent_at: None,
@@ -216,6 +217,7 @@ impl Cluster {
         };
         let (granted, message) = (self.apply(accept).is_ok(), self.channels.new_message());
         self.in_channels(|it| it.acceptance_decided(&reservation, granted)).unwrap();
-        self.in_channels(|it| it.reply(agent_id, contact_id, 1, false, message)).unwrap();
+        self.in_channels(|it| it.reply(agent_id, contact_id, 1, false, (MessageKind::Agent, message)))
+            .unwrap();
     }
 }

@@ -24,6 +24,6 @@ test('a forward keeps its message, and shares no recipient with the reply', () =
   expect([begun.forward.answeredNumber, recipientsOf(begun, SUGGESTION).all]).toEqual(['3', []]);
   const mail = withEdits(begun, { to: [EVE], removedFiles: [0] });
   const request = mailRequest({ mail, html: '<div>a</div>' }, SUGGESTION);
-  expect(request.mail).toMatchObject({ to: [EVE], html: '', forward: true, forwardedFileIndexes: [1] });
+  expect(request.mail).toMatchObject({ to: [EVE], html: '', forward: true, forwardedFileIndex: [1] });
   expect(recipientsOf(withAction(mail, 'reply', SUGGESTION), SUGGESTION).all).toEqual([BOB]);
 });

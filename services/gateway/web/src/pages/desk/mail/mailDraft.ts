@@ -91,7 +91,7 @@ export function mailRequest({ mail, html }: Pick<ReplyDraft, 'mail' | 'html'>, s
       answeredNumber: suggestion.answeredNumber,
       forward,
       quoted: forward || (mail.quoted && suggestion.quotation !== ''),
-      forwardedFileIndexes: forwardedFiles(mail, suggestion).map((it) => it.index),
+      forwardedFileIndex: forwardedFiles(mail, suggestion).map((it) => it.index),
       signatureOmitted: mail.signatureOmitted,
     },
   };

@@ -21,11 +21,12 @@ const KEPT_HEADERS: [&str; 8] =
 pub(crate) fn of(content: &MessageContent) -> Vec<String> {
     let lists = content.attributes.iter().filter(|it| ATTRIBUTES.contains(&it.key.as_str()));
     let listed = lists.flat_map(|it| it.value.split(','));
-    listed.chain(content.cc.iter().map(String::as_str)).filter_map(address::universal).collect()
+    let fields = content.mail.iter().flat_map(|it| it.to.iter().chain(&it.bcc)).chain(&content.cc);
+    listed.chain(fields.map(String::as_str)).filter_map(address::universal).collect()
 }
 
 /// Whether an address is the inbox's own, with or without a tag.
-fn is_own(inbox: &Inbox, address: &str) -> bool {
+pub(crate) fn is_own(inbox: &Inbox, address: &str) -> bool {
     let (InboxTransport::Email(mailbox), Some((local, domain))) = (&inbox.transport, address.split_once('@'))
     else {
         return false;
@@ -72,6 +73,10 @@ impl Port {
         }
         let stays = |listed: &str| address::universal(listed).is_none_or(|it| !gone.contains(&it));
         content.cc.retain(|it| stays(it));
+        if let Some(mail) = &mut content.mail {
+            mail.to.retain(|it| stays(it));
+            mail.bcc.retain(|it| stays(it));
+        }
         for list in content.attributes.iter_mut().filter(|it| ATTRIBUTES.contains(&it.key.as_str())) {
             let kept: Vec<&str> = list.value.split(',').map(str::trim).filter(|it| stays(it)).collect();
             list.value = kept.join(", ");

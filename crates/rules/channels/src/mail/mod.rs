@@ -1,0 +1,7 @@
+//! An agent's e-mails: their recipients, and the lines that introduce what they quote.
+
+mod attribution;
+mod recipients;
+
+pub use self::attribution::{attribution, forward_heading};
+pub use self::recipients::{MAIL_COUNT, MailHistory, MailSummary, Recipients};

@@ -1,0 +1,166 @@
+//! Where an agent's e-mail goes, and which mail of a thread is a third party's.
+//!
+//! A forward and the answers to it are in the customer's thread. They never supply the recipients or the quotation of a reply,
+//! unless the agent chooses one of them.
+
+use std::collections::BTreeSet;
+
+use trunkline_model::facts::MessageKind;
+
+use crate::rejection::Rejection;
+
+/// So many of a thread's latest messages make its [`MailHistory`].
+pub const MAIL_COUNT: usize = 50;
+const RECIPIENT_COUNT_MAX: usize = 20;
+
+/// Addresses in lower case.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Recipients {
+    pub to: Vec<String>,
+    pub cc: Vec<String>,
+    pub bcc: Vec<String>,
+}
+
+impl Recipients {
+    pub fn all(&self) -> impl Iterator<Item = &String> {
+        self.to.iter().chain(&self.cc).chain(&self.bcc)
+    }
+
+    /// Keeps the addresses that pass, each at its first place.
+    pub fn retain(&mut self, mut keeps: impl FnMut(&str) -> bool) {
+        let mut seen = BTreeSet::new();
+        for list in [&mut self.to, &mut self.cc, &mut self.bcc] {
+            list.retain(|it| seen.insert(it.clone()) && keeps(it));
+        }
+    }
+
+    /// Checks the recipients of a mail. A copy may go to the inbox itself, where it is filed.
+    ///
+    /// # Errors
+    /// When there are too many, or To has none, or begins with the inbox's own address.
+    pub fn check(&self, is_own: impl Fn(&str) -> bool) -> Result<(), Rejection> {
+        if self.all().count() > RECIPIENT_COUNT_MAX {
+            Err(Rejection::TooManyRecipients { count_max: RECIPIENT_COUNT_MAX })
+        } else if self.to.first().is_none_or(|it| is_own(it)) {
+            Err(Rejection::NoRecipient)
+        } else {
+            Ok(())
+        }
+    }
+}
+
+/// The addresses of one message.
+#[derive(Debug, Clone)]
+pub struct MailSummary {
+    pub number: u64,
+    pub kind: MessageKind,
+    /// Whether it is a forward, or answers one.
+    pub third_party: bool,
+    /// Empty for an outgoing message.
+    pub sender: String,
+    /// Empty if it has none.
+    pub reply_to: String,
+    pub recipients: Recipients,
+    /// Whether its first recipient's server has refused it.
+    pub bounced: bool,
+}
+
+impl MailSummary {
+    fn is_from_customer(&self) -> bool {
+        self.kind.needs_answer() && !self.third_party
+    }
+}
+
+/// The latest mail of a thread.
+#[derive(Debug, Clone)]
+pub struct MailHistory {
+    /// The address of the thread's customer.
+    pub customer: String,
+    /// Oldest first, without notes.
+    pub mails: Vec<MailSummary>,
+}
+
+impl MailHistory {
+    /// The mail that a reply answers unless the agent chooses another: the last to or from the customer's side.
+    pub fn last_mail(&self) -> Option<&MailSummary> {
+        let is_reply = |it: &MailSummary| it.kind == MessageKind::Agent && !it.recipients.to.is_empty();
+        let last = self.mails.iter().rfind(|it| it.is_from_customer() || is_reply(it));
+        last.or_else(|| self.mails.first().filter(|it| it.number == 1))
+    }
+
+    /// The mail that automatic mail answers.
+    pub fn last_customer_mail(&self) -> Option<&MailSummary> {
+        self.mails.iter().rfind(|it| it.is_from_customer())
+    }
+
+    /// The recipients of a reply to all, without the company's own addresses.
+    pub fn reply_all(&self, answered: Option<&MailSummary>, is_own: impl Fn(&str) -> bool) -> Recipients {
+        let mut all = answered.map(|it| it.recipients.clone()).unwrap_or_default();
+        if let Some(mail) = answered.filter(|it| !it.kind.is_outgoing()) {
+            let author = [&mail.reply_to, &mail.sender].into_iter().find(|it| !it.is_empty() && !is_own(it));
+            all.cc = [std::mem::replace(&mut all.to, author.into_iter().cloned().collect()), all.cc].concat();
+        } else if all.to.is_empty() {
+            all.to.push(self.customer.clone());
+        }
+        all.retain(|it| !it.is_empty() && !is_own(it) && !it.ends_with("@invalid"));
+        all
+    }
+
+    /// The recipients of a reply that names none. No person has seen them, so `Reply-To` counts only in mail from the inbox itself.
+    pub fn default_to(&self, answered: Option<&MailSummary>, is_own: impl Fn(&str) -> bool) -> Vec<String> {
+        match answered {
+            Some(mail) if mail.kind.is_outgoing() && !mail.recipients.to.is_empty() => {
+                mail.recipients.to.clone()
+            }
+            Some(mail) if is_own(&mail.sender) && !mail.reply_to.is_empty() => vec![mail.reply_to.clone()],
+            Some(mail) if !mail.sender.is_empty() => vec![mail.sender.clone()],
+            _ => vec![self.customer.clone()],
+        }
+    }
+
+    /// The addresses to which the last mail has bounced, unless they have written since.
+    pub fn bounced(&self) -> BTreeSet<&str> {
+        let mut bounced = BTreeSet::new();
+        for mail in &self.mails {
+            match mail.recipients.to.first() {
+                _ if mail.kind.needs_answer() => bounced.remove(mail.sender.as_str()),
+                Some(to) if mail.bounced => bounced.insert(to.as_str()),
+                Some(to) if mail.kind.is_outgoing() => bounced.remove(to.as_str()),
+                _ => false,
+            };
+        }
+        bounced
+    }
+
+    pub fn known_addresses(&self) -> BTreeSet<&String> {
+        let all = self.mails.iter().flat_map(|it| it.recipients.all().chain([&it.sender, &it.reply_to]));
+        all.chain([&self.customer]).filter(|it| !it.is_empty()).collect()
+    }
+
+    /// `Forward` for a forward or a reply to a third party, unless it goes to the customer's side. Otherwise `Agent`.
+    pub fn kind_of(&self, answered: Option<&MailSummary>, forward: bool, to: &[String]) -> MessageKind {
+        let aside = forward || answered.is_some_and(|it| it.third_party);
+        if aside && !to.iter().any(|it| self.is_customer_side(it)) {
+            MessageKind::Forward
+        } else {
+            MessageKind::Agent
+        }
+    }
+
+    /// Whether an incoming mail is a third party's. `answered` is the nearest message of the thread that it refers to.
+    pub fn is_third_party(&self, sender: &str, answered: Option<&MailSummary>) -> bool {
+        let got_forward = || {
+            let mut forwards = self.mails.iter().filter(|it| it.kind == MessageKind::Forward);
+            forwards.any(|it| it.recipients.all().any(|it| it == sender))
+        };
+        !self.is_customer_side(sender) && answered.map_or_else(got_forward, |it| it.third_party)
+    }
+
+    fn is_customer_side(&self, address: &str) -> bool {
+        let has = |it: &MailSummary| match it.kind {
+            MessageKind::Agent => it.recipients.to.first().is_some_and(|it| it == address),
+            _ => it.is_from_customer() && (it.sender == address || it.reply_to == address),
+        };
+        self.customer == address || self.mails.iter().any(has)
+    }
+}

@@ -1,0 +1,80 @@
+//! Reads the addresses of a thread's latest mail.
+
+use futures::future::try_join_all;
+use trunkline_channels_api::v1::MessageContent;
+use trunkline_channels_rules::mail::{MAIL_COUNT, MailHistory, MailSummary, Recipients};
+use trunkline_channels_rules::{MessageRecord, ThreadRecord, address};
+use trunkline_model::facts::MessageKind;
+
+use crate::attributes::{THIRD_PARTY, attribute};
+use crate::port::{Port, PortError};
+
+impl Port {
+    pub async fn mail_history(&self, thread: &ThreadRecord) -> Result<MailHistory, PortError> {
+        let first = self.content_of(thread, 1).await?.unwrap_or_default();
+        let numbers = thread.last_number.saturating_sub(MAIL_COUNT as u64) + 1..=thread.last_number;
+        let mails = try_join_all(numbers.map(|it| Box::pin(self.mail_summary(thread, it)))).await?;
+        Ok(MailHistory { customer: sender(&first), mails: mails.into_iter().flatten().collect() })
+    }
+
+    /// `None` for a note, and for a message that does not exist or was erased.
+    pub async fn mail_summary(
+        &self,
+        thread: &ThreadRecord,
+        number: u64,
+    ) -> Result<Option<MailSummary>, PortError> {
+        let record = self.read(|index| index.message(&thread.thread_id, number))?;
+        let Some(record) = record.filter(|it| it.kind != MessageKind::Note) else { return Ok(None) };
+        Ok(self.content_of(thread, number).await?.map(|content| summary(&record, content)))
+    }
+
+    /// Whether an incoming mail is a third party's. `reference_digests` are those of the ids that it refers to, the nearest first.
+    pub async fn is_third_party(
+        &self,
+        thread: &ThreadRecord,
+        sender: &str,
+        reference_digests: &[String],
+    ) -> Result<bool, PortError> {
+        let (answered_number, forwarded) = self.read(|index| {
+            let mut known = reference_digests.iter().filter_map(|it| index.referenced(it));
+            let latest = index.messages(
+                &thread.thread_id,
+                thread.last_number.saturating_sub(MAIL_COUNT as u64),
+                MAIL_COUNT,
+            );
+            (
+                known.find(|it| it.0 == thread.thread_id).map(|it| it.1),
+                latest.iter().any(|it| it.kind == MessageKind::Forward),
+            )
+        })?;
+        let answered = self.mail_summary(thread, answered_number.unwrap_or(0)).await?;
+        // Few threads have a forward, and the others are spared the reading.
+        if !forwarded && answered.as_ref().is_none_or(|it| !it.third_party) {
+            return Ok(false);
+        }
+        Ok(Box::pin(self.mail_history(thread)).await?.is_third_party(sender, answered.as_ref()))
+    }
+}
+
+/// The offline form of a web chat is answered at the address that the visitor typed.
+pub(super) fn sender(content: &MessageContent) -> String {
+    if content.claimed_email.is_empty() { &content.sender_address } else { &content.claimed_email }.clone()
+}
+
+fn summary(record: &MessageRecord, content: MessageContent) -> MailSummary {
+    let listed = |key| attribute(&content, key).split(',').filter_map(address::universal).collect();
+    let recipients = match content.mail.clone() {
+        Some(mail) => Recipients { to: mail.to, cc: content.cc.clone(), bcc: mail.bcc },
+        None if record.kind.is_outgoing() => Recipients { cc: content.cc.clone(), ..Recipients::default() },
+        None => Recipients { to: listed("to"), cc: listed("cc"), bcc: Vec::new() },
+    };
+    MailSummary {
+        number: record.number,
+        kind: record.kind,
+        third_party: record.kind == MessageKind::Forward || !attribute(&content, THIRD_PARTY).is_empty(),
+        sender: sender(&content),
+        reply_to: attribute(&content, "reply_to").to_owned(),
+        recipients,
+        bounced: record.has_bounced(),
+    }
+}

@@ -1,0 +1,101 @@
+//! The mail that an e-mail answers or forwards. It is read when the e-mail leaves, so an erasure finds no copy of it.
+
+use trunkline_channels_api::v1::MessageContent;
+use trunkline_channels_rules::mail::{attribution, forward_heading};
+use trunkline_channels_rules::{MessageRecord, ThreadRecord};
+use trunkline_connectors::mail::Body;
+use trunkline_model::facts::{EmailInbox, InboxKind};
+
+use super::history::sender;
+use crate::attributes::attribute;
+use crate::port::{Port, PortError};
+
+/// The most mails that one e-mail quotes.
+const CHAIN_LEN_MAX: usize = 10;
+
+/// A mail, and while that is an agent's, the one that it answered. An incoming mail has its own quotation and references.
+pub(crate) struct AnsweredMail {
+    /// The nearest first.
+    chain: Vec<ChainedMail>,
+}
+
+struct ChainedMail {
+    record: MessageRecord,
+    content: MessageContent,
+    /// `Ann <ann@example.com>`.
+    author: String,
+    /// Its Message-ID; may be empty.
+    message_id: String,
+}
+
+impl AnsweredMail {
+    pub async fn read(
+        port: &Port,
+        thread: &ThreadRecord,
+        mailbox: &EmailInbox,
+        mut number: u64,
+    ) -> Result<Self, PortError> {
+        let mut chain = Vec::new();
+        while chain.len() < CHAIN_LEN_MAX
+            && let Some(record) = port.read(|index| index.message(&thread.thread_id, number))?
+            && let Some(content) = port.content_of(thread, number).await?
+        {
+            let (address, message_id) = if record.kind.is_outgoing() {
+                let sending_id =
+                    port.read(|index| index.sending_id(InboxKind::Email, &thread.thread_id, &record))?;
+                (mailbox.address.clone(), message_id(&sending_id, mailbox))
+            } else {
+                (sender(&content), attribute(&content, "message_id").to_owned())
+            };
+            let author = match content.sender_name.as_str() {
+                "" => address,
+                name => format!("{name} <{address}>"),
+            };
+            number = content.mail.as_ref().map_or(0, |it| it.answered_number);
+            chain.push(ChainedMail { record, content, author, message_id });
+        }
+        Ok(Self { chain })
+    }
+
+    pub fn first(&self) -> Option<(&MessageRecord, &MessageContent)> {
+        self.chain.first().map(|it| (&it.record, &it.content))
+    }
+
+    /// The ids for `References`, oldest first. They end at a forward, which began a conversation of its own.
+    pub fn references(&self) -> Vec<String> {
+        let mut ids = Vec::new();
+        for mail in &self.chain {
+            ids.extend(mail.message_id.split_whitespace());
+            ids.extend(attribute(&mail.content, "references").split_whitespace().rev());
+            if mail.content.mail.as_ref().is_some_and(|it| it.forward) {
+                break;
+            }
+        }
+        ids.into_iter().rev().map(str::to_owned).collect()
+    }
+
+    /// Adds the mail to a body, with what it had quoted itself.
+    pub fn add_to(&self, body: &mut Body, language: &str, mut forward: bool) {
+        for ChainedMail { record, content, author, .. } in &self.chain {
+            if forward {
+                body.add_text(&forward_heading(language, author, record.sent_at, &content.subject));
+                body.add_text(&content.text);
+            } else {
+                body.add_quotation(&attribution(language, author, record.sent_at), &content.text);
+            }
+            match &content.mail {
+                Some(mail) if mail.forward || mail.quoted => forward = mail.forward,
+                _ => break,
+            }
+        }
+    }
+}
+
+pub(crate) fn message_id(sending_id: &str, mailbox: &EmailInbox) -> String {
+    format!("{sending_id}@{}", mailbox.address.rsplit('@').next().unwrap_or_default())
+}
+
+/// `agent_name` is empty for automatic mail.
+pub(crate) fn signature(mailbox: &EmailInbox, agent_name: &str) -> String {
+    mailbox.signature.replace("{agent_name}", agent_name)
+}
