@@ -1,5 +1,5 @@
 // An agent answers, forwards and begins e-mails. Each test reads what reaches the mail server.
-import type { Locator, Page } from '@playwright/test';
+import type { Locator, Page, Route } from '@playwright/test';
 
 import { startShift } from '../desk/steps';
 import { MailServer } from '../onboarding/mailServer';
@@ -90,10 +90,14 @@ test('a reply to all has the edited recipients and the formatting @short', async
   await servers.mailbox.deliver(
     'From: helen@new.example\nTo: help@helio.example\nSubject: Re: Name\nIn-Reply-To: <1@home.example>\n\nUse this address.\n',
   );
-  await expect(row(page, 'To:')).toContainText('helen@new.example');
+  await expect(button(page, 'Reply to the newer e-mail')).toBeVisible();
+  await expect(row(page, 'To:')).toContainText('helen@home.example');
   await expect(row(page, 'Cc:')).toContainText(/peter@home.example.*rolf@work.example/);
   expect(await layoutFaults(page)).toEqual([]);
   await expectAccessible(page);
+  await button(page, 'Reply to the newer e-mail').click();
+  await expect(row(page, 'To:')).toContainText('helen@new.example');
+  await field(page, 'Cc:').fill('peter@home.example; rolf@work.example');
   await field(page, 'Bcc:').fill('audit@helio.example');
   await expect(button(page, 'Send to 4')).toBeEnabled();
   await page.keyboard.press('Control+Enter');
@@ -131,6 +135,33 @@ test('a forward takes the chosen file to a third party, whose answer is marked',
   await button(mails(page).last(), 'Reply').click();
   await expect(row(page, 'To:')).toContainText('legal@partner.example');
   await expect(page.getByText('The customer does not get this e-mail')).toBeVisible();
+});
+
+test('a failed reply and a forward stay in their own tabs', async ({ servers, signIn }) => {
+  await servers.mailbox.deliver(HELEN);
+  const page = await signIn('agent');
+  await button(page, 'Accept').click();
+  await expect(row(page, 'To:')).toContainText('helen@home.example');
+  await servers.mailbox.deliver(
+    'From: peter@home.example\nSubject: Re: Name\nIn-Reply-To: <1@home.example>\n\nMine too.\n',
+  );
+  await expect(row(page, 'To:')).toContainText('peter@home.example');
+  await button(tabs(page), 'Forward').click();
+  await field(page, 'Text of the e-mail').pressSequentially('For the supplier');
+  await button(tabs(page), 'Reply').click();
+  await field(page, 'Reply').pressSequentially('For the customer');
+  const held = new Promise<Route>((resolve) => void page.route(/:reply$/, resolve, { times: 1 }));
+  await button(page, 'Send to 1').click();
+  await expect(button(tabs(page), 'Forward')).toBeDisabled();
+  await button(mails(page).last(), 'Forward').click();
+  await (await held).abort();
+  await button(page, 'Send to 1').click();
+
+  expect((await servers.sent(0)).raw).toMatch(/^(?!.*supplier).*For the customer/s);
+  await expect(field(page, 'Reply')).toBeEmpty();
+  await expect(field(page, 'Reply')).toBeFocused();
+  await button(tabs(page), 'Forward').click();
+  await expect(field(page, 'Text of the e-mail')).toHaveText('For the supplier');
 });
 
 test('a new e-mail opens at the desk, and goes without the signature', async ({ servers, signIn }) => {

@@ -1,10 +1,10 @@
 import './mail.css';
 
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { useEffect, useImperativeHandle, useRef, type KeyboardEvent, type ReactNode } from 'react';
+import { useEffect, useImperativeHandle, useLayoutEffect, useRef, type KeyboardEvent, type ReactNode } from 'react';
 
 import { sizeOf } from '../../../api/attachments';
-import type { MailSuggestion } from '../../../api/desk/threads';
+import type { MailSuggestion, ThreadMessage } from '../../../api/desk/threads';
 import { Problem } from '../../../api/problem';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
@@ -27,10 +27,12 @@ import {
   editsOf,
   forwardedFiles,
   mailRequest,
+  needsPin,
+  newerMailNumber,
   RECIPIENT_COUNT_MAX,
   recipientsOf,
-  withAction,
   withEdits,
+  withTab,
 } from './mailDraft';
 import { MailFooter } from './MailFooter';
 import { MailHeaders } from './MailHeaders';
@@ -49,20 +51,32 @@ const REFUSALS = [
 ] as const;
 
 /** Writes a reply, a forward or a first e-mail, or an internal note. */
-export function MailComposer(props: ComposerProps): ReactNode {
-  const { editor, control, lastSeenNumber } = props;
-  const { mode, mail } = editor.draft;
+export function MailComposer(props: ComposerProps & { messages: ThreadMessage[] }): ReactNode {
+  const { editor, control, lastSeenNumber, messages } = props;
+  const { mode, mail, locked } = editor.draft;
   const t = useText();
   const sender = useSending(editor.owner, control, lastSeenNumber);
-  const read = useQuery({
-    ...control.mailSuggestion(editsOf(mail).answeredNumber, lastSeenNumber),
+  const { answeredNumber } = editsOf(mail);
+  const latest = useQuery({ ...control.mailSuggestion('0', lastSeenNumber), placeholderData: keepPreviousData });
+  const own = useQuery({
+    ...control.mailSuggestion(answeredNumber, lastSeenNumber),
     placeholderData: keepPreviousData,
   });
+  const latestNumber = latest.data?.answeredNumber ?? '0';
+  // Pinning must not disable Send while the same suggestion is read again under its number.
+  const read = answeredNumber === latestNumber && !latest.isPlaceholderData ? latest : own;
   const current = read.isPlaceholderData ? undefined : read.data;
+  useLayoutEffect(() => {
+    // An effect also covers canned replies, and text typed before the suggestion has come.
+    if (latestNumber !== '0' && needsPin(editor.draft))
+      editor.edit({ mail: withEdits(mail, { answeredNumber: latestNumber }) });
+  });
+  // A text for a third party is no answer to the customer.
+  const newer = mode === 'reply' && !read.data?.thirdParty && newerMailNumber(mail, messages);
   const first = read.data?.answeredNumber === '0';
   const actions: MailAction[] = first ? ['reply'] : ['reply', 'replyAll', 'forward'];
   const choose = (action: MailAction, number?: string) =>
-    editor.edit({ mode: 'reply', mail: withAction(mail, action, current, number) });
+    editor.edit({ ...withTab(editor.draft, action, current, number), mode: 'reply', commandId: '' });
   useImperativeHandle(editor.mailComposer, () => ({ choose }));
   return (
     <div className={`composer mail-composer ${mode === 'note' ? 'internal' : ''}`}>
@@ -73,6 +87,7 @@ export function MailComposer(props: ComposerProps): ReactNode {
             type="button"
             className="bare"
             aria-pressed={mode === 'reply' && it === mail.action}
+            disabled={locked}
             onClick={() => choose(it)}
           >
             {t(first ? 'thread.mail' : `mail.${it}`)}
@@ -82,6 +97,7 @@ export function MailComposer(props: ComposerProps): ReactNode {
           type="button"
           className="bare"
           aria-pressed={mode === 'note'}
+          disabled={locked}
           onClick={() => editor.edit({ mode: 'note' })}
         >
           <Icon of="lock" />
@@ -89,10 +105,27 @@ export function MailComposer(props: ComposerProps): ReactNode {
         </button>
       </div>
       {mode === 'reply' && <Late of={read} />}
+      <div role="status">
+        {newer && (
+          <p className="small newer-mail">
+            {t('mail.newer')}{' '}
+            <button type="button" className="link" disabled={locked} onClick={() => choose(mail.action, newer)}>
+              {t('mail.answerNewer')}
+            </button>
+          </p>
+        )}
+      </div>
       {mode === 'note' ? (
         <FreeText {...props} sender={sender} />
       ) : (
-        <MailForm {...props} sender={sender} suggestion={read.data} current={Boolean(current)} />
+        // The key keeps Undo from bringing back the other tab's text.
+        <MailForm
+          key={String(mail.action === 'forward')}
+          {...props}
+          sender={sender}
+          suggestion={read.data}
+          current={Boolean(current)}
+        />
       )}
     </div>
   );
@@ -102,7 +135,7 @@ export function MailComposer(props: ComposerProps): ReactNode {
 function MailForm(props: FormProps & { suggestion: MailSuggestion | undefined; current: boolean }): ReactNode {
   const { editor, thread, sender, suggestion, current } = props;
   const { draft, edit } = editor;
-  const { mail, files } = draft;
+  const { mail, files, locked } = draft;
   const t = useText();
   const { locale } = useFormats();
   const { sending, send } = sender;
@@ -116,14 +149,14 @@ function MailForm(props: FormProps & { suggestion: MailSuggestion | undefined; c
     (all.length > RECIPIENT_COUNT_MAX && t('mail.refusal.TOO_MANY_RECIPIENTS')) ||
     (current && to.length + invalid.length === 0 && t('mail.noRecipient'));
   const filled = forward || draft.reply.trim() !== '' || files.length > 0;
-  const ready = current && filled && !obstacle && invalid.length === 0;
+  const ready = current && !locked && filled && !obstacle && invalid.length === 0;
   const chosen = `${mail.action} ${editsOf(mail).answeredNumber}`;
   useEffect(() => {
     // The agent may be typing elsewhere when the composer appears.
-    if (document.activeElement?.matches('input, textarea')) return;
+    if (locked || document.activeElement?.matches('input, textarea')) return;
     if (chosen.startsWith('forward')) box.current?.querySelector('input')?.focus();
     else if (field.current) refocus(field.current);
-  }, [chosen]);
+  }, [chosen, locked]);
 
   const change = (it: MailDraft) => edit({ mail: it });
   const attach = (more: FileList | null) => edit({ files: [...files, ...(more ?? [])] });
@@ -140,7 +173,7 @@ function MailForm(props: FormProps & { suggestion: MailSuggestion | undefined; c
     <>
       {toThirdParty && <p className="small third-party">{t('mail.thirdParty')}</p>}
       {/* oxlint-disable-next-line jsx-a11y/no-static-element-interactions -- the key comes from the fields inside */}
-      <div ref={box} className="mail-box" onKeyDown={onKey}>
+      <div ref={box} className="mail-box" inert={locked} onKeyDown={onKey}>
         <div className="mail-sheet">
           <MailHeaders {...{ mail, suggestion, change }} />
           <RichField {...{ editor, field, attach }} label={t(answering ? 'thread.reply' : 'mail.text')} />
@@ -177,7 +210,7 @@ function MailForm(props: FormProps & { suggestion: MailSuggestion | undefined; c
       </p>
       <div className="acts call-controls">
         <span className="small quiet composer-hint">
-          {sending.isPending ? t('thread.sending') : draft.reply && t('thread.draftSaved')}
+          {locked || sending.isPending ? t('thread.sending') : draft.reply && t('thread.draftSaved')}
         </span>
         {isSolvable(thread) && !toThirdParty && (
           <Control title={t('thread.sendAndSolve')} disabled={!ready} onClick={() => submit(true)} />

@@ -1,8 +1,8 @@
 /** What an e-mail's fields hold: the agent's edits, and the server's suggestion for all others. */
 
-import type { MailSuggestion, Reply } from '../../../api/desk/threads';
+import type { MailSuggestion, Reply, ThreadMessage } from '../../../api/desk/threads';
 import { parseRichText } from '../../../report/threads/richText';
-import type { HeaderEdits, MailAction, MailDraft, RecipientField, ReplyDraft } from '../thread/replyDrafts';
+import type { DraftBody, HeaderEdits, MailAction, MailDraft, RecipientField, ReplyDraft } from '../thread/replyDrafts';
 import { distinct, includesAddress, parseAddresses } from './addresses';
 import { isFormatted } from './markup';
 
@@ -68,6 +68,46 @@ export function withAction(
     edited &&
     (action === 'replyAll' ? distinct([...others, ...edited]) : edited.filter((it) => !includesAddress(others, it)));
   return { ...mail, action, reply: { ...reply, cc: adjust(reply.cc, own.cc), bcc: adjust(reply.bcc, own.bcc) } };
+}
+
+const isFilled = ({ reply, files }: DraftBody): boolean => reply !== '' || files.length > 0;
+
+/** Changes the tab as `withAction` does. The reply and the forward each keep their own text and files. */
+export function withTab(
+  draft: ReplyDraft,
+  action: MailAction,
+  suggestion?: MailSuggestion,
+  number?: string,
+): ReplyDraft {
+  const { mail, hiddenTab, reply, html, files, cannedReplyId, variables } = draft;
+  if ((action === 'forward') === (mail.action === 'forward'))
+    return { ...draft, mail: withAction(mail, action, suggestion, number) };
+  const begunNumber = action === 'forward' && isFilled(hiddenTab.body) ? mail.forward.answeredNumber : undefined;
+  return {
+    ...draft,
+    ...hiddenTab.body,
+    mail: withAction(mail, action, suggestion, number ?? begunNumber),
+    hiddenTab: { action: mail.action, body: { reply, html, files, cannedReplyId, variables } },
+  };
+}
+
+/** The agent has edited an e-mail that still follows the latest message, which could change its recipients or quotation. */
+export function needsPin(draft: ReplyDraft): boolean {
+  const { answeredNumber, ...headers } = editsOf(draft.mail);
+  const headersEdited = Object.values(headers).some((it) => it !== undefined);
+  return (
+    answeredNumber === '0' && (isFilled(draft) || headersEdited || !draft.mail.quoted || draft.mail.signatureOmitted)
+  );
+}
+
+/** The number of the customer's latest e-mail, if the reply is pinned to an earlier message. */
+export function newerMailNumber({ action, reply }: MailDraft, messages: ThreadMessage[]): string | undefined {
+  if (action === 'forward' || reply.answeredNumber === '0') return undefined;
+  const latest = messages.findLast(
+    ({ kind, content }) =>
+      kind === 'MESSAGE_KIND_CUSTOMER' && content?.attributes.every((it) => it.key !== 'third_party'),
+  );
+  return latest && Number(latest.number) > Number(reply.answeredNumber) ? latest.number : undefined;
 }
 
 /** The files of the forwarded message that are still attached, with their places in it. */

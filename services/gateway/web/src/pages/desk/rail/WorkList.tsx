@@ -128,7 +128,7 @@ function Summary({ agentId, slot, item, line }: SummaryProps): ReactNode {
   const reason = caseWorkReason(item);
   const latest = ({ customerTyping, lastKind, preview }: WorkItem) => {
     if (customerTyping) return t('thread.typingShort');
-    if (draft.reply) return t('thread.yourDraft');
+    if (draft.reply || draft.hiddenTab.body.reply) return t('thread.yourDraft');
     return t('thread.preview', { kind: lastKind, text: preview || t('thread.file') });
   };
   return (

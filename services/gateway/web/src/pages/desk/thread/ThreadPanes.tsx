@@ -90,7 +90,7 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
           {item?.inboxKind === 'web_chat' && !item.customerOnline && t('thread.visitorAway')}
         </p>
         {serving && !earlierId && (
-          <Suspense>{mail ? <MailComposer {...composer} /> : <Composer {...composer} />}</Suspense>
+          <Suspense>{mail ? <MailComposer {...composer} messages={messages} /> : <Composer {...composer} />}</Suspense>
         )}
       </section>
       {dock || (

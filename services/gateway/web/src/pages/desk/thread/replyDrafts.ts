@@ -33,6 +33,10 @@ export const EMPTY_MAIL: MailDraft = {
   signatureOmitted: false,
 };
 
+export type DraftBody = Pick<ReplyDraft, 'reply' | 'html' | 'files' | 'cannedReplyId' | 'variables'>;
+
+export const EMPTY_BODY: DraftBody = { reply: '', html: '', files: [], cannedReplyId: '', variables: [] };
+
 export interface ReplyDraft {
   mode: 'reply' | 'note';
   reply: string;
@@ -46,18 +50,20 @@ export interface ReplyDraft {
   variables: string[];
   /** The id of a failed attempt with this very content, so that sending it again makes one message. */
   commandId: string;
+  /** The forward while the reply is shown, and the reverse, so that neither gets the other's text or files. */
+  hiddenTab: { action: MailAction; body: DraftBody };
+  /** The e-mail is being sent. It stays in the draft, so that a failure has nothing to merge it with. */
+  locked: boolean;
 }
 
-const EMPTY: ReplyDraft = {
+export const EMPTY_DRAFT: ReplyDraft = {
+  ...EMPTY_BODY,
   mode: 'reply',
-  reply: '',
   note: '',
-  html: '',
   mail: EMPTY_MAIL,
-  files: [],
-  cannedReplyId: '',
-  variables: [],
   commandId: '',
+  hiddenTab: { action: 'forward', body: EMPTY_BODY },
+  locked: false,
 };
 const PREFIX = 'trunkline-reply ';
 const loaded = new Map<string, ReplyDraft>();
@@ -65,15 +71,23 @@ const listeners = new Set<() => void>();
 
 /** `owner` is the agent's id and the contact's, with a space between them. */
 export function draftOf(owner: string): ReplyDraft {
-  const draft = loaded.get(owner) ?? { ...EMPTY, ...JSON.parse(sessionStorage.getItem(PREFIX + owner) ?? '{}') };
+  const draft = loaded.get(owner) ?? { ...EMPTY_DRAFT, ...JSON.parse(sessionStorage.getItem(PREFIX + owner) ?? '{}') };
   loaded.set(owner, draft);
   return draft;
+}
+
+/** What is left once the e-mail is sent: the other tab's draft. The composer then shows the reply. */
+export function afterMailSent({ mail, hiddenTab }: Pick<ReplyDraft, 'mail' | 'hiddenTab'>): Partial<ReplyDraft> {
+  if (mail.action !== 'forward') return { ...EMPTY_BODY, mail: { ...EMPTY_MAIL, forward: mail.forward } };
+  const reply = { ...EMPTY_MAIL, action: hiddenTab.action, reply: mail.reply, quoted: mail.quoted };
+  return { ...hiddenTab.body, mail: reply, hiddenTab: EMPTY_DRAFT.hiddenTab };
 }
 
 export function editDraft(owner: string, change: Partial<ReplyDraft>): void {
   const draft = { ...draftOf(owner), commandId: '', ...change };
   loaded.set(owner, draft);
-  sessionStorage.setItem(PREFIX + owner, JSON.stringify({ ...draft, files: [] }));
+  const stored = JSON.stringify({ ...draft, locked: false }, (key, value) => (key === 'files' ? [] : value));
+  sessionStorage.setItem(PREFIX + owner, stored);
   for (const listener of listeners) listener();
 }
 

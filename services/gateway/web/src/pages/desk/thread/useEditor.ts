@@ -3,7 +3,7 @@ import { useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 
 import type { CannedReply, DeskThread } from '../../../api/desk/threads';
-import { editDraft, useReplyDraft, type MailAction, type ReplyDraft } from './replyDrafts';
+import { draftOf, editDraft, useReplyDraft, type MailAction, type ReplyDraft } from './replyDrafts';
 import { matching, searchBefore, variablesIn } from './variables';
 
 /**
@@ -19,7 +19,9 @@ export function useEditor(owner: string, control: DeskThread, serving: boolean, 
   const [search, setSearch] = useState({ text: '', inline: false, index: 0 });
   const found = matching(canned.data?.replies ?? [], search.text);
   const active = found[Math.min(search.index, found.length - 1)];
-  const edit = (change: Partial<ReplyDraft>) => editDraft(owner, change);
+  const edit = (change: Partial<ReplyDraft>) => {
+    if (!draftOf(owner).locked) editDraft(owner, change);
+  };
 
   const select = (start: number, length: number) => {
     field.current?.focus();
@@ -38,6 +40,7 @@ export function useEditor(owner: string, control: DeskThread, serving: boolean, 
   };
   /** Puts a text at the caret of the reply, in the place of a `#word`, and selects its first variable. */
   const write = (text: string, change: Partial<ReplyDraft> = {}) => {
+    if (draft.locked) return;
     if (showMailComposer) {
       flushSync(() => {
         showMailComposer();

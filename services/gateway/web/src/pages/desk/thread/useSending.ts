@@ -2,20 +2,14 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 
 import { randomId, upload } from '../../../api/attachments';
 import type { DeskThread, Reply } from '../../../api/desk/threads';
-import { draftOf, editDraft, EMPTY_MAIL, type ReplyDraft } from './replyDrafts';
-
-const SENT: Partial<ReplyDraft> = {
-  reply: '',
-  html: '',
-  mail: EMPTY_MAIL,
-  files: [],
-  cannedReplyId: '',
-  variables: [],
-};
+import { afterMailSent, draftOf, editDraft, EMPTY_BODY, type ReplyDraft } from './replyDrafts';
 
 export const newCommandId = (): string => `cmd_${randomId()}`;
 
-/** Sends the draft. The composer is free at once for the next message, and gets back what could not be sent. */
+/**
+ * Sends the draft. The composer is free at once for the next message, and gets back what could not be sent. An e-mail locks it
+ * instead, because the next one may have other recipients.
+ */
 export function useSending(owner: string, control: DeskThread, lastSeenNumber: string) {
   const queries = useQueryClient();
   const deliver = async (draft: ReplyDraft, seen: string, mail?: Reply) => {
@@ -42,9 +36,11 @@ export function useSending(owner: string, control: DeskThread, lastSeenNumber: s
       try {
         await deliver(draft, seen, mail);
       } catch (error) {
-        restore(owner, draft);
+        if (mail) editDraft(owner, { locked: false, mode: 'reply', commandId: draft.commandId });
+        else restore(owner, draft);
         throw error;
       }
+      if (mail) editDraft(owner, { ...afterMailSent(draft), locked: false });
       if (solve) await control.saveCase({ status: 'CASE_STATUS_SOLVED' });
     },
     onSettled: () => void queries.invalidateQueries({ queryKey: control.messages.queryKey }),
@@ -52,13 +48,11 @@ export function useSending(owner: string, control: DeskThread, lastSeenNumber: s
   /** `mail` has the fields that only an e-mail has. */
   const send = (solve = false, mail?: Reply) => {
     const draft = draftOf(owner);
-    editDraft(owner, draft.mode === 'note' ? { note: '' } : SENT);
-    sending.mutate({
-      draft: { ...draft, commandId: draft.commandId || newCommandId() },
-      seen: lastSeenNumber,
-      solve,
-      mail,
-    });
+    if (draft.locked) return;
+    const commandId = draft.commandId || newCommandId();
+    if (mail) editDraft(owner, { locked: true, commandId });
+    else editDraft(owner, draft.mode === 'note' ? { note: '' } : EMPTY_BODY);
+    sending.mutate({ draft: { ...draft, commandId }, seen: lastSeenNumber, solve, mail });
   };
   return { sending, send };
 }
@@ -68,10 +62,8 @@ function restore(owner: string, failed: ReplyDraft): void {
   const now = draftOf(owner);
   const text = [failed[mode], now[mode]].filter(Boolean).join('\n');
   const commandId = now[mode] || now.files.length > 0 ? '' : failed.commandId;
-  const { files, cannedReplyId, mail } = failed;
+  const { files, cannedReplyId } = failed;
   const rest = mode === 'reply' && {
-    mail,
-    html: failed.html + (now.reply && now.html && `<div>${now.html}</div>`),
     files: [...files, ...now.files],
     cannedReplyId: now.cannedReplyId || cannedReplyId,
   };

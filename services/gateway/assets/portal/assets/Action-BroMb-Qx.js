@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-V9YB8TQj.js";

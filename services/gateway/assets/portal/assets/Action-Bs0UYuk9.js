@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-DcfkR8eg.js";

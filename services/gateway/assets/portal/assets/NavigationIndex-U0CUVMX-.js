@@ -1,1 +1,0 @@
-export{n as StandaloneIndex}from"./NavigationIndex-Bg-w-A7K.js";

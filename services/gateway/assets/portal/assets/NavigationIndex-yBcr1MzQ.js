@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-CX56ev_o.js";
