@@ -61,7 +61,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "quality",
         file: "rows",
-        version: 5,
+        version: 6,
         writes: &[LogName::Quality],
         reads: &[LogName::Contacts, LogName::Agents],
         single: false,

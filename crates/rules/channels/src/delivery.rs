@@ -183,6 +183,13 @@ impl Index<'_> {
         read(self.0, &key::undelivered(contact_id))
     }
 
+    /// The number of a thread's undelivered message and when it failed, if it is a forward.
+    pub(crate) fn failed_forward(self, thread: &ThreadRecord) -> Option<(u64, Timestamp)> {
+        let number = Some(thread.undelivered_number).filter(|it| *it > 0)?;
+        self.message(&thread.thread_id, number).filter(|it| it.kind == MessageKind::Forward)?;
+        Some((number, read(self.0, &key::forward_failed(&thread.thread_id))?))
+    }
+
     /// The replies of a thread whose state the contacts log lacks, each with that state.
     pub(crate) fn outdated_replies(
         self,

@@ -38,7 +38,10 @@ impl MessageParties {
 
     /// Whether the thread's customer, whose address is `owner`, gave one of the person's addresses. The thread is then the person's.
     pub fn identifies(&self, owner: &str, person: &BTreeSet<String>) -> bool {
-        self.is_incoming() && self.sender == owner && self.aliases.iter().any(|it| person.contains(it))
+        // The e-mail with a chat's unread replies has the address that its visitor gave.
+        (self.is_incoming() || self.kind == MessageKind::Receipt)
+            && self.sender == owner
+            && self.aliases.iter().any(|it| person.contains(it))
     }
 
     /// Whether another customer than the person wrote it.
@@ -57,7 +60,7 @@ mod tests {
 
     #[test]
     fn a_person_has_what_they_sent_and_a_thread_only_if_its_customer_gave_their_address() {
-        use MessageKind::{Agent, Automatic, Customer};
+        use MessageKind::{Agent, Automatic, Customer, Receipt};
         use PartyRole::{Recipient, Reported, Sender};
         let bob = BTreeSet::from(["bob".to_owned()]);
         let list = |text: &str| text.split_whitespace().map(str::to_owned).collect();
@@ -66,6 +69,7 @@ mod tests {
             (Customer, "ann", "", "", (None, false, true)),
             (Customer, "bob", "", "ann", (Some(Sender), false, false)),
             (Customer, "ann", "", "cy bob", (Some(Recipient), false, true)),
+            (Receipt, "ann", "bob", "", (Some(Sender), true, false)),
             (Agent, "", "", "bob", (Some(Recipient), false, false)),
             (Automatic, "daemon", "bob", "", (Some(Reported), false, true)),
             (Customer, "ann", "bob", "", (Some(Sender), true, true)),

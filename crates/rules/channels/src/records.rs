@@ -27,7 +27,7 @@ pub struct ThreadRecord {
     pub last_reply_number: u64,
     /// When the oldest message after the last reply was added.
     pub unanswered_since: Option<Timestamp>,
-    /// The reply that has not arrived, until an agent sends it again, writes another or solves the case; zero if there is none.
+    /// The reply or forward that has not arrived, until an agent sends it again, writes another or solves the case; zero if none.
     pub undelivered_number: u64,
     /// The number of its latest case; zero if it has none.
     pub case_number: u64,

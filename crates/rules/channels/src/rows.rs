@@ -45,6 +45,8 @@ pub(crate) mod key {
         delayed_reply(thread_id: &ThreadId, number: u64) "delayed/{}/{:020}";
         counted_reply(thread_id: &ThreadId, number: u64) "reply/{}/{:020}";
         undelivered(contact_id: &ContactId) "undelivered/{}";
+        /// When a forward of a thread last failed.
+        forward_failed(thread_id: &ThreadId) "forward-failed/{}";
         latest_thread(inbox_id: &InboxId, customer_id: &CustomerId) "latest/{}/{}";
         customer_threads(customer_id: &CustomerId) "customer/{}/";
         customer_thread(customer_id: &CustomerId, thread_id: &ThreadId) "customer/{}/{}";

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use trunkline_model::contact::{ContactHistory, Origin};
 use trunkline_model::facts::quality::QualityFact;
-use trunkline_model::facts::{AgentFact, ContactFact, Recorded, ReleaseOutcome};
+use trunkline_model::facts::{AgentFact, ContactFact, MessageAuthor, Recorded, ReleaseOutcome};
 use trunkline_model::kernel::Saved;
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut, between, end_of, read, write};
 use trunkline_model::vocabulary::{
@@ -36,6 +36,8 @@ pub struct ContactSummary {
     pub recording_count: u32,
     /// The caller's keyed digest, or else the thread; empty for a withheld number.
     pub customer: String,
+    /// Whether the customer has written in it. Bulk mail, a third party's answer and a failed reply open contacts too.
+    pub customer_wrote: bool,
     /// Whether the customer came back within seven days.
     pub returned: bool,
     /// Whether the caller entered a flow after the last agent had left, or the customer of a thread was asked for a rating.
@@ -62,7 +64,9 @@ impl ContactSummary {
 
     /// Whether the contact counts for first-contact resolution: the customer began it, and can be recognised.
     pub fn resolvable(&self) -> bool {
-        self.history.origin == Origin::Inbound && !self.customer.is_empty()
+        self.history.origin == Origin::Inbound
+            && !self.customer.is_empty()
+            && (self.thread_id.is_none() || self.customer_wrote)
     }
 
     /// Whether a message of its thread belongs to this contact, and was there when the agent last left it.
@@ -86,7 +90,7 @@ impl ContactSummary {
 trunkline_model::saved_records! {
     ContactSummary {
         contact_id, company_id, arrived_at, ended_at, channel, thread_id, history, recording_count, customer, returned,
-        surveyed, csat, nps, sequence, message_numbers
+        surveyed, csat, nps, sequence, message_numbers, customer_wrote
     }
 }
 
@@ -163,6 +167,7 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
             history: ContactHistory::default(),
             recording_count: 0,
             customer: String::new(),
+            customer_wrote: false,
             returned: false,
             surveyed: false,
             csat: None,
@@ -179,7 +184,13 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
             summary.thread_id = Some(thread_id.clone());
             summary.add_message(*message_number);
         }
-        ContactFact::ContactMessageAdded { message_number, .. } => summary.add_message(*message_number),
+        ContactFact::ContactMessageAdded { message_number, author, .. } => {
+            summary.add_message(*message_number);
+            if *author == MessageAuthor::Customer && !summary.customer_wrote {
+                summary.customer_wrote = true;
+                note_return(rows, &summary);
+            }
+        }
         ContactFact::RecordingStarted { recording, .. } => summary.recording_count = *recording,
         ContactFact::ContactQueueRequested { caller_digest, .. } if summary.history.queues.len() == 1 => {
             let caller = caller_digest.map(|it| format!("{:x}", it.reveal()));

@@ -174,7 +174,10 @@ async fn read(
         }
         all.push((message, content, parties));
     }
-    let messages = all.into_iter().filter_map(|(record, content, parties)| {
+    let messages = all.into_iter().filter_map(|(record, mut content, parties)| {
+        if let Some(mail) = &mut content.mail {
+            mail.bcc.retain(|it| addresses.contains(it));
+        }
         let role = parties.role_of(addresses);
         let exported = if own { !parties.is_from_other(&of_owner) } else { role == Some(PartyRole::Sender) };
         (own || role.is_some()).then_some(PersonalMessage { record, content, role, exported })

@@ -195,7 +195,8 @@ async fn message(
         Audience::Staff => content,
         // The gateway decides by the agent's id whether a company sees a name.
         Audience::Company if record.agent_id.is_some() => {
-            api::MessageContent { sender_name: String::new(), ..content }
+            let mail = content.mail.map(|it| api::MailFields { bcc: Vec::new(), ..it });
+            api::MessageContent { sender_name: String::new(), mail, ..content }
         }
         Audience::Company => content,
         Audience::Visitor => api::MessageContent {

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tokio::time::Instant;
+use trunkline_channels_api::v1::MessageContent;
 use trunkline_channels_rules::{FolderClock, Rejection, split_sending_id};
 use trunkline_connectors::ProviderError;
 use trunkline_connectors::mail::{FetchedMail, ImapSession, Mail, MailKind};
@@ -17,6 +18,7 @@ use super::mail_login::MailCredentials;
 use super::mail_message::{FloodGuard, incoming, own_message_id};
 use super::parked::{self, Parked};
 use super::task::{InboxTask, not_stored};
+use crate::attributes::{SURVEY, attribute};
 use crate::port::PortError;
 
 /// The reader leaves IDLE and looks for mail at least this often, which also shows that the connection lives.
@@ -268,12 +270,19 @@ impl<'a> MailboxReader<'a> {
         let raw = Bytes::from(fetched.raw);
         let mut mail = self.parse(place, raw.clone()).await?;
         let kind = if mail.unreadable.is_some() { "unreadable" } else { mail.kind.as_str() };
-        let answered =
-            mail.kind.is_report() && Box::pin(self.apply_report(&mail)).await.map_err(not_stored)?;
+        let reported = match mail.kind.is_report() {
+            true => Box::pin(self.apply_report(&mail)).await.map_err(not_stored)?,
+            false => None,
+        };
+        let answered = reported.is_some();
         // A report outside the thread of its reply quotes a person, whose erasure must find it.
         let aliases = if answered { Vec::new() } else { mail.reported_recipients.clone() };
         mail.kind_guessed &= !answered;
         let mut message = incoming(mail, raw, self.mailbox);
+        // The returned mail has the survey's token, in any encoding. The status of the request says what became of it.
+        if reported.is_some_and(|it| !attribute(&it, SURVEY).is_empty()) {
+            (message.content.text, message.files, message.original) = Default::default();
+        }
         message.content.aliases = aliases;
         message.sent_at = Some(waits_from);
         self.flood_guard.check(&mut message, fetched.received_at_s.unwrap_or(self.task.now().0 / 1_000));
@@ -284,30 +293,31 @@ impl<'a> MailboxReader<'a> {
         Ok(())
     }
 
-    /// Sets the status of the reply that a report is about, and returns whether there is such a reply.
-    async fn apply_report(&self, mail: &Mail) -> Result<bool, PortError> {
+    /// Sets the status of the reply that a report is about, and returns its content if there is such a reply.
+    async fn apply_report(&self, mail: &Mail) -> Result<Option<MessageContent>, PortError> {
         let InboxTask { port, inbox, .. } = self.task;
-        let Some(id) = mail.reported_ids.iter().find_map(|it| own_message_id(it)) else { return Ok(false) };
+        let Some(id) = mail.reported_ids.iter().find_map(|it| own_message_id(it)) else { return Ok(None) };
         let message_id = split_sending_id(id).map_or(id, |it| it.0);
         let digest = port.content().digests(&inbox.company_id, &inbox.inbox_id).await?.reference(message_id);
         let Some((thread_id, number)) = port.read(|index| index.referenced(&digest))? else {
-            return Ok(false);
+            return Ok(None);
         };
         let thread = port.query(|index| index.thread(&thread_id).ok_or(Rejection::UnknownThread))?;
-        let Some(reply) = port.mail_summary(&thread, number).await? else { return Ok(false) };
+        let Some(reply) = port.mail_summary(&thread, number).await? else { return Ok(None) };
+        let content = port.content_of(&thread, number).await?;
         let (recipients, first) = (&mail.reported_recipients, reply.recipients.to.first());
         let is_copy =
             |address: &String| Some(address) != first && reply.recipients.all().any(|it| it == address);
         let only_copies = !recipients.is_empty() && recipients.iter().all(is_copy);
         let (status, reason) = match (mail.kind, &mail.status) {
             // The status of a reply says whether the customer has it.
-            _ if only_copies => return Ok(true),
+            _ if only_copies => return Ok(content),
             (MailKind::Bounce, Some(code)) => (DeliveryStatus::Failed, format!("bounced_{code}")),
             (MailKind::Bounce, None) => (DeliveryStatus::Failed, "bounced".to_owned()),
             (MailKind::Delivered, _) => (DeliveryStatus::Delivered, String::new()),
-            _ => return Ok(true),
+            _ => return Ok(content),
         };
-        port.report_by_provider_id(inbox, id, status, reason).await
+        port.report_by_provider_id(inbox, id, status, reason).await.map(|found| content.filter(|_| found))
     }
 
     /// Parses off the async threads. The attempt is noted first, so that a message that ends the process cannot end every start.

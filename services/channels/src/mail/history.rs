@@ -48,8 +48,8 @@ impl Port {
             )
         })?;
         let answered = self.mail_summary(thread, answered_number.unwrap_or(0)).await?;
-        // Few threads have a forward, and the others are spared the reading.
-        if !forwarded && answered.as_ref().is_none_or(|it| !it.third_party) {
+        // Few threads have a forward or a blind copy, and the others are spared the reading.
+        if !forwarded && answered.as_ref().is_none_or(|it| !it.third_party && it.recipients.bcc.is_empty()) {
             return Ok(false);
         }
         Ok(Box::pin(self.mail_history(thread)).await?.is_third_party(sender, answered.as_ref()))

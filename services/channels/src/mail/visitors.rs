@@ -33,7 +33,7 @@ async fn mail(port: &Port, chat: &ThreadRecord) -> Result<(), PortError> {
     let unread = port.read(|index| index.unread_replies(&thread_id))?;
     let Some((inbox, customer_id, content)) = Box::pin(addressed(port, chat)).await? else {
         let numbers: Vec<u64> = unread.iter().map(|it| it.number).collect();
-        return port.decide(move |it| it.mail_replies(&thread_id, &numbers, None)).await;
+        return port.decide(move |it| it.mail_replies(&thread_id, &numbers, None)).await.map(drop);
     };
     let digests = port.content().digests(&inbox.company_id, &inbox.inbox_id).await?;
     let reference = digests.reference(&format!("{thread_id} {customer_id}"));
@@ -50,9 +50,14 @@ async fn mail(port: &Port, chat: &ThreadRecord) -> Result<(), PortError> {
         Box::pin(port.store_outgoing(&thread, &digests, MessageContent { text, ..content }, files)).await?;
     let mut message = NewMessage { customer_ids: vec![customer_id], ..stored };
     message.reference_digests.push(reference);
+    let stored_ids = [message.message_id.to_string()].into();
     let mail = Some((thread.thread_id.clone(), message));
     let mailed = port.decide(move |it| it.mail_replies(&thread_id, &numbers, mail)).await;
-    port.purge_if_erased(&thread, mailed).await
+    // No erasure would find an object that no fact names.
+    if matches!(mailed, Ok(false) | Err(PortError::Rejected(_))) {
+        port.content().delete_messages(&thread.company_id, &thread.thread_id, &stored_ids).await?;
+    }
+    port.purge_if_erased(&thread, mailed).await.map(drop)
 }
 
 /// The inbox that sends the e-mail, the customer of the visitor's last address, and the e-mail without its text. `None` if the inbox
@@ -94,7 +99,12 @@ async fn replies(
         if byte_count > FILE_BYTES_MAX && !numbers.is_empty() {
             break;
         }
-        for (info, bytes) in port.files_of(chat, record, &content).await? {
+        let stored = match port.files_of(chat, record, &content).await {
+            // A file that the store has lost must not hold back the text.
+            Err(PortError::Rejected(_)) => Vec::new(),
+            stored => stored?,
+        };
+        for (info, bytes) in stored {
             files.push(FileUpload { file_name: info.file_name, content: bytes });
         }
         let named = std::mem::replace(&mut author, content.sender_name) != author && !author.is_empty();

@@ -175,14 +175,14 @@ impl Decision<'_> {
         }
     }
 
-    /// Returns a thread to its last queue if a forward that was written from `since` on has not arrived. The contacts log has no
+    /// Returns a thread to its last queue if a forward has failed after `since`, and is still undelivered. The contacts log has no
     /// forwards, so after a crash between the logs the thread is only in the list of undelivered ones.
     pub(super) fn return_forward(&mut self, thread_id: &ThreadId, since: Timestamp) {
         let index = self.index();
-        let failed = index.thread(thread_id).and_then(|it| index.message(thread_id, it.undelivered_number));
-        let failed = failed.filter(|it| it.kind == MessageKind::Forward && it.added_at >= since);
-        if let Some((forward, (_, queue_id))) = failed.zip(index.work(thread_id).accepted) {
-            self.return_thread(thread_id, forward.number, &queue_id);
+        let failed =
+            index.thread(thread_id).and_then(|it| index.failed_forward(&it)).filter(|it| it.1 > since);
+        if let Some(((number, _), (_, queue_id))) = failed.zip(index.work(thread_id).accepted) {
+            self.return_thread(thread_id, number, &queue_id);
         }
     }
 

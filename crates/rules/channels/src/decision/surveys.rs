@@ -73,8 +73,11 @@ impl Index<'_> {
             .case_of(thread)
             .is_none_or(|it| matches!(it.status, CaseStatus::Solved | CaseStatus::Closed));
         let spam = self.work(&thread.thread_id).spam_at >= Some(survey.ended_at);
-        (solved && !spam && thread.undelivered_number == 0 && self.live_of(&thread.thread_id).is_none())
-            .then_some(survey)
+        (solved
+            && !spam
+            && (thread.undelivered_number == 0 || self.failed_forward(thread).is_some())
+            && self.live_of(&thread.thread_id).is_none())
+        .then_some(survey)
     }
 
     /// The surveys of a company that can be sent now, the oldest first.

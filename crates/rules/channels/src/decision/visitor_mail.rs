@@ -53,7 +53,7 @@ impl Decision<'_> {
     }
 
     /// Queues the e-mail with these replies of a chat in its thread, unless the visitor has read them meanwhile. Without an e-mail,
-    /// as when the address was erased, the replies stay in the chat only.
+    /// as when the address was erased, the replies stay in the chat only. Returns whether it queued the e-mail.
     ///
     /// # Errors
     /// When a thread was erased meanwhile.
@@ -62,7 +62,7 @@ impl Decision<'_> {
         thread_id: &ThreadId,
         numbers: &[u64],
         mail: Option<(ThreadId, NewMessage)>,
-    ) -> Result<(), Rejection> {
+    ) -> Result<bool, Rejection> {
         let chat = self.writable(thread_id)?;
         let mut unread = self.index().unread_replies(thread_id);
         unread.retain(|it| numbers.contains(&it.number));
@@ -77,6 +77,6 @@ impl Decision<'_> {
         for reply in unread {
             self.set_status(&chat, reply.number, status, reason.to_owned(), Vec::new());
         }
-        Ok(())
+        Ok(status == DeliveryStatus::Delivered)
     }
 }

@@ -1,6 +1,8 @@
 //! Folds what the threads log and the contacts log say about the delivery of messages.
 
-use trunkline_model::facts::{ContactFact, DeliveryStatus, HELD_REASON, MessageAuthor, Recorded};
+use trunkline_model::facts::{
+    ContactFact, DeliveryStatus, HELD_REASON, MessageAuthor, MessageKind, Recorded,
+};
 use trunkline_model::vocabulary::{ThreadId, Timestamp};
 
 use super::compare_logs;
@@ -46,7 +48,19 @@ pub(super) fn status_changed(
 }
 
 /// Folds a message's new status into its thread.
-pub(super) fn note_undelivered(rows: &mut dyn RowsMut, thread: ThreadRecord, message: &MessageRecord) {
+pub(super) fn note_undelivered(
+    rows: &mut dyn RowsMut,
+    at: Timestamp,
+    thread: ThreadRecord,
+    message: &MessageRecord,
+) {
+    if message.kind == MessageKind::Forward && message.needs_agent() {
+        // A reply that has not arrived matters more, and keeps its place.
+        if thread.undelivered_number > 0 && Index(&*rows).failed_forward(&thread).is_none() {
+            return;
+        }
+        write(rows, &key::forward_failed(&thread.thread_id), &at);
+    }
     let undelivered_number = match message.needs_agent() {
         true => message.number,
         false if thread.undelivered_number == message.number => 0,

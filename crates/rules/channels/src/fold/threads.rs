@@ -76,7 +76,7 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
             // The failures that an earlier release recorded must not bring their threads back when the rows are rebuilt.
             if named.is_some() {
                 deliveries::status_changed(rows, at, thread_id, (&before, &message));
-                deliveries::note_undelivered(rows, thread, &message);
+                deliveries::note_undelivered(rows, at, thread, &message);
             }
             remember(rows, provider_digests, thread_id, *number);
         }
@@ -225,17 +225,18 @@ fn message_added(rows: &mut dyn RowsMut, at: Timestamp, fact: &ThreadFact) {
             thread.unanswered_since.get_or_insert(at);
         }
         MessageKind::Agent | MessageKind::Bot => {
-            (thread.last_reply_number, thread.unanswered_since, thread.undelivered_number) =
-                (*number, None, 0)
+            (thread.last_reply_number, thread.unanswered_since) = (*number, None);
         }
-        MessageKind::Receipt => write(rows, &key::last_receipt(&thread.inbox_id, &thread.customer_id), &at),
-        MessageKind::Automatic | MessageKind::Note => {}
-        MessageKind::Forward => {
-            let failed = Index(&*rows).message(thread_id, thread.undelivered_number);
-            if failed.is_some_and(|it| it.kind == MessageKind::Forward) {
-                thread.undelivered_number = 0;
-            }
+        // A request for a rating comes later in its thread than a receipt, and has no dedup digest as a notice does.
+        MessageKind::Receipt if *number <= 2 || !dedup_digest.is_empty() => {
+            write(rows, &key::last_receipt(&thread.inbox_id, &thread.customer_id), &at);
         }
+        MessageKind::Automatic | MessageKind::Note | MessageKind::Receipt | MessageKind::Forward => {}
+    }
+    // A reply makes up for a reply that has not arrived, and a forward for a forward.
+    let is_forward = *kind == MessageKind::Forward;
+    if (is_forward || kind.is_reply()) && Index(&*rows).failed_forward(&thread).is_some() == is_forward {
+        thread.undelivered_number = 0;
     }
     for other in other_customer_ids {
         if !thread.other_customer_ids.contains(other) {

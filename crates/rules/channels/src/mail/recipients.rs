@@ -99,7 +99,7 @@ impl MailHistory {
         if let Some(mail) = answered.filter(|it| !it.kind.is_outgoing()) {
             let author = [&mail.reply_to, &mail.sender].into_iter().find(|it| !it.is_empty() && !is_own(it));
             all.cc = [std::mem::replace(&mut all.to, author.into_iter().cloned().collect()), all.cc].concat();
-        } else if all.to.is_empty() {
+        } else if all.to.is_empty() && answered.is_none_or(|it| !it.third_party) {
             all.to.push(self.customer.clone());
         }
         all.retain(|it| !it.is_empty() && !is_own(it) && !it.ends_with("@invalid"));
@@ -109,7 +109,10 @@ impl MailHistory {
     /// The recipients of a reply that names none. No person has seen them, so `Reply-To` counts only in mail from the inbox itself.
     pub fn default_to(&self, answered: Option<&MailSummary>, is_own: impl Fn(&str) -> bool) -> Vec<String> {
         match answered {
-            Some(mail) if mail.kind.is_outgoing() && !mail.recipients.to.is_empty() => {
+            Some(mail)
+                if mail.kind == MessageKind::Forward
+                    || mail.kind.is_outgoing() && !mail.recipients.to.is_empty() =>
+            {
                 mail.recipients.to.clone()
             }
             Some(mail) if is_own(&mail.sender) && !mail.reply_to.is_empty() => vec![mail.reply_to.clone()],
@@ -149,11 +152,12 @@ impl MailHistory {
 
     /// Whether an incoming mail is a third party's. `answered` is the nearest message of the thread that it refers to.
     pub fn is_third_party(&self, sender: &str, answered: Option<&MailSummary>) -> bool {
-        let got_forward = || {
-            let mut forwards = self.mails.iter().filter(|it| it.kind == MessageKind::Forward);
-            forwards.any(|it| it.recipients.all().any(|it| it == sender))
+        let aside = match answered {
+            Some(mail) => mail.third_party || mail.recipients.bcc.iter().any(|it| it == sender),
+            // A supplier's ticket system may answer from any address, and by the plus address alone.
+            None => self.mails.iter().any(|it| it.kind == MessageKind::Forward),
         };
-        !self.is_customer_side(sender) && answered.map_or_else(got_forward, |it| it.third_party)
+        aside && !self.is_customer_side(sender)
     }
 
     fn is_customer_side(&self, address: &str) -> bool {

@@ -88,7 +88,8 @@ fn mail_is_a_third_partys_unless_the_customers_side_writes_or_gets_it() {
         ("kim", 4, true),
         ("supplier", 1, false),
         ("supplier", 0, true),
-        ("kim", 0, false),
+        ("kim", 0, true),
+        ("bob", 0, false),
     ] {
         assert_eq!(it.is_third_party(sender, mail(answered)), expected, "{sender} answers {answered}");
     }
@@ -101,6 +102,17 @@ fn mail_is_a_third_partys_unless_the_customers_side_writes_or_gets_it() {
     ] {
         assert_eq!(it.kind_of(mail(answered), forward, &list(to)), expected, "{answered} to {to}");
     }
+}
+
+#[test]
+fn the_answer_to_a_blind_copy_is_a_third_partys_and_no_forward_falls_back_to_the_customer() {
+    let mut it = history(&["in ann > help", "reply > ann + bob", "forward >"]);
+    it.mails[1].recipients.bcc = list("boss");
+    assert_eq!(["boss", "bob"].map(|sender| it.is_third_party(sender, it.mails.get(1))), [true, false]);
+    assert_eq!(
+        [it.reply_all(it.mails.last(), is_own).to, it.default_to(it.mails.last(), is_own)],
+        [list(""), list("")]
+    );
 }
 
 #[test]
@@ -172,6 +184,32 @@ fn a_forward_that_fails_before_or_after_the_end_returns_its_thread_once() {
         assert_eq!(world.index().thread(&thread_id).unwrap().undelivered_number, 2);
         world.check_rows();
     }
+}
+
+#[test]
+fn a_reply_to_the_customer_does_not_settle_a_failed_forward_nor_a_forward_a_failed_reply() {
+    let mut world = World::new();
+    let (thread_id, contact_id) = world.forwarded();
+    let fail = |world: &mut World, number| {
+        world.wait(1_000);
+        world
+            .decide(|it| it.report_status(&thread_id, number, DeliveryStatus::Failed, "bounced", Vec::new()))
+            .unwrap();
+    };
+    let undelivered = |world: &World| world.index().thread(&thread_id).unwrap().undelivered_number;
+    fail(&mut world, 2);
+    let reply = world.reply(&contact_id, 1).unwrap();
+    world.decide(|it| it.complete(&anna(), &contact_id, 0, None)).unwrap();
+    assert_eq!(undelivered(&world), 2);
+    let returned = world.serve(&thread_id).contact_id;
+    fail(&mut world, reply);
+    for fails in [true, false] {
+        let forward = (MessageKind::Forward, world.message(""));
+        let added = world.decide(|it| it.reply(&anna(), &returned, 1, false, forward)).unwrap();
+        fails.then(|| fail(&mut world, added.number));
+        assert_eq!(undelivered(&world), reply);
+    }
+    world.check_rows();
 }
 
 #[test]

@@ -115,6 +115,51 @@ fn csat_is_the_share_of_fours_and_fives_and_nps_promoters_less_detractors() {
 }
 
 #[test]
+fn only_a_customers_own_message_is_a_return_to_a_thread() {
+    let mut scene = Scene::new(percent_form());
+    for (name, number, wrote, expected) in
+        [("asks", 1, true, (1, 1)), ("supplier", 2, false, (1, 1)), ("again", 3, true, (1, 2))]
+    {
+        let it = call(name, "anna");
+        let (contact_id, message_number) = (it.contact_id.clone(), 1);
+        let assigned = ContactFact::ContactThreadAssigned {
+            contact_id: contact_id.clone(),
+            thread_id: id("thr_one"),
+            inbox_id: id("inb_one"),
+            message_number,
+        };
+        let written = wrote.then(|| ContactFact::ContactMessageAdded {
+            contact_id,
+            company_id: it.company_id.clone(),
+            queue_id: it.queue_id.clone(),
+            channel: trunkline_model::vocabulary::Channel::Email,
+            thread_id: "thr_one".to_owned(),
+            message_number,
+            author: trunkline_model::facts::MessageAuthor::Customer,
+            agent_id: None,
+            first_reply: false,
+        });
+        let ended = ContactFact::ContactEnded {
+            contact_id: it.contact_id.clone(),
+            company_id: Some(it.company_id.clone()),
+            cause: trunkline_model::vocabulary::ContactEndCause::Completed,
+            by: trunkline_model::vocabulary::Party::Agent,
+            sip_status: None,
+            rtp_received_count: 0,
+            rtp_sent_count: 0,
+        };
+        scene.contact(
+            day(number),
+            [it.arrived(), assigned, it.requested()]
+                .into_iter()
+                .chain(written)
+                .chain([it.connected(), ended]),
+        );
+        assert_eq!(scene.figures().ratio(TermMetric::FirstContactResolution), Some(expected), "{name}");
+    }
+}
+
+#[test]
 fn a_contact_is_resolved_unless_its_customer_comes_back_within_seven_days() {
     let mut scene = Scene::new(percent_form());
     let from = |name: &str, digest| Call { caller_digest: CallerDigest::new(digest), ..call(name, "anna") };

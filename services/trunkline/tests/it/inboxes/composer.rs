@@ -140,11 +140,26 @@ fn a_question_goes_to_a_supplier_whose_answer_reaches_no_customer_unasked() {
     assert_eq!((addresses(&second.to), second.subject.as_str()), (vec!["bob@example.com"], "Re: Lamp"));
 
     complete(centre, &thread, "UNSPECIFIED").unwrap();
+    let thread_id = text(&thread["thread"], "thread_id");
+    let for_staff =
+        || centre.cluster.get(&format!("/v1/agents/agt_1/threads/{thread_id}")).map(|it| it.to_string());
+    let file = centre.dir.path().join("ann.json");
+    let (path, data) = (file.to_str().unwrap(), centre.cluster.data());
+    let export = until("the export", || {
+        let exported =
+            told(&trunkline(&["erase", "cmp_alpha", "ann@example.com", "--export", path, "--data", &data]));
+        std::fs::read_to_string(&file).map_err(|_| format!("{exported:?}"))
+    });
+    let shown = [for_staff().unwrap(), centre.thread(thread_id).unwrap().to_string(), export];
+    assert_eq!(
+        shown.map(|it| [it.contains("A new one"), it.contains("log@example.com")]),
+        [[true, true], [true, false], [true, false]]
+    );
     for address in ["log@example.com", "parts@example.com"] {
         until("the erasure", || {
             let erased =
                 told(&trunkline(&["erase", "cmp_alpha", address, "--yes", "--data", &centre.cluster.data()]));
-            let left = centre.thread(text(&thread["thread"], "thread_id"))?.to_string();
+            let left = for_staff()?;
             hold(!left.contains(address) && left.contains("It is broken."), erased)
         });
     }
@@ -190,6 +205,18 @@ fn an_agent_writes_first_and_only_a_customer_that_has_answered_is_asked_for_a_ra
     let secret = link.rsplit('.').next().unwrap();
     assert!(!quoted.to_string().contains(secret), "{quoted}");
     assert_eq!(list(&quoted, "messages").last().unwrap()["content"]["originalStored"], false);
+    let id = survey.message_id.as_ref().unwrap();
+    let (start, end) = secret.split_at(9);
+    desk.deliver(&format!(
+        "From: MAILER-DAEMON@example.com\n\n550 5.2.2 full\n\nMessage-ID: <{id}>\n\n{start}=\n{end}\n"
+    ));
+    until("the bounce", || {
+        let bounced = centre.thread(text(&started, "thread_id"))?;
+        hold(
+            lines(&bounced).last().unwrap() == "automatic:" && !bounced.to_string().contains(end),
+            lines(&bounced),
+        )
+    });
     verify(&cluster.data);
 }
 

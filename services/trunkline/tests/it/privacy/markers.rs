@@ -8,7 +8,8 @@ pub const MARKERS: &[(&str, &str)] = &[
     ("campaigns.NumberSuppressed.sealed_number", "17177700107"),
     ("channels.Attribute.value", "marker-page"),
     ("channels.FileInfo.file_name", "marker-file"),
-    ("channels.MailFields.bcc", "marker-bcc"),
+    // An export has only the person's own address of a Bcc.
+    ("channels.MailFields.bcc", "marker-email"),
     ("channels.MailFields.html", "marker-html"),
     ("channels.MailFields.to", "marker-recipient"),
     ("channels.MessageContent.aliases", "17177700104"),

@@ -190,7 +190,8 @@ impl Planter<'_> {
             ("X-Visitor-Token", "the-token-of-one-visitor"),
             &message.to_string(),
         );
-        let mail = json!({"to": [EMAIL, "marker-recipient@example.org"], "bcc": ["marker-bcc@example.org"], "html": "<b>marker-html</b>"});
+        let mail =
+            json!({"to": ["marker-recipient@example.org"], "bcc": [EMAIL], "html": "<b>marker-html</b>"});
         self.reply(json!({"cc": ["marker-cc@example.org"], "mail": mail}));
         self.planted.addresses.push((EMAIL.to_owned(), 1));
     }
