@@ -2,6 +2,8 @@
 
 use trunkline_channels_api::v1::{Attribute, MessageContent};
 
+/// The recipients of one of our mails that a bounce reports.
+pub(crate) const BOUNCED: &str = "bounced";
 /// Marks the note with which an agent began a thread.
 pub(crate) const OPENING: &str = "opening";
 /// The rating that an entry shows.

@@ -86,7 +86,6 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::FilesTooLarge { .. }
         | R::UnknownTemplate
         | R::TooManyTags { .. }
-        | R::NotMail
         | R::NoRecipient
         | R::TooManyRecipients { .. }
         | R::BadRating
@@ -108,6 +107,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::WindowClosed
         | R::OptedOut
         | R::NotResendable
+        | R::NotMail
         | R::AlreadyRated
         | R::SurveyExpired
         | R::NoCallerNumber

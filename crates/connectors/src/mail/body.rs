@@ -2,9 +2,12 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::html;
+use super::{html, sanitise};
 
 const TAGS: [&str; 12] = ["a", "b", "br", "div", "em", "i", "li", "ol", "p", "strong", "u", "ul"];
+/// What a forwarded mail keeps besides.
+const LAYOUT_TAGS: [&str; 13] =
+    ["blockquote", "h1", "h2", "h3", "h4", "h5", "h6", "pre", "table", "tbody", "td", "th", "tr"];
 const QUOTATION_STYLE: &str = "margin:0 0 0 .8ex;border-left:1px solid #ccc;padding-left:1ex";
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -20,12 +23,19 @@ impl Body {
 
     /// Keeps only emphasis, lists and links of an agent's HTML. `None` if it is nested too deeply to be parsed quickly.
     pub fn formatted(source: &str) -> Option<Self> {
-        if !html::is_simple(source) {
-            return None;
-        }
+        html::is_simple(source).then(|| Self::cleaned(source, &[]))
+    }
+
+    /// The text, links and tables of a raw mail's HTML. `None` if it has none that can be shown.
+    pub fn of_mail(raw: &[u8], fallback_charset: &str) -> Option<Self> {
+        let content = super::mime::Content::read(raw, fallback_charset).1.ok()?;
+        Some(Self::cleaned(&sanitise::html_source(&content)?, &LAYOUT_TAGS))
+    }
+
+    fn cleaned(source: &str, more_tags: &[&'static str]) -> Self {
         let mut builder = ammonia::Builder::default();
         builder
-            .tags(TAGS.into())
+            .tags(TAGS.iter().chain(more_tags).copied().collect())
             .add_clean_content_tags(["title", "xml"])
             .generic_attributes(HashSet::new())
             .tag_attributes(HashMap::from([("a", ["href"].into())]))
@@ -33,7 +43,7 @@ impl Body {
             .url_relative(ammonia::UrlRelative::Deny)
             .link_rel(None);
         let html = builder.clean(source).to_string();
-        Some(Self { text: html::to_text(&with_addresses(&html), usize::MAX), html })
+        Self { text: html::to_text(&with_numbers(&with_addresses(&html)), usize::MAX), html }
     }
 
     /// Adds a signature behind the separator of RFC 3676 §4.3.
@@ -45,8 +55,7 @@ impl Body {
 
     /// Adds a paragraph of plain text.
     pub fn add_text(&mut self, text: &str) {
-        let Self { text, html } = Self::plain(text);
-        self.add(&text, &html);
+        self.add(&Self::plain(text));
     }
 
     /// Adds a line such as `On …, Ann wrote:`, and the text that it introduces.
@@ -57,10 +66,10 @@ impl Body {
             html::from_text(attribution),
             html::from_text(text)
         );
-        self.add(&format!("{attribution}\n{}", lines.join("\n")), &html);
+        self.add(&Self { text: format!("{attribution}\n{}", lines.join("\n")), html });
     }
 
-    fn add(&mut self, text: &str, html: &str) {
+    pub fn add(&mut self, Self { text, html }: &Self) {
         if !self.text.is_empty() {
             self.text.push_str("\n\n");
             self.html.push_str("<br>\n");
@@ -102,6 +111,25 @@ fn with_addresses(sanitised: &str) -> String {
     html
 }
 
+/// Sanitised HTML in which each item of a numbered list is a line that begins with its number.
+fn with_numbers(sanitised: &str) -> String {
+    let mut counts: Vec<Option<u32>> = Vec::new();
+    let numbered = |piece: &str| {
+        let (text, tag) = piece.split_at(piece.rfind('<').unwrap_or(piece.len()));
+        match (tag, counts.last_mut()) {
+            ("<ol>" | "<ul>", _) => counts.push((tag == "<ol>").then_some(0)),
+            ("</ol>" | "</ul>", _) => counts.truncate(counts.len().saturating_sub(1)),
+            ("<li>", Some(Some(count))) => {
+                *count += 1;
+                return format!("{text}<div>{count}. ");
+            }
+            _ => {}
+        }
+        piece.to_owned()
+    };
+    sanitised.split_inclusive('>').map(numbered).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -112,6 +140,11 @@ mod tests {
             ("<p onclick='x()' style='a:b'>Hi <b>Ann</b></p>", "<p>Hi <b>Ann</b></p>", "Hi Ann"),
             ("<ul><li>one<li>two</ul>", "<ul><li>one</li><li>two</li></ul>", "- one\n- two"),
             ("a<script>x()</script><img src='https://t.example/p'><h1>b</h1>", "ab", "ab"),
+            (
+                "<ol><li>a<ul><li>b</ul><li>c</ol>",
+                "<ol><li>a<ul><li>b</li></ul></li><li>c</li></ol>",
+                "1. a\n- b\n2. c",
+            ),
             ("<a href='javascript:x()'>pay</a>", "<a>pay</a>", "pay"),
             ("&lt;a href=\"x\"&gt;", "&lt;a href=\"x\"&gt;", "<a href=\"x\">"),
             (
@@ -128,6 +161,19 @@ mod tests {
             assert_eq!(Body::formatted(source), Some(Body { text: text.to_owned(), html: html.to_owned() }));
         }
         assert_eq!(Body::formatted(&"<b>".repeat(500)), None);
+    }
+
+    #[test]
+    fn a_forwarded_mail_keeps_its_links_and_tables() {
+        let raw = b"Content-Type: text/html\r\n\r\n<table width=1><tr><td><a href='https://a.example'>invoice</a><img src=x>";
+        let html =
+            "<table><tbody><tr><td><a href=\"https://a.example\">invoice</a></td></tr></tbody></table>"
+                .to_owned();
+        assert_eq!(
+            Body::of_mail(raw, ""),
+            Some(Body { text: "invoice (https://a.example)".to_owned(), html })
+        );
+        assert_eq!(Body::of_mail(b"Subject: plain\r\n\r\ntext", ""), None);
     }
 
     #[test]

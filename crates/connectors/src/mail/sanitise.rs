@@ -53,21 +53,23 @@ pub struct SafeHtml {
 pub fn render_html(raw: &[u8], fallback_charset: &str) -> Option<SafeHtml> {
     let (message, content) = Content::read(raw, fallback_charset);
     let content = content.ok()?;
-    let pieces = content.views.rich.iter().map(|piece| match piece {
-        Piece::Plain(text) => html::from_text(text),
-        Piece::Html(html) => html.clone(),
-    });
-    let source: String = pieces.collect();
-    if !content.views.has_html() || source.len() > HTML_BYTES_MAX || !html::is_simple(&source) {
-        return None;
-    }
-    let mut safe = sanitise(&source, &content.files);
+    let mut safe = sanitise(&html_source(&content)?, &content.files);
     let text = html::to_text(&safe.html, HTML_BYTES_MAX);
     let (new_text, quotation) = super::split_quotation(&super::parse::subject(&message), &text);
     if !quotation.is_empty() {
         safe.html = html::fold_after(&safe.html, new_text.len()).unwrap_or(safe.html);
     }
     Some(safe)
+}
+
+/// The HTML of a message as it came; `None` if it has none, or if it is too large or too deeply nested.
+pub(super) fn html_source(content: &Content) -> Option<String> {
+    let pieces = content.views.rich.iter().map(|piece| match piece {
+        Piece::Plain(text) => html::from_text(text),
+        Piece::Html(html) => html.clone(),
+    });
+    let source: String = pieces.collect();
+    (content.views.has_html() && source.len() <= HTML_BYTES_MAX && html::is_simple(&source)).then_some(source)
 }
 
 fn sanitise(source: &str, attached: &[MailFile]) -> SafeHtml {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use trunkline_directory_rules::Directory;
+use trunkline_model::facts::MessageKind;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, CustomerId, InboxId, ThreadId, Timestamp};
 
 use crate::records::{
@@ -69,12 +70,19 @@ impl Index<'_> {
         read(self.0, &key::reference(digest))
     }
 
-    /// The oldest unsent message of each thread of an inbox: a thread's messages leave in order.
+    /// The oldest unsent message of each thread of an inbox, and its oldest unsent forward: each of the two leave in order.
     pub fn outgoing(self, inbox_id: &InboxId) -> Vec<(ThreadId, u64)> {
-        let mut all: Vec<(ThreadId, u64)> =
-            below(self.0, &key::outbox(inbox_id), Ascending, OUTGOING_COUNT_MAX);
-        all.dedup_by(|later, earlier| later.0 == earlier.0);
-        all
+        let all: Vec<(ThreadId, u64)> = below(self.0, &key::outbox(inbox_id), Ascending, OUTGOING_COUNT_MAX);
+        let is_forward = |it: &(ThreadId, u64)| {
+            self.message(&it.0, it.1).is_some_and(|it| it.kind == MessageKind::Forward)
+        };
+        let mut oldest = Vec::new();
+        for unsent in all.chunk_by(|earlier, later| earlier.0 == later.0) {
+            let Some((first, later)) = unsent.split_first() else { continue };
+            oldest.push(first.clone());
+            oldest.extend(later.iter().find(|it| is_forward(it) != is_forward(first)).cloned());
+        }
+        oldest
     }
 
     /// The number of unsent messages of the companies that `counts`, up to a limit.

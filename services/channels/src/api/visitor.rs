@@ -273,7 +273,7 @@ impl VisitorService for ChannelsApi {
         }
         // The comment is erased with its author, who may not be the thread's customer.
         let author =
-            Box::pin(port.mail_history(&thread)).await?.last_customer_mail().map_or(1, |it| it.number);
+            Box::pin(port.mail_history(&thread)).await?.survey_recipient().map_or(1, |it| it.0.number);
         let entry = api::MessageContent {
             text: comment.trim().to_owned(),
             sender_address: port.content_of(&thread, author).await?.unwrap_or_default().sender_address,

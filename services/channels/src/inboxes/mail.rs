@@ -73,15 +73,21 @@ impl Submission<'_> {
             Some(fields) => (fields.clone(), content.subject.clone()),
             None => Box::pin(self.default_fields(&thread, reply)).await?,
         };
-        let answered =
+        let mut answered =
             Box::pin(AnsweredMail::read(port, &thread, self.mailbox, fields.answered_number)).await?;
+        if fields.forward {
+            Box::pin(answered.read_html(port, &thread, self.mailbox)).await?;
+        }
         let mut body = match fields.html.as_str() {
             "" => Body::plain(&content.text),
             html => Body { text: content.text.clone(), html: html.to_owned() },
         };
         let by_agent = matches!(reply.kind, MessageKind::Agent | MessageKind::Forward);
         if !fields.signature_omitted {
-            body.add_signature(&signature(self.mailbox, if by_agent { &content.sender_name } else { "" }));
+            body.add_signature(&signature(
+                self.mailbox,
+                if by_agent { &content.sender_name } else { &self.mailbox.sender_name },
+            ));
         }
         if fields.forward || fields.quoted {
             answered.add_to(&mut body, &inbox.language, fields.forward);
@@ -125,9 +131,11 @@ impl Submission<'_> {
     ) -> Result<(MailFields, String), PortError> {
         let InboxTask { port, inbox, .. } = self.task;
         let history = Box::pin(port.mail_history(thread)).await?;
-        let last = history.last_customer_mail();
-        let follows_writer = reply.kind == MessageKind::Bot || !attribute(&reply.content, SURVEY).is_empty();
-        let to = last.filter(|_| follows_writer).map_or(&reply.address, |it| &it.sender).clone();
+        let (last, to) = match history.last_customer_mail() {
+            _ if !attribute(&reply.content, SURVEY).is_empty() => history.survey_recipient().unzip(),
+            last => (last, last.filter(|_| reply.kind == MessageKind::Bot).map(|it| &it.sender)),
+        };
+        let to = to.unwrap_or(&reply.address).clone();
         let answered_number = last.map_or(0, |it| it.number);
         let answered = port.content_of(thread, answered_number).await?.unwrap_or_default();
         let subjects = [&reply.content.subject, &answered.subject, &reply.first_incoming.subject];

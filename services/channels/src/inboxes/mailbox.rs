@@ -18,7 +18,7 @@ use super::mail_login::MailCredentials;
 use super::mail_message::{FloodGuard, incoming, own_message_id};
 use super::parked::{self, Parked};
 use super::task::{InboxTask, not_stored};
-use crate::attributes::{SURVEY, attribute};
+use crate::attributes::{BOUNCED, SURVEY, attribute, attributes};
 use crate::port::PortError;
 
 /// The reader leaves IDLE and looks for mail at least this often, which also shows that the connection lives.
@@ -278,7 +278,10 @@ impl<'a> MailboxReader<'a> {
         // A report outside the thread of its reply quotes a person, whose erasure must find it.
         let aliases = if answered { Vec::new() } else { mail.reported_recipients.clone() };
         mail.kind_guessed &= !answered;
+        let bounced = mail.reported_recipients.join(", ");
+        let bounced = attributes((answered && mail.kind == MailKind::Bounce).then_some((BOUNCED, bounced)));
         let mut message = incoming(mail, raw, self.mailbox);
+        message.content.attributes.extend(bounced);
         // The returned mail has the survey's token, in any encoding. The status of the request says what became of it.
         if reported.is_some_and(|it| !attribute(&it, SURVEY).is_empty()) {
             (message.content.text, message.files, message.original) = Default::default();

@@ -6,7 +6,7 @@ use trunkline_channels_rules::mail::{MAIL_COUNT, MailHistory, MailSummary, Recip
 use trunkline_channels_rules::{MessageRecord, ThreadRecord, address};
 use trunkline_model::facts::MessageKind;
 
-use crate::attributes::{THIRD_PARTY, attribute};
+use crate::attributes::{BOUNCED, THIRD_PARTY, attribute};
 use crate::port::{Port, PortError};
 
 impl Port {
@@ -74,7 +74,10 @@ fn summary(record: &MessageRecord, content: MessageContent) -> MailSummary {
         third_party: record.kind == MessageKind::Forward || !attribute(&content, THIRD_PARTY).is_empty(),
         sender: sender(&content),
         reply_to: attribute(&content, "reply_to").to_owned(),
+        bounced: match record.has_bounced() {
+            true => recipients.to.iter().take(1).cloned().collect(),
+            false => listed(BOUNCED),
+        },
         recipients,
-        bounced: record.has_bounced(),
     }
 }

@@ -5,6 +5,7 @@ use trunkline_channels_rules::mail::{attribution, forward_heading};
 use trunkline_channels_rules::{MessageRecord, ThreadRecord};
 use trunkline_connectors::mail::Body;
 use trunkline_model::facts::{EmailInbox, InboxKind};
+use trunkline_model::stores::{RAW_PART, message_part};
 
 use super::history::sender;
 use crate::attributes::attribute;
@@ -26,6 +27,8 @@ struct ChainedMail {
     author: String,
     /// Its Message-ID; may be empty.
     message_id: String,
+    /// Its formatted text, once [`AnsweredMail::read_html`] has found any.
+    formatted: Option<Body>,
 }
 
 impl AnsweredMail {
@@ -52,9 +55,27 @@ impl AnsweredMail {
                 name => format!("{name} <{address}>"),
             };
             number = content.mail.as_ref().map_or(0, |it| it.answered_number);
-            chain.push(ChainedMail { record, content, author, message_id });
+            chain.push(ChainedMail { record, content, author, message_id, formatted: None });
         }
         Ok(Self { chain })
+    }
+
+    /// Reads the links and tables of the first mail. A forward needs them, and a quotation does not.
+    pub async fn read_html(
+        &mut self,
+        port: &Port,
+        thread: &ThreadRecord,
+        mailbox: &EmailInbox,
+    ) -> Result<(), PortError> {
+        let Some(mail) = self.chain.first_mut().filter(|it| it.content.html) else { return Ok(()) };
+        let (name, charset) =
+            (message_part(&mail.record.message_id, RAW_PART), mailbox.fallback_charset.clone());
+        if let Some(raw) = port.content().get(&thread.company_id, &thread.thread_id, &name).await? {
+            // The plain text is forwarded if the sanitiser fails.
+            mail.formatted =
+                tokio::task::spawn_blocking(move || Body::of_mail(&raw, &charset)).await.ok().flatten();
+        }
+        Ok(())
     }
 
     pub fn first(&self) -> Option<(&MessageRecord, &MessageContent)> {
@@ -76,10 +97,10 @@ impl AnsweredMail {
 
     /// Adds the mail to a body, with what it had quoted itself.
     pub fn add_to(&self, body: &mut Body, language: &str, mut forward: bool) {
-        for ChainedMail { record, content, author, .. } in &self.chain {
+        for ChainedMail { record, content, author, formatted, .. } in &self.chain {
             if forward {
                 body.add_text(&forward_heading(language, author, record.sent_at, &content.subject));
-                body.add_text(&content.text);
+                body.add(formatted.as_ref().unwrap_or(&Body::plain(&content.text)));
             } else {
                 body.add_quotation(&attribution(language, author, record.sent_at), &content.text);
             }
@@ -95,7 +116,6 @@ pub(crate) fn message_id(sending_id: &str, mailbox: &EmailInbox) -> String {
     format!("{sending_id}@{}", mailbox.address.rsplit('@').next().unwrap_or_default())
 }
 
-/// `agent_name` is empty for automatic mail.
 pub(crate) fn signature(mailbox: &EmailInbox, agent_name: &str) -> String {
     mailbox.signature.replace("{agent_name}", agent_name)
 }

@@ -7,12 +7,13 @@ use trunkline_model::facts::{Inbox, InboxTransport};
 use trunkline_model::stores::{RAW_PART, message_part};
 use trunkline_model::vocabulary::{CustomerId, MessageId};
 
+use crate::attributes::BOUNCED;
 use crate::port::{Port, PortError};
 
 /// How many recipients of one e-mail are remembered. A new one costs three writes.
 const RECIPIENT_COUNT_MAX: usize = 20;
 /// The attributes that list addresses.
-const ATTRIBUTES: [&str; 3] = ["to", "cc", "reply_to"];
+const ATTRIBUTES: [&str; 4] = ["to", "cc", "reply_to", BOUNCED];
 /// How the header lines begin that a redacted raw e-mail keeps. Any other may name a recipient.
 const KEPT_HEADERS: [&str; 8] =
     ["from:", "subject:", "date:", "message-id:", "in-reply-to:", "references:", "mime-version:", "content-"];

@@ -58,12 +58,22 @@ impl Decision<'_> {
         }
     }
 
-    /// A thread's messages leave in order, so those behind a deferred one are deferred too.
+    /// A thread's messages leave in order, so those behind a deferred one are deferred too. Its forwards have an order of their own.
     pub(super) fn defer_followers(&mut self, thread: &ThreadRecord) {
-        let mut unsent = self.index().unsent(thread).into_iter();
-        let Some(first) = unsent.find(MessageRecord::is_deferred) else { return };
-        for message in unsent.filter(|it| it.status == Some(DeliveryStatus::Queued) && !it.is_deferred()) {
-            self.set_status(thread, message.number, DeliveryStatus::Queued, first.reason.clone(), Vec::new());
+        let unsent = self.index().unsent(thread).into_iter();
+        let (forwards, others): (Vec<_>, Vec<_>) = unsent.partition(|it| it.kind == MessageKind::Forward);
+        for mut queued in [forwards, others].map(Vec::into_iter) {
+            let Some(first) = queued.find(MessageRecord::is_deferred) else { continue };
+            for message in queued.filter(|it| it.status == Some(DeliveryStatus::Queued) && !it.is_deferred())
+            {
+                self.set_status(
+                    thread,
+                    message.number,
+                    DeliveryStatus::Queued,
+                    first.reason.clone(),
+                    Vec::new(),
+                );
+            }
         }
     }
 

@@ -73,7 +73,7 @@ pub struct Added {
 }
 
 impl Index<'_> {
-    /// The thread that an incoming message continues. An e-mail joins by a reference, or by a case number of the same customer;
+    /// The thread that an incoming message continues. An e-mail joins by a reference, or by the case number of a thread with its sender;
     /// never by its subject or its sender alone. Other messages join the sender's latest thread.
     pub fn thread_for(self, inbox: &Inbox, signs: &ThreadSigns, now: Timestamp) -> Option<ThreadRecord> {
         let continues = |thread: &ThreadRecord| {
@@ -92,7 +92,9 @@ impl Index<'_> {
         let by_case = signs
             .case_number
             .and_then(|number| self.thread(&self.case(&inbox.company_id, number)?.thread_id));
-        let by_case = by_case.filter(|thread| thread.customer_id == signs.customer_id);
+        let by_case = by_case.filter(|it| {
+            it.customer_id == signs.customer_id || it.other_customer_ids.contains(&signs.customer_id)
+        });
         // A thread without messages is what an interrupted attempt left.
         let empty = latest.filter(|thread| thread.last_number == 0);
         referenced.chain(by_case).chain(empty).find(continues)

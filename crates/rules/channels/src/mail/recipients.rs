@@ -61,8 +61,8 @@ pub struct MailSummary {
     /// Empty if it has none.
     pub reply_to: String,
     pub recipients: Recipients,
-    /// Whether its first recipient's server has refused it.
-    pub bounced: bool,
+    /// Its first recipient, if that server has refused it; or the addresses that a bounce reports.
+    pub bounced: Vec<String>,
 }
 
 impl MailSummary {
@@ -91,6 +91,26 @@ impl MailHistory {
     /// The mail that automatic mail answers.
     pub fn last_customer_mail(&self) -> Option<&MailSummary> {
         self.mails.iter().rfind(|it| it.is_from_customer())
+    }
+
+    /// The mail whose author is asked for a rating, and the address for that. An agent's choice of address counts only if it has
+    /// written, or if the writer's has bounced.
+    pub fn survey_recipient(&self) -> Option<(&MailSummary, &String)> {
+        let replied_to = self
+            .mails
+            .iter()
+            .rfind(|it| it.kind == MessageKind::Agent)
+            .and_then(|it| it.recipients.to.first());
+        let answered = |it: &&MailSummary| {
+            it.is_from_customer() && [Some(&it.sender), Some(&it.reply_to)].contains(&replied_to)
+        };
+        self.mails.iter().rfind(answered).zip(replied_to).or_else(|| {
+            let last = self.last_customer_mail()?;
+            Some((
+                last,
+                replied_to.filter(|_| self.bounced().contains(last.sender.as_str())).unwrap_or(&last.sender),
+            ))
+        })
     }
 
     /// The recipients of a reply to all, without the company's own addresses.
@@ -125,12 +145,10 @@ impl MailHistory {
     pub fn bounced(&self) -> BTreeSet<&str> {
         let mut bounced = BTreeSet::new();
         for mail in &self.mails {
-            match mail.recipients.to.first() {
-                _ if mail.kind.needs_answer() => bounced.remove(mail.sender.as_str()),
-                Some(to) if mail.bounced => bounced.insert(to.as_str()),
-                Some(to) if mail.kind.is_outgoing() => bounced.remove(to.as_str()),
-                _ => false,
-            };
+            let heard =
+                if mail.kind.is_outgoing() { mail.recipients.all().collect() } else { vec![&mail.sender] };
+            bounced.retain(|it| heard.iter().all(|heard| heard != it));
+            bounced.extend(mail.bounced.iter().map(String::as_str));
         }
         bounced
     }

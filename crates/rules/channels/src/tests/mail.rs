@@ -28,7 +28,7 @@ fn history(lines: &[&str]) -> MailHistory {
             sender: sender.to_owned(),
             reply_to: reply_to.to_owned(),
             recipients: Recipients { to: list(to), cc: list(cc), bcc: Vec::new() },
-            bounced: word == "bounced",
+            bounced: list(to).into_iter().take(1).filter(|_| word == "bounced").collect(),
         }
     };
     MailHistory { customer: "ann".to_owned(), mails: lines.iter().zip(1..).map(summary).collect() }
@@ -70,6 +70,18 @@ fn an_address_has_bounced_until_it_writes_or_takes_a_mail() {
             expected,
             "{last}"
         );
+    }
+}
+
+#[test]
+fn a_survey_goes_to_the_writer_that_was_answered_and_an_agent_cannot_direct_it_elsewhere() {
+    for (lines, expected) in [
+        (&["in ann > help + supplier", "in supplier > help", "reply > ann"][..], "ann"),
+        (&["in market/buyer > help", "reply > buyer"], "buyer"),
+        (&["in ann > help", "reply > friend + ann"], "ann"),
+        (&["in ann > help", "bounced > ann", "reply > ann2"], "ann2"),
+    ] {
+        assert_eq!(history(lines).survey_recipient().unwrap().1, expected, "{lines:?}");
     }
 }
 
@@ -210,6 +222,32 @@ fn a_reply_to_the_customer_does_not_settle_a_failed_forward_nor_a_forward_a_fail
         assert_eq!(undelivered(&world), reply);
     }
     world.check_rows();
+}
+
+#[test]
+fn a_case_number_leads_to_its_thread_for_a_recipient_and_not_for_a_stranger() {
+    let mut world = World::new();
+    let thread_id = world.write("inb_mail", "ann").thread_id;
+    let contact_id = world.serve(&thread_id).contact_id;
+    let forward = NewMessage { customer_ids: vec![id("cus_supplier")], ..world.message("") };
+    world.decide(|it| it.reply(&anna(), &contact_id, 2, false, (MessageKind::Forward, forward))).unwrap();
+    let case_number = Some(world.change_case(&thread_id, |_| {}).unwrap().case_number);
+    let joins = |sender| {
+        let signs = ThreadSigns { case_number, ..signs(sender) };
+        world.index().thread_for(&world.inbox("inb_mail"), &signs, world.now).is_some()
+    };
+    assert_eq!(["supplier", "eve"].map(joins), [true, false]);
+}
+
+#[test]
+fn a_forward_that_is_deferred_holds_back_no_reply() {
+    let mut world = World::new();
+    let (thread_id, contact_id) = world.forwarded();
+    world.decide(|it| it.defer(&thread_id, 2, "smtp_451"));
+    let reply = world.reply(&contact_id, 1).unwrap();
+    world.reply(&contact_id, 1).unwrap();
+    assert!(!world.index().message(&thread_id, reply).unwrap().is_deferred());
+    assert_eq!(world.index().outgoing(&id("inb_api")), [(thread_id.clone(), 2), (thread_id, reply)]);
 }
 
 #[test]

@@ -126,15 +126,15 @@ fn a_question_goes_to_a_supplier_whose_answer_reaches_no_customer_unasked() {
     assert_eq!(centre.streams_with("contacts", "ContactMessageAdded").unwrap().len(), 2);
 
     let id = reply.message_id.as_ref().unwrap();
-    desk.deliver(&format!("From: MAILER-DAEMON@example.com\nX-Failed-Recipients: ann@example.com\n\n550 5.1.1 gone\n\nMessage-ID: <{id}>\n"));
+    desk.deliver(&format!("From: MAILER-DAEMON@example.com\nX-Failed-Recipients: ann@example.com, cy@example.com\n\n550 5.1.1 gone\n\nMessage-ID: <{id}>\n"));
     desk.deliver(&format!(
-        "From: bob@example.com\nTo: {HELP}\nCc: ann@example.com\nIn-Reply-To: <{id}>\n\nAnn has left.\n"
+        "From: bob@example.com\nTo: {HELP}\nCc: ann@example.com, cy@example.com\nIn-Reply-To: <{id}>\n\nAnn has left.\n"
     ));
     centre.thread_with("Ann has left.");
     let draft = desk.draft(&thread);
     assert_eq!(
         [&draft["to"], &draft["cc"], &draft["bounced"]],
-        [&json!(["bob@example.com"]), &json!([]), &json!(["ann@example.com"])]
+        [&json!(["bob@example.com"]), &json!([]), &json!(["ann@example.com", "cy@example.com"])]
     );
     let second = desk.send(&thread, json!({"text": "For you, then."}));
     assert_eq!((addresses(&second.to), second.subject.as_str()), (vec!["bob@example.com"], "Re: Lamp"));
