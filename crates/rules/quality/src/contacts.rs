@@ -36,7 +36,8 @@ pub struct ContactSummary {
     pub recording_count: u32,
     /// The caller's keyed digest, or else the thread; empty for a withheld number.
     pub customer: String,
-    /// Whether the customer has written in it. Bulk mail, a third party's answer and a failed reply open contacts too.
+    /// Whether the customer has written something in it that needs an answer. Bulk mail, a third party's answer and a failed reply
+    /// open contacts too.
     pub customer_wrote: bool,
     /// Whether the customer came back within seven days.
     pub returned: bool,
@@ -46,6 +47,8 @@ pub struct ContactSummary {
     pub csat: Option<u8>,
     /// The rating from 0 to 10.
     pub nps: Option<u8>,
+    /// The contact that it has marked as unresolved.
+    returned_to: Option<ContactId>,
     sequence: u64,
 }
 
@@ -90,7 +93,7 @@ impl ContactSummary {
 trunkline_model::saved_records! {
     ContactSummary {
         contact_id, company_id, arrived_at, ended_at, channel, thread_id, history, recording_count, customer, returned,
-        surveyed, csat, nps, sequence, message_numbers, customer_wrote
+        surveyed, csat, nps, sequence, message_numbers, customer_wrote, returned_to
     }
 }
 
@@ -172,6 +175,7 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
             surveyed: false,
             csat: None,
             nps: None,
+            returned_to: None,
             sequence: 0,
         },
         _ => return,
@@ -188,7 +192,7 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
             summary.add_message(*message_number);
             if *author == MessageAuthor::Customer && !summary.customer_wrote {
                 summary.customer_wrote = true;
-                note_return(rows, &summary);
+                note_return(rows, &mut summary);
             }
         }
         ContactFact::RecordingStarted { recording, .. } => summary.recording_count = *recording,
@@ -196,7 +200,20 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
             let caller = caller_digest.map(|it| format!("{:x}", it.reveal()));
             summary.customer =
                 caller.or_else(|| summary.thread_id.as_ref().map(ToString::to_string)).unwrap_or_default();
-            note_return(rows, &summary);
+            note_return(rows, &mut summary);
+        }
+        // A word of thanks is no return.
+        ContactFact::ContactClosedUnanswered { .. }
+            if fact.exemption().is_some() && summary.thread_id.is_some() =>
+        {
+            summary.customer_wrote = false;
+            if let Some(last) = summary.returned_to.take().and_then(|it| contact(rows, &it)) {
+                write(
+                    rows,
+                    &format!("contact/{}", last.contact_id),
+                    &ContactSummary { returned: false, ..last },
+                );
+            }
         }
         ContactFact::ContactRated { scale: RatingScale::Csat, rating, .. } => summary.csat = Some(*rating),
         ContactFact::ContactRated { scale: RatingScale::Nps, rating, .. } => summary.nps = Some(*rating),
@@ -228,9 +245,10 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
 }
 
 /// Marks the customer's last served contact as unresolved, if it ended within the window.
-fn note_return(rows: &mut dyn RowsMut, new: &ContactSummary) {
+fn note_return(rows: &mut dyn RowsMut, new: &mut ContactSummary) {
     let last = new.customer_key().and_then(|key| contact(rows, &read(rows, &key)?));
     if let Some(last) = last.filter(|it| it.ended_at.is_some_and(|at| new.arrived_at <= at + RETURN_WINDOW)) {
+        new.returned_to = (!last.returned).then(|| last.contact_id.clone());
         write(rows, &format!("contact/{}", last.contact_id), &ContactSummary { returned: true, ..last });
     }
 }

@@ -116,10 +116,15 @@ fn csat_is_the_share_of_fours_and_fives_and_nps_promoters_less_detractors() {
 
 #[test]
 fn only_a_customers_own_message_is_a_return_to_a_thread() {
+    use trunkline_model::facts::{CompletionResult, MessageAuthor};
+    use trunkline_model::vocabulary::{Channel, ContactEndCause, Party};
     let mut scene = Scene::new(percent_form());
-    for (name, number, wrote, expected) in
-        [("asks", 1, true, (1, 1)), ("supplier", 2, false, (1, 1)), ("again", 3, true, (1, 2))]
-    {
+    for (name, number, wrote, expected) in [
+        ("asks", 1, true, (1, 1)),
+        ("supplier", 2, false, (1, 1)),
+        ("thanks", 3, true, (1, 1)),
+        ("again", 4, true, (1, 2)),
+    ] {
         let it = call(name, "anna");
         let (contact_id, message_number) = (it.contact_id.clone(), 1);
         let assigned = ContactFact::ContactThreadAssigned {
@@ -132,18 +137,27 @@ fn only_a_customers_own_message_is_a_return_to_a_thread() {
             contact_id,
             company_id: it.company_id.clone(),
             queue_id: it.queue_id.clone(),
-            channel: trunkline_model::vocabulary::Channel::Email,
+            channel: Channel::Email,
             thread_id: "thr_one".to_owned(),
             message_number,
-            author: trunkline_model::facts::MessageAuthor::Customer,
+            author: MessageAuthor::Customer,
             agent_id: None,
             first_reply: false,
+        });
+        let excused = (name == "thanks").then(|| ContactFact::ContactClosedUnanswered {
+            contact_id: it.contact_id.clone(),
+            company_id: it.company_id.clone(),
+            queue_id: it.queue_id.clone(),
+            agent_id: id("agt_anna"),
+            result: CompletionResult::NoAnswerNeeded,
+            replied: false,
+            arrived_at: day(number),
         });
         let ended = ContactFact::ContactEnded {
             contact_id: it.contact_id.clone(),
             company_id: Some(it.company_id.clone()),
-            cause: trunkline_model::vocabulary::ContactEndCause::Completed,
-            by: trunkline_model::vocabulary::Party::Agent,
+            cause: ContactEndCause::Completed,
+            by: Party::Agent,
             sip_status: None,
             rtp_received_count: 0,
             rtp_sent_count: 0,
@@ -153,7 +167,9 @@ fn only_a_customers_own_message_is_a_return_to_a_thread() {
             [it.arrived(), assigned, it.requested()]
                 .into_iter()
                 .chain(written)
-                .chain([it.connected(), ended]),
+                .chain([it.connected()])
+                .chain(excused)
+                .chain([ended]),
         );
         assert_eq!(scene.figures().ratio(TermMetric::FirstContactResolution), Some(expected), "{name}");
     }
