@@ -259,7 +259,7 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
         hold(status == 404, status)
     });
     cluster.stop();
-    let rows = std::fs::read(data.join("quality/rows-0.v5.redb")).unwrap();
+    let rows = std::fs::read(data.join("quality/rows-0.v6.redb")).unwrap();
     assert!(!String::from_utf8_lossy(&rows).contains("marker-"));
     verify(&data);
 }
