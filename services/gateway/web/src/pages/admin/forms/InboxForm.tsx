@@ -156,7 +156,15 @@ function MailboxFields(): ReactNode {
         suggestions={['windows-1251', 'koi8-r', 'iso-8859-2']}
       />
       <TextsField k="form_senders" wide />
-      <LongText k="signature" rows={3} hint={t('setup.inbox.signature', { variable: '{agent_name}' })} />
+      <LongText
+        k="signature"
+        rows={3}
+        hint={
+          <>
+            <code>{'{agent_name}'}</code> {t('setup.inbox.signature')}
+          </>
+        }
+      />
       <div className="whole">
         <TickField k="plus_addressing" />
       </div>

@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-V9YB8TQj.js";

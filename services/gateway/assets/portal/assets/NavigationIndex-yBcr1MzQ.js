@@ -1,1 +1,0 @@
-export{n as StandaloneIndex}from"./NavigationIndex-CX56ev_o.js";

@@ -1,0 +1,1 @@
+export{t as Timeline}from"./Timeline-D3Vp2LG8.js";
