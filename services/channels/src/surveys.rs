@@ -22,7 +22,7 @@ impl Port {
         Ok(format!("{contact_id}.{}", digests.of("survey", contact_id)))
     }
 
-    /// The survey with this token, if this cell has it and its customer has been asked.
+    /// The survey with this token, if this cell has it.
     pub async fn survey_by_token(
         &self,
         token: &str,

@@ -53,14 +53,18 @@ impl<'a> CaseScope<'a> {
         let inbox =
             self.directory.inbox(inbox_id, self.now).filter(|it| self.covers(agent_id, &it.company_id));
         let inbox = inbox.ok_or(Rejection::UnknownInbox)?;
-        let agent = self.directory.agent(agent_id, self.now);
         if inbox.kind() != InboxKind::Email {
             Err(Rejection::NotMail)
-        } else if agent.is_some_and(|it| it.channels.iter().any(|rule| rule.channel == Channel::Email)) {
+        } else if self.serves_channel(agent_id, Channel::Email) {
             Ok(inbox)
         } else {
             Err(Rejection::ChannelNotServed)
         }
+    }
+
+    pub(crate) fn serves_channel(self, agent_id: &AgentId, channel: Channel) -> bool {
+        let agent = self.directory.agent(agent_id, self.now);
+        agent.is_some_and(|it| it.channels.iter().any(|rule| rule.channel == channel))
     }
 
     fn admits(self, agent_id: &AgentId, company_id: &CompanyId) -> bool {

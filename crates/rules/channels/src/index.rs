@@ -19,6 +19,7 @@ const PLACE_MAX: usize = 50;
 const LINKED_COUNT_MAX: usize = 20;
 /// The most outgoing messages that one query reads.
 const OUTGOING_COUNT_MAX: usize = 10_000;
+const LATEST_COUNT: usize = 50;
 
 #[derive(Clone, Copy)]
 pub struct Index<'a>(pub &'a dyn Rows);
@@ -68,6 +69,11 @@ impl Index<'_> {
     /// The message that first carried this reference or provider id.
     pub fn referenced(self, digest: &str) -> Option<(ThreadId, u64)> {
         read(self.0, &key::reference(digest))
+    }
+
+    /// The messages by which the rules of e-mail and surveys know a thread, oldest first.
+    pub fn latest_messages(self, thread: &ThreadRecord) -> Vec<MessageRecord> {
+        self.messages(&thread.thread_id, thread.last_number.saturating_sub(LATEST_COUNT as u64), LATEST_COUNT)
     }
 
     /// The oldest unsent message of each thread of an inbox, and its oldest unsent forward: each of the two leave in order.

@@ -255,8 +255,7 @@ impl VisitorStream {
         };
         let agent_name =
             live.as_ref().and_then(LiveContact::agent_id).map(|agent_id| public_name(port, agent_id));
-        let asked = port.read(|index| index.last_survey(thread_id))?;
-        let survey = match asked.filter(|it| live.is_none() && it.ended_at >= thread.last_incoming_at) {
+        let survey = match port.read(|index| index.shown_survey(thread))? {
             Some(survey) => Box::pin(port.survey_view(thread, &survey)).await?,
             None => None,
         };

@@ -271,7 +271,7 @@ impl VisitorService for ChannelsApi {
         if survey.check_rating(rating, port.platform().clock.now()).map_err(refused)?.is_none() {
             return Ok(Response::new(api::SubmitRatingResponse {}));
         }
-        // The comment is erased with its author, who may not be the thread's customer.
+        // The comment is erased with the survey's recipient, which need not be the thread's customer.
         let author =
             Box::pin(port.mail_history(&thread)).await?.survey_recipient().map_or(1, |it| it.0.number);
         let entry = api::MessageContent {

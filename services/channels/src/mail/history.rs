@@ -2,22 +2,24 @@
 
 use futures::future::try_join_all;
 use trunkline_channels_api::v1::MessageContent;
-use trunkline_channels_rules::mail::{MAIL_COUNT, MailHistory, MailSummary, Recipients};
+use trunkline_channels_rules::mail::{MailHistory, MailSummary, Recipients};
 use trunkline_channels_rules::{MessageRecord, ThreadRecord, address};
 use trunkline_model::facts::MessageKind;
 
 use crate::attributes::{BOUNCED, THIRD_PARTY, attribute};
+use crate::content::ContentError;
 use crate::port::{Port, PortError};
 
 impl Port {
     pub async fn mail_history(&self, thread: &ThreadRecord) -> Result<MailHistory, PortError> {
-        let first = self.content_of(thread, 1).await?.unwrap_or_default();
-        let numbers = thread.last_number.saturating_sub(MAIL_COUNT as u64) + 1..=thread.last_number;
-        let mails = try_join_all(numbers.map(|it| Box::pin(self.mail_summary(thread, it)))).await?;
+        let first = self.readable_content(thread, 1).await?.unwrap_or_default();
+        let latest = self.read(|index| index.latest_messages(thread))?;
+        let mails =
+            try_join_all(latest.iter().map(|it| Box::pin(self.mail_summary(thread, it.number)))).await?;
         Ok(MailHistory { customer: sender(&first), mails: mails.into_iter().flatten().collect() })
     }
 
-    /// `None` for a note, and for a message that does not exist or was erased.
+    /// `None` for a note, and for a message that does not exist, was erased or is damaged.
     pub async fn mail_summary(
         &self,
         thread: &ThreadRecord,
@@ -25,7 +27,19 @@ impl Port {
     ) -> Result<Option<MailSummary>, PortError> {
         let record = self.read(|index| index.message(&thread.thread_id, number))?;
         let Some(record) = record.filter(|it| it.kind != MessageKind::Note) else { return Ok(None) };
-        Ok(self.content_of(thread, number).await?.map(|content| summary(&record, content)))
+        Ok(self.readable_content(thread, number).await?.map(|content| summary(&record, content)))
+    }
+
+    /// Intake reads earlier mail, and one damaged object must not stop a whole mailbox.
+    async fn readable_content(
+        &self,
+        thread: &ThreadRecord,
+        number: u64,
+    ) -> Result<Option<MessageContent>, PortError> {
+        match self.content_of(thread, number).await {
+            Err(PortError::Content(ContentError::Damaged(_))) => Ok(None),
+            content => content,
+        }
     }
 
     /// Whether an incoming mail is a third party's. `reference_digests` are those of the ids that it refers to, the nearest first.
@@ -37,11 +51,7 @@ impl Port {
     ) -> Result<bool, PortError> {
         let (answered_number, forwarded) = self.read(|index| {
             let mut known = reference_digests.iter().filter_map(|it| index.referenced(it));
-            let latest = index.messages(
-                &thread.thread_id,
-                thread.last_number.saturating_sub(MAIL_COUNT as u64),
-                MAIL_COUNT,
-            );
+            let latest = index.latest_messages(thread);
             (
                 known.find(|it| it.0 == thread.thread_id).map(|it| it.1),
                 latest.iter().any(|it| it.kind == MessageKind::Forward),

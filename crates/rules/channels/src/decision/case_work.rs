@@ -72,7 +72,8 @@ impl<'a> Decision<'a> {
         let case = self.index().case_of(&thread)?;
         let (_, reason) = self.index().next_return(&case)?;
         let owner = case.owner_id().filter(|it| {
-            self.case_scope().covers(it, &thread.company_id) && self.serves_channel(it, queue.plan.channel)
+            self.case_scope().covers(it, &thread.company_id)
+                && self.case_scope().serves_channel(it, queue.plan.channel)
         });
         let owner = owner.map(|it| Owner { agent_id: it.clone(), until: self.now + OWNER_WAIT });
         self.open_case_work(&thread, queue, reason, owner)
@@ -105,7 +106,7 @@ impl<'a> Decision<'a> {
         self.case_scope().thread(self.index(), agent_id, thread_id)?;
         let thread = self.writable(thread_id)?;
         let queue = self.case_queue(&thread).ok_or(Rejection::UnknownInbox)?;
-        if !self.serves_channel(agent_id, queue.plan.channel) {
+        if !self.case_scope().serves_channel(agent_id, queue.plan.channel) {
             return Err(Rejection::ChannelNotServed);
         }
         self.count_messages(thread_id);
@@ -239,10 +240,5 @@ impl<'a> Decision<'a> {
         self.directory.inbox(&thread.inbox_id, self.now)?;
         let last = self.index().work(&thread.thread_id).accepted;
         self.queue_or_inbox(last.as_ref().map(|(_, queue_id)| queue_id), thread)
-    }
-
-    pub(super) fn serves_channel(&self, agent_id: &AgentId, channel: Channel) -> bool {
-        let agent = self.directory.agent(agent_id, self.now);
-        agent.is_some_and(|it| it.channels.iter().any(|rule| rule.channel == channel))
     }
 }

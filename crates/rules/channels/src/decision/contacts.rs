@@ -304,7 +304,8 @@ impl<'a> Decision<'a> {
             TransferTarget::Agent(colleague_id) => {
                 let colleague =
                     self.directory.agent(&colleague_id, self.now).filter(|it| it.cell == self.state.cell);
-                let serves = colleague.is_some() && self.serves_channel(&colleague_id, contact.about.channel);
+                let serves = colleague.is_some()
+                    && self.case_scope().serves_channel(&colleague_id, contact.about.channel);
                 if serves && !self.directory.works_for(&colleague_id, &contact.company_id, self.now) {
                     return Err(Rejection::NotSkilled);
                 }

@@ -6,7 +6,6 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, ThreadId, Timest
 
 use super::{Decision, NewMessage};
 use crate::index::Index;
-use crate::mail::MAIL_COUNT;
 use crate::records::{LiveContact, SurveyRecord, ThreadRecord};
 use crate::rejection::Rejection;
 use crate::rows::{key, read};
@@ -62,8 +61,14 @@ impl Index<'_> {
         read(self.0, &key::survey(contact_id))
     }
 
-    pub fn last_survey(self, thread_id: &ThreadId) -> Option<SurveyRecord> {
+    pub(crate) fn last_survey(self, thread_id: &ThreadId) -> Option<SurveyRecord> {
         self.survey(&read(self.0, &key::last_survey(thread_id))?)
+    }
+
+    /// The survey that a web chat shows: its last, unless the visitor has written since.
+    pub fn shown_survey(self, thread: &ThreadRecord) -> Option<SurveyRecord> {
+        let at_work = self.live_of(&thread.thread_id).is_some_and(|it| !it.is_unseen_by_customer());
+        self.last_survey(&thread.thread_id).filter(|it| !at_work && it.ended_at >= thread.last_incoming_at)
     }
 
     /// The survey that waits only for its time. None is sent while work on the thread goes on.
@@ -112,11 +117,7 @@ impl Decision<'_> {
         };
         let Some(inbox) = self.directory.inbox(inbox_id, self.now) else { return };
         let (Some(survey), Ok(thread)) = (&inbox.survey, self.writable(thread_id)) else { return };
-        let latest = self.index().messages(
-            thread_id,
-            thread.last_number.saturating_sub(MAIL_COUNT as u64),
-            MAIL_COUNT,
-        );
+        let latest = self.index().latest_messages(&thread);
         let due_at = (inbox.kind() != InboxKind::WebChat).then(|| self.now + survey.delay_ms);
         // An answer to the request opens a contact, whose end must not bring another request.
         let asked_at: Option<Timestamp> = read(&*self.rows, &key::last_asked(thread_id));

@@ -1,4 +1,4 @@
-//! A visitor who has left an e-mail address gets the unread replies of the web chat by e-mail.
+//! E-mails the unread replies of a web chat to the address that its visitor has left.
 //!
 //! The e-mail begins a thread at the chat's offline inbox, so the visitor's answer to it reaches an agent.
 

@@ -4,4 +4,4 @@ mod attribution;
 mod recipients;
 
 pub use self::attribution::{attribution, forward_heading};
-pub use self::recipients::{MAIL_COUNT, MailHistory, MailSummary, Recipients};
+pub use self::recipients::{MailHistory, MailSummary, Recipients};

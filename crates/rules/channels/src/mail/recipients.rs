@@ -9,8 +9,6 @@ use trunkline_model::facts::MessageKind;
 
 use crate::rejection::Rejection;
 
-/// So many of a thread's latest messages make its [`MailHistory`].
-pub const MAIL_COUNT: usize = 50;
 const RECIPIENT_COUNT_MAX: usize = 20;
 
 /// Addresses in lower case.

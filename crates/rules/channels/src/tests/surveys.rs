@@ -57,6 +57,13 @@ fn a_chat_is_rated_once_and_within_a_week() {
         [Err(Rejection::BadRating), Err(Rejection::BadRating), Ok(()), Ok(()), Err(Rejection::AlreadyRated)]
     );
     assert_eq!(world.new_facts(), "RatingGiven");
+    let shows = |world: &World| {
+        let thread_id = world.index().survey(&first).unwrap().thread_id;
+        world.index().shown_survey(&world.index().thread(&thread_id).unwrap()).is_some()
+    };
+    assert!(shows(&world));
+    world.write("inb_shop", "ann");
+    assert!(!shows(&world));
     assert_eq!(world.rate(&unasked, 5), Err(Rejection::UnknownSurvey));
     world.wait(7 * DAY);
     assert_eq!(world.rate(&second, 5), Err(Rejection::SurveyExpired));

@@ -222,6 +222,33 @@ fn an_agent_writes_first_and_only_a_customer_that_has_answered_is_asked_for_a_ra
 
 #[test]
 #[ignore = "needs TRUNKLINE_INBOX_PEERS"]
+fn the_answer_to_a_damaged_mail_holds_up_no_other() {
+    let mut desk = MailDesk::start("");
+    desk.deliver("From: ann@example.com\nMessage-ID: <1@example.com>\n\nFirst\n");
+    waiting(&desk.centre, "First");
+    let mut folders = vec![desk.centre.cluster.data.join("channels/objects")];
+    desk.centre = desk.centre.restart(|| {
+        let mut damaged_count = 0;
+        while let Some(path) = folders.pop() {
+            if path.is_dir() {
+                folders.extend(path.read_dir().unwrap().map(|it| it.unwrap().path()));
+            } else if path.file_name().unwrap().to_string_lossy().starts_with("msg_") {
+                std::fs::write(path, [0; 99]).unwrap();
+                damaged_count += 1;
+            }
+        }
+        assert!(damaged_count > 0);
+    });
+    desk.deliver("From: ann@example.com\nIn-Reply-To: <1@example.com>\n\nSecond\n");
+    desk.deliver("From: bob@example.com\n\nThird\n");
+    until("both mails", || {
+        let added = desk.centre.streams_with("threads", "MessageAdded")?;
+        hold(added.len() == 3 && added[0] == added[1], added)
+    });
+}
+
+#[test]
+#[ignore = "needs TRUNKLINE_INBOX_PEERS"]
 fn a_visitor_that_has_left_gets_the_reply_by_mail_and_answers_it() {
     let desk = MailDesk::start("");
     let centre = &desk.centre;
