@@ -1,8 +1,8 @@
 //! Reads inboxes and canned replies.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxSurvey, InboxTransport, MailOauth,
-    SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxRule, InboxSurvey, InboxTransport,
+    MailOauth, SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
 };
 use trunkline_model::vocabulary::{CompanyId, Millis};
 
@@ -37,7 +37,23 @@ impl Lower {
                     |lower: &mut Self, at: &str, node: &_| lower.inbox_survey(at, node, default.kind());
                 self.one(format!("{at}.survey"), node, read).wanted
             }),
+            rules: unplaced(self.all(&format!("{at}.rules"), &node.rules, Self::inbox_rule)),
             ..default
+        }
+    }
+
+    fn inbox_rule(&mut self, at: &str, node: &schema::Rule) -> InboxRule {
+        InboxRule {
+            name: self.text(at, "name", &node.name),
+            senders: self.texts(&format!("{at}.from"), &node.from),
+            recipients: self.texts(&format!("{at}.to"), &node.to),
+            subject_phrases: self.texts(&format!("{at}.subject"), &node.subject),
+            text_phrases: self.texts(&format!("{at}.text"), &node.text),
+            languages: self.texts(&format!("{at}.language"), &node.language),
+            queue_id: node.queue.as_ref().map(|node| self.id(at, "queue", node)),
+            priority: node.priority.as_ref().map(|node| self.whole(at, "priority", Some(node), "a priority")),
+            tags: self.texts(&format!("{at}.tags"), &node.tags),
+            spam: node.spam,
         }
     }
 

@@ -72,7 +72,8 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.CaseService", &[
         (&[Gateway], &[
             "ListDeskCases", "CountDeskCases", "GetCaseThread", "GetCaseFile", "GetCaseHtml", "ListCaseOwners", "ChangeCase", "WorkOnCase",
-            "ListDeskMailboxes", "StartMailThread",
+            "ListDeskMailboxes", "StartMailThread", "SearchDeskThreads", "MergeThread", "UnmergeThread", "SplitThread",
+            "ChangeThreadCustomer", "BlockSender",
         ]),
     ]),
     ("trunkline.channels.v1.ContactSubjectService", &[(&[Gateway], &["GetContactSubjects"])]),

@@ -122,8 +122,9 @@ mod tests {
     const NOT_FREE: [(&str, &str); 6] = [
         (
             "channels masks a message where it stores it",
-            "AddNoteRequest ChangeCaseRequest FileUpload HandOverThreadRequest MailFields PostMessageRequest \
-             SaveCaseRequest SendBotReplyRequest SendReplyRequest StartMailThreadRequest Template",
+            "AddNoteRequest ChangeCaseRequest ChangeThreadCustomerRequest FileUpload HandOverThreadRequest MailFields \
+             PostMessageRequest SaveCaseRequest SendBotReplyRequest SendReplyRequest SplitThreadRequest StartMailThreadRequest \
+             Template",
         ),
         (
             "an address, or a value by which another system finds a record",
@@ -145,7 +146,7 @@ mod tests {
         ),
         (
             "a filter or a question",
-            "LeadCondition LeadSelection ListContactsRequest Recycling SearchThreadsRequest SearchTranscriptsRequest TryFlowRequest \
+            "LeadCondition LeadSelection ListContactsRequest Recycling SearchDeskThreadsRequest SearchThreadsRequest SearchTranscriptsRequest TryFlowRequest \
              SaveViewRequest.query",
         ),
         ("signalling", "ConnectPhoneRequest.offer SendDtmfRequest.digits"),

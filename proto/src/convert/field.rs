@@ -131,7 +131,7 @@ macro_rules! as_they_are {
     )*};
 }
 
-as_they_are!(bool, i32, i64, u32, u64, String, Vec<String>);
+as_they_are!(bool, i32, Option<i32>, i64, u32, u64, String, Vec<String>);
 
 macro_rules! newtypes {
     ($($core:ident($number:ty)),*) => {$(

@@ -8,7 +8,7 @@ use super::{DecodeError, Field, WireEnum};
 use crate::threads::v1 as wire;
 
 facts! {
-    ThreadFact as thread_fact, body Threads, schema version 5 by version_of;
+    ThreadFact as thread_fact, body Threads, schema version 6 by version_of;
     ThreadOpened { thread_id, company_id, inbox_id, customer_id }
     MessageAdded {
         thread_id, company_id, inbox_id, number, message_id, kind, agent_id, byte_count, file_count, dedup_digest,
@@ -30,10 +30,21 @@ facts! {
         thread_id, company_id, next_contact_id, queue_id, agent_id, case_work_reason | enqueued_at as enqueued_at_ms
     }
     MoveAdvanced { company_id, cell, step }
+    ThreadRouted { thread_id, company_id, queue_id, priority }
+    ThreadMergeChanged { thread_id, company_id, target_thread_id, agent_id }
+    ThreadSplit { thread_id, company_id, source_thread_id, source_number, agent_id }
+    ThreadCustomerChanged { thread_id, company_id, customer_id, number }
+    SenderBlockChanged { customer_id, company_id, blocked, agent_id }
 }
 
 fn version_of(fact: &ThreadFact) -> u32 {
     match fact {
+        ThreadFact::MessageAdded { kind: MessageKind::Spam | MessageKind::Copy, .. }
+        | ThreadFact::ThreadRouted { .. }
+        | ThreadFact::ThreadMergeChanged { .. }
+        | ThreadFact::ThreadSplit { .. }
+        | ThreadFact::ThreadCustomerChanged { .. }
+        | ThreadFact::SenderBlockChanged { .. } => 6,
         ThreadFact::MessageAdded { kind: MessageKind::Forward, .. }
         | ThreadFact::MessageStatusChanged {
             message: Some(OutgoingMessageRef { kind: MessageKind::Forward, .. }),
@@ -51,7 +62,7 @@ message!(OutgoingMessageRef { inbox_id, message_id, kind, contact_id });
 message!(CaseHandling { owner_agent_id, tag_digests | snoozed_until as snoozed_until_ms });
 optional!(OutgoingMessageRef, CaseHandling);
 
-values!(MessageKind as wire::MessageKind [Customer, Automatic, Bulk, Agent, Bot, Receipt, Note, Forward]);
+values!(MessageKind as wire::MessageKind [Customer, Automatic, Bulk, Agent, Bot, Receipt, Note, Forward, Spam, Copy]);
 values!(DeliveryStatus as wire::DeliveryStatus [Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read]);
 values!(CaseStatus as wire::CaseStatus [Open, Waiting, Solved, Closed]);
 values!(CaseWorkReason as wire::CaseWorkReason [Due, SnoozeEnded, Requested]);

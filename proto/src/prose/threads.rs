@@ -29,6 +29,31 @@ pub(super) fn thread(fact: &Fact) -> String {
             format!("goes on in another cell as {}", short(next_contact_id))
         }
         Fact::MoveAdvanced { step, .. } => super::move_step(step),
+        Fact::ThreadRouted { queue_id, priority, .. } => {
+            let queue =
+                queue_id.as_ref().map_or_else(|| "the inbox's queue".to_owned(), |it| short(it).to_string());
+            format!(
+                "routed to {queue}{}",
+                priority.map(|it| format!(" with priority {it}")).unwrap_or_default()
+            )
+        }
+        Fact::ThreadMergeChanged { target_thread_id, agent_id, .. } => match target_thread_id {
+            Some(target_id) => format!("merged into {} by {}", short(target_id), short(agent_id)),
+            None => format!("separated by {}", short(agent_id)),
+        },
+        Fact::ThreadSplit { source_thread_id, source_number, agent_id, .. } => {
+            format!(
+                "split from message {source_number} of {} by {}",
+                short(source_thread_id),
+                short(agent_id)
+            )
+        }
+        Fact::ThreadCustomerChanged { customer_id, .. } => {
+            format!("customer changed to {}", short(customer_id))
+        }
+        Fact::SenderBlockChanged { blocked, agent_id, .. } => {
+            format!("{} by {}", if *blocked { "blocked" } else { "unblocked" }, short(agent_id))
+        }
         Fact::ThreadErased { .. } => "erased".to_owned(),
         Fact::AgentMessageSent { number, .. } => format!("was sent message {number}"),
         Fact::AgentMessageRead { number, .. } => format!("read message {number}"),

@@ -4,12 +4,18 @@ use trunkline_channels_api::v1::{Attribute, MessageContent};
 
 /// The recipients of one of our mails that a bounce reports.
 pub(crate) const BOUNCED: &str = "bounced";
+/// Marks the note that corrects a thread's customer.
+pub(crate) const CUSTOMER: &str = "customer";
 /// Marks the note with which an agent began a thread.
 pub(crate) const OPENING: &str = "opening";
 /// The rating that an entry shows.
 pub(crate) const RATING: &str = "rating";
+/// The names of the inbox's rules that a message matched, one a line.
+pub(crate) const RULES: &str = "rules";
 /// The contact about which a message asks for a rating.
 pub(crate) const SURVEY: &str = "survey";
+/// A tag of a case.
+pub(crate) const TAG: &str = "tag";
 /// Marks the answer to a forward.
 pub(crate) const THIRD_PARTY: &str = "third_party";
 

@@ -3,16 +3,19 @@
 use bytes::Bytes;
 use trunkline_channels_api::v1::{FileInfo, FileUpload, MessageContent};
 use trunkline_channels_rules::{
-    Added, Incoming, NewMessage, Rejection, ThreadRecord, ThreadSigns, address, mask_survey_tokens,
+    Added, Incoming, NewMessage, Rejection, RuleInput, RuleOutcome, ThreadRecord, ThreadSigns, address,
+    mask_survey_tokens,
 };
 use trunkline_connectors::files;
 use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
 use trunkline_model::stores::{RAW_PART, message_part};
-use trunkline_model::vocabulary::{AttemptId, MessageId, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{AttemptId, CustomerId, MessageId, ThreadId, Timestamp};
 
-use crate::attributes::{THIRD_PARTY, attributes};
+use crate::attributes::{RULES, THIRD_PARTY, attribute, attributes};
+use crate::case_texts::CaseTexts;
 use crate::content::Digests;
+use crate::inboxes::language;
 use crate::port::{Port, PortError};
 
 /// How many of an e-mail's references are looked up and remembered.
@@ -106,21 +109,7 @@ impl Port {
         let _customers = self.customers().read().await;
         let address_ids = Box::pin(self.address_ids(inbox, sender)).await?;
         let mut customer_ids = vec![content.customer(company_id, sender).await?];
-        let others: Vec<String> = {
-            let typed = std::iter::once(&message.content.claimed_email);
-            message
-                .content
-                .aliases
-                .iter()
-                .chain(typed)
-                .filter_map(|it| address::universal(it))
-                .take(ALIAS_COUNT_MAX)
-                .collect()
-        };
-        for other in &others {
-            customer_ids.push(content.customer(company_id, other).await?);
-        }
-        customer_ids.extend(Box::pin(self.recipients(inbox, &message.content)).await?);
+        customer_ids.extend(Box::pin(self.other_customers(inbox, &message.content)).await?);
         message.references.retain(|it| !it.is_empty());
         let referenced = &message.references[..message.references.len().min(REFERENCE_COUNT_MAX)];
         // An id that was only referenced leads back for this sender alone. Otherwise all who answer one newsletter would share a
@@ -136,13 +125,14 @@ impl Port {
             case_number: message.case_number,
             automatic: message.origin == Origin::Filed,
         };
-        let thread = self.thread_for(inbox, signs).await?;
+        let thread = self.thread_for(inbox, signs.clone()).await?;
+        let answered = self.read(|index| index.answered_thread(&thread, &signs.reference_digests))?;
         // A plus token names the thread, and no message of it.
         let ids = referenced.iter().filter(|it| !it.bytes().all(|it| it.is_ascii_hexdigit()));
         let ids: Vec<String> = ids.map(|it| digests.reference(it)).collect();
         let third_party = matches!(inbox.transport, InboxTransport::Email(_))
             && message.content.claimed_email.is_empty()
-            && Box::pin(self.is_third_party(&thread, sender, &ids)).await?;
+            && Box::pin(self.is_third_party(&answered, sender, &ids)).await?;
         if third_party {
             message.content.attributes.extend(attributes([(THIRD_PARTY, "true".to_owned())]));
         }
@@ -153,6 +143,19 @@ impl Port {
             Origin::Automatic | Origin::Filed => MessageKind::Automatic,
             Origin::Bulk => MessageKind::Bulk,
         };
+        message.content.sender_address = address::shown(sender).to_owned();
+        let rules = self.read(|index| index.rules_for(&inbox.rules, &thread, kind))?;
+        let outcome = RuleOutcome::of(&rules, &rule_input(&message.content), language::of);
+        message.content.attributes.extend(attributes([(RULES, outcome.rule_names.join("\n"))]));
+        let (kind, may_open_case) = self.read(|index| {
+            (index.screened_kind(kind, &signs.customer_id, &outcome), index.may_open_case(&thread))
+        })?;
+        let mut case = None;
+        if may_open_case && kind.needs_answer() && !outcome.tags.is_empty() {
+            let title = message.content.subject.chars().take(CaseTexts::TITLE_LEN_MAX).collect();
+            let texts = CaseTexts { title, tags: outcome.tags.clone(), ..CaseTexts::default() };
+            case = Some(Box::pin(self.store_case(&thread, texts)).await?);
+        }
         let receipt = match kind == MessageKind::Customer
             && self.gets_receipt(inbox, &thread, sender, &message.content)?
         {
@@ -162,7 +165,6 @@ impl Port {
             }
             false => None,
         };
-        message.content.sender_address = address::shown(sender).to_owned();
         let mut stored =
             Box::pin(self.store(&thread, message.content, message.files, message.original)).await?;
         stored.reference_digests = remembered;
@@ -172,6 +174,8 @@ impl Port {
         let incoming = Incoming {
             message: NewMessage { dedup_digest, customer_ids, ..stored },
             kind,
+            outcome,
+            case,
             third_party,
             sent_at: message.sent_at,
             receipt,
@@ -188,6 +192,23 @@ impl Port {
             }
             added => added,
         }
+    }
+
+    /// The customers of the other addresses in an incoming message, which are made if they are new. The caller holds [`Port::customers`].
+    pub async fn other_customers(
+        &self,
+        inbox: &Inbox,
+        content: &MessageContent,
+    ) -> Result<Vec<CustomerId>, PortError> {
+        let given = content.aliases.iter().chain([&content.claimed_email]);
+        let aliases: Vec<String> =
+            given.filter_map(|it| address::universal(it)).take(ALIAS_COUNT_MAX).collect();
+        let mut customer_ids = Vec::new();
+        for alias in &aliases {
+            customer_ids.push(self.content().customer(&inbox.company_id, alias).await?);
+        }
+        customer_ids.extend(Box::pin(self.recipients(inbox, content)).await?);
+        Ok(customer_ids)
     }
 
     /// Queues a campaign's notice. `content.sender_address` is the customer's, to which all replies of the thread go.
@@ -340,6 +361,24 @@ impl Port {
     }
 }
 
+/// An address that a visitor has merely typed is no sender. That of a web form's server is one.
+fn rule_input(content: &MessageContent) -> RuleInput<'_> {
+    let listed = |key| attribute(content, key).split(',').filter_map(address::universal);
+    let aliases = content.aliases.iter().filter_map(|it| address::universal(it));
+    // The attribute counts as a browser does, in UTF-16.
+    let (new_len, mut len) = (attribute(content, "quotation_start").parse().unwrap_or(usize::MAX), 0);
+    let quotation = content.text.find(|it: char| {
+        len += it.len_utf16();
+        len > new_len
+    });
+    RuleInput {
+        senders: aliases.chain(listed("from")).chain([content.sender_address.clone()]).collect(),
+        recipients: listed("to").chain(listed("cc")).collect(),
+        subject: &content.subject,
+        text: &content.text[..quotation.unwrap_or(content.text.len())],
+    }
+}
+
 /// Masks card numbers in what a person wrote, and returns whether there were any.
 fn mask_cards(content: &mut MessageContent) -> bool {
     let parameters = content.template.iter_mut().flat_map(|it| &mut it.parameters);
@@ -382,6 +421,23 @@ mod tests {
     use trunkline_channels_api::v1::Attribute;
 
     use super::*;
+
+    #[test]
+    fn rules_see_no_quotation_and_no_typed_address() {
+        let content = MessageContent {
+            text: "Да 👍\n> refund".to_owned(),
+            sender_address: "ann@example.com".to_owned(),
+            claimed_email: "boss@big.example".to_owned(),
+            attributes: attributes([
+                ("quotation_start", "5".to_owned()),
+                ("cc", "A@example.com, b@example.com".to_owned()),
+            ]),
+            ..MessageContent::default()
+        };
+        let input = rule_input(&content);
+        assert_eq!((input.text, input.senders.concat().as_str()), ("Да 👍", "ann@example.com"));
+        assert_eq!(input.recipients, ["a@example.com", "b@example.com"]);
+    }
 
     #[test]
     fn cards_are_masked_in_a_page_address_and_a_file_name_but_not_in_ids() {

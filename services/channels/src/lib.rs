@@ -16,6 +16,7 @@
 
 mod api;
 mod attributes;
+mod case_texts;
 mod config;
 mod content;
 mod context;

@@ -60,6 +60,12 @@ impl Port {
         Ok(self.content().cached_message(&thread.company_id, &thread.thread_id, &message.message_id).await?)
     }
 
+    /// The content of the message that names a thread's customer; empty after its erasure.
+    pub async fn customer_content(&self, thread: &ThreadRecord) -> Result<MessageContent, PortError> {
+        let number = self.read(|index| index.customer_number(&thread.thread_id))?;
+        Ok(self.content_of(thread, number).await?.unwrap_or_default())
+    }
+
     pub async fn files_of(
         &self,
         thread: &ThreadRecord,
@@ -89,9 +95,9 @@ impl Port {
         let first_incoming = self.content_of(&thread, 1).await?.unwrap_or_default();
         let kind = inbox.kind();
         // The offline form of a web chat is answered at the address that the visitor typed.
-        let typed = kind == InboxKind::Email && !first_incoming.claimed_email.is_empty();
-        let address =
-            if typed { first_incoming.claimed_email.clone() } else { first_incoming.sender_address.clone() };
+        let naming = self.customer_content(&thread).await?;
+        let typed = kind == InboxKind::Email && !naming.claimed_email.is_empty();
+        let address = if typed { naming.claimed_email } else { naming.sender_address };
         let digests = self.content().digests(&thread.company_id, &thread.inbox_id).await?;
         let (window, sending_id) = self.read(|index| {
             (index.send_window(thread_id, &message), index.sending_id(kind, thread_id, &message))

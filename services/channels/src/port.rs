@@ -89,6 +89,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::NoRecipient
         | R::TooManyRecipients { .. }
         | R::BadRating
+        | R::SameThread
         | R::UnfilledVariable(_) => RejectionKind::InvalidArgument,
         R::NewerMessage { .. } | R::CaseChanged => RejectionKind::Conflict,
         R::NotAdopted | R::Full => RejectionKind::Unavailable,
@@ -108,6 +109,9 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::OptedOut
         | R::NotResendable
         | R::NotMail
+        | R::ThreadMerged
+        | R::TooManyMerged { .. }
+        | R::NotSplittable
         | R::AlreadyRated
         | R::SurveyExpired
         | R::NoCallerNumber

@@ -2,7 +2,7 @@
 
 use trunkline_channels_api::v1 as api;
 
-/// What a thread's first message and its last incoming one say about the customer.
+/// What the message that names a thread's customer and its last incoming one say about the customer.
 pub(crate) fn sender(first: api::MessageContent, last: Option<api::MessageContent>) -> api::Customer {
     let last = last.filter(|it| it.sender_address == first.sender_address).unwrap_or_default();
     let either = |first: String, last: String| if last.is_empty() { first } else { last };

@@ -1,7 +1,7 @@
 //! Writes inboxes and canned replies.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, Inbox, InboxBot, InboxSurvey, InboxTransport, SmsAlphabet,
+    ApiInbox, CannedReply, Inbox, InboxBot, InboxRule, InboxSurvey, InboxTransport, SmsAlphabet,
 };
 
 use super::tree::Map;
@@ -29,7 +29,23 @@ pub(super) fn inbox(it: &Inbox) -> Map {
         .span("customer_idle", it.customer_idle_ms, default.customer_idle_ms.0)
         .span("agent_idle", it.agent_idle_ms, default.agent_idle_ms.0)
         .part("survey", survey)
+        .parts("rules", it.rules.iter().map(rule))
         .part(it.kind().as_str(), Some(transport(&it.transport)))
+}
+
+fn rule(it: &InboxRule) -> Map {
+    let mut map = Map::default()
+        .text("name", &it.name)
+        .texts("from", &it.senders)
+        .texts("to", &it.recipients)
+        .texts("subject", &it.subject_phrases)
+        .texts("text", &it.text_phrases)
+        .texts("language", &it.languages)
+        .optional("queue", it.queue_id.as_ref());
+    if let Some(priority) = it.priority {
+        map = map.number("priority", priority);
+    }
+    map.texts("tags", &it.tags).flag("spam", it.spam)
 }
 
 fn transport(it: &InboxTransport) -> Map {

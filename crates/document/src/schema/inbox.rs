@@ -32,6 +32,8 @@ parts! {
         agent_idle: Option<Text> = NOTHING, "span";
         /// Asks customers for a [rating](configure/quality.md#ratings).
         survey: Option<Spanned<Survey>> = NOTHING, "keys";
+        /// [Rules](configure/inbox-rules.md) that choose the queue, the priority and the tags of its threads.
+        rules: Vec<Spanned<Rule>> = NOTHING, "list, at most 100";
         /// A chat widget on the company's web site.
         web_chat: Option<Spanned<WebChat>> = NOTHING, "keys";
         /// A mailbox.
@@ -64,6 +66,30 @@ parts! {
         url: Option<Text> = NOTHING, "`https://portal.example`";
         /// The time between the contact's end and the request. Without it, 1h for `email` and otherwise 0s. A web chat has none.
         delay: Option<Text> = NOTHING, "span, at most 3d";
+    }
+
+    /// A rule for incoming messages. It matches when each of its conditions has an entry that does.
+    Rule at "companies[].inboxes[].rules[]" {
+        /// The name that agents see.
+        name: Text = NEEDED, "text";
+        /// The sender: addresses, numbers, or `@example.com` for a domain and its subdomains.
+        from: Vec<Text> = NOTHING, "list, at most 100";
+        /// A recipient of an e-mail in To or Cc, as an address or a domain.
+        to: Vec<Text> = NOTHING, "list, at most 100";
+        /// A part of the subject, without regard to case and accents.
+        subject: Vec<Text> = NOTHING, "list, at most 100";
+        /// A part of the text above its quotation.
+        text: Vec<Text> = NOTHING, "list, at most 100";
+        /// The language that is recognised in the message.
+        language: Vec<Text> = NOTHING, "list, as `[de, nl]`";
+        /// The queue instead of the inbox's. It has the same channel.
+        queue: Option<Text> = NOTHING, "`que_…`";
+        /// The priority instead of the queue's. The smallest is served first.
+        priority: Option<DocumentSchema> = NOTHING, "-1000 to 1000";
+        /// The tags of the case that the message then opens.
+        tags: Vec<Text> = NOTHING, "list, at most 10";
+        /// The message is kept as spam, and opens no contact.
+        spam: bool = "false", "`true`, `false`";
     }
 
     /// A chat widget. Secret: `identity_secret`, with which the company's server signs visitors' identities.

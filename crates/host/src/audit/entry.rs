@@ -149,6 +149,7 @@ fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option
         "RecycleLeads" => format!("{} recycled", shown(&nested(response, "counts")?, "recycled_count")),
         "UndoRecycling" => format!("{} closed again", shown(response, "closed_count")),
         "LinkCustomer" => text(request, "unlink_customer_id").map_or("linked", |_| "unlinked").to_owned(),
+        "BlockSender" => (if flag(request, "blocked") { "blocked" } else { "unblocked" }).to_owned(),
         "RecordCosts" => {
             format!("{} new, {} known", shown(response, "recorded_count"), shown(response, "known_count"))
         }

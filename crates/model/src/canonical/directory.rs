@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 257261
+    checksum 968413
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -88,9 +88,10 @@ crate::canonical! {
         HoursChange { kind, key, before, after }
         Inbox {
             inbox_id, company_id, name, queue_id, calendar_id, language, receipt, bot, continue_ms, customer_idle_ms,
-            agent_idle_ms, transport; survey
-        } + { "survey": survey.as_ref() }
+            agent_idle_ms, transport; survey, rules
+        } + { "survey": survey.as_ref(), "rules": (!rules.is_empty()).then_some(rules) }
         InboxBot { name, url, silence_ms }
+        InboxRule { name, senders, recipients, subject_phrases, text_phrases, languages, queue_id, priority, tags, spam }
         InboxSurvey { question, url, delay_ms }
         Invoicing {
             seller_id, party, language, reference, payment_day_count, vat_category, vat_rate_milli_percent, vat_reason, profile;

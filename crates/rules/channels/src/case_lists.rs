@@ -4,7 +4,7 @@
 //! those that it passes over: snoozed cases, and other owners' cases with its tag.
 
 use trunkline_model::facts::{CaseStatus, CaseWorkReason, MessageKind};
-use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, CustomerId, Millis, ThreadId, Timestamp};
 
 use crate::index::Index;
 use crate::records::{CaseRecord, ThreadRecord};
@@ -33,6 +33,7 @@ pub enum CaseList {
     Solved,
     Filed,
     Spam,
+    Blocked,
 }
 
 impl CaseList {
@@ -45,6 +46,7 @@ impl CaseList {
             Self::Solved => "solved",
             Self::Filed => "filed",
             Self::Spam => "spam",
+            Self::Blocked => "blocked",
         }
     }
 }
@@ -150,7 +152,8 @@ impl<'a> Index<'a> {
     fn lists_of(self, thread: &ThreadRecord, case: Option<&CaseRecord>) -> Vec<(CaseList, i64)> {
         let newest_first = |at: Timestamp| RANK_LAST - at.0;
         let mut lists = Vec::new();
-        if let Some(case) = case {
+        // The target of a merge stands for its threads.
+        if let Some(case) = case.filter(|_| self.merge_target(&thread.thread_id).is_none()) {
             lists.push(match case.status {
                 CaseStatus::Open => {
                     (CaseList::Open, case.due_at.map_or(RANK_LAST + thread.opened_at.0, |at| at.0))
@@ -164,11 +167,16 @@ impl<'a> Index<'a> {
         let untouched = case.is_none() && thread.last_incoming_number == 0 && thread.last_reply_number == 0;
         let filed = untouched
             && self.message(&thread.thread_id, 1).is_some_and(|it| it.kind == MessageKind::Automatic);
-        let spam = work.spam_at >= Some(thread.last_at).max(work.accepted.map(|it| it.0));
+        let last = self.message(&thread.thread_id, thread.last_number);
+        let spam_at = work.spam_at.max(last.filter(|it| it.kind == MessageKind::Spam).map(|it| it.added_at));
+        let spam = spam_at >= Some(thread.last_at).max(work.accepted.map(|it| it.0));
+        let blocked = self.is_blocked(&thread.customer_id)
+            && self.customer_threads(&thread.customer_id, 1).contains(&thread.thread_id);
         let others = [
             (CaseList::Undelivered, thread.undelivered_number > 0),
             (CaseList::Filed, filed),
             (CaseList::Spam, spam),
+            (CaseList::Blocked, blocked),
         ];
         lists.extend(others.into_iter().filter(|it| it.1).map(|it| (it.0, newest_first(thread.last_at))));
         lists
@@ -211,6 +219,13 @@ pub(crate) fn relist(rows: &mut dyn RowsMut, thread_id: &ThreadId) {
         rows.remove(&key::listed(thread_id));
     } else {
         write(rows, &key::listed(thread_id), &new);
+    }
+}
+
+/// The list of blocked senders has the newest thread of each. The folds call this when a customer has got or lost a thread.
+pub(crate) fn relist_blocked(rows: &mut dyn RowsMut, customer_id: &CustomerId) {
+    if Index(&*rows).is_blocked(customer_id) {
+        Index(&*rows).customer_threads(customer_id, 2).iter().for_each(|it| relist(rows, it));
     }
 }
 

@@ -14,6 +14,8 @@
 //! | contacts; their offers; their timers and takeover | `decision/contacts.rs`; `decision/offers.rs`; `decision/timers.rs` |
 //! | when a customer's wait begins | `clock.rs` |
 //! | the recipients and quotations of e-mails; a chat's replies by e-mail | `mail/`; `decision/visitor_mail.rs` |
+//! | an inbox's rules | `inbox_rules/` |
+//! | merges, splits, corrected customers and blocks | `decision/merges.rs`, `fold/merges.rs` |
 //! | ratings | `decision/surveys.rs`, `fold/surveys.rs` |
 //! | STOP and START | `decision/opt_outs.rs` |
 //! | opt-outs for the journal, and notices after a recovery | `fold/recovery.rs`, `decision/recovery.rs` |
@@ -32,6 +34,7 @@ mod clock;
 mod decision;
 mod delivery;
 mod fold;
+mod inbox_rules;
 mod index;
 pub mod mail;
 pub mod names;
@@ -53,11 +56,12 @@ pub use case_lists::{CaseList, ListQuery, ListRow, Ownership};
 pub use case_scope::CaseScope;
 pub use clock::FolderClock;
 pub use decision::{
-    Added, CaseChange, Decision, Effect, FieldChange, Incoming, NewMessage, Offer, Outputs, OwnerState,
-    ThreadSigns, TransferTarget, check_meant_case, due_at, hex_digest, mask_survey_tokens,
+    Added, CaseChange, CaseContent, Decision, Effect, FieldChange, Incoming, NewMessage, Offer, Outputs,
+    OwnerState, ThreadSigns, TransferTarget, check_meant_case, due_at, hex_digest, mask_survey_tokens,
 };
 pub use delivery::{DEFERRAL_MAX, SendWindow, split_sending_id};
 pub use fold::{fold_agents, fold_contacts, fold_threads, is_copied};
+pub use inbox_rules::{RuleInput, RuleOutcome};
 pub use index::Index;
 pub use parties::{MessageParties, PartyRole};
 pub use records::{

@@ -49,8 +49,9 @@ impl MessageParties {
         self.is_incoming() && !self.sender.is_empty() && !person.contains(&self.sender)
     }
 
+    /// A note has a sender only if it names the thread's customer, and then counts as that person's.
     fn is_incoming(&self) -> bool {
-        matches!(self.kind, MessageKind::Customer | MessageKind::Bulk | MessageKind::Automatic)
+        !self.kind.is_outgoing()
     }
 }
 
@@ -60,7 +61,7 @@ mod tests {
 
     #[test]
     fn a_person_has_what_they_sent_and_a_thread_only_if_its_customer_gave_their_address() {
-        use MessageKind::{Agent, Automatic, Customer, Receipt};
+        use MessageKind::{Agent, Automatic, Copy, Customer, Note, Receipt, Spam};
         use PartyRole::{Recipient, Reported, Sender};
         let bob = BTreeSet::from(["bob".to_owned()]);
         let list = |text: &str| text.split_whitespace().map(str::to_owned).collect();
@@ -70,6 +71,10 @@ mod tests {
             (Customer, "bob", "", "ann", (Some(Sender), false, false)),
             (Customer, "ann", "", "cy bob", (Some(Recipient), false, true)),
             (Receipt, "ann", "bob", "", (Some(Sender), true, false)),
+            (Spam, "bob", "", "", (Some(Sender), false, false)),
+            (Copy, "bob", "", "", (Some(Sender), false, false)),
+            (Note, "bob", "", "", (Some(Sender), false, false)),
+            (Note, "", "", "", (None, false, false)),
             (Agent, "", "", "bob", (Some(Recipient), false, false)),
             (Automatic, "daemon", "bob", "", (Some(Reported), false, true)),
             (Customer, "ann", "bob", "", (Some(Sender), true, true)),

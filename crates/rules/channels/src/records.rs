@@ -36,6 +36,13 @@ pub struct ThreadRecord {
     pub erased: bool,
 }
 
+/// What an inbox's rules have chosen for a thread.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct ThreadRouting {
+    pub queue_id: Option<QueueId>,
+    pub priority: Option<i32>,
+}
+
 /// The work on a thread, from the contacts log.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ThreadWork {
@@ -281,6 +288,7 @@ trunkline_model::saved_records! {
         thread_id, company_id, inbox_id, customer_id, opened_at, last_at, last_number, last_incoming_number, last_incoming_at,
         last_reply_number, unanswered_since, undelivered_number, case_number, other_customer_ids, erased
     }
+    ThreadRouting { queue_id, priority }
     ThreadWork { contact_id, counted_number, agent_replied, bot_replied, accepted, unserved_at, spam_at }
     MessageRecord { number, message_id, kind, agent_id, added_at, sent_at, status, reason }
     CaseRecord {

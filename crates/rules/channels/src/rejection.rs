@@ -68,6 +68,14 @@ pub enum Rejection {
     UnfilledVariable(String),
     #[error("only an e-mail has recipients, a subject and formatting")]
     NotMail,
+    #[error("the thread is merged into another")]
+    ThreadMerged,
+    #[error("a thread cannot be merged into itself")]
+    SameThread,
+    #[error("at most {count_max} threads can be merged into one")]
+    TooManyMerged { count_max: usize },
+    #[error("only a customer's e-mail can begin a new thread")]
+    NotSplittable,
     #[error("the e-mail needs a recipient, and the first cannot be the inbox itself")]
     NoRecipient,
     #[error("an e-mail may have {count_max} recipients in all")]
@@ -136,6 +144,10 @@ impl Rejection {
             Self::UnknownTemplate => "UNKNOWN_TEMPLATE",
             Self::UnfilledVariable(_) => "UNFILLED_VARIABLE",
             Self::NotMail => "NOT_MAIL",
+            Self::ThreadMerged => "THREAD_MERGED",
+            Self::SameThread => "SAME_THREAD",
+            Self::TooManyMerged { .. } => "TOO_MANY_MERGED",
+            Self::NotSplittable => "NOT_SPLITTABLE",
             Self::NoRecipient => "NO_RECIPIENT",
             Self::TooManyRecipients { .. } => "TOO_MANY_RECIPIENTS",
             Self::BadRating => "BAD_RATING",

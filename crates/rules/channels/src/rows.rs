@@ -108,6 +108,18 @@ pub(crate) mod key {
         unread_replies(thread_id: &ThreadId) "unread/{}/";
         /// A reply in a web chat that is e-mailed unless it is read.
         unread_reply(thread_id: &ThreadId, number: u64) "unread/{}/{:020}";
+        routing(thread_id: &ThreadId) "routing/{}";
+        blocked(customer_id: &CustomerId) "blocked/{}";
+        merge_target(thread_id: &ThreadId) "merge-target/{}";
+        merged_threads(target_id: &ThreadId) "merged/{}/";
+        merged_thread(target_id: &ThreadId, thread_id: &ThreadId) "merged/{}/{}";
+        /// How often a thread was merged into this one, or separated from it.
+        merge_count(target_id: &ThreadId) "merge-count/{}";
+        split_source(thread_id: &ThreadId) "split-source/{}";
+        split_threads(source_id: &ThreadId) "split/{}/";
+        split_thread(source_id: &ThreadId, thread_id: &ThreadId) "split/{}/{}";
+        /// The number of the note that last corrected a thread's customer.
+        customer_number(thread_id: &ThreadId) "customer-number/{}";
         reservation(offer_id: &OfferId) "reservation/{}";
     }
 

@@ -28,7 +28,7 @@ const PLAIN_LETTERS: [(&str, &str); 19] = [
 ];
 
 /// A text without case and accents. A change to this needs a new folder for the index.
-fn folded(text: &str) -> String {
+pub(crate) fn folded(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     for letter in search_key(text).chars().filter(|it| !('\u{300}'..='\u{36f}').contains(it)) {
         let accented = ('ß'..='ț').contains(&letter);

@@ -138,7 +138,7 @@ carry! {
     }
     Inbox {
         inbox_id, company_id, name, queue_id, calendar_id, language, receipt, bot, continue_ms, customer_idle_ms,
-        agent_idle_ms, survey, transport,
+        agent_idle_ms, survey, rules, transport,
     }
     CannedReply { reply_id, company_id, title, shortcut, language, text, queues(each, Clone::clone) }
     Script { script_id, company_id, title, text, pages, queues(each, Clone::clone) }

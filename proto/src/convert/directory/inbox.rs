@@ -1,8 +1,8 @@
 //! Converts inboxes and canned replies.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxSurvey, InboxTransport, MailOauth,
-    SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxRule, InboxSurvey, InboxTransport,
+    MailOauth, SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
 };
 
 use crate::convert::{DecodeError, Field};
@@ -21,9 +21,23 @@ message!(Inbox {
     customer_idle_ms,
     agent_idle_ms,
     survey,
+    rules,
     transport
 });
 message!(InboxBot { name, url, silence_ms });
+message!(InboxRule {
+    name,
+    senders,
+    recipients,
+    subject_phrases,
+    text_phrases,
+    languages,
+    queue_id,
+    priority,
+    tags,
+    spam
+});
+repeated!(InboxRule);
 message!(InboxSurvey { question, url, delay_ms });
 message!(WebChatInbox { origins, identity_required, title, greeting, color, offline_inbox_id });
 message!(EmailInbox {

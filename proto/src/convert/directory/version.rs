@@ -50,6 +50,7 @@ use crate::convert::quality::has_choices_or_guidance;
 /// Version 29: SMS inboxes have further numbers and an alphabet, and templates have headers and buttons; an older directory would
 /// drop them.
 /// Version 30: inboxes have surveys; an older directory would drop them.
+/// Version 31: inboxes have rules; an older reader would send every message to the inbox's queue.
 pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -59,6 +60,7 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::InboxDefined(it) if !it.rules.is_empty() => 31,
         DirectoryFact::InboxDefined(it) if it.survey.is_some() => 30,
         DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 30) => 30,
         DirectoryFact::InboxDefined(it) if inbox::has_numbers_or_template_parts(it) => 29,

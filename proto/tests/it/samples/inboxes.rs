@@ -1,8 +1,9 @@
 //! Inboxes of each kind, and a canned reply.
 
 use trunkline_model::facts::{
-    ApiInbox, CannedReply, DirectoryFact, EmailInbox, Inbox, InboxBot, InboxSurvey, InboxTransport,
-    MailOauth, SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+    ApiInbox, CannedReply, DirectoryFact, EmailInbox, Inbox, InboxBot, InboxRule, InboxSurvey,
+    InboxTransport, MailOauth, SmsAlphabet, SmsInbox, TelegramInbox, WebChatInbox, WhatsAppInbox,
+    WhatsAppTemplate,
 };
 use trunkline_model::vocabulary::Millis;
 
@@ -89,7 +90,25 @@ pub fn inboxes() -> Vec<Sample<DirectoryFact>> {
         survey: Some(survey),
         ..Inbox::new(id("inb_help"), id("cmp_aurora"), id("que_help"), transport)
     };
+    let rule = InboxRule {
+        name: "Refunds".into(),
+        senders: vec!["@shop.example".into()],
+        recipients: vec!["billing@aurora.example".into()],
+        subject_phrases: vec!["refund".into()],
+        text_phrases: vec!["money back".into()],
+        languages: vec!["en".into()],
+        queue_id: Some(id("que_billing")),
+        priority: Some(0),
+        tags: vec!["refund".into()],
+        spam: false,
+    };
+    let ruled = Inbox {
+        survey: None,
+        rules: vec![rule, InboxRule { spam: true, ..InboxRule::default() }],
+        ..surveyed.clone()
+    };
     vec![
+        ("rules", DirectoryFact::InboxDefined(ruled), "inbox inb_help of cmp_aurora defined: api"),
         ("survey", DirectoryFact::InboxDefined(surveyed), "inbox inb_help of cmp_aurora defined: api"),
         ("", defined(InboxTransport::WebChat(chat)), "inbox inb_help of cmp_aurora defined: web chat"),
         (

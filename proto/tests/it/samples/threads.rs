@@ -222,6 +222,57 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
             ThreadFact::MoveAdvanced { company_id: id("cmp_aurora"), cell: Cell(2), step: move_step() },
             "move: copying, facts copied: 1",
         ),
+        (
+            "",
+            ThreadFact::ThreadRouted {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                queue_id: Some(id("que_chat")),
+                priority: Some(-5),
+            },
+            "routed to que_chat with priority -5",
+        ),
+        (
+            "",
+            ThreadFact::ThreadMergeChanged {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                target_thread_id: Some(id("thr_two")),
+                agent_id: id("agt_anna"),
+            },
+            "merged into thr_two by agt_anna",
+        ),
+        (
+            "",
+            ThreadFact::ThreadSplit {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                source_thread_id: id("thr_two"),
+                source_number: 3,
+                agent_id: id("agt_anna"),
+            },
+            "split from message 3 of thr_two by agt_anna",
+        ),
+        (
+            "",
+            ThreadFact::ThreadCustomerChanged {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                customer_id: id("cus_one"),
+                number: 4,
+            },
+            "customer changed to cus_one",
+        ),
+        (
+            "",
+            ThreadFact::SenderBlockChanged {
+                customer_id: id("cus_one"),
+                company_id: id("cmp_aurora"),
+                blocked: true,
+                agent_id: id("agt_anna"),
+            },
+            "blocked by agt_anna",
+        ),
     ]
 }
 

@@ -22,6 +22,8 @@ pub(super) struct Person {
     pub customer_ids: BTreeSet<CustomerId>,
     /// In the order of their ids.
     pub threads: Vec<PersonalThread>,
+    /// The other customers whose threads are merged with the person's, or were split from them.
+    pub related_ids: BTreeSet<CustomerId>,
 }
 
 /// A thread that holds data of the person.
@@ -69,6 +71,7 @@ pub(super) async fn find(
         customer_ids: customer_ids.iter().cloned().collect(),
         named_ids: customer_ids,
         threads: Vec::new(),
+        related_ids: BTreeSet::new(),
     };
     let mut reads = Vec::new();
     for thread_id in &thread_ids {
@@ -77,6 +80,7 @@ pub(super) async fn find(
     }
     person.threads = stream::iter(reads).buffered(READ_COUNT_MAX).try_collect().await?;
     person.threads.retain(|it| it.own || !it.messages.is_empty());
+    Box::pin(follow_merges(port, &mut person, &addresses)).await?;
     own_ids.extend(person.threads.iter().filter(|it| it.own).map(|it| it.record.thread_id.clone()));
     // The customer of a thread that was found by an alias or a contact goes too, unless another thread needs it.
     for owner in person.threads.iter().filter(|it| it.own).map(|it| &it.record.customer_id) {
@@ -87,6 +91,36 @@ pub(super) async fn find(
         }
     }
     Ok(person)
+}
+
+/// Adds the threads that are merged with the person's own or were split from them, if they have the same customer or an anonymous one.
+/// Another person's thread is never taken.
+async fn follow_merges(
+    port: &Port,
+    person: &mut Person,
+    addresses: &BTreeSet<String>,
+) -> Result<(), PortError> {
+    let own = || person.threads.iter().filter(|it| it.own).map(|it| &it.record);
+    let owner_ids: BTreeSet<CustomerId> = own().map(|it| it.customer_id.clone()).collect();
+    let related: Vec<ThreadRecord> =
+        port.read(|index| own().flat_map(|it| index.related_threads(&it.thread_id)).collect())?;
+    for thread in related {
+        let place = person.threads.binary_search_by(|it| it.record.thread_id.cmp(&thread.thread_id));
+        if place.is_ok_and(|at| person.threads[at].own) {
+            continue;
+        }
+        let known = port.content().address_of(&thread.company_id, &thread.customer_id).await?;
+        if !owner_ids.contains(&thread.customer_id) && !known.is_some_and(|it| address::is_anonymous(&it)) {
+            person.related_ids.insert(thread.customer_id);
+            continue;
+        }
+        let thread = Box::pin(read(port, thread, true, addresses)).await?;
+        match place {
+            Ok(at) => person.threads[at] = thread,
+            Err(at) => person.threads.insert(at, thread),
+        }
+    }
+    Ok(())
 }
 
 /// The customers with a typed address.

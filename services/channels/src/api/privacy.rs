@@ -159,6 +159,8 @@ async fn describe(
 ) -> Result<(), PortError> {
     let mut linked: Vec<_> =
         port.read(|index| person.customer_ids.iter().flat_map(|it| index.links(it)).collect())?;
+    linked.retain(|it| !person.related_ids.contains(it));
+    linked.extend(person.related_ids.iter().cloned());
     linked.retain(|it| !person.customer_ids.contains(it));
     linked.truncate(LISTED_COUNT_MAX);
     held.linked_addresses = Box::pin(person::addresses(port, company_id, &linked)).await?;

@@ -34,41 +34,50 @@ impl SearchService for ChannelsApi {
     ) -> Result<Response<api::SearchThreadsResponse>, Status> {
         let it = request.get_ref();
         let (port, company_id) = self.company(&request, &it.company_id)?;
-        let query = ThreadQuery::parse(&it.query, &it.caller).map_err(malformed_query)?;
-        let pager = Pager::<Candidate>::new(it.page_size, &it.page_token, PAGE_SIZES)?;
-        let only = match it.kind() {
-            api::SearchKind::Unspecified if pager.after().is_some() => return Err(malformed_token()),
-            api::SearchKind::Unspecified => None,
-            api::SearchKind::Customers => Some(DocumentKind::Customer),
-            api::SearchKind::Cases => Some(DocumentKind::Case),
-            api::SearchKind::Messages => Some(DocumentKind::Message),
-        };
-        if !port.content().is_configured() {
-            return Ok(Response::new(api::SearchThreadsResponse::default()));
-        }
-        let incomplete = !port.index_queue().cover(&company_id).await;
-        let probe = query.probe(index_key(&port, &company_id).await?);
-        let (context, searched, page_len) = (Arc::clone(port.context()), company_id.clone(), pager.size());
-        let [customers, cases, messages] = blocking(move || {
-            let mut pages = [(); 3].map(|()| CandidatePage::new(pager.after(), CANDIDATE_COUNT_MAX));
-            context.search_index.scan(&searched, &probe, &mut |entry| {
-                let (thread_id, kind) = split_entry_id(entry.id);
-                if only.is_none_or(|it| it == kind) {
-                    pages[kind as usize].offer(entry.at_ms, thread_id, entry.number);
-                }
-            })?;
-            Ok(pages.map(CandidatePage::newest_first))
-        })
-        .await?;
-        let search = Search { port, company_id, query, page_len, each_thread: it.each_thread };
-        let (customers, cases, messages) = tokio::try_join!(
-            Box::pin(search.page(DocumentKind::Customer, &customers)),
-            Box::pin(search.page(DocumentKind::Case, &cases)),
-            Box::pin(search.page(DocumentKind::Message, &messages)),
-        )?;
-        let [customers, cases, messages] = [customers, cases, messages].map(Some);
-        Ok(Response::new(api::SearchThreadsResponse { customers, cases, messages, incomplete }))
+        Ok(Response::new(Box::pin(search(port, company_id, it)).await?))
     }
+}
+
+/// The caller has checked the company; that of the request is not read.
+pub(super) async fn search(
+    port: Port,
+    company_id: CompanyId,
+    it: &api::SearchThreadsRequest,
+) -> Result<api::SearchThreadsResponse, Status> {
+    let query = ThreadQuery::parse(&it.query, &it.caller).map_err(malformed_query)?;
+    let pager = Pager::<Candidate>::new(it.page_size, &it.page_token, PAGE_SIZES)?;
+    let only = match it.kind() {
+        api::SearchKind::Unspecified if pager.after().is_some() => return Err(malformed_token()),
+        api::SearchKind::Unspecified => None,
+        api::SearchKind::Customers => Some(DocumentKind::Customer),
+        api::SearchKind::Cases => Some(DocumentKind::Case),
+        api::SearchKind::Messages => Some(DocumentKind::Message),
+    };
+    if !port.content().is_configured() {
+        return Ok(api::SearchThreadsResponse::default());
+    }
+    let incomplete = !port.index_queue().cover(&company_id).await;
+    let probe = query.probe(index_key(&port, &company_id).await?);
+    let (context, searched, page_len) = (Arc::clone(port.context()), company_id.clone(), pager.size());
+    let [customers, cases, messages] = blocking(move || {
+        let mut pages = [(); 3].map(|()| CandidatePage::new(pager.after(), CANDIDATE_COUNT_MAX));
+        context.search_index.scan(&searched, &probe, &mut |entry| {
+            let (thread_id, kind) = split_entry_id(entry.id);
+            if only.is_none_or(|it| it == kind) {
+                pages[kind as usize].offer(entry.at_ms, thread_id, entry.number);
+            }
+        })?;
+        Ok(pages.map(CandidatePage::newest_first))
+    })
+    .await?;
+    let search = Search { port, company_id, query, page_len, each_thread: it.each_thread };
+    let (customers, cases, messages) = tokio::try_join!(
+        Box::pin(search.page(DocumentKind::Customer, &customers)),
+        Box::pin(search.page(DocumentKind::Case, &cases)),
+        Box::pin(search.page(DocumentKind::Message, &messages)),
+    )?;
+    let [customers, cases, messages] = [customers, cases, messages].map(Some);
+    Ok(api::SearchThreadsResponse { customers, cases, messages, incomplete })
 }
 
 struct Search {

@@ -103,7 +103,7 @@ async fn work_item(port: &Port, contact: &LiveContact) -> Result<api::WorkItem, 
         // A filed thread has neither an incoming message nor a reply.
         let last_number = thread.last_incoming_number.max(thread.last_reply_number).max(1);
         let last = index.message(&thread.thread_id, last_number)?;
-        Some((index.sequence(thread.thread_id.as_str()), thread, last))
+        Some((index.revision(&thread.thread_id), thread, last))
     })?;
     let Some((revision, thread, last)) = found else { return Ok(item) };
     let inbox = port.inbox(&thread.inbox_id)?;

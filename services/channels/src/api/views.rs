@@ -9,10 +9,11 @@ use trunkline_channels_rules::{CaseRecord, LiveContact, MessageRecord, Phase, Re
 use trunkline_connectors::mail::render_html;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
 use trunkline_model::stores::{RAW_PART, message_part};
+use trunkline_model::vocabulary::ThreadId;
 use trunkline_proto::convert::{case_status_number, delivery_status_number, message_kind_number};
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
-use super::cases::change::TAG_KEY;
+use crate::attributes::TAG;
 use crate::port::{Port, PortError, refused};
 use crate::sender::sender;
 
@@ -58,11 +59,14 @@ pub(super) async fn customer(
     port: &Port,
     thread: &ThreadRecord,
 ) -> Result<(api::Customer, String), PortError> {
-    let first = port.content_of(thread, 1).await?.unwrap_or_default();
+    let (opted_out, blocked) = port.read(|index| {
+        (index.opted_out(&thread.inbox_id, &thread.customer_id), index.is_blocked(&thread.customer_id))
+    })?;
+    let subject = port.content_of(thread, 1).await?.unwrap_or_default().subject;
+    let naming = port.customer_content(thread).await?;
     let last = port.content_of(thread, thread.last_incoming_number).await?;
-    let opted_out = port.read(|index| index.opted_out(&thread.inbox_id, &thread.customer_id))?;
-    let (customer_id, subject) = (thread.customer_id.to_string(), first.subject.clone());
-    Ok((api::Customer { customer_id, opted_out, ..sender(first, last) }, subject))
+    let customer_id = thread.customer_id.to_string();
+    Ok((api::Customer { customer_id, opted_out, blocked, ..sender(naming, last) }, subject))
 }
 
 pub(super) async fn thread(port: &Port, thread: &ThreadRecord) -> Result<api::Thread, PortError> {
@@ -75,6 +79,17 @@ pub(super) async fn thread(port: &Port, thread: &ThreadRecord) -> Result<api::Th
         Some(record) => Some(Box::pin(case(port, record)).await?),
         None => None,
     };
+    let names = |ids: Vec<ThreadId>| ids.iter().map(ToString::to_string).collect();
+    let related = port.read(|index| api::Thread {
+        target_thread_id: index
+            .merge_target(thread_id)
+            .map(|it| it.thread_id.to_string())
+            .unwrap_or_default(),
+        merged_thread_ids: names(index.merged_thread_ids(thread_id)),
+        source_thread_id: index.split_source_id(thread_id).map(|it| it.to_string()).unwrap_or_default(),
+        split_thread_ids: names(index.split_thread_ids(thread_id)),
+        ..api::Thread::default()
+    })?;
     Ok(api::Thread {
         thread_id: thread_id.to_string(),
         company_id: thread.company_id.to_string(),
@@ -89,6 +104,7 @@ pub(super) async fn thread(port: &Port, thread: &ThreadRecord) -> Result<api::Th
         last_message_at_ms: thread.last_at.0,
         capabilities: Some(capabilities(&inbox, thread)),
         case,
+        ..related
     })
 }
 
@@ -115,8 +131,7 @@ fn capabilities(inbox: &Inbox, thread: &ThreadRecord) -> api::Capabilities {
     }
 }
 
-/// A case is stored as a message: its title as the subject, its public text as the text, its token as the external id, and its tags
-/// as attributes.
+/// Reads what [`Port::store_case`] has stored.
 pub(super) async fn case(port: &Port, case: &CaseRecord) -> Result<api::Case, PortError> {
     let content = port
         .content()
@@ -137,7 +152,7 @@ pub(super) async fn case(port: &Port, case: &CaseRecord) -> Result<api::Case, Po
         previous_case_number: case.previous_case_number,
         owner_agent_id: case.owner_id().map(ToString::to_string).unwrap_or_default(),
         snoozed_until_ms: case.snoozed_until().map_or(0, |at| at.0),
-        tags: content.attributes.into_iter().filter(|it| it.key == TAG_KEY).map(|it| it.value).collect(),
+        tags: content.attributes.into_iter().filter(|it| it.key == TAG).map(|it| it.value).collect(),
     })
 }
 
@@ -203,7 +218,7 @@ async fn message(
             text: content.text,
             sender_name: content.sender_name,
             files: content.files,
-            external_id: if record.kind == MessageKind::Customer {
+            external_id: if matches!(record.kind, MessageKind::Customer | MessageKind::Spam) {
                 content.external_id
             } else {
                 String::new()

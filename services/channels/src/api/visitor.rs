@@ -8,6 +8,7 @@ use trunkline_channels_api::v1::visitor_service_server::VisitorService;
 use trunkline_channels_rules::{NewMessage, Rejection, SurveyRecord, ThreadRecord, hex_digest, reply};
 use trunkline_model::facts::{Agent, Inbox, InboxTransport, WebChatInbox};
 use trunkline_model::vocabulary::{Party, level_of};
+use trunkline_proto::convert::case_status_number;
 
 use super::identity::{self, VisitorIdentity};
 use super::streams::VisitorStream;
@@ -233,12 +234,13 @@ impl VisitorService for ChannelsApi {
             if let Some(record) = port.read(|index| index.case_by_token(&digest))?
                 && port.answers_for(&record.company_id)?
             {
-                let case = views::case(&port, &record).await?;
+                let (case, shown) =
+                    (views::case(&port, &record).await?, port.read(|index| index.shown_case(&record))?);
                 return Ok(Response::new(api::GetCaseStatusResponse {
                     company_id: record.company_id.to_string(),
                     case_number: case.case_number,
-                    status: case.status,
-                    changed_at_ms: case.changed_at_ms,
+                    status: case_status_number(shown.status),
+                    changed_at_ms: shown.changed_at.0,
                     public_text: case.public_text,
                 }));
             }

@@ -6,6 +6,7 @@
 mod api;
 mod gate;
 mod health;
+pub(crate) mod language;
 mod mail;
 mod mail_login;
 mod mail_message;

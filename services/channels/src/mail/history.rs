@@ -12,11 +12,16 @@ use crate::port::{Port, PortError};
 
 impl Port {
     pub async fn mail_history(&self, thread: &ThreadRecord) -> Result<MailHistory, PortError> {
-        let first = self.readable_content(thread, 1).await?.unwrap_or_default();
-        let latest = self.read(|index| index.latest_messages(thread))?;
+        let (customer_number, latest) =
+            self.read(|index| (index.customer_number(&thread.thread_id), index.latest_messages(thread)))?;
+        let naming = self.readable_content(thread, customer_number).await?.unwrap_or_default();
         let mails =
             try_join_all(latest.iter().map(|it| Box::pin(self.mail_summary(thread, it.number)))).await?;
-        Ok(MailHistory { customer: sender(&first), mails: mails.into_iter().flatten().collect() })
+        Ok(MailHistory {
+            customer: sender(&naming),
+            customer_number,
+            mails: mails.into_iter().flatten().collect(),
+        })
     }
 
     /// `None` for a note, and for a message that does not exist, was erased or is damaged.

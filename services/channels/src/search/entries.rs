@@ -46,7 +46,9 @@ impl ThreadReader<'_> {
             return Ok(Vec::new());
         }
         let key = index_key(port, &thread.company_id).await?;
-        let (first, last) = (self.numbered(1).await?, self.numbered(thread.last_incoming_number).await?);
+        let customer_number = port.read(|index| index.customer_number(thread_id))?;
+        let (first, last) =
+            (self.numbered(customer_number).await?, self.numbered(thread.last_incoming_number).await?);
         let customer = customer_document(&sender(first, Some(last)));
         let mut entries = vec![customer.customer_entry(key, thread)];
         for case in port.read(|index| index.thread_cases(thread))? {

@@ -219,6 +219,10 @@ companies:
         name: Mail
         queue: que_mail
         survey: { question: "Were you satisfied?", url: "https://rate.delphi.example", delay: 2h }
+        rules:
+          - { name: Partners, from: ["@partner.example", ceo@big.example], to: [vip@delphi.example], priority: 0, tags: [vip] }
+          - { name: Greek, subject: [δάνειο], language: [el], queue: que_mail }
+          - { name: Adverts, text: [cheap watches], spam: true }
         email:
           address: help@delphi.example
           sender_name: Delphi Bank

@@ -41,6 +41,14 @@ fn an_inbox_that_cannot_work_is_refused_with_the_cause() {
         ("windows-1253", "greek-ish"),
         ("url: \"https://rate.delphi.example\", ", ""),
         ("agent_idle: 0s", "survey: { question: Good?, delay: 5m }"),
+        ("\"@partner.example\"", "partner.example"),
+        ("language: [el]", "language: [greek]"),
+        ("language: [el], queue: que_mail", "language: [el], queue: que_none"),
+        ("priority: 0, tags: [vip]", "priority: 1001"),
+        ("priority: 0, tags: [vip]", "tags: [\" \"]"),
+        ("spam: true", "spam: true, priority: 1"),
+        ("text: [cheap watches], spam", "spam"),
+        ("agent_idle: 0s", "rules: [{ name: Orders, subject: [order], priority: 1 }]"),
         ("phone_number_id: \"0123\"", "phone_number_id: \"+30 210\""),
         ("account: delphi, sender", "account: delphi-bank-of-athens, sender"),
         ("shortcut: hi", "shortcut: hi there"),
@@ -65,6 +73,14 @@ fn an_inbox_that_cannot_work_is_refused_with_the_cause() {
         `greek-ish` is not a charset such as windows-1251 or koi8-r
         expected the origin at which customers reach the portal, such as https://portal.example
         a web chat asks at once and in its widget: remove `url` and `delay`
+        `partner.example` is neither an address nor a domain such as @example.com
+        `greek` is not recognised: expected one of ar, bg, ca, cs, da, de, el, en, es, et, fa, fi, fr, he, hi, hr, hu, hy, id, it, ja, ka, ko, lt, lv, nb, nl, pl, pt, ro, ru, sk, sl, sr, sv, th, tr, uk, uz, vi, zh
+        cmp_delphi has no queue que_none
+        a priority is from -1000 to 1000
+        expected at most 10 tags of 1 to 40 characters
+        a rule has a queue, a priority or tags, or else only `spam`
+        without a condition every message would be spam
+        the messages of this inbox have no such field
         `+30 210` is not the id of a number at Meta: expected digits
         expected one line of 1 to 15 bytes
         a shortcut is one word of at most 32 characters

@@ -97,13 +97,14 @@ fn event(update: &WatchVisitorThreadResponse) -> Value {
 fn message(message: &Message) -> Option<Value> {
     let content = message.content.as_ref()?;
     let (from, id) = match message.kind() {
-        MessageKind::Customer => ("visitor", content.external_id.as_str()),
+        MessageKind::Customer | MessageKind::Spam => ("visitor", content.external_id.as_str()),
         MessageKind::Agent => ("agent", ""),
         MessageKind::Bot | MessageKind::Receipt => ("automatic", ""),
         MessageKind::Note
         | MessageKind::Automatic
         | MessageKind::Bulk
         | MessageKind::Forward
+        | MessageKind::Copy
         | MessageKind::Unspecified => {
             return None;
         }

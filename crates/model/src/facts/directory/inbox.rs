@@ -27,6 +27,8 @@ pub struct Inbox {
     /// A contact whose agent is silent for this long returns to the queue; zero for never.
     pub agent_idle_ms: Millis,
     pub survey: Option<InboxSurvey>,
+    /// In the order in which they are tried.
+    pub rules: Vec<InboxRule>,
     pub transport: InboxTransport,
 }
 
@@ -53,12 +55,18 @@ impl Inbox {
             customer_idle_ms: Millis(if live { 10 * MINUTE_MS } else { 0 }),
             agent_idle_ms: Millis(if live { 3 * MINUTE_MS } else { 0 }),
             survey: None,
+            rules: Vec::new(),
             transport,
         }
     }
 
     pub fn kind(&self) -> InboxKind {
         self.transport.kind()
+    }
+
+    /// Its own queue, and those of its rules.
+    pub fn queue_ids(&self) -> impl Iterator<Item = &QueueId> {
+        std::iter::once(&self.queue_id).chain(self.rules.iter().filter_map(|it| it.queue_id.as_ref()))
     }
 
     /// Its settings and its account, if it is bound to an SMS centre.
@@ -122,6 +130,43 @@ impl InboxSurvey {
         Millis(if kind == InboxKind::Email { 60 * MINUTE_MS } else { 0 })
     }
 }
+
+/// A rule for incoming messages. It matches when each list that is not empty has an entry that does.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct InboxRule {
+    pub name: String,
+    /// Addresses, or `@example.com` for a domain and its subdomains.
+    pub senders: Vec<String>,
+    /// As `senders`, for To and Cc of an e-mail.
+    pub recipients: Vec<String>,
+    pub subject_phrases: Vec<String>,
+    pub text_phrases: Vec<String>,
+    /// Codes of ISO 639-1 from [`InboxRule::LANGUAGES`].
+    pub languages: Vec<String>,
+    pub queue_id: Option<QueueId>,
+    /// It replaces the queue's; the smallest is served first.
+    pub priority: Option<i32>,
+    pub tags: Vec<String>,
+    pub spam: bool,
+}
+
+impl InboxRule {
+    /// The languages that are recognised, by their codes of ISO 639-1 and 639-3.
+    #[rustfmt::skip]
+    pub const LANGUAGES: [(&str, &str); 41] = [
+        ("ar", "ara"), ("bg", "bul"), ("ca", "cat"), ("cs", "ces"), ("da", "dan"), ("de", "deu"), ("el", "ell"),
+        ("en", "eng"), ("es", "spa"), ("et", "est"), ("fa", "pes"), ("fi", "fin"), ("fr", "fra"), ("he", "heb"),
+        ("hi", "hin"), ("hr", "hrv"), ("hu", "hun"), ("hy", "hye"), ("id", "ind"), ("it", "ita"), ("ja", "jpn"),
+        ("ka", "kat"), ("ko", "kor"), ("lt", "lit"), ("lv", "lav"), ("nb", "nob"), ("nl", "nld"), ("pl", "pol"),
+        ("pt", "por"), ("ro", "ron"), ("ru", "rus"), ("sk", "slk"), ("sl", "slv"), ("sr", "srp"), ("sv", "swe"),
+        ("th", "tha"), ("tr", "tur"), ("uk", "ukr"), ("uz", "uzb"), ("vi", "vie"), ("zh", "cmn"),
+    ];
+}
+
+/// The most tags of a case.
+pub const TAG_COUNT_MAX: usize = 10;
+/// The longest tag, in characters.
+pub const TAG_LEN_MAX: usize = 40;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum InboxKind {

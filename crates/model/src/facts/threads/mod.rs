@@ -83,6 +83,15 @@ facts! {
             case_work_reason: Option<CaseWorkReason>,
         },
         MoveAdvanced { company_id: CompanyId, cell: Cell, step: MoveStep },
+        /// An inbox's rules chose the queue and the priority of a thread's next contacts.
+        ThreadRouted { thread_id: ThreadId, company_id: CompanyId, queue_id: Option<QueueId>, priority: Option<i32> },
+        /// A thread was merged into another, or separated from it. It keeps its messages.
+        ThreadMergeChanged { thread_id: ThreadId, company_id: CompanyId, target_thread_id: Option<ThreadId>, agent_id: AgentId },
+        /// A thread began with the copy of a message.
+        ThreadSplit { thread_id: ThreadId, company_id: CompanyId, source_thread_id: ThreadId, source_number: u64, agent_id: AgentId },
+        /// A thread has another customer, whose name and address are in the note of this number.
+        ThreadCustomerChanged { thread_id: ThreadId, company_id: CompanyId, customer_id: CustomerId, number: u64 },
+        SenderBlockChanged { customer_id: CustomerId, company_id: CompanyId, blocked: bool, agent_id: AgentId },
     }
 }
 
@@ -104,6 +113,11 @@ impl ThreadFact {
             | Self::InboxAdvanced { company_id, .. }
             | Self::ThreadInterrupted { company_id, .. }
             | Self::MoveAdvanced { company_id, .. }
+            | Self::ThreadRouted { company_id, .. }
+            | Self::ThreadMergeChanged { company_id, .. }
+            | Self::ThreadSplit { company_id, .. }
+            | Self::ThreadCustomerChanged { company_id, .. }
+            | Self::SenderBlockChanged { company_id, .. }
             | Self::ThreadErased { company_id, .. } => Some(company_id),
             Self::AgentMessageSent { .. } | Self::AgentMessageRead { .. } => None,
         }
@@ -155,6 +169,10 @@ pub enum MessageKind {
     Note,
     /// An agent's e-mail to a third party. It does not answer the customer.
     Forward,
+    /// A message of a blocked sender, or one that a rule calls spam. It opens no contact, and is not billed.
+    Spam,
+    /// The copy of a customer's e-mail with which a split begins a thread. It opens no contact, and is not billed.
+    Copy,
 }
 
 impl MessageKind {
@@ -169,6 +187,8 @@ impl MessageKind {
             Self::Receipt => "receipt",
             Self::Note => "note",
             Self::Forward => "forward",
+            Self::Spam => "spam",
+            Self::Copy => "copy",
         }
     }
 
@@ -261,11 +281,15 @@ impl LogFact for ThreadFact {
             | Self::MessageStatusChanged { thread_id, .. }
             | Self::CaseChanged { thread_id, .. }
             | Self::ThreadInterrupted { thread_id, .. }
+            | Self::ThreadRouted { thread_id, .. }
+            | Self::ThreadMergeChanged { thread_id, .. }
+            | Self::ThreadSplit { thread_id, .. }
+            | Self::ThreadCustomerChanged { thread_id, .. }
             | Self::ThreadErased { thread_id, .. } => thread_id.to_string(),
             Self::MoveAdvanced { company_id, cell, .. } => format!("{company_id}/{cell}"),
-            Self::CustomerLinkChanged { customer_id, .. } | Self::OptOutChanged { customer_id, .. } => {
-                customer_id.to_string()
-            }
+            Self::CustomerLinkChanged { customer_id, .. }
+            | Self::OptOutChanged { customer_id, .. }
+            | Self::SenderBlockChanged { customer_id, .. } => customer_id.to_string(),
             Self::InboxAdvanced { inbox_id, .. } => inbox_id.to_string(),
             Self::AgentMessageSent { agent_id, number, .. } | Self::AgentMessageRead { agent_id, number } => {
                 Self::agent_message_stream(agent_id, *number)

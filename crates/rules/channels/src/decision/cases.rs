@@ -4,25 +4,31 @@ use trunkline_model::facts::{Calendar, CaseHandling, CaseStatus, ThreadFact};
 use trunkline_model::vocabulary::{AgentId, ContactId, MessageId, Millis, ThreadId, Timestamp};
 
 use super::Decision;
+use crate::index::Index;
 use crate::records::{CaseRecord, ThreadRecord};
 use crate::rejection::Rejection;
 
 const MINUTE: Millis = Millis(60_000);
 
+/// The texts of a case, which are in the store already.
+#[derive(Debug, Clone)]
+pub struct CaseContent {
+    pub content_id: MessageId,
+    pub token_digest: String,
+    pub tag_digests: Vec<String>,
+}
+
 #[derive(Debug, Clone)]
 pub struct CaseChange {
     /// The content of the case from which the new content was made; `None` for a new case.
     pub based_on: Option<MessageId>,
-    pub content_id: MessageId,
-    pub token_digest: String,
+    pub content: CaseContent,
     /// `None` keeps the status.
     pub status: Option<CaseStatus>,
     pub due_at: FieldChange<Timestamp>,
     /// A new case belongs to its agent unless this says otherwise.
     pub owner_id: FieldChange<AgentId>,
     pub snoozed_until: FieldChange<Timestamp>,
-    /// Those of all tags in the new content.
-    pub tag_digests: Vec<String>,
 }
 
 impl CaseChange {
@@ -87,6 +93,25 @@ pub fn due_at(calendar: Option<&Calendar>, from: Timestamp, working_time: Millis
     None
 }
 
+impl Index<'_> {
+    pub fn unclosed_case(self, thread: &ThreadRecord) -> Option<CaseRecord> {
+        self.case_of(thread).filter(|it| it.status != CaseStatus::Closed)
+    }
+
+    /// Whether a rule's tags or a split open a case for a thread.
+    pub fn may_open_case(self, thread: &ThreadRecord) -> bool {
+        thread.case_number == 0 && self.merge_target(&thread.thread_id).is_none()
+    }
+
+    /// The case whose status a status page shows: that of the target, if the case was closed by a merge.
+    pub fn shown_case(self, case: &CaseRecord) -> CaseRecord {
+        let is_latest = self.thread(&case.thread_id).is_some_and(|it| it.case_number == case.case_number);
+        let of_target =
+            self.merge_target(&case.thread_id).filter(|_| is_latest).and_then(|it| self.case_of(&it));
+        of_target.unwrap_or_else(|| case.clone())
+    }
+}
+
 impl Decision<'_> {
     /// Changes the case of a contact's thread. Opens one if the thread has none, or only a closed one. An agent may still do so in
     /// wrap-up, until the thread has another contact than that of the waiting case.
@@ -123,18 +148,21 @@ impl Decision<'_> {
         self.apply_change(agent_id, thread_id, change)
     }
 
-    fn apply_change(
+    pub(super) fn apply_change(
         &mut self,
         agent_id: &AgentId,
         thread_id: &ThreadId,
         change: CaseChange,
     ) -> Result<CaseRecord, Rejection> {
         let thread = self.writable(thread_id)?;
-        let current = self.index().case_of(&thread).filter(|case| case.status != CaseStatus::Closed);
+        if self.index().merge_target(thread_id).is_some() {
+            return Err(Rejection::ThreadMerged);
+        }
+        let current = self.index().unclosed_case(&thread);
         if current.as_ref().map(|case| &case.content_id) != change.based_on.as_ref() {
             return Err(Rejection::CaseChanged);
         }
-        let base = current.unwrap_or_else(|| self.next_case(&thread, change.content_id.clone()));
+        let base = current.unwrap_or_else(|| self.next_case(&thread, change.content.content_id.clone()));
         let status = change.status.unwrap_or(base.status);
         let finished = matches!(status, CaseStatus::Solved | CaseStatus::Closed);
         if finished && matches!(change.snoozed_until, FieldChange::Set(_)) {
@@ -155,14 +183,14 @@ impl Decision<'_> {
         let handling = CaseHandling {
             owner_agent_id: change.owner_id.applied_to(owner_id),
             snoozed_until: change.snoozed_until.applied_to(snoozed_until),
-            tag_digests: change.tag_digests,
+            tag_digests: change.content.tag_digests,
         };
         let case = CaseRecord {
             status,
             changed_at: self.now,
             due_at: change.due_at.applied_to(self.kept_due_at(&base, status)),
-            content_id: change.content_id,
-            token_digest: change.token_digest,
+            content_id: change.content.content_id,
+            token_digest: change.content.token_digest,
             handling: Some(handling),
             ..base.clone()
         };
@@ -173,8 +201,33 @@ impl Decision<'_> {
         Ok(case)
     }
 
-    /// A person's message reopens a case as a failed reply does, and opens a follow-up of a closed one.
+    /// Opens the first case of a thread, which the agent owns. Does nothing if the thread has one, or is merged.
+    pub(super) fn open_case(
+        &mut self,
+        thread: &ThreadRecord,
+        content: CaseContent,
+        agent_id: Option<&AgentId>,
+    ) {
+        if self.index().may_open_case(thread) {
+            let CaseContent { content_id, token_digest, tag_digests } = content;
+            let handling =
+                Some(CaseHandling { owner_agent_id: agent_id.cloned(), snoozed_until: None, tag_digests });
+            self.record_case(
+                CaseRecord { token_digest, handling, ..self.next_case(thread, content_id) },
+                agent_id,
+            );
+        }
+    }
+
+    pub(super) fn close_case(&mut self, agent_id: &AgentId, case: CaseRecord) {
+        let handling = case.handling.map(|it| CaseHandling { snoozed_until: None, ..it });
+        self.record_case(CaseRecord { status: CaseStatus::Closed, handling, ..case }, Some(agent_id));
+    }
+
+    /// A person's message reopens a case as a failed reply does, and opens a follow-up of a closed one. A merged thread has its target's.
     pub(super) fn reopen_or_follow_case(&mut self, thread: &ThreadRecord) {
+        let target = self.index().merge_target(&thread.thread_id);
+        let thread = target.as_ref().unwrap_or(thread);
         match self.index().case_of(thread) {
             Some(closed) if closed.status == CaseStatus::Closed => {
                 let next = self.next_case(thread, closed.content_id);
@@ -186,9 +239,8 @@ impl Decision<'_> {
 
     /// Reopens a waiting or solved case, and ends a snooze.
     pub(super) fn reopen_case(&mut self, thread: &ThreadRecord) {
-        let Some(case) = self.index().case_of(thread).filter(|it| it.status != CaseStatus::Closed) else {
-            return;
-        };
+        let target = self.index().merge_target(&thread.thread_id);
+        let Some(case) = self.index().unclosed_case(target.as_ref().unwrap_or(thread)) else { return };
         if case.status != CaseStatus::Open || case.snoozed_until().is_some() {
             let due_at = self.kept_due_at(&case, CaseStatus::Open);
             let handling = case.handling.map(|it| CaseHandling { snoozed_until: None, ..it });

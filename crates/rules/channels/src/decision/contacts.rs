@@ -86,12 +86,12 @@ impl<'a> Decision<'a> {
     fn open_thread_contact(&mut self, thread: &ThreadRecord, message: &MessageRecord) {
         let (directory, now) = (self.directory, self.now);
         let Some(inbox) = directory.last_inbox(&thread.inbox_id, now) else { return };
-        let Some(queue) = directory.last_queue(&inbox.queue_id, now) else { return };
+        let Some(queue) = self.queue_or_inbox(None, thread) else { return };
         let Some(contact_id) = contact_opened_by(&message.message_id) else { return };
         self.arrive_in_thread(&contact_id, (thread, message.number), queue, message.clock_start());
         let by_person = message.kind == MessageKind::Customer;
         if inbox.bot.is_none() || !by_person {
-            self.enqueue_first(&contact_id, &inbox.queue_id, message.clock_start());
+            self.enqueue_first(&contact_id, &queue.queue_id, message.clock_start());
         }
         if let Some(contact) = self.index().live(&contact_id).filter(|_| by_person) {
             self.count_message(&contact, message);
@@ -117,14 +117,23 @@ impl<'a> Decision<'a> {
         }
     }
 
-    /// A queue that is still in effect, or else that of the thread's inbox.
+    /// A queue that is still in effect, or else the one that the inbox's rules have chosen, or else the inbox's.
     pub(super) fn queue_or_inbox(
         &self,
         queue_id: Option<&QueueId>,
         thread: &ThreadRecord,
     ) -> Option<&'a Queue> {
         let (directory, now) = (self.directory, self.now);
-        let of_inbox = || directory.last_queue(&directory.last_inbox(&thread.inbox_id, now)?.queue_id, now);
+        let of_inbox = || {
+            let inbox = directory.last_inbox(&thread.inbox_id, now)?;
+            // No agent may be left in a queue that the rules no longer name.
+            let chosen = self
+                .index()
+                .routing(&thread.thread_id)
+                .queue_id
+                .filter(|id| inbox.queue_ids().any(|it| it == id));
+            directory.last_queue(chosen.as_ref().unwrap_or(&inbox.queue_id), now)
+        };
         queue_id.and_then(|it| directory.queue(it, now)).or_else(of_inbox)
     }
 
@@ -168,7 +177,12 @@ impl<'a> Decision<'a> {
                     ContactFact::ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number };
                 return self.record_contact(&contact.company_id, vec![assigned]);
             }
-            MessageKind::Automatic | MessageKind::Receipt | MessageKind::Note | MessageKind::Forward => {
+            MessageKind::Automatic
+            | MessageKind::Receipt
+            | MessageKind::Note
+            | MessageKind::Forward
+            | MessageKind::Spam
+            | MessageKind::Copy => {
                 return;
             }
         };
@@ -488,6 +502,7 @@ impl<'a> Decision<'a> {
         let queue = self.directory.last_queue(&visit.queue_id, self.now);
         // A queue's `last_agent` rule recognises a customer as it does a caller. The customer's id is random, so its digest is too.
         let thread = contact.thread_id().and_then(|thread_id| self.index().thread(thread_id));
+        let priority = thread.as_ref().and_then(|it| self.index().routing(&it.thread_id).priority);
         let digest =
             thread.and_then(|it| u64::from_str_radix(&hex_digest(it.customer_id.as_str())[..16], 16).ok());
         let at = if visit.number == 1 { visit.enqueued_at } else { self.now };
@@ -496,7 +511,7 @@ impl<'a> Decision<'a> {
             company_id: contact.company_id.clone(),
             queue_id: visit.queue_id,
             visit: visit.number,
-            priority: queue.map_or(0, |queue| queue.priority),
+            priority: priority.unwrap_or(queue.map_or(0, |queue| queue.priority)),
             enqueued_at: visit.enqueued_at,
             required_skills: queue.map(|queue| queue.required_skills.clone()).unwrap_or_default(),
             caller_digest: digest.and_then(CallerDigest::new),
@@ -534,10 +549,10 @@ impl<'a> Decision<'a> {
 
     /// The contact's queue, or its inbox's while the bot has it.
     pub(super) fn queue_id_of(&self, contact: &LiveContact) -> Option<QueueId> {
-        match (&contact.visit, &contact.thread) {
-            (Some(visit), _) => Some(visit.queue_id.clone()),
-            (None, thread) => {
-                Some(self.directory.last_inbox(&thread.as_ref()?.1, self.now)?.queue_id.clone())
+        match &contact.visit {
+            Some(visit) => Some(visit.queue_id.clone()),
+            None => {
+                Some(self.queue_or_inbox(None, &self.index().thread(contact.thread_id()?)?)?.queue_id.clone())
             }
         }
     }

@@ -1,14 +1,15 @@
 //! Threads and their messages: threading, receipts, replies, notes and erasure.
 
-use trunkline_model::facts::{CaseStatus, DeliveryStatus, Inbox, InboxKind, MessageKind, ThreadFact};
+use trunkline_model::facts::{DeliveryStatus, Inbox, InboxKind, MessageKind, ThreadFact};
 use trunkline_model::vocabulary::{
     AgentId, AttemptId, CompanyId, ContactId, CustomerId, MessageId, Millis, Party, ThreadId, Timestamp,
 };
 
-use super::Decision;
+use super::{CaseContent, Decision};
 use crate::delivery::MAIL_PENDING_REASON;
+use crate::inbox_rules::RuleOutcome;
 use crate::index::Index;
-use crate::records::ThreadRecord;
+use crate::records::{ThreadRecord, ThreadRouting};
 use crate::rejection::Rejection;
 use crate::rows::{key, read, write};
 
@@ -37,8 +38,11 @@ pub struct NewMessage {
 #[derive(Debug, Clone)]
 pub struct Incoming {
     pub message: NewMessage,
-    /// `Customer`, `Bulk` or `Automatic`.
+    /// `Customer`, `Bulk`, `Automatic` or `Spam`.
     pub kind: MessageKind,
+    pub outcome: RuleOutcome,
+    /// The case for the outcome's tags, if [`Index::may_open_case`] said that one is due.
+    pub case: Option<CaseContent>,
     /// Whether it is a third party's answer to a forward. Unless it is automatic, it reopens the case.
     pub third_party: bool,
     /// When the provider received it, by the provider's clock. The customer's wait counts from then.
@@ -78,14 +82,22 @@ impl Index<'_> {
     pub fn thread_for(self, inbox: &Inbox, signs: &ThreadSigns, now: Timestamp) -> Option<ThreadRecord> {
         let continues = |thread: &ThreadRecord| {
             let recent = signs.automatic || now.since(thread.last_at) <= inbox.continue_ms;
-            let case_open = || self.case_of(thread).is_some_and(|case| case.status != CaseStatus::Closed);
+            let case_open = || self.unclosed_case(thread).is_some();
             thread.inbox_id == inbox.inbox_id
                 && !thread.erased
                 && (recent || self.live_of(&thread.thread_id).is_some() || case_open())
         };
+        let continued = |thread: ThreadRecord| match self.merge_target(&thread.thread_id) {
+            Some(target)
+                if thread.inbox_id == inbox.inbox_id && (continues(&thread) || continues(&target)) =>
+            {
+                Some(if self.joins_target(inbox, signs, &thread, &target) { target } else { thread })
+            }
+            _ => Some(thread).filter(continues),
+        };
         let latest = self.latest_thread(&inbox.inbox_id, &signs.customer_id);
         if inbox.kind() != InboxKind::Email {
-            return latest.filter(continues);
+            return latest.and_then(continued);
         }
         let referenced =
             signs.reference_digests.iter().filter_map(|digest| self.thread(&self.referenced(digest)?.0));
@@ -97,7 +109,27 @@ impl Index<'_> {
         });
         // A thread without messages is what an interrupted attempt left.
         let empty = latest.filter(|thread| thread.last_number == 0);
-        referenced.chain(by_case).chain(empty).find(continues)
+        referenced.chain(by_case).chain(empty).find_map(continued)
+    }
+
+    /// Whether a message to a merged thread joins the target. It stays where an agent has the thread, where its reply could not leave
+    /// from the target, and where it belongs to a message: a bounce does, and a visitor's widget shows the visitor's last thread.
+    fn joins_target(
+        self,
+        inbox: &Inbox,
+        signs: &ThreadSigns,
+        thread: &ThreadRecord,
+        target: &ThreadRecord,
+    ) -> bool {
+        let answerable = match inbox.kind() {
+            InboxKind::Email => true,
+            InboxKind::WebChat => false,
+            _ => target.customer_id == signs.customer_id,
+        };
+        answerable
+            && target.inbox_id == inbox.inbox_id
+            && !signs.automatic
+            && self.live_of(&thread.thread_id).is_none()
     }
 
     /// Whether a person's message to this thread gets the inbox's receipt.
@@ -182,8 +214,18 @@ impl Decision<'_> {
         thread_id: &ThreadId,
         incoming: Incoming,
     ) -> Result<Added, Rejection> {
-        let Incoming { message, kind, third_party, sent_at, receipt, opt_out, address_ids, position } =
-            incoming;
+        let Incoming {
+            message,
+            kind,
+            outcome,
+            case,
+            third_party,
+            sent_at,
+            receipt,
+            opt_out,
+            address_ids,
+            position,
+        } = incoming;
         if let Some(added) = self.index().added_before(&message.dedup_digest) {
             self.advance_inbox(inbox, position);
             return Ok(added);
@@ -198,6 +240,7 @@ impl Decision<'_> {
         self.open_next_contact(&thread);
         if kind.needs_answer() {
             self.withdraw_case_work(thread_id);
+            self.route(&thread, outcome);
         }
         let added = self.add(&thread, kind, None, sent_at, message);
         if let Some(receipt) = receipt.filter(|_| receipt_due) {
@@ -205,12 +248,26 @@ impl Decision<'_> {
         }
         self.advance_inbox(inbox, position);
         self.count_messages(thread_id);
+        if let Some(case) = case {
+            self.open_case(&thread, case, None);
+        }
         if kind == MessageKind::Customer {
             self.reopen_or_follow_case(&thread);
         } else if third_party && kind.needs_answer() {
             self.reopen_case(&thread);
         }
         Ok(added)
+    }
+
+    /// A choice lasts until a rule makes another, because a short answer matches no rule for a language or a phrase.
+    fn route(&mut self, thread: &ThreadRecord, outcome: RuleOutcome) {
+        let before = self.index().routing(&thread.thread_id);
+        let (queue_id, priority) =
+            (outcome.queue_id.or(before.queue_id.clone()), outcome.priority.or(before.priority));
+        if before != (ThreadRouting { queue_id: queue_id.clone(), priority }) {
+            let (thread_id, company_id) = (thread.thread_id.clone(), thread.company_id.clone());
+            self.record_thread(ThreadFact::ThreadRouted { thread_id, company_id, queue_id, priority });
+        }
     }
 
     /// Stores the provider's cursor, if it has moved.

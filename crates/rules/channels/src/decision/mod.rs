@@ -9,6 +9,7 @@ mod cases;
 mod contacts;
 mod deliveries;
 mod links;
+mod merges;
 mod messages;
 mod moves;
 mod offers;
@@ -29,7 +30,7 @@ use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, Epoch, EventId, MessageId, Millis, OfferId, ThreadId, Timestamp,
 };
 
-pub use self::cases::{CaseChange, FieldChange, check_meant_case, due_at};
+pub use self::cases::{CaseChange, CaseContent, FieldChange, check_meant_case, due_at};
 pub use self::contacts::TransferTarget;
 pub use self::messages::{Added, Incoming, NewMessage, ThreadSigns};
 pub use self::offers::Offer;

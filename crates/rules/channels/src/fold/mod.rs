@@ -5,6 +5,7 @@
 
 mod contacts;
 mod deliveries;
+mod merges;
 mod moves;
 mod recovery;
 mod surveys;

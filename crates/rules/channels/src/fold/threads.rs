@@ -4,12 +4,12 @@ use trunkline_directory_rules::moves::fold_step;
 use trunkline_model::facts::{AnyFact, CaseStatus, DeliveryStatus, MessageKind, Meta, Recorded, ThreadFact};
 use trunkline_model::vocabulary::{LogName, ThreadId, Timestamp};
 
-use super::{advance, compare_logs, deliveries};
+use super::{advance, compare_logs, deliveries, merges};
 use crate::agent_messages::{self, AgentMessageRecord};
-use crate::case_lists::relist;
+use crate::case_lists::{relist, relist_blocked};
 use crate::delivery::MAIL_PENDING_REASON;
 use crate::index::Index;
-use crate::records::{CaseRecord, MessageRecord, NextContact, ThreadRecord};
+use crate::records::{CaseRecord, MessageRecord, NextContact, ThreadRecord, ThreadRouting};
 use crate::rows::{RowsMut, key, write};
 
 pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<ThreadFact>) {
@@ -44,6 +44,7 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
             write(rows, &key::latest_thread(inbox_id, customer_id), thread_id);
             write(rows, &key::customer_thread(customer_id, thread_id), thread_id);
             write(rows, &key::thread_age(company_id, at.0, thread_id), thread_id);
+            relist_blocked(rows, customer_id);
         }
         ThreadFact::MessageAdded { thread_id, number, attempt_id, .. } => {
             if let Some(attempt_id) = attempt_id {
@@ -137,6 +138,25 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
             write(rows, &key::position(inbox_id), position)
         }
         ThreadFact::ThreadErased { thread_id, .. } => erased(rows, thread_id),
+        ThreadFact::ThreadRouted { thread_id, queue_id, priority, .. } => {
+            write(
+                rows,
+                &key::routing(thread_id),
+                &ThreadRouting { queue_id: queue_id.clone(), priority: *priority },
+            );
+        }
+        ThreadFact::ThreadMergeChanged { thread_id, target_thread_id, .. } => {
+            merges::merge_changed(rows, thread_id, target_thread_id.as_ref());
+        }
+        ThreadFact::ThreadSplit { thread_id, source_thread_id, .. } => {
+            merges::split(rows, thread_id, source_thread_id)
+        }
+        ThreadFact::ThreadCustomerChanged { thread_id, customer_id, number, .. } => {
+            merges::customer_changed(rows, thread_id, customer_id, *number);
+        }
+        ThreadFact::SenderBlockChanged { customer_id, blocked, .. } => {
+            merges::block_changed(rows, customer_id, *blocked)
+        }
         ThreadFact::ThreadInterrupted {
             thread_id,
             company_id,
@@ -231,7 +251,12 @@ fn message_added(rows: &mut dyn RowsMut, at: Timestamp, fact: &ThreadFact) {
         MessageKind::Receipt if *number <= 2 || !dedup_digest.is_empty() => {
             write(rows, &key::last_receipt(&thread.inbox_id, &thread.customer_id), &at);
         }
-        MessageKind::Automatic | MessageKind::Note | MessageKind::Receipt | MessageKind::Forward => {}
+        MessageKind::Automatic
+        | MessageKind::Note
+        | MessageKind::Receipt
+        | MessageKind::Forward
+        | MessageKind::Spam
+        | MessageKind::Copy => {}
     }
     // A reply makes up for a reply that has not arrived, and a forward for a forward.
     let is_forward = *kind == MessageKind::Forward;
@@ -310,7 +335,9 @@ fn erased(rows: &mut dyn RowsMut, thread_id: &ThreadId) {
     }
     keys.iter().for_each(|key| rows.remove(key));
     write(rows, &key::unpurged(thread_id), thread_id);
-    write(rows, &key::thread(thread_id), &ThreadRecord { erased: true, ..thread });
+    write(rows, &key::thread(thread_id), &ThreadRecord { erased: true, ..thread.clone() });
+    merges::erased(rows, thread_id);
     relist(rows, thread_id);
+    relist_blocked(rows, customer_id);
     compare_logs(rows, thread_id);
 }

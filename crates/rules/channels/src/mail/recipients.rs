@@ -65,7 +65,7 @@ pub struct MailSummary {
 
 impl MailSummary {
     fn is_from_customer(&self) -> bool {
-        self.kind.needs_answer() && !self.third_party
+        (self.kind.needs_answer() || self.kind == MessageKind::Copy) && !self.third_party
     }
 }
 
@@ -74,6 +74,8 @@ impl MailSummary {
 pub struct MailHistory {
     /// The address of the thread's customer.
     pub customer: String,
+    /// The number of the message that names that customer: the first, or the note that has corrected it.
+    pub customer_number: u64,
     /// Oldest first, without notes.
     pub mails: Vec<MailSummary>,
 }
@@ -104,6 +106,9 @@ impl MailHistory {
         };
         self.mails.iter().rfind(answered).zip(replied_to).or_else(|| {
             let last = self.last_customer_mail()?;
+            if self.is_of_former_customer(last) {
+                return Some((last, &self.customer));
+            }
             Some((
                 last,
                 replied_to.filter(|_| self.bounced().contains(last.sender.as_str())).unwrap_or(&last.sender),
@@ -113,6 +118,7 @@ impl MailHistory {
 
     /// The recipients of a reply to all, without the company's own addresses.
     pub fn reply_all(&self, answered: Option<&MailSummary>, is_own: impl Fn(&str) -> bool) -> Recipients {
+        let answered = answered.filter(|it| !self.is_of_former_customer(it));
         let mut all = answered.map(|it| it.recipients.clone()).unwrap_or_default();
         if let Some(mail) = answered.filter(|it| !it.kind.is_outgoing()) {
             let author = [&mail.reply_to, &mail.sender].into_iter().find(|it| !it.is_empty() && !is_own(it));
@@ -126,7 +132,7 @@ impl MailHistory {
 
     /// The recipients of a reply that names none. No person has seen them, so `Reply-To` counts only in mail from the inbox itself.
     pub fn default_to(&self, answered: Option<&MailSummary>, is_own: impl Fn(&str) -> bool) -> Vec<String> {
-        match answered {
+        match answered.filter(|it| !self.is_of_former_customer(it)) {
             Some(mail)
                 if mail.kind == MessageKind::Forward
                     || mail.kind.is_outgoing() && !mail.recipients.to.is_empty() =>
@@ -174,6 +180,12 @@ impl MailHistory {
             None => self.mails.iter().any(|it| it.kind == MessageKind::Forward),
         };
         aside && !self.is_customer_side(sender)
+    }
+
+    /// Whether a mail came before the customer was corrected, and is neither from nor to the present one.
+    fn is_of_former_customer(&self, mail: &MailSummary) -> bool {
+        let party = if mail.kind.is_outgoing() { mail.recipients.to.first() } else { Some(&mail.sender) };
+        mail.number < self.customer_number && !mail.third_party && party != Some(&self.customer)
     }
 
     fn is_customer_side(&self, address: &str) -> bool {

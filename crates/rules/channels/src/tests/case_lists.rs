@@ -86,7 +86,7 @@ fn recounted(
         CaseList::Snoozed => it.snoozed_until() > now,
         CaseList::Overdue => it.status == CaseStatus::Open && it.due_at.is_some() && it.due_at <= now,
         CaseList::Solved => matches!(it.status, CaseStatus::Solved | CaseStatus::Closed),
-        CaseList::Undelivered | CaseList::Filed | CaseList::Spam => false,
+        CaseList::Undelivered | CaseList::Filed | CaseList::Spam | CaseList::Blocked => false,
     });
     cases.sort_by_key(|it| match list {
         CaseList::Waiting => it.changed_at.0,
@@ -112,7 +112,7 @@ fn after_random_work_each_list_equals_a_recount_and_no_case_is_forgotten() {
             it.status =
                 rng.one_of(&[None, Some(Open), Some(Open), Some(Waiting), Some(Solved), Some(Closed)]);
             it.owner_id = [Keep, Remove, Set(ben.clone())][rng.below(3) as usize].clone();
-            it.tag_digests.extend(rng.one_in(2).then(|| "vip".to_owned()));
+            it.content.tag_digests.extend(rng.one_in(2).then(|| "vip".to_owned()));
             (it.due_at, it.snoozed_until) = (due_at, snoozed_until);
         });
         assert!(matches!(changed, Ok(_) | Err(Rejection::NotSnoozable)));

@@ -90,14 +90,14 @@ fn a_case_goes_to_the_queue_if_it_has_no_owner_or_one_without_its_channel() {
 fn a_returned_case_follows_a_new_owner_and_leaves_the_queue_when_it_is_snoozed_or_solved() {
     let (mut world, thread_id) = due_case("inb_api");
     let first = world.returned(&thread_id, HOUR).unwrap().contact_id;
-    world.change_case(&thread_id, |it| it.tag_digests = vec!["vip".to_owned()]).unwrap();
+    world.change_case(&thread_id, |it| it.content.tag_digests = vec!["vip".to_owned()]).unwrap();
     assert_eq!(world.returned(&thread_id, 0).unwrap().contact_id, first);
     world.change_case(&thread_id, |it| it.owner_id = Set(ben())).unwrap();
     assert_eq!(owner_of(world.returned(&thread_id, 0).unwrap()), Some(ben()));
     let until = world.now + Millis(DAY);
     world.change_case(&thread_id, |it| it.snoozed_until = Set(until)).unwrap();
     assert_eq!(world.returned(&thread_id, HOUR), None);
-    world.change_case(&thread_id, |it| it.tag_digests.clear()).unwrap();
+    world.change_case(&thread_id, |it| it.content.tag_digests.clear()).unwrap();
     assert_eq!(world.returned(&thread_id, DAY).unwrap().case_work, Some(CaseWorkReason::SnoozeEnded));
     world.change_case(&thread_id, |it| it.status = Some(CaseStatus::Solved)).unwrap();
     assert_eq!(world.returned(&thread_id, DAY), None);

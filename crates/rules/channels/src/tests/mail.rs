@@ -31,7 +31,11 @@ fn history(lines: &[&str]) -> MailHistory {
             bounced: list(to).into_iter().take(1).filter(|_| word == "bounced").collect(),
         }
     };
-    MailHistory { customer: "ann".to_owned(), mails: lines.iter().zip(1..).map(summary).collect() }
+    MailHistory {
+        customer: "ann".to_owned(),
+        customer_number: 1,
+        mails: lines.iter().zip(1..).map(summary).collect(),
+    }
 }
 
 fn is_own(address: &str) -> bool {
@@ -266,4 +270,20 @@ fn an_agent_that_serves_mail_begins_a_thread_once_and_gets_its_contact() {
     assert_eq!(world.new_facts(), "Arrived Described ThreadAssigned CaseWorkBegun QueueRequested");
     assert_eq!(world.index().live(&started.1).unwrap().visit.unwrap().owner.unwrap().agent_id, id("agt_mia"));
     world.check_rows();
+}
+
+#[test]
+fn after_a_correction_no_default_leads_to_the_former_customer() {
+    for (lines, to, cc) in [
+        (&["in colleague > help + boss"][..], "ann", ""),
+        (&["in colleague > help", "out > colleague + boss"], "ann", ""),
+        (&["in colleague > help", "in ann > help + bob"], "ann", "bob"),
+    ] {
+        let history = MailHistory { customer_number: 3, ..history(lines) };
+        let all = history.reply_all(history.last_mail(), |it| it == "help");
+        assert_eq!((all.to, all.cc), (list(to), list(cc)), "{lines:?}");
+        assert_eq!(history.default_to(history.last_mail(), |it| it == "help"), list(to));
+    }
+    let history = MailHistory { customer_number: 2, ..history(&["in colleague > help", "out > ann"]) };
+    assert_eq!(history.survey_recipient().unwrap().1, "ann");
 }

@@ -10,7 +10,9 @@ mod completion;
 mod contacts;
 mod crashes;
 mod deliveries;
+mod inbox_rules;
 mod mail;
+mod merges;
 mod moves;
 mod recovery;
 mod surveys;
@@ -22,8 +24,9 @@ use std::collections::BTreeMap;
 
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{
-    Agent, AgentFact, ApiInbox, CaseStatus, ContactFact, DirectoryFact, Inbox, InboxBot, InboxSurvey,
-    InboxTransport, LogFact, MessageKind, Queue, Recorded, ThreadFact, WebChatInbox, WhatsAppInbox,
+    Agent, AgentFact, ApiInbox, CaseStatus, ContactFact, DirectoryFact, Inbox, InboxBot, InboxRule,
+    InboxSurvey, InboxTransport, LogFact, MessageKind, Queue, Recorded, ThreadFact, WebChatInbox,
+    WhatsAppInbox,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, FactRecorder, id};
@@ -32,8 +35,9 @@ use trunkline_model::vocabulary::{
 };
 
 use crate::{
-    Added, CaseChange, CaseRecord, Decision, Effect, FieldChange, Incoming, Index, NewMessage, Offer,
-    Outputs, OwnerState, Rejection, Reservation, ThreadSigns, fold_agents, fold_contacts, fold_threads,
+    Added, CaseChange, CaseContent, CaseList, CaseRecord, Decision, Effect, FieldChange, Incoming, Index,
+    ListQuery, NewMessage, Offer, Outputs, OwnerState, Ownership, Rejection, Reservation, RuleOutcome,
+    ThreadSigns, fold_agents, fold_contacts, fold_threads,
 };
 
 const MINUTE: i64 = 60_000;
@@ -72,6 +76,20 @@ fn directory() -> Directory {
         Some(InboxSurvey { question: "Good?".to_owned(), url: String::new(), delay_ms: Millis(delay_ms) })
     };
     let shop = WebChatInbox { offline_inbox_id: Some(id("inb_mail")), ..WebChatInbox::default() };
+    let rules = vec![
+        InboxRule { text_phrases: vec!["watches".to_owned()], spam: true, ..InboxRule::default() },
+        InboxRule {
+            text_phrases: vec!["invoice".to_owned()],
+            queue_id: Some(id("que_billing")),
+            ..InboxRule::default()
+        },
+        InboxRule {
+            text_phrases: vec!["urgent".to_owned()],
+            priority: Some(-7),
+            tags: vec!["urgent".to_owned()],
+            ..InboxRule::default()
+        },
+    ];
     let inboxes = [
         Inbox { survey: survey(0), ..inbox("inb_shop", "que_chat", InboxTransport::WebChat(shop)) },
         Inbox {
@@ -79,9 +97,16 @@ fn directory() -> Directory {
             ..inbox("inb_rated", "que_chat", InboxTransport::Api(ApiInbox::default()))
         },
         inbox("inb_site", "que_chat", InboxTransport::WebChat(WebChatInbox::default())),
-        inbox("inb_api", "que_chat", InboxTransport::Api(ApiInbox::default())),
+        Inbox {
+            rules: rules.clone(),
+            ..inbox("inb_api", "que_chat", InboxTransport::Api(ApiInbox::default()))
+        },
         inbox("inb_whatsapp", "que_chat", InboxTransport::WhatsApp(WhatsAppInbox::default())),
-        Inbox { bot: Some(bot), ..inbox("inb_bot", "que_chat", InboxTransport::Api(ApiInbox::default())) },
+        Inbox {
+            bot: Some(bot),
+            rules,
+            ..inbox("inb_bot", "que_chat", InboxTransport::Api(ApiInbox::default()))
+        },
         Inbox { receipt: "Thank you.".to_owned(), ..mail("inb_mail") },
         mail("inb_sales"),
         inbox("inb_billing", "que_billing", InboxTransport::Api(ApiInbox::default())),
@@ -245,6 +270,8 @@ impl World {
         Incoming {
             message,
             kind,
+            outcome: RuleOutcome::default(),
+            case: None,
             third_party: false,
             sent_at: None,
             receipt,
@@ -320,12 +347,18 @@ impl World {
                 .case(thread_id)
                 .filter(|it| it.status != CaseStatus::Closed)
                 .map(|it| it.content_id),
-            content_id: self.message("").message_id,
-            token_digest: "token".to_owned(),
+            content: self.case_content(),
             status: None,
             due_at: FieldChange::Keep,
             owner_id: FieldChange::Keep,
             snoozed_until: FieldChange::Keep,
+        }
+    }
+
+    fn case_content(&mut self) -> CaseContent {
+        CaseContent {
+            content_id: self.message("").message_id,
+            token_digest: "token".to_owned(),
             tag_digests: Vec::new(),
         }
     }
@@ -352,6 +385,12 @@ impl World {
         self.reply(&contact_id, 1).unwrap();
         self.decide(|it| it.complete(&anna(), &contact_id, 0, None)).unwrap();
         thread_id
+    }
+
+    fn listed(&self, list: CaseList) -> Vec<ThreadId> {
+        let (company_id, ownership) = (&id("cmp_aurora"), Ownership::Any);
+        let query = ListQuery { company_id, list, ownership, tag_digest: None, after: None, now: self.now };
+        self.index().case_list(query).map(|it| it.thread_id).collect()
     }
 
     /// Asserts that the logs give the rows that the decisions did, whichever log is read first.

@@ -4,9 +4,10 @@ use core::net::IpAddr;
 use std::collections::BTreeSet;
 
 use trunkline_model::facts::{
-    EmailInbox, Inbox, InboxKind, InboxSurvey, InboxTransport, SmsInbox, WebChatInbox, WhatsAppInbox,
+    EmailInbox, Inbox, InboxKind, InboxRule, InboxSurvey, InboxTransport, SmsInbox, TAG_COUNT_MAX,
+    TAG_LEN_MAX, WebChatInbox, WhatsAppInbox,
 };
-use trunkline_model::vocabulary::{Channel, Millis};
+use trunkline_model::vocabulary::{Channel, Millis, PRIORITIES, PhoneNumber, QueueId};
 
 use super::exits::is_origin;
 use super::{Check, NAME_LEN_MAX};
@@ -17,7 +18,7 @@ const SHORT_TEXT_LEN_MAX: usize = 1_500;
 /// The longest canned reply, in bytes.
 const REPLY_LEN_MAX: usize = 20_000;
 const URL_LEN_MAX: usize = 2_000;
-/// The most origins, form senders, numbers or templates of an inbox.
+/// The most origins, form senders, numbers, templates or rules of an inbox, and the most entries of a condition.
 const LIST_LEN_MAX: usize = 100;
 const YEAR: Millis = Millis::from_secs(366 * 86_400);
 /// With its link, a survey's question fits the longest SMS.
@@ -49,7 +50,7 @@ impl Check<'_> {
     fn inbox(&mut self, path: &str, inbox: &Inbox) {
         self.name(path, &inbox.name);
         self.company_known(path.to_owned(), &inbox.company_id);
-        self.inbox_queue(path, inbox);
+        self.inbox_queue(path, inbox, &inbox.queue_id);
         let kind = inbox.kind();
         if let Some(before) = self.directory.last_inbox(&inbox.inbox_id, self.effective_at)
             && (before.kind() != kind || before.company_id != inbox.company_id)
@@ -76,6 +77,13 @@ impl Check<'_> {
         }
         if let Some(survey) = &inbox.survey {
             self.inbox_survey(&format!("{path}.survey"), survey, kind);
+        }
+        self.short_list(format!("{path}.rules"), inbox.rules.len());
+        for (index, rule) in inbox.rules.iter().enumerate() {
+            let path = &format!("{path}.rules[{index}]");
+            self.name(path, &rule.name);
+            self.rule_conditions(path, rule, kind);
+            self.rule_actions(path, rule, inbox);
         }
         let path = &format!("{path}.{}", kind.as_str());
         match &inbox.transport {
@@ -116,15 +124,90 @@ impl Check<'_> {
         }
     }
 
-    fn inbox_queue(&mut self, path: &str, inbox: &Inbox) {
-        let (path, queue_id) = (format!("{path}.queue"), &inbox.queue_id);
-        let mut queues = self.wanted.queues.iter().map(|it| &it.wanted);
-        let Some(queue) = queues.find(|it| it.queue_id == *queue_id && it.company_id == inbox.company_id)
-        else {
+    fn rule_conditions(&mut self, path: &str, rule: &InboxRule, kind: InboxKind) {
+        let conditions = [
+            ("from", &rule.senders),
+            ("to", &rule.recipients),
+            ("subject", &rule.subject_phrases),
+            ("text", &rule.text_phrases),
+            ("language", &rule.languages),
+        ];
+        if rule.spam && conditions.iter().all(|it| it.1.is_empty()) {
+            self.problem(format!("{path}.spam"), "without a condition every message would be spam");
+        }
+        for (key, entries) in conditions {
+            self.short_list(format!("{path}.{key}"), entries.len());
+            let absent = match key {
+                "to" => kind != InboxKind::Email,
+                "subject" => !matches!(kind, InboxKind::Email | InboxKind::Api),
+                _ => false,
+            };
+            if absent && !entries.is_empty() {
+                self.problem(format!("{path}.{key}"), "the messages of this inbox have no such field");
+            }
+            for (index, entry) in entries.iter().enumerate() {
+                let path = format!("{path}.{key}[{index}]");
+                match key {
+                    "from" | "to" => self.rule_address(path, entry.trim(), kind),
+                    "language" if !InboxRule::LANGUAGES.iter().any(|it| it.0 == entry) => {
+                        let known = InboxRule::LANGUAGES.map(|it| it.0).join(", ");
+                        self.problem(path, format!("`{entry}` is not recognised: expected one of {known}"));
+                    }
+                    _ => self.one_line(path, entry.trim(), 1, NAME_LEN_MAX),
+                }
+            }
+        }
+    }
+
+    fn rule_address(&mut self, path: String, entry: &str, kind: InboxKind) {
+        let is_domain = |it: &str| {
+            it.split('.').all(|it| !it.is_empty() && it.chars().all(|it| it.is_alphanumeric() || it == '-'))
+        };
+        match (entry.strip_prefix('@'), kind) {
+            (Some(domain), _) if is_domain(domain) => {}
+            (Some(_), _) | (None, InboxKind::Email) if !entry.contains('@') || entry.starts_with('@') => {
+                self.problem(
+                    path,
+                    format!("`{entry}` is neither an address nor a domain such as @example.com"),
+                );
+            }
+            (_, InboxKind::Email) => self.mail_address(path, entry),
+            (_, InboxKind::WhatsApp) if PhoneNumber::parse(entry).is_err() => {
+                self.problem(path, format!("`{entry}` is not a number such as +493012345678"));
+            }
+            _ => self.one_line(path, entry, 1, NAME_LEN_MAX),
+        }
+    }
+
+    fn rule_actions(&mut self, path: &str, rule: &InboxRule, inbox: &Inbox) {
+        if rule.spam == (rule.queue_id.is_some() || rule.priority.is_some() || !rule.tags.is_empty()) {
+            self.problem(path.to_owned(), "a rule has a queue, a priority or tags, or else only `spam`");
+        }
+        if let Some(queue_id) = &rule.queue_id {
+            self.inbox_queue(path, inbox, queue_id);
+        }
+        if rule.priority.is_some_and(|it| !PRIORITIES.contains(&it)) {
+            self.problem(format!("{path}.priority"), "a priority is from -1000 to 1000");
+        }
+        let fits = |tag: &String| (1..=TAG_LEN_MAX).contains(&tag.trim().chars().count());
+        if rule.tags.len() > TAG_COUNT_MAX || !rule.tags.iter().all(fits) {
+            let reason = format!("expected at most {TAG_COUNT_MAX} tags of 1 to {TAG_LEN_MAX} characters");
+            self.problem(format!("{path}.tags"), reason);
+        }
+    }
+
+    fn inbox_queue(&mut self, path: &str, inbox: &Inbox, queue_id: &QueueId) {
+        let channel_of = |queue_id: &QueueId| {
+            let mut queues = self.wanted.queues.iter().map(|it| &it.wanted);
+            queues
+                .find(|it| it.queue_id == *queue_id && it.company_id == inbox.company_id)
+                .map(|it| it.plan.channel)
+        };
+        let path = format!("{path}.queue");
+        let Some(has) = channel_of(queue_id) else {
             return self.problem(path, format!("{} has no queue {queue_id}", inbox.company_id));
         };
-        let has = queue.plan.channel;
-        match inbox.kind().channel() {
+        match inbox.kind().channel().or(channel_of(&inbox.queue_id).filter(|it| *it != Channel::Voice)) {
             Some(needed) if has != needed => {
                 self.problem(path, format!("{queue_id} has channel {has}; this inbox needs {needed}"));
             }

@@ -1,11 +1,28 @@
 //! Inboxes and canned replies in words, for plans.
 
-use trunkline_model::facts::{CannedReply, Inbox, InboxTransport};
+use trunkline_model::facts::{CannedReply, Inbox, InboxRule, InboxTransport};
 
 use super::{Field, field, list, optional, secret, span_text};
 
 fn text(name: &'static str, value: &str) -> Field {
     optional(name, Some(value).filter(|it| !it.is_empty()))
+}
+
+fn rule(it: &InboxRule) -> String {
+    let values = [
+        ("from", it.senders.join(" or ")),
+        ("to", it.recipients.join(" or ")),
+        ("subject", it.subject_phrases.join(" or ")),
+        ("text", it.text_phrases.join(" or ")),
+        ("language", it.languages.join(" or ")),
+        ("queue", it.queue_id.as_ref().map(ToString::to_string).unwrap_or_default()),
+        ("priority", it.priority.map(|it| it.to_string()).unwrap_or_default()),
+        ("tags", it.tags.join(" and ")),
+    ];
+    let stated =
+        values.into_iter().filter(|it| !it.1.is_empty()).map(|(key, value)| format!("{key} {value}"));
+    let parts: Vec<String> = stated.chain(it.spam.then(|| "spam".to_owned())).collect();
+    format!("{} ({})", it.name, parts.join("; "))
 }
 
 /// An inbox never changes its kind, so two versions have the same fields.
@@ -27,6 +44,7 @@ pub(super) fn inbox(it: &Inbox) -> Vec<Field> {
         field("customer_idle", span_text(it.customer_idle_ms)),
         field("agent_idle", span_text(it.agent_idle_ms)),
         optional("survey", survey),
+        list("rules", &it.rules.iter().map(rule).collect::<Vec<_>>()),
     ];
     fields.extend(match &it.transport {
         InboxTransport::WebChat(it) => vec![

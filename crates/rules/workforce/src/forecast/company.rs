@@ -52,7 +52,10 @@ impl QueueSeries {
     fn configure(&mut self, directory: &Directory, queue_id: &QueueId, now: Timestamp) {
         let calendar = |id: &Option<CalendarId>| directory.calendar(id.as_ref()?, now);
         let flows: Vec<_> = directory.flows(now).filter(|it| it.queue_id == *queue_id).collect();
-        let inboxes = directory.inboxes(now).filter(|it| it.queue_id == *queue_id).map(|it| &it.calendar_id);
+        let inboxes = directory
+            .inboxes(now)
+            .filter(|it| it.queue_ids().any(|it| it == queue_id))
+            .map(|it| &it.calendar_id);
         let groups = directory.staff_groups(now).iter().filter(|it| it.queues.contains(queue_id));
         let ids =
             flows.iter().map(|it| &it.calendar_id).chain(inboxes).chain(groups.map(|it| &it.calendar_id));

@@ -2,20 +2,14 @@
 
 use tonic::Status;
 use trunkline_channels_api::v1 as api;
-use trunkline_channels_rules::{
-    CaseChange, CaseRecord, FieldChange, ThreadRecord, due_at, hex_digest, reply, tags,
-};
+use trunkline_channels_rules::{CaseChange, CaseRecord, FieldChange, ThreadRecord, due_at, reply, tags};
 use trunkline_model::facts::CaseStatus;
-use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::convert::case_status;
-use unicode_normalization::UnicodeNormalization as _;
 
 use crate::api::{id, invalid, views};
-use crate::content::ContentError;
+use crate::case_texts::{CaseTexts, composed};
 use crate::port::{Port, refused};
-
-/// The key of the attributes that hold a case's tags.
-pub(in crate::api) const TAG_KEY: &str = "tag";
 
 /// Checks the request and stores the case's new content. `latest` is the thread's case; the ids of the request are not read.
 pub(in crate::api) async fn prepare(
@@ -24,7 +18,8 @@ pub(in crate::api) async fn prepare(
     latest: Option<CaseRecord>,
     it: api::ChangeCaseRequest,
 ) -> Result<CaseChange, Status> {
-    reply::check_length(it.title.as_deref().unwrap_or_default(), 200).map_err(refused)?;
+    reply::check_length(it.title.as_deref().unwrap_or_default(), CaseTexts::TITLE_LEN_MAX)
+        .map_err(refused)?;
     reply::check_length(it.public_text.as_deref().unwrap_or_default(), 2_000).map_err(refused)?;
     let now = port.platform().clock.now();
     let due_at = match (it.due_in_ms, it.due_at_ms) {
@@ -46,50 +41,15 @@ pub(in crate::api) async fn prepare(
     let [added, removed] =
         [&it.add_tags, &it.remove_tags].map(|typed| Vec::from_iter(typed.iter().map(|it| composed(it))));
     let tags = tags::changed(&before.tags, &added, &removed).map_err(refused)?;
-    let mut tag_digests = Vec::new();
-    for tag in &tags {
-        tag_digests.push(tag_digest(port, &thread.company_id, tag).await?);
-    }
-    let mint = &port.platform().mint;
-    let token = if before.status_token.is_empty() {
-        format!("{:016x}{:016x}", mint.random(), mint.random())
-    } else {
-        before.status_token
+    let texts = CaseTexts {
+        title: it.title.unwrap_or(before.title),
+        public_text: it.public_text.unwrap_or(before.public_text),
+        status_token: before.status_token,
+        tags,
     };
-    let token_digest = hex_digest(&token);
-    let content = api::MessageContent {
-        subject: it.title.unwrap_or(before.title),
-        text: it.public_text.unwrap_or(before.public_text),
-        external_id: token,
-        attributes: tags.into_iter().map(|value| api::Attribute { key: TAG_KEY.to_owned(), value }).collect(),
-        ..api::MessageContent::default()
-    };
-    let content_id = Box::pin(port.store(thread, content, Vec::new(), None)).await?.message_id;
+    let content = Box::pin(port.store_case(thread, texts)).await?;
     let (based_on, status) = (current.map(|case| case.content_id), case_status(it.status));
-    Ok(CaseChange {
-        based_on,
-        content_id,
-        token_digest,
-        status,
-        due_at,
-        owner_id,
-        snoozed_until,
-        tag_digests,
-    })
-}
-
-/// Some keyboards and files spell an accented letter as two characters.
-pub(super) fn composed(typed: &str) -> String {
-    typed.nfc().collect()
-}
-
-pub(super) async fn tag_digest(
-    port: &Port,
-    company_id: &CompanyId,
-    tag: &str,
-) -> Result<String, ContentError> {
-    let key = port.platform().keys.digest_key(company_id).await?;
-    Ok(hex::encode(&key.digest("case tag", tag.as_bytes())[..16]))
+    Ok(CaseChange { based_on, content, status, due_at, owner_id, snoozed_until })
 }
 
 /// A time that has just passed is valid, because a request may be slow.

@@ -7,8 +7,9 @@ use trunkline_channels_rules::{CaseList, CaseScope, ListQuery, ListRow, Ownershi
 use trunkline_model::vocabulary::{AgentId, CompanyId};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
-use super::{agent_name, change, company_name};
+use super::{agent_name, company_name};
 use crate::api::{optional_id, views};
+use crate::case_texts::composed;
 use crate::content::ContentError;
 use crate::port::{Port, PortError, refused};
 
@@ -17,7 +18,7 @@ const PAGE_SIZES: PageSizes = PageSizes::new(30, 100);
 const COUNT_MAX: usize = 100;
 /// How many rows are read from the store at once.
 const READ_COUNT: usize = 20;
-const LISTS: [(api::CaseList, CaseList); 8] = [
+const LISTS: [(api::CaseList, CaseList); 9] = [
     (api::CaseList::Open, CaseList::Open),
     (api::CaseList::Waiting, CaseList::Waiting),
     (api::CaseList::Snoozed, CaseList::Snoozed),
@@ -26,10 +27,11 @@ const LISTS: [(api::CaseList, CaseList); 8] = [
     (api::CaseList::Solved, CaseList::Solved),
     (api::CaseList::Filed, CaseList::Filed),
     (api::CaseList::Spam, CaseList::Spam),
+    (api::CaseList::Blocked, CaseList::Blocked),
 ];
 
 /// A company that is still arriving in the cell is left out.
-fn companies(port: &Port, agent_id: &AgentId) -> Result<Vec<CompanyId>, PortError> {
+pub(super) fn companies(port: &Port, agent_id: &AgentId) -> Result<Vec<CompanyId>, PortError> {
     Ok(port.moves(|moves| {
         let mut companies = CaseScope { directory: moves.directory, now: moves.now }.companies(agent_id);
         companies.retain(|it| moves.serves(it));
@@ -49,17 +51,15 @@ pub(super) async fn page(
         api::CaseOwnership::Own => Ownership::Agent(agent_id),
         api::CaseOwnership::Unowned => Ownership::Unowned,
     };
-    let (only, tag) = (
-        optional_id::<CompanyId>(&it.company_id)?,
-        tags::normalised(&change::composed(&it.tag)).map_err(refused)?,
-    );
+    let (only, tag) =
+        (optional_id::<CompanyId>(&it.company_id)?, tags::normalised(&composed(&it.tag)).map_err(refused)?);
     let (mut found, now) = (Vec::new(), port.platform().clock.now());
     for company_id in
         companies(port, agent_id)?.iter().filter(|it| only.as_ref().is_none_or(|only| only == *it))
     {
         let digest = match tag.as_str() {
             "" => None,
-            tag => Some(change::tag_digest(port, company_id, tag).await?),
+            tag => Some(port.tag_digest(company_id, tag).await?),
         };
         let after = pager.after().map(|(rank, thread_id)| (*rank, thread_id.as_str()));
         let query = ListQuery { company_id, list, ownership, tag_digest: digest.as_deref(), after, now };

@@ -2,6 +2,7 @@
 
 pub(super) mod change;
 mod lists;
+mod merges;
 mod new_mail;
 
 use tonic::{Request, Response, Status};
@@ -14,7 +15,7 @@ use trunkline_proto::convert::case_status;
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 
 use super::views::{self, Audience, Download};
-use super::{ChannelsApi, id, text};
+use super::{ChannelsApi, id, search, text};
 use crate::port::{Port, refused};
 
 const OWNER_PAGE_SIZES: PageSizes = PageSizes::new(50, 200);
@@ -35,6 +36,12 @@ impl ChannelsApi {
         port.check_served(&thread.company_id)?;
         Ok((port, agent_id, thread))
     }
+}
+
+/// A thread as it is now, and its company.
+async fn thread_view(port: &Port, thread_id: &ThreadId) -> Result<(Option<api::Thread>, String), Status> {
+    let thread = port.query(|index| index.thread(thread_id).ok_or(Rejection::UnknownThread))?;
+    Ok((Some(Box::pin(views::thread(port, &thread)).await?), thread.company_id.to_string()))
 }
 
 fn agent_name(port: &Port, agent_id: Option<&AgentId>) -> String {
@@ -63,8 +70,13 @@ impl CaseService for ChannelsApi {
         request: Request<api::CountDeskCasesRequest>,
     ) -> Result<Response<api::CountDeskCasesResponse>, Status> {
         let agent_id: AgentId = id(&request.get_ref().agent_id)?;
-        let counts = lists::counts(&self.0.of_agent(&agent_id)?, &agent_id)?;
-        Ok(Response::new(api::CountDeskCasesResponse { counts }))
+        let port = self.0.of_agent(&agent_id)?;
+        let named = |it: &CompanyId| api::CaseCompany {
+            company_id: it.to_string(),
+            company_name: company_name(&port, it),
+        };
+        let companies = lists::companies(&port, &agent_id)?.iter().map(named).collect();
+        Ok(Response::new(api::CountDeskCasesResponse { counts: lists::counts(&port, &agent_id)?, companies }))
     }
 
     async fn get_case_thread(
@@ -200,5 +212,111 @@ impl CaseService for ChannelsApi {
         let agent_id: AgentId = id(&request.get_ref().agent_id)?;
         let port = self.0.of_agent(&agent_id)?.traced(&request);
         Ok(Response::new(Box::pin(new_mail::start(&port, agent_id, request.get_ref())).await?))
+    }
+
+    async fn search_desk_threads(
+        &self,
+        request: Request<api::SearchDeskThreadsRequest>,
+    ) -> Result<Response<api::SearchDeskThreadsResponse>, Status> {
+        let api::SearchDeskThreadsRequest {
+            agent_id,
+            company_id,
+            query,
+            caller,
+            kind,
+            page_size,
+            page_token,
+        } = request.into_inner();
+        let (agent_id, searched_id): (AgentId, CompanyId) = (id(&agent_id)?, id(&company_id)?);
+        let port = self.0.of_agent(&agent_id)?;
+        if !port
+            .context()
+            .with_directory(|directory, now| CaseScope { directory, now }.covers(&agent_id, &searched_id))
+        {
+            return Err(refused(Rejection::UnknownThread));
+        }
+        port.check_served(&searched_id)?;
+        let asked = api::SearchThreadsRequest {
+            query,
+            caller,
+            kind,
+            page_size,
+            page_token,
+            each_thread: true,
+            company_id,
+        };
+        let api::SearchThreadsResponse { customers, cases, messages, incomplete } =
+            Box::pin(search::search(port, searched_id, &asked)).await?;
+        // An agent opens the thread, and has no business with its colleagues' contacts.
+        let [customers, cases, messages] = [customers, cases, messages].map(|mut page| {
+            page.iter_mut().flat_map(|it| &mut it.hits).for_each(|it| it.contacts.clear());
+            page
+        });
+        let company_id = asked.company_id;
+        Ok(Response::new(api::SearchDeskThreadsResponse {
+            customers,
+            cases,
+            messages,
+            incomplete,
+            company_id,
+        }))
+    }
+
+    async fn merge_thread(
+        &self,
+        request: Request<api::MergeThreadRequest>,
+    ) -> Result<Response<api::MergeThreadResponse>, Status> {
+        let it = request.get_ref();
+        let (port, agent_id, thread) = self.case_thread(&request, &it.agent_id, &it.thread_id)?;
+        let (.., target) = self.case_thread(&request, &it.agent_id, &it.target_thread_id)?;
+        Box::pin(merges::merge(&port, agent_id, &thread, &target)).await?;
+        let (thread, company_id) = thread_view(&port, &target.thread_id).await?;
+        Ok(Response::new(api::MergeThreadResponse { thread, company_id }))
+    }
+
+    async fn unmerge_thread(
+        &self,
+        request: Request<api::UnmergeThreadRequest>,
+    ) -> Result<Response<api::UnmergeThreadResponse>, Status> {
+        let it = request.get_ref();
+        let (port, agent_id, thread) = self.case_thread(&request, &it.agent_id, &it.thread_id)?;
+        let thread_id = thread.thread_id.clone();
+        port.decide(move |it| it.unmerge(&agent_id, &thread_id)).await?;
+        let (thread, company_id) = thread_view(&port, &thread.thread_id).await?;
+        Ok(Response::new(api::UnmergeThreadResponse { thread, company_id }))
+    }
+
+    async fn split_thread(
+        &self,
+        request: Request<api::SplitThreadRequest>,
+    ) -> Result<Response<api::SplitThreadResponse>, Status> {
+        let it = request.get_ref();
+        let (port, agent_id, thread) = self.case_thread(&request, &it.agent_id, &it.thread_id)?;
+        let thread_id = Box::pin(merges::split(&port, agent_id, &thread, it)).await?;
+        let (thread, company_id) = thread_view(&port, &thread_id).await?;
+        Ok(Response::new(api::SplitThreadResponse { thread, company_id }))
+    }
+
+    async fn change_thread_customer(
+        &self,
+        request: Request<api::ChangeThreadCustomerRequest>,
+    ) -> Result<Response<api::ChangeThreadCustomerResponse>, Status> {
+        let it = request.get_ref();
+        let (port, agent_id, thread) = self.case_thread(&request, &it.agent_id, &it.thread_id)?;
+        Box::pin(merges::change_customer(&port, agent_id, &thread, it)).await?;
+        let (thread, company_id) = thread_view(&port, &thread.thread_id).await?;
+        Ok(Response::new(api::ChangeThreadCustomerResponse { thread, company_id }))
+    }
+
+    async fn block_sender(
+        &self,
+        request: Request<api::BlockSenderRequest>,
+    ) -> Result<Response<api::BlockSenderResponse>, Status> {
+        let it = request.get_ref();
+        let (port, agent_id, thread) = self.case_thread(&request, &it.agent_id, &it.thread_id)?;
+        let (thread_id, blocked) = (thread.thread_id.clone(), it.blocked);
+        port.decide(move |it| it.block(&agent_id, &thread_id, blocked)).await?;
+        let (thread, company_id) = thread_view(&port, &thread.thread_id).await?;
+        Ok(Response::new(api::BlockSenderResponse { thread, company_id }))
     }
 }

@@ -236,9 +236,14 @@ pub(super) fn resolver(route: &Route, limit: Limit, path: &str) -> Option<Resolv
         under_company: route.company_scoped(),
         under_contact: route.path_fields().any(|it| it == "contact_id"),
         under_agent: route.path_fields().any(|it| it == "agent_id"),
-        filter: route.method == Method::GET || path.starts_with("filter."),
+        filter: route.method == Method::GET || path.starts_with("filter.") || is_agents_search(route),
     };
     Resolver::of(IdKind::of(path.rsplit('.').next()?)?, limit, place)
+}
+
+/// A search is a POST only because its words must not be in a URL.
+fn is_agents_search(route: &Route) -> bool {
+    route.agent_scoped() && route.template.ends_with(":search")
 }
 
 /// Whether a request begins work for an agent, and leaves the choice of the queue or campaign to the service.
@@ -256,6 +261,7 @@ fn changes_whole_agent(route: &Route) -> bool {
     route.method != Method::GET
         && matches!(route.permission, Permission::AgentsForce | Permission::ContactsHandle)
         && route.path_fields().eq(["agent_id"])
+        && !is_agents_search(route)
 }
 
 fn contact_use(route: &Route, by_own_agent: bool) -> ContactUse {

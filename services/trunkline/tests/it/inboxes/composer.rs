@@ -12,16 +12,16 @@ use super::{Centre, lines};
 use crate::support::cluster::{list, text, told, trunkline, verify};
 use crate::support::{hold, until};
 
-const HELP: &str = "help@aurora.example";
+pub(super) const HELP: &str = "help@aurora.example";
 
-struct MailDesk {
-    centre: Centre,
+pub(super) struct MailDesk {
+    pub centre: Centre,
     dovecot: Dovecot,
     mailpit: Mailpit,
 }
 
 impl MailDesk {
-    fn start(more: &str) -> Self {
+    pub fn start(more: &str) -> Self {
         let (dovecot, mailpit) = (Dovecot::start(None), Mailpit::start(None));
         let mailbox = format!(
             "{{ id: inb_help, name: Mail, queue: que_mail, {more} email: {{ address: {HELP}, imap: \"{}\", smtp: \"{}\", \
@@ -37,31 +37,31 @@ impl MailDesk {
         Self { centre, dovecot, mailpit }
     }
 
-    fn deliver(&self, raw: &str) {
+    pub fn deliver(&self, raw: &str) {
         self.dovecot.append(HELP, "INBOX", &[raw.replace('\n', "\r\n")]);
     }
 
-    fn answer(&self, from: &str, answered: &Mail, text: &str) {
+    pub fn answer(&self, from: &str, answered: &Mail, text: &str) {
         let id = answered.message_id.as_ref().unwrap();
         self.deliver(&format!(
             "From: {from}\nTo: {HELP}\nSubject: Re: Lamp\nIn-Reply-To: <{id}>\n\n{text}\n"
         ));
     }
 
-    fn draft(&self, thread: &Value) -> Value {
+    pub fn draft(&self, thread: &Value) -> Value {
         let contact_id = text(&self.centre.take(thread)["thread"], "contact_id").to_owned();
         self.centre.cluster.get(&format!("/v1/agents/agt_1/contacts/{contact_id}/mailDraft")).unwrap()
     }
 
     /// Sends a reply, and returns it as Mailpit has it.
-    fn send(&self, thread: &Value, reply: Value) -> Mail {
+    pub fn send(&self, thread: &Value, reply: Value) -> Mail {
         let count = self.mailpit.messages().len();
         self.centre.reply(thread, reply).unwrap();
         sent(&self.mailpit, count + 1).remove(count)
     }
 }
 
-fn addresses(all: &[MailAddress]) -> Vec<&str> {
+pub(super) fn addresses(all: &[MailAddress]) -> Vec<&str> {
     all.iter().map(|it| it.address.as_str()).collect()
 }
 

@@ -188,6 +188,8 @@ impl Cluster {
         let signs =
             ThreadSigns { customer_id, reference_digests: Vec::new(), case_number: None, automatic: false };
         let incoming = Incoming {
+            outcome: Default::default(),
+            case: None,
             third_party: false,
             message: self.channels.new_message(),
             kind: MessageKind::Customer,

@@ -1,5 +1,7 @@
 //! Cases that return through the router, their lists, and their time on the invoice.
 
+mod merges;
+
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
@@ -60,6 +62,25 @@ fn listed(cluster: &Cluster, agent_id: &str, query: &str) -> Vec<String> {
     let page = until("the list", || cluster.get(&format!("/v1/agents/{agent_id}/cases?{query}")));
     let line = |row: &Value| format!("{}: {}", text(row, "owner_name"), text(row, "subject"));
     list(&page, "rows").iter().map(line).collect()
+}
+
+/// A month may end during a test.
+fn months_since(at_ms: i64) -> BTreeSet<String> {
+    let month = |at_ms: i64| Timestamp::from_millisecond(at_ms).unwrap().strftime("%Y-%m").to_string();
+    [at_ms, at_ms + 3_600_000].map(month).into()
+}
+
+#[track_caller]
+fn until_billed(cluster: &Cluster, months: &BTreeSet<String>, contact_count: i64) {
+    until("the contacts on the invoice", || {
+        let statement = |month| cluster.get(&format!("/v1/companies/cmp_alpha/reconciliation?month={month}"));
+        let statements: Vec<Value> = months.iter().map(statement).collect::<Result<_, _>>()?;
+        let rows = statements.iter().flat_map(|it| list(it, "sections")).flat_map(|it| list(it, "rows"));
+        let billed_count: i64 =
+            rows.filter(|it| it["kind"] == "billed").map(|it| int(it, "piece_count")).sum();
+        let explained = statements.iter().all(|it| int(it, "unexplained_count") == 0);
+        hold(billed_count == contact_count && explained, &statements)
+    });
 }
 
 #[test]
@@ -141,18 +162,8 @@ fn a_case_returns_to_its_owner_or_a_colleague_also_after_a_kill_and_its_work_is_
         let served = |it: &&Value| it["cause"] == "completed" && it["completionResult"] == "";
         hold(list(&contacts, "contacts").iter().filter(served).count() == 3, &contacts)
     });
-    // A month may end during the test.
-    let opened_at_ms = int(&cluster.get(&of_one).unwrap()["thread"], "opened_at_ms");
-    let month = |at_ms: i64| Timestamp::from_millisecond(at_ms).unwrap().strftime("%Y-%m").to_string();
-    let months = BTreeSet::from([opened_at_ms, soon(cluster)].map(month));
-    until("four contacts on the invoice", || {
-        let statement = |month| cluster.get(&format!("{company}/reconciliation?month={month}"));
-        let statements: Vec<Value> = months.iter().map(statement).collect::<Result<_, _>>()?;
-        let rows = statements.iter().flat_map(|it| list(it, "sections")).flat_map(|it| list(it, "rows"));
-        let billed_count: i64 =
-            rows.filter(|it| it["kind"] == "billed").map(|it| int(it, "piece_count")).sum();
-        hold(billed_count == 4 && statements.iter().all(|it| int(it, "unexplained_count") == 0), &statements)
-    });
+    let months = months_since(int(&cluster.get(&of_one).unwrap()["thread"], "opened_at_ms"));
+    until_billed(cluster, &months, 4);
     until("the work among the chats of the report", || {
         let mut handled_count = 0;
         for month in &months {
