@@ -18,6 +18,7 @@ mod roster;
 mod rtp;
 mod start;
 mod transcripts;
+mod vocabulary;
 mod webrtc;
 
 use std::path::PathBuf;
@@ -93,7 +94,7 @@ enum Bench {
     Backup(backup::Options),
     /// Browser phones on one node: load, answer to audio, a long stream, and Opus under loss.
     Webrtc(webrtc::Options),
-    /// Web chats on one node: the time to the other side, and memory at ten times the history.
+    /// Web chats on one node: the time to the other side. Lists of cases, searches and memory with a million messages.
     Chat(chat::Options),
     /// A predictive campaign against sipp: report and invoice beside a recount of sipp's logs, and answer to audio.
     Campaign(campaign::Options),

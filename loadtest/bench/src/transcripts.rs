@@ -7,15 +7,15 @@ use std::io;
 use std::time::Instant;
 
 use serde_json::json;
-use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::CompanyId;
 use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_runtime_host::search_index::SearchIndex;
 use trunkline_search::{Codes, Query, entry};
 
+use crate::vocabulary::Vocabulary;
+
 const DAY_COUNT: u64 = 30;
 const DAY_MS: u64 = 86_400_000;
-const VOCABULARY_LEN: usize = 20_000;
 /// Each of the two speakers has 30 lines of 10 words: a call of four minutes.
 const LINE_COUNT: usize = 30;
 const LINE_LEN: usize = 10;
@@ -35,8 +35,7 @@ pub struct Options {
 }
 
 struct Corpus {
-    /// By falling frequency.
-    words: Vec<String>,
+    words: Vocabulary,
     count: u64,
     company_id: CompanyId,
     index: SearchIndex,
@@ -46,11 +45,7 @@ struct Corpus {
 
 impl Corpus {
     fn build(count: u64) -> io::Result<Self> {
-        let mut rng = Rng(1);
-        let word = |rank: usize| {
-            (0..2 + (rank + 1).ilog2() / 2).map(|_| char::from(b'a' + rng.below(26) as u8)).collect()
-        };
-        let (words, dir) = ((0..VOCABULARY_LEN).map(word).collect(), tempfile::tempdir()?);
+        let (words, dir) = (Vocabulary::new(), tempfile::tempdir()?);
         let (company_id, index) =
             ("cmp_bench".parse().map_err(io::Error::other)?, SearchIndex::new(dir.path().to_owned()));
         let mut corpus = Self { words, count, company_id, index, byte_count: 0, _dir: dir };
@@ -72,15 +67,8 @@ impl Corpus {
     }
 
     fn with_transcript<T>(&self, number: u64, read: impl FnOnce(&[Vec<&str>]) -> T) -> T {
-        let mut rng = Rng(number.wrapping_mul(0xd134_2543_de82_ef95));
-        // A rank whose logarithm is uniform has a frequency of 1 / rank.
-        let mut word = |_| {
-            self.words
-                [(VOCABULARY_LEN as f64).powf(rng.below(1 << 20) as f64 / f64::from(1 << 20)) as usize - 1]
-                .as_str()
-        };
-        let mut lines: Vec<String> =
-            (0..2 * LINE_COUNT).map(|_| (0..LINE_LEN).map(&mut word).collect::<Vec<_>>().join(" ")).collect();
+        let words: Vec<&str> = self.words.text(number).take(2 * LINE_COUNT * LINE_LEN).collect();
+        let mut lines: Vec<String> = words.chunks(LINE_LEN).map(|it| it.join(" ")).collect();
         lines[1] += &format!(" {}", booking(number));
         read(&lines.chunks(LINE_COUNT).map(|it| it.iter().map(String::as_str).collect()).collect::<Vec<_>>())
     }
@@ -105,7 +93,7 @@ impl Corpus {
     }
 
     fn queries(&self) -> [(&'static str, Query); 5] {
-        let word = |rank: usize| &self.words[rank];
+        let word = |rank: usize| &self.words.0[rank];
         let texts = [
             ("a booking number of the oldest call", booking(0).to_string()),
             ("a word that no call has", "0absent".to_owned()),

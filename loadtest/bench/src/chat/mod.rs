@@ -1,7 +1,9 @@
 //! Measures web chats on one node: the time from sending a message until the other side's event stream shows it, and the
-//! process's memory before and after the history has grown tenfold.
+//! process's memory before and after the history has grown tenfold. Then `history.rs` measures lists and searches in another cluster.
 //!
 //! Visitors and agents use the gateway's routes, as the widget and the desk do. A timed message's text is its time of sending.
+
+mod history;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -14,7 +16,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use trunkline_rig::http::{Rest, list, text};
-use trunkline_rig::{Bar, BenchVerdict, Failure, until};
+use trunkline_rig::{Bar, BenchVerdict, Cluster, Failure, until};
 
 use crate::Paths;
 
@@ -29,8 +31,8 @@ const MEMORY_PERCENT_MAX: u64 = 125;
 /// The size of a run.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Options {
-    /// How many chats are open.
-    #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u32).range(1..))]
+    /// How many chats are open; 0 leaves them out.
+    #[arg(long, default_value_t = 2_000)]
     pub chats: u32,
     /// How many messages a second are sent, half of them by agents.
     #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..))]
@@ -38,6 +40,12 @@ pub struct Options {
     /// How many timed messages each chat gets.
     #[arg(long, default_value_t = 2)]
     pub rounds: u32,
+    /// Among how many messages lists and searches are measured; 0 leaves them out. A million take some 10 GB.
+    #[arg(long, default_value_t = 1_000_000)]
+    pub messages: u64,
+    /// Measures only lists and searches, after a start of the cluster that the last run has left.
+    #[arg(long)]
+    pub again: bool,
 }
 
 /// What the event streams have shown.
@@ -58,17 +66,25 @@ struct ChatBench {
 }
 
 pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    if options.chats > 0 && !options.again {
+        Box::pin(live_chats(options, paths, verdict)).await?;
+    }
+    if options.messages > 0 {
+        Box::pin(history::run(options, paths, verdict)).await?;
+    }
+    Ok(())
+}
+
+async fn live_chats(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
     let settings = vec![
         "gateway.visitor_messages_per_minute_max=0".to_owned(),
         format!("gateway.connection_count_max={}", 3 * options.chats + 1_000),
     ];
     let cluster = paths.start_one_process(settings).await?;
-    let (process, trunkline) = (&cluster.processes[0], cluster.trunkline());
+    let process = &cluster.processes[0];
     let (chat_count, round_count) = (options.chats as usize, options.rounds as usize);
     let agent_count = chat_count.div_ceil(CHATS_PER_AGENT);
-    let file = paths.dir.join("operator.yaml");
-    std::fs::write(&file, document(agent_count))?;
-    trunkline.demand(&["apply", "-f", &file.to_string_lossy(), "--author", "bench", "--yes"]).await?;
+    configure(&cluster, paths, agent_count).await?;
     let rest = Arc::new(Rest::new(&process.http, KEY));
     let bench =
         &ChatBench { gateway: process.http.clone(), rest, began: Instant::now(), seen: Arc::default() };
@@ -134,6 +150,16 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
     Ok(())
 }
 
+async fn configure(cluster: &Cluster, paths: &Paths, agent_count: usize) -> Result<(), Failure> {
+    let file = paths.dir.join("operator.yaml");
+    std::fs::write(&file, document(agent_count))?;
+    cluster
+        .trunkline()
+        .demand(&["apply", "-f", &file.to_string_lossy(), "--author", "bench", "--yes"])
+        .await
+        .map(drop)
+}
+
 fn document(agent_count: usize) -> String {
     let agent = |it: usize| {
         json!({
@@ -149,7 +175,7 @@ fn document(agent_count: usize) -> String {
             "queues": [{ "id": "que_chat", "name": "Chat", "channel": "chat", "offer_timeout": "60s" }],
             "inboxes": [{
                 "id": "inb_site", "name": "Site", "queue": "que_chat", "web_chat": { "origins": ["https://shop.example"] },
-            }],
+            }, { "id": "inb_app", "name": "App", "queue": "que_chat", "api": {} }],
         }],
         "agents": (0..agent_count).map(agent).collect::<Vec<_>>(),
     })
