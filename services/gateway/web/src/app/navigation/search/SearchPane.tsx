@@ -5,13 +5,14 @@ import { lazy, Suspense, useLayoutEffect, useState, type ReactNode } from 'react
 
 import { useFormats, useText } from '../../../i18n/text';
 import { Why } from '../../../parts/Why';
-import { Highlighted, splitAtMatches, wordsOfQuery } from '../../../report/speech/Highlighted';
+import { wordsOfQuery } from '../../../report/speech/Highlighted';
 import { useClientFilter } from '../../client';
 import { useMay, useSession } from '../../session';
 import type { Client } from '../../useEachClient';
 import { usePlace } from '../usePlace';
 import { NUMBER_PAGE } from '../useResults';
 import { PREVIEW_COUNT, shownHits, type Hit, type Kind, type Section } from './hits';
+import { HitText, refusalOf, SearchStatus } from './HitText';
 import { useNameSections } from './useNameSections';
 import { useServerSections } from './useServerSections';
 
@@ -19,8 +20,6 @@ const SetupIndex = lazy(() =>
   import('../../../pages/admin/NavigationIndex').then((it) => ({ default: it.StandaloneIndex })),
 );
 
-/** The server's limit, in bytes. */
-const QUERY_LEN_MAX = 200;
 const MORE_COUNT = 20;
 
 interface Props {
@@ -42,8 +41,7 @@ export function SearchPane(props: Props): ReactNode {
   const t = useText();
   const [client, configures, { route }] = [useClientFilter(), useMay('configure'), usePlace()];
   const { companies } = useSession();
-  const tooLong = new TextEncoder().encode(props.query).length > QUERY_LEN_MAX;
-  const refusal = tooLong ? 'search.tooLong' : wordsOfQuery(props.query).length === 0 && 'search.noWords';
+  const refusal = refusalOf(props.query);
   const query = refusal ? '' : props.query;
   const chosen = companies.find((it) => it.companyId === client);
   const clients = chosen && !props.widened ? [chosen] : companies;
@@ -79,6 +77,7 @@ function Results(props: Props & { named: Section[]; clients: Client[] }): ReactN
   const { query, pages, named, clients, active, select, opened } = props;
   const t = useText();
   const { list } = useFormats();
+  const [searchesText, severalClients] = [useMay('threads'), useSession().companies.length > 1];
   const [expanded, setExpanded] = useState<{ kind: Kind; count: number }>();
   const all = [...useServerSections(query, clients), ...named];
   all.splice(pages[0]?.id === NUMBER_PAGE ? all.length : 0, 0, { kind: 'pages', hits: pages });
@@ -113,7 +112,7 @@ function Results(props: Props & { named: Section[]; clients: Client[] }): ReactN
             preload={false}
             onClick={(event) => event.ctrlKey || event.metaKey || opened()}
           >
-            <HitText of={it} words={wordsOfQuery(query)} />
+            <HitText of={it} words={wordsOfQuery(query)} severalClients={severalClients} />
           </Link>
         ))}
         {failure && (
@@ -146,60 +145,7 @@ function Results(props: Props & { named: Section[]; clients: Client[] }): ReactN
         )}
         {listed.map(group)}
       </div>
-      {query && <Status sections={sections} empty={listed.length === 0} />}
-    </>
-  );
-}
-
-function Status({ sections, empty }: { sections: Section[]; empty: boolean }): ReactNode {
-  const t = useText();
-  const searchesText = useMay('threads');
-  const [pending, incomplete] = [sections.some((it) => it.pending), sections.some((it) => it.incomplete)];
-  const none = empty && !pending && !incomplete;
-  return (
-    <div role="status" className="quiet">
-      {pending && <p>{t('search.pending')}</p>}
-      {incomplete && <p>{t('search.incomplete')}</p>}
-      {none && (
-        <p>
-          {t('search.none')} {searchesText && t('search.wholeWords')}
-        </p>
-      )}
-      <span className="unseen">
-        {sections.flatMap(({ kind, failure }) => (failure ? t('search.failed', { kind }) : [])).join('. ')}
-      </span>
-    </div>
-  );
-}
-
-function HitText({ of: { title, detail, client, atMs }, words }: { of: Hit; words: string[] }): ReactNode {
-  const { locale, zone } = useFormats();
-  const severalClients = useSession().companies.length > 1;
-  // Only two lines are shown, so a long text begins shortly before its first match.
-  const [lead = '', ...rest] = splitAtMatches(title, words);
-  const text = rest.length > 0 ? lead.replace(/^.{20,}\s(.{20,})$/su, '…$1') + rest.join('') : title;
-  return (
-    <>
-      <span>
-        <span className="two-lines" dir="auto">
-          <Highlighted text={text} words={words} />
-        </span>{' '}
-        {atMs !== undefined && (
-          <time className="small quiet">
-            {new Date(atMs).toLocaleDateString(locale, { timeZone: zone, dateStyle: 'medium' })}
-          </time>
-        )}
-      </span>{' '}
-      <span className="small quiet">
-        <span className="brief">
-          <Highlighted text={detail} words={words} />
-        </span>{' '}
-        {severalClients && client && (
-          <span className="brief" title={client}>
-            {client}
-          </span>
-        )}
-      </span>
+      {query && <SearchStatus sections={sections} empty={listed.length === 0} searchesText={searchesText} />}
     </>
   );
 }

@@ -1,16 +1,21 @@
 /** The hits of one kind, merged over clients and pages. */
 
+import type { components } from '../../../api/schema';
 import type { SearchResult } from '../setupIndex';
 
 export const PREVIEW_COUNT = 3;
 
 export type Kind = 'pages' | 'customers' | 'cases' | 'calls' | 'messages' | 'transcripts' | 'agents' | 'setup';
 
+export type ThreadHit = components['schemas']['trunkline.channels.v1.ThreadHit'];
+
 export interface Hit extends SearchResult {
   client?: string;
   atMs?: number;
   /** It comes first whatever its time, as the case whose number is the query. */
   exact?: boolean;
+  /** Present for a customer, a case or a message. */
+  thread?: ThreadHit;
 }
 
 export interface HitPage {

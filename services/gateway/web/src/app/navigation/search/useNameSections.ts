@@ -10,7 +10,7 @@ import { useEachClient, type Client } from '../../useEachClient';
 import { addressOf } from '../places';
 import { useSetupIndex } from '../setupIndex';
 import type { Section } from './hits';
-import { failureOf } from './useServerSections';
+import { failureOf } from './usePagedSection';
 
 /** Staff get all names with one request. */
 const OPERATOR = [{ companyId: '', companyName: '' }] as Client[];
