@@ -1412,6 +1412,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/threads:search": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * As SearchThreads, in a company that the agent reaches.
+         * @description As SearchThreads, in a company that the agent reaches.
+         */
+        post: operations["SearchDeskThreads"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/threads/{thread_id}": {
         parameters: {
             query?: never;
@@ -1426,6 +1446,87 @@ export interface paths {
         get: operations["GetCaseThread"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}:block": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Blocks a thread's customer at all inboxes of the company, or undoes that.
+         * @description Blocks a thread's customer at all inboxes of the company, or undoes that.
+         */
+        post: operations["BlockSender"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}:merge": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Merges a thread into another of its company. Its case is closed, and that of the target takes over its tags and due time.
+         * @description Merges a thread into another of its company. Its case is closed, and that of the target takes over its tags and due time.
+         *     A repeat changes nothing.
+         */
+        post: operations["MergeThread"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}:split": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Begins a thread with the copy of a customer's e-mail, and opens a case that the agent owns. It sends nothing.
+         * @description Begins a thread with the copy of a customer's e-mail, and opens a case that the agent owns. It sends nothing.
+         */
+        post: operations["SplitThread"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}:unmerge": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Separates a merged thread from its target. Its case stays closed.
+         * @description Separates a merged thread from its target. Its case stays closed.
+         */
+        post: operations["UnmergeThread"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1467,6 +1568,26 @@ export interface paths {
          * @description Changes a thread's case. It opens one if the thread has none, or if its case is closed and `case_number` is zero.
          */
         post: operations["ChangeCase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/threads/{thread_id}/customer": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Gives an e-mail thread another customer, who gets its next reply.
+         * @description Gives an e-mail thread another customer, who gets its next reply.
+         */
+        post: operations["ChangeThreadCustomer"];
         delete?: never;
         options?: never;
         head?: never;
@@ -8262,6 +8383,22 @@ export interface components {
             key: string;
             value: string;
         };
+        /** @description Blocks the customer of a thread. */
+        "trunkline.channels.v1.BlockSenderRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description Whether the customer is blocked from now on. */
+            blocked?: boolean;
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The block is durable. */
+        "trunkline.channels.v1.BlockSenderResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The thread. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+        };
         "trunkline.channels.v1.Capabilities": {
             characterCountMax: number;
             /** Format: uint64 */
@@ -8290,6 +8427,13 @@ export interface components {
             threadId: string;
             title: string;
         };
+        /** @description A company whose cases an agent reaches. */
+        "trunkline.channels.v1.CaseCompany": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The company's name. */
+            companyName: string;
+        };
         /** @description The length of one company's list. Each count stops at 100. */
         "trunkline.channels.v1.CaseCount": {
             /** @description The company, `cmp_…`. */
@@ -8298,7 +8442,7 @@ export interface components {
              * @description The list.
              * @enum {string}
              */
-            list: "CASE_LIST_UNSPECIFIED" | "CASE_LIST_OPEN" | "CASE_LIST_WAITING" | "CASE_LIST_SNOOZED" | "CASE_LIST_OVERDUE" | "CASE_LIST_UNDELIVERED" | "CASE_LIST_SOLVED" | "CASE_LIST_FILED" | "CASE_LIST_SPAM";
+            list: "CASE_LIST_UNSPECIFIED" | "CASE_LIST_OPEN" | "CASE_LIST_WAITING" | "CASE_LIST_SNOOZED" | "CASE_LIST_OVERDUE" | "CASE_LIST_UNDELIVERED" | "CASE_LIST_SOLVED" | "CASE_LIST_FILED" | "CASE_LIST_SPAM" | "CASE_LIST_BLOCKED";
             /** @description The agent's own cases. */
             ownCount: number;
             /** @description All its threads. */
@@ -8394,6 +8538,24 @@ export interface components {
             /** @description The company, `cmp_…`. */
             companyId: string;
         };
+        /** @description Corrects the customer of an e-mail thread. */
+        "trunkline.channels.v1.ChangeThreadCustomerRequest": {
+            /** @description The customer's e-mail address. */
+            address?: string;
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The customer's name, at most 200 bytes; may be empty. */
+            name?: string;
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The correction is durable. */
+        "trunkline.channels.v1.ChangeThreadCustomerResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The thread. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+        };
         /** @description The message that the agent has read. */
         "trunkline.channels.v1.ConfirmAgentMessageRequest": {
             /** @description The recipient, `agt_…`. */
@@ -8426,12 +8588,15 @@ export interface components {
         };
         /** @description The lengths of the lists. */
         "trunkline.channels.v1.CountDeskCasesResponse": {
+            /** @description The companies that the agent reaches, by id. */
+            companies: components["schemas"]["trunkline.channels.v1.CaseCompany"][];
             /** @description One for each company and list that is not empty. Solved cases are not counted. */
             counts: components["schemas"]["trunkline.channels.v1.CaseCount"][];
         };
         "trunkline.channels.v1.Customer": {
             address: string;
             aliases: string[];
+            blocked: boolean;
             claimedEmail: string;
             customerId: string;
             name: string;
@@ -8709,6 +8874,22 @@ export interface components {
             signatureOmitted: boolean;
             to: string[];
         };
+        /** @description Merges a thread into another. */
+        "trunkline.channels.v1.MergeThreadRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The thread that goes on, `thr_…`. At most 20 can be merged into it. */
+            targetThreadId?: string;
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The merge is durable. */
+        "trunkline.channels.v1.MergeThreadResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The target. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+        };
         "trunkline.channels.v1.Message": {
             /** Format: int64 */
             addedAtMs: string;
@@ -8716,7 +8897,7 @@ export interface components {
             content?: components["schemas"]["trunkline.channels.v1.MessageContent"];
             failureReason: string;
             /** @enum {string} */
-            kind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE" | "MESSAGE_KIND_FORWARD";
+            kind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE" | "MESSAGE_KIND_FORWARD" | "MESSAGE_KIND_SPAM" | "MESSAGE_KIND_COPY";
             /** Format: uint64 */
             number: string;
             /** @enum {string} */
@@ -8933,6 +9114,39 @@ export interface components {
             /** @description The case. */
             case?: components["schemas"]["trunkline.channels.v1.Case"];
         };
+        /** @description An agent's search in the threads of one company. */
+        "trunkline.channels.v1.SearchDeskThreadsRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description A telephone number, as in SearchThreadsRequest. */
+            caller?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /**
+             * @description What to look for. Required with a page token.
+             * @enum {string}
+             */
+            kind?: "SEARCH_KIND_UNSPECIFIED" | "SEARCH_KIND_CUSTOMERS" | "SEARCH_KIND_CASES" | "SEARCH_KIND_MESSAGES";
+            /** @description The most hits of each kind; zero for 20, at most 50. */
+            pageSize?: number;
+            /** @description `next_page_token` of that kind's previous page; empty for the first page. */
+            pageToken?: string;
+            /** @description The words, as in SearchThreadsRequest. */
+            query?: string;
+        };
+        /** @description What an agent's search has found. The hits name no contacts. */
+        "trunkline.channels.v1.SearchDeskThreadsResponse": {
+            /** @description Cases. */
+            cases?: components["schemas"]["trunkline.channels.v1.ThreadHits"];
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description Each thread of the customers that match. */
+            customers?: components["schemas"]["trunkline.channels.v1.ThreadHits"];
+            /** @description Whether the index is still being built, or lacks what could not be read, so that hits may be missing. */
+            incomplete: boolean;
+            /** @description Each thread once on a page, with its newest message that matches. */
+            messages?: components["schemas"]["trunkline.channels.v1.ThreadHits"];
+        };
         /** @description A search in threads. */
         "trunkline.channels.v1.SearchThreadsRequest": {
             /**
@@ -9055,6 +9269,29 @@ export interface components {
         };
         /** @description The signal was passed on. */
         "trunkline.channels.v1.SignalAgentTypingResponse": Record<string, never>;
+        /** @description Begins a thread with the copy of an e-mail. */
+        "trunkline.channels.v1.SplitThreadRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The client's id for the request. A repeat opens no second thread. */
+            commandId?: string;
+            /**
+             * Format: uint64
+             * @description The number of the e-mail, which a customer wrote. Its sender is the new thread's customer.
+             */
+            number?: string;
+            /** @description The subject of the new thread and the title of its case, of 1 to 200 characters. */
+            subject?: string;
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The new thread is durable. */
+        "trunkline.channels.v1.SplitThreadResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The new thread. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+        };
         /** @description Opens a thread for a new e-mail. */
         "trunkline.channels.v1.StartMailThreadRequest": {
             /** @description The customer's e-mail address. */
@@ -9115,11 +9352,15 @@ export interface components {
             lastMessageAtMs: string;
             /** Format: uint64 */
             lastNumber: string;
+            mergedThreadIds: string[];
             /** Format: int64 */
             openedAtMs: string;
+            sourceThreadId: string;
+            splitThreadIds: string[];
             /** @enum {string} */
             state: "THREAD_STATE_UNSPECIFIED" | "THREAD_STATE_BOT" | "THREAD_STATE_WAITING" | "THREAD_STATE_ACTIVE" | "THREAD_STATE_FINISHED" | "THREAD_STATE_ERASED";
             subject: string;
+            targetThreadId: string;
             threadId: string;
         };
         /** @description A customer, case or message that matches, with its thread. */
@@ -9197,6 +9438,20 @@ export interface components {
              */
             talkedMs: string;
             /** @description The thread with its case; absent for a call. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+        };
+        /** @description Separates a merged thread. */
+        "trunkline.channels.v1.UnmergeThreadRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The thread is separate. */
+        "trunkline.channels.v1.UnmergeThreadResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The thread. */
             thread?: components["schemas"]["trunkline.channels.v1.Thread"];
         };
         /** @description An agent's digital contacts. */
@@ -9286,7 +9541,7 @@ export interface components {
              * @description The kind of the last message.
              * @enum {string}
              */
-            lastKind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE" | "MESSAGE_KIND_FORWARD";
+            lastKind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE" | "MESSAGE_KIND_FORWARD" | "MESSAGE_KIND_SPAM" | "MESSAGE_KIND_COPY";
             /**
              * Format: uint64
              * @description The number of the last message or note.
@@ -18832,7 +19087,7 @@ export interface operations {
                 /** @description Only this company's, `cmp_…`; empty for all that the agent reaches. */
                 companyId?: string;
                 /** @description The list. */
-                list?: "CASE_LIST_UNSPECIFIED" | "CASE_LIST_OPEN" | "CASE_LIST_WAITING" | "CASE_LIST_SNOOZED" | "CASE_LIST_OVERDUE" | "CASE_LIST_UNDELIVERED" | "CASE_LIST_SOLVED" | "CASE_LIST_FILED" | "CASE_LIST_SPAM";
+                list?: "CASE_LIST_UNSPECIFIED" | "CASE_LIST_OPEN" | "CASE_LIST_WAITING" | "CASE_LIST_SNOOZED" | "CASE_LIST_OVERDUE" | "CASE_LIST_UNDELIVERED" | "CASE_LIST_SOLVED" | "CASE_LIST_FILED" | "CASE_LIST_SPAM" | "CASE_LIST_BLOCKED";
                 /** @description Whose cases. */
                 ownership?: "CASE_OWNERSHIP_UNSPECIFIED" | "CASE_OWNERSHIP_OWN" | "CASE_OWNERSHIP_UNOWNED";
                 /** @description How many rows; zero for 30, at most 100. */
@@ -20489,6 +20744,42 @@ export interface operations {
             };
         };
     };
+    SearchDeskThreads: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SearchDeskThreadsRequest"];
+            };
+        };
+        responses: {
+            /** @description What an agent's search has found. The hits name no contacts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SearchDeskThreadsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetCaseThread: {
         parameters: {
             query?: {
@@ -20513,6 +20804,158 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.channels.v1.GetCaseThreadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    BlockSender: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.BlockSenderRequest"];
+            };
+        };
+        responses: {
+            /** @description The block is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.BlockSenderResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    MergeThread: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.MergeThreadRequest"];
+            };
+        };
+        responses: {
+            /** @description The merge is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.MergeThreadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SplitThread: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SplitThreadRequest"];
+            };
+        };
+        responses: {
+            /** @description The new thread is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SplitThreadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    UnmergeThread: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.UnmergeThreadRequest"];
+            };
+        };
+        responses: {
+            /** @description The thread is separate. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.UnmergeThreadResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -20589,6 +21032,44 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.channels.v1.ChangeCaseResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangeThreadCustomer: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.ChangeThreadCustomerRequest"];
+            };
+        };
+        responses: {
+            /** @description The correction is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ChangeThreadCustomerResponse"];
                 };
             };
             /** @description What went wrong. */
