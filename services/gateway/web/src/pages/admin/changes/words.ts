@@ -33,6 +33,15 @@ export const SECTIONS: Record<Kind, string> = {
   api_key: 'access',
 };
 
+/** The keys of an inbox's rule that mean other things elsewhere. */
+const RULE_KEYS = ['from', 'to', 'subject', 'text', 'language', 'tags'];
+
+/** The key whose label and kind of value `inner` has below `outer`. */
+function keyWithin(outer: string, inner: string): string {
+  if (outer === 'rules' && RULE_KEYS.includes(inner)) return `rule_${inner}`;
+  return outer === 'sms' && inner === 'account' ? 'user' : inner;
+}
+
 /** Keys whose values are the user's own text, which is never translated. */
 const TEXTS = new Set([
   'name',
@@ -54,6 +63,7 @@ const TEXTS = new Set([
   'question',
   'shortcut',
   'sender_name',
+  ...RULE_KEYS.map((it) => `rule_${it}`),
 ]);
 
 /** Keys whose values name a prompt. */
@@ -90,9 +100,7 @@ export function useWords(): Words {
         return (
           Object.entries(of)
             .filter(([inner]) => inner !== 'id' || !partTitle(of))
-            .map(
-              ([inner, it]) => `${label(key === 'sms' && inner === 'account' ? 'user' : inner)}: ${value(inner, it)}`,
-            )
+            .map(([inner, it]) => `${label(keyWithin(key, inner))}: ${value(keyWithin(key, inner), it)}`)
             .join(', ') || '✓'
         );
       const text = String(of);

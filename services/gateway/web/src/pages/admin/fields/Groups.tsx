@@ -68,6 +68,7 @@ interface RowsProps {
   heading?: (row: Fields, index: number) => string;
   /** Whether the order of the rows matters. */
   movable?: boolean;
+  countMax?: number;
   /** Whether no rows are an empty list, which the server then refuses at this field. */
   required?: boolean;
   children: (row: Fields, index: number) => ReactNode;
@@ -80,7 +81,7 @@ const MOVES = [
 
 /** A list of parts, each with the same fields. */
 export function Rows(props: RowsProps): ReactNode {
-  const { k, title, note, empty, add, blank, heading, movable, required, children } = props;
+  const { k, title, note, empty, add, blank, heading, movable, countMax = Infinity, required, children } = props;
   const t = useText();
   const bound = useBound(k);
   const { label } = useWords();
@@ -103,7 +104,7 @@ export function Rows(props: RowsProps): ReactNode {
     <section className="block whole" ref={section}>
       <div className="spread">
         <h3>{name}</h3>
-        <button type="button" className="link small" onClick={append}>
+        <button type="button" className="link small" disabled={rows.length >= countMax} onClick={append}>
           {add}
         </button>
       </div>

@@ -26,6 +26,7 @@ import { Part, useBound, usePlace } from '../fields/scope';
 import ProviderFaults from '../secrets/ProviderFaults';
 import { SecretField } from '../secrets/SecretField';
 import { channelOf, kindOf, secretsOf, type InboxKind } from './inboxKinds';
+import { InboxRules } from './InboxRules';
 import { QueuesField } from './SmallForms';
 
 const ChatEmbed = lazy(() => import('../start/ChatEmbed'));
@@ -64,6 +65,7 @@ export function InboxForm(): ReactNode {
         </Part>
         <Suspense>{kind === 'web_chat' && <ChatEmbed inboxId={key} />}</Suspense>
       </Section>
+      <InboxRules />
       <SurveySection kind={kind} />
       <Section title={t('secret.title')}>
         {secretsOf(value).map((it) => (
