@@ -22,6 +22,8 @@ export interface Override {
 interface Props {
   /** What the button says, and the dialog's heading. */
   title: string;
+  /** The text of the dialog's own button, where it differs. */
+  confirm?: string;
   /** What it is about, where several buttons of one name stand below each other. */
   about?: string;
   /** What it will do, in a sentence. */
@@ -42,6 +44,7 @@ interface Props {
 /** A button whose dialog asks for name and reason before it acts, and shows why the gateway refuses. */
 export function Action({
   title,
+  confirm = title,
   about,
   effect,
   act,
@@ -70,7 +73,7 @@ export function Action({
                 override={override}
                 reasoned={reasoned && signed}
                 signed={signed}
-                title={title}
+                title={confirm}
                 done={() => setOpen(false)}
               >
                 {children}

@@ -179,3 +179,47 @@ test('a new e-mail opens at the desk, and goes without the signature', async ({ 
   expect(raw).toMatch(/^Subject: Your invoice.*Good morning,\nit is paid\./ms);
   expect(raw).not.toContain('Helio Support');
 });
+
+test('a forwarded e-mail gets its customer, and is split into a second case', async ({ servers, signIn }) => {
+  await servers.mailbox.deliver(`From: Reception <reception@hotel.example>
+To: help@helio.example
+Subject: Fwd: Meter and invoice
+Message-ID: <1@hotel.example>
+
+---------- Forwarded message ---------
+From: Helen Marsh <helen@home.example>
+Subject: Meter and invoice
+
+The meter is broken, and I need an invoice.
+`);
+  const page = await signIn('agent', '/', { viewport: LAPTOP });
+  await button(page, 'Accept').click();
+  await expect(row(page, 'To:')).toContainText('reception@hotel.example');
+  await field(page, 'Reply').pressSequentially('We will repair it.');
+  await button(page, 'Change customer').click();
+  await expect(field(page, 'E-mail address')).toHaveValue('helen@home.example');
+  await submit(page, 'Change customer', { 'Name (optional)': 'Helen Marsh' });
+  await expect(page.getByRole('log')).toContainText(/Customer changed to .?Helen Marsh, helen@home.example/);
+  await expect(row(page, 'To:')).toContainText('helen@home.example');
+  await button(page, 'Send to 1').click();
+  expect((await servers.sent(0)).recipients).toEqual(['helen@home.example']);
+
+  await button(mails(page), 'Split').click();
+  await submit(page, 'Split', { Subject: 'Invoice' });
+  await expect(page.getByText('Split into')).toContainText(/Case \d+ · Invoice/);
+  expect(await layoutFaults(page)).toEqual([]);
+  await expectAccessible(page);
+  await button(page, 'Complete').click();
+  await expect(mails(page)).toHaveCount(0);
+
+  await page.goto('/cases');
+  await page.getByRole('link', { name: /Invoice/ }).click();
+  await expect(page.getByText('Split from')).toContainText('Fwd: Meter and invoice');
+  await expect(mails(page)).toContainText(/copy from another thread.*The meter is broken/s);
+  await expect(button(page, 'Split')).toBeHidden();
+  await button(page, 'Work on it').click();
+  await button(mails(page), 'Reply').click();
+  await field(page, 'Reply').pressSequentially('Here is the invoice.');
+  await button(page, 'Send to 1').click();
+  expect((await servers.sent(1)).raw).toMatch(/^Subject: .*Invoice.*Here is the invoice\./ms);
+});

@@ -17,8 +17,8 @@ const REFRESH_MS = 30_000;
 export const caseCountsQuery = (agent_id: string) =>
   queryOptions({
     queryKey: [CASE_LISTS_KEY, agent_id, 'counts'],
-    queryFn: async ({ signal }) =>
-      (await body(api.GET('/v1/agents/{agent_id}/caseCounts', { params: { path: { agent_id } }, signal }))).counts,
+    queryFn: ({ signal }) =>
+      body(api.GET('/v1/agents/{agent_id}/caseCounts', { params: { path: { agent_id } }, signal })),
     retry: false,
     refetchInterval: ({ state: { error } }) => !absent(error) && !notInstalled(error) && REFRESH_MS,
   });

@@ -12,6 +12,8 @@ export type CaseRow = Schemas['trunkline.channels.v1.CaseRow'];
 export type CaseChange = Schemas['trunkline.channels.v1.ChangeCaseRequest'];
 type CaseFilter = NonNullable<operations['ListDeskCases']['parameters']['query']>;
 
+/** The keys of the threads that an agent reads without a contact begin with this. */
+export const CASE_THREAD_KEY = 'case thread';
 const AT = '/v1/agents/{agent_id}/threads/{thread_id}';
 const REFRESH_MS = 30_000;
 
@@ -46,6 +48,12 @@ export const mailboxesQuery = (agent_id: string) =>
 export const startMailThread = (agent_id: string, mail: Schemas['trunkline.channels.v1.StartMailThreadRequest']) =>
   body(api.POST('/v1/agents/{agent_id}/threads', { params: { path: { agent_id } }, body: mail }));
 
+export const searchDeskThreads = (
+  agent_id: string,
+  search: Schemas['trunkline.channels.v1.SearchDeskThreadsRequest'],
+  signal: AbortSignal,
+) => body(api.POST('/v1/agents/{agent_id}/threads:search', { params: { path: { agent_id } }, body: search, signal }));
+
 /** What an agent reads and does about one thread without a contact. */
 export function caseThread(agent_id: string, thread_id: string) {
   const path = { agent_id, thread_id };
@@ -55,7 +63,7 @@ export function caseThread(agent_id: string, thread_id: string) {
     source: agentSource(thread_id, `/v1/agents/${agent_id}/threads/${thread_id}`, html),
     /** Each reading is audited, so it is not polled. */
     messages: queryOptions({
-      queryKey: ['case thread', agent_id, thread_id],
+      queryKey: [CASE_THREAD_KEY, agent_id, thread_id],
       queryFn: async ({ signal }) => {
         const page = (afterNumber: string) => body(api.GET(AT, { params: { path, query: { afterNumber } }, signal }));
         const first = await page('0');
@@ -65,5 +73,12 @@ export function caseThread(agent_id: string, thread_id: string) {
     }),
     change: (change: CaseChange) => body(api.POST(`${AT}/case`, { params: { path }, body: change })),
     work: () => body(api.POST(`${AT}:work`, { params: { path }, body: {} })),
+    merge: (targetThreadId: string) => body(api.POST(`${AT}:merge`, { params: { path }, body: { targetThreadId } })),
+    unmerge: () => body(api.POST(`${AT}:unmerge`, { params: { path }, body: {} })),
+    split: (number: string, subject: string, commandId: string) =>
+      body(api.POST(`${AT}:split`, { params: { path }, body: { number, subject, commandId } })),
+    changeCustomer: (address: string, name: string) =>
+      body(api.POST(`${AT}/customer`, { params: { path }, body: { address, name } })),
+    block: (blocked: boolean) => body(api.POST(`${AT}:block`, { params: { path }, body: { blocked } })),
   };
 }

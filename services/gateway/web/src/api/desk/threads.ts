@@ -149,7 +149,7 @@ export const threadQuery = (company_id: string, thread_id: string) =>
     gcTime: 0,
   });
 
-export const transcriptSource = ({ companyId, threadId }: Thread): MessageSource => ({
+export const transcriptSource = ({ companyId, threadId }: Pick<Thread, 'companyId' | 'threadId'>): MessageSource => ({
   key: threadId,
   originals: false,
   file: (number, index) =>

@@ -9,7 +9,7 @@ import { useSession } from '../session';
 export function CaseBadge(): ReactNode {
   const t = useText();
   const { data, error } = useQuery(caseCountsQuery(useSession().agentId ?? ''));
-  const total = data?.filter(isUrgent).reduce((sum, it) => sum + it.ownCount, 0);
+  const total = data?.counts.filter(isUrgent).reduce((sum, it) => sum + it.ownCount, 0);
   if (!total || error) return null;
   const count = countText(total);
   return <i className="case-badge" role="img" aria-label={t('cases.badge', { count })} data-count={count} />;

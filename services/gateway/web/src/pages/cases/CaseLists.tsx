@@ -6,15 +6,15 @@ import { caseCountsQuery, countText, isUrgent } from '../../api/desk/caseCounts'
 import { useSession } from '../../app/session';
 import { useText } from '../../i18n/text';
 import { useCaseClient } from './useCaseClient';
-import { caseView, countOf, OWN_VIEWS, SHARED_VIEWS, type CaseView } from './views';
+import { caseView, countOf, listLinks, OWN_VIEWS, SHARED_VIEWS, type CaseView } from './views';
 
 /** The lists of cases, in the navigation's column. */
 export default function CaseLists({ chosen }: { chosen: () => void }): ReactNode {
   const t = useText();
   const client = useCaseClient();
-  const { data = [] } = useQuery(caseCountsQuery(useSession().agentId ?? ''));
+  const counts = useQuery(caseCountsQuery(useSession().agentId ?? '')).data?.counts ?? [];
   const links = (views: CaseView[]) =>
-    views.map((it) => <ListLink key={it.name} view={it} count={countOf(data, it, client)} chosen={chosen} />);
+    views.map((it) => <ListLink key={it.name} view={it} count={countOf(counts, it, client)} chosen={chosen} />);
   return (
     <>
       {links(OWN_VIEWS)}
@@ -30,7 +30,10 @@ function ListLink({ view, count, chosen }: { view: CaseView; count: number; chos
   const link = useLinkProps({
     to: '/cases',
     search: { view: view === caseView(undefined) ? undefined : view.name, of: search.of, tag: search.tag },
-    onClick: chosen,
+    onClick: () => {
+      listLinks.dispatchEvent(new Event('chosen'));
+      chosen();
+    },
   });
   return (
     <a {...link} aria-current={view === caseView(search.view) || undefined}>

@@ -3,13 +3,15 @@ import { Link } from '@tanstack/react-router';
 import { useEffect, useEffectEvent, useMemo, type ReactNode } from 'react';
 
 import { CASE_LISTS_KEY } from '../../api/desk/caseCounts';
-import { caseThread, type CaseChange, type CaseRow } from '../../api/desk/cases';
+import { CASE_THREAD_KEY, caseThread, type CaseChange, type CaseRow } from '../../api/desk/cases';
 import type { Thread } from '../../api/desk/threads';
 import { useNames } from '../../api/names';
 import { phone } from '../../format/names';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Messages } from '../../report/threads/Messages';
+import { SplitMail, ThreadActions } from './actions/ThreadActions';
+import { MergedThreads, ThreadLinks } from './actions/ThreadLinks';
 import { AssignCase, CaseFacts, CaseStatus, CaseTags, EditCase, SetDueTime, SnoozeCase } from './CaseControls';
 import { unlessClosed } from './timing';
 import { WorkOnCase } from './WorkOnCase';
@@ -34,7 +36,9 @@ export function CasePane(props: { agentId: string; threadId: string; row: CaseRo
   // The list is polled, and tells when the thread has changed.
   const listed = row && revisionOf(row);
   const follow = useEffectEvent((revision: string) => {
-    if (thread && revision !== revisionOf(thread)) void read.refetch({ cancelRefetch: false });
+    // A message in a merged thread changes the case of its target, so those threads are read again too.
+    if (thread && revision !== revisionOf(thread))
+      void queries.invalidateQueries({ queryKey: [CASE_THREAD_KEY, agentId] }, { cancelRefetch: false });
   });
   useEffect(() => {
     if (listed) follow(listed);
@@ -49,6 +53,7 @@ export function CasePane(props: { agentId: string; threadId: string; row: CaseRo
   const change = (it: CaseChange) => control.change({ ...it, caseNumber: live?.caseNumber ?? '0' }).finally(refresh);
   const subject = thread?.case?.title || thread?.subject;
   const erased = thread?.state === 'THREAD_STATE_ERASED';
+  const agentName = (id: string) => (id === agentId ? t('thread.you') : name(id));
   const about = thread && [
     t('thread.channel', { kind: thread.inboxKind }),
     thread.case && t('case.number', { number: thread.case.caseNumber }),
@@ -84,22 +89,28 @@ export function CasePane(props: { agentId: string; threadId: string; row: CaseRo
                 {live && <CaseFacts of={live} agentId={agentId} ownerName={data.ownerName} />}
               </p>
             </div>
+            <ThreadLinks agentId={agentId} thread={thread} />
             {!erased && (
               <div className="acts case-edits">
                 {live && <CaseTags of={live} change={change} />}
                 {live && <SetDueTime of={live} change={change} />}
-                <EditCase thread={thread} change={change} />
+                {!thread.targetThreadId && <EditCase thread={thread} change={change} />}
+                <ThreadActions agentId={agentId} thread={thread} messages={data.messages} />
               </div>
             )}
           </header>
           {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- it scrolls and may hold no control */}
           <div className="case-messages" tabIndex={0}>
-            <Messages
-              thread={thread}
-              messages={data.messages}
-              source={control.source}
-              agentName={(id) => (id === agentId ? t('thread.you') : name(id))}
-            />
+            <div>
+              <MergedThreads {...{ agentId, thread, agentName }} />
+              <Messages
+                thread={thread}
+                messages={data.messages}
+                source={control.source}
+                agentName={agentName}
+                mailActions={(of) => <SplitMail {...{ agentId, thread, of }} />}
+              />
+            </div>
           </div>
           {!erased && (
             <WorkOnCase

@@ -3,7 +3,7 @@ import './cases.css';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
-import { useRef, type FormEvent, type ReactNode } from 'react';
+import { lazy, Suspense, useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react';
 
 import { caseCountsQuery } from '../../api/desk/caseCounts';
 import { casesQuery, type CaseRow } from '../../api/desk/cases';
@@ -19,7 +19,9 @@ import { CasePane } from './CasePane';
 import { CaseRows } from './CaseRows';
 import { NewMail } from './NewMail';
 import { useCaseClient } from './useCaseClient';
-import { caseView } from './views';
+import { caseView, listLinks } from './views';
+
+const CaseHits = lazy(() => import('./search/CaseHits').then((it) => ({ default: it.CaseHits })));
 
 /** One list of cases, and the thread that is chosen in it. */
 export function Cases(): ReactNode {
@@ -31,7 +33,15 @@ function AgentCases({ agentId }: { agentId: string }): ReactNode {
   const t = useText();
   const { view: viewName, tag, thread } = useSearch({ from: '/cases' });
   const { name, list, ownership } = caseView(viewName);
-  const title = t(`cases.view.${name}`);
+  // The words are personal data, so they stay out of the address.
+  const [text, setText] = useState('');
+  useEffect(() => {
+    const endSearch = () => setText('');
+    listLinks.addEventListener('chosen', endSearch);
+    return () => listLinks.removeEventListener('chosen', endSearch);
+  }, []);
+  const query = text.trim();
+  const title = t(query ? 'find.results' : `cases.view.${name}`);
   useTitle(`${title} · ${t('nav.cases')}`);
   const read = useInfiniteQuery(casesQuery(agentId, { list, ownership, companyId: useCaseClient(), tag }));
   // A case that changes its place between two requests can be on two pages.
@@ -45,31 +55,62 @@ function AgentCases({ agentId }: { agentId: string }): ReactNode {
           <h1>{title}</h1>
           <NewMail agentId={agentId} />
         </header>
-        <Filters agentId={agentId} rows={[...rows.values()]} />
-        <Late of={read} />
-        {read.data && rows.size === 0 && <p className="quiet">{t(tag ? 'cases.noneTagged' : 'cases.none')}</p>}
-        <CaseRows of={[...rows.values()]} agentId={agentId} chosen={thread} />
-        {read.hasNextPage && (
-          <button type="button" onClick={() => void read.fetchNextPage({ cancelRefetch: !read.isFetchingNextPage })}>
-            {t('cases.more')}
-          </button>
+        <input
+          type="search"
+          className="case-search"
+          autoComplete="off"
+          aria-label={t('cases.search')}
+          placeholder={t('cases.search')}
+          value={text}
+          onChange={({ target }) => setText(target.value)}
+        />
+        <Filters agentId={agentId} rows={[...rows.values()]} searching={query !== ''} />
+        {query ? (
+          <Search agentId={agentId} query={query} chosen={thread} />
+        ) : (
+          <>
+            <Late of={read} />
+            {read.data && rows.size === 0 && <p className="quiet">{t(tag ? 'cases.noneTagged' : 'cases.none')}</p>}
+            <CaseRows of={[...rows.values()]} agentId={agentId} chosen={thread} />
+            {read.hasNextPage && (
+              <button
+                type="button"
+                onClick={() => void read.fetchNextPage({ cancelRefetch: !read.isFetchingNextPage })}
+              >
+                {t('cases.more')}
+              </button>
+            )}
+          </>
         )}
       </section>
       {thread ? (
         <CasePane key={thread} agentId={agentId} threadId={thread} row={rows.get(thread)} />
       ) : (
-        <p className="pane quiet case-pane">{rows.size > 0 && t('cases.choose')}</p>
+        <p className="pane quiet case-pane">{(query || rows.size > 0) && t('cases.choose')}</p>
       )}
     </main>
   );
 }
 
-function Filters({ agentId, rows }: { agentId: string; rows: CaseRow[] }): ReactNode {
+function Search(props: { agentId: string; query: string; chosen: string | undefined }): ReactNode {
+  const client = useCaseClient();
+  const read = useQuery(caseCountsQuery(props.agentId));
+  if (!read.data) return <Late of={read} />;
+  const clients = read.data.companies.filter((it) => !client || it.companyId === client);
+  return (
+    <Suspense>
+      <CaseHits key={`${client} ${props.query}`} {...props} clients={clients} />
+    </Suspense>
+  );
+}
+
+function Filters({ agentId, rows, searching }: { agentId: string; rows: CaseRow[]; searching: boolean }): ReactNode {
   const t = useText();
-  const [name, inHeader] = [useNames(), useSession().companies.length > 0];
+  const [nameOf, inHeader] = [useNames(), useSession().companies.length > 0];
   const { of, tag = '' } = useSearch({ from: '/cases' });
-  const { data: counts = [] } = useQuery(caseCountsQuery(agentId));
-  const clients = new Set([...counts, ...rows].map((it) => it.companyId).concat(of ?? []));
+  const companies = useQuery(caseCountsQuery(agentId)).data?.companies ?? [];
+  const name = (id: string) => companies.find((it) => it.companyId === id)?.companyName ?? nameOf(id);
+  const clients = new Set([...companies, ...rows].map((it) => it.companyId).concat(of ?? []));
   const navigate = useNavigate({ from: '/cases' });
   const filter = (values: { tag?: string; of?: string }) =>
     void navigate({ search: (search) => ({ ...search, ...values }) });
@@ -101,6 +142,7 @@ function Filters({ agentId, rows }: { agentId: string; rows: CaseRow[] }): React
         ref={showTag}
         type="search"
         name="tag"
+        hidden={searching}
         maxLength={40}
         autoComplete="off"
         aria-label={t('cases.tagFilter')}

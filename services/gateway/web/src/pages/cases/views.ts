@@ -35,6 +35,7 @@ export const SHARED_VIEWS = [
   viewOf('all-solved', 'CASE_LIST_SOLVED', 'CASE_OWNERSHIP_UNSPECIFIED'),
   viewOf('filed', 'CASE_LIST_FILED', 'CASE_OWNERSHIP_UNSPECIFIED'),
   viewOf('spam', 'CASE_LIST_SPAM', 'CASE_OWNERSHIP_UNSPECIFIED'),
+  viewOf('blocked', 'CASE_LIST_BLOCKED', 'CASE_OWNERSHIP_UNSPECIFIED'),
 ];
 
 export type CaseView = (typeof OWN_VIEWS | typeof SHARED_VIEWS)[number];
@@ -47,3 +48,6 @@ export const countOf = (counts: CaseCount[], { list, ownership }: CaseView, clie
   counts
     .filter((it) => it.list === list && (!client || it.companyId === client))
     .reduce((sum, it) => sum + it[COUNTS[ownership]], 0);
+
+/** Fires `chosen` for each click on a list's link. That of the open list changes no address, and still ends a search. */
+export const listLinks = new EventTarget();

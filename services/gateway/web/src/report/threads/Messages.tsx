@@ -28,6 +28,8 @@ const INCOMING = new Set<ThreadMessage['kind']>([
   'MESSAGE_KIND_CUSTOMER',
   'MESSAGE_KIND_AUTOMATIC',
   'MESSAGE_KIND_BULK',
+  'MESSAGE_KIND_SPAM',
+  'MESSAGE_KIND_COPY',
 ]);
 
 type Content = NonNullable<ThreadMessage['content']>;
@@ -42,6 +44,7 @@ const hasAttribute = (content: Content | undefined, key: string): boolean =>
 function roleOf({ kind, content }: ThreadMessage, { inboxKind }: Thread): string {
   const word = wordOf(kind);
   const marker = { bulk: 'third_party', note: 'opening', receipt: 'survey', automatic: 'rating' }[word];
+  if (word === 'note' && hasAttribute(content, 'customer')) return 'new_customer';
   if (marker && hasAttribute(content, marker)) return marker;
   return word === 'automatic' && inboxKind === 'web_chat' && content?.claimedEmail ? 'address' : word;
 }
@@ -80,21 +83,27 @@ function Message(props: Omit<Props, 'messages'> & { of: ThreadMessage; latest: b
   const [kind, status] = [roleOf(of, thread), wordOf(of.status)];
   const incoming = INCOMING.has(of.kind);
   const mail = thread.inboxKind === 'email' && kind !== 'note' && kind !== 'rating';
+  // An e-mail thread may have got another customer since this message.
+  const otherSender = kind === 'third_party' || (mail && content?.senderAddress !== thread.customer?.address);
   const customer =
-    content?.senderName ||
-    (kind !== 'third_party' && thread.customer?.name) ||
-    content?.senderAddress ||
-    t('desk.customer');
+    content?.senderName || (!otherSender && thread.customer?.name) || content?.senderAddress || t('desk.customer');
+  const rules = attributeOf(content, 'rules').split('\n').filter(Boolean);
   const name = incoming ? customer : agentName(of.agentId) || content?.senderName || t('thread.bot');
   const notice = attributeOf(content, 'notice') || (attributeOf(content, 'unreadable') && 'unreadable');
   const undelivered = status === 'failed' || status === 'unconfirmed';
   const author = t('thread.author', { kind, name: `\u2068${name}\u2069`, time: time(of.addedAtMs) });
   const marks = number === props.found && { ref: reveal, 'aria-current': true };
   const mailing = of.failureReason === 'mailed' || (of.failureReason === 'mail_pending' && status === 'sent');
-  if (['opening', 'survey', 'address'].includes(kind)) {
+  if (['opening', 'survey', 'address', 'new_customer'].includes(kind)) {
     return (
       <p {...marks} className="small quiet message-event">
-        {author}
+        {kind === 'new_customer'
+          ? t('thread.customerChanged', {
+              customer: `\u2068${[content?.senderName, content?.senderAddress].filter(Boolean).join(', ')}\u2069`,
+              name: agentName(of.agentId),
+              time: time(of.addedAtMs),
+            })
+          : author}
         {kind === 'address' && `: ${content?.claimedEmail}`}
         {(undelivered || status === 'queued') &&
           ` · ${undelivered ? t('thread.notSent') : t('thread.status', { status })}`}
@@ -154,6 +163,9 @@ function Message(props: Omit<Props, 'messages'> & { of: ThreadMessage; latest: b
           <div className="small mail-actions">{mailActions(of)}</div>
         )}
       </div>
+      {rules.length > 0 && (
+        <p className="small quiet">{t('thread.rules', { count: rules.length, names: rules.join(', ') })}</p>
+      )}
       {status === 'queued' && of.failureReason && (
         <div className="small missed">{t('thread.deferred', { code: of.failureReason })}</div>
       )}

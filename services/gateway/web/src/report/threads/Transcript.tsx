@@ -1,12 +1,20 @@
 import { useQuery } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { transcriptQuery, transcriptSource, type Thread, type ThreadMessage } from '../../api/desk/threads';
+import {
+  threadQuery,
+  transcriptQuery,
+  transcriptSource,
+  type Thread,
+  type ThreadMessage,
+} from '../../api/desk/threads';
 import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
 import { useMay } from '../../app/session';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
+import { MergedThread } from './MergedThread';
 import { Messages, wordOf } from './Messages';
 
 /** The thread of a digital contact. Only the operator's staff get its internal notes. */
@@ -42,7 +50,31 @@ export function ThreadMessages(props: { thread: Thread; messages: ThreadMessage[
     <section className="transcript" aria-label={t('thread.transcript')}>
       <h2>{t('thread.transcript')}</h2>
       <p className="quiet">{about.filter(Boolean).join(' · ')}</p>
+      {thread.targetThreadId && (
+        <p>
+          <Link to="/$company/threads/$thread" params={{ company: thread.companyId, thread: thread.targetThreadId }}>
+            {t('merge.intoOther')}
+          </Link>
+        </p>
+      )}
+      {thread.mergedThreadIds.map((id) => (
+        <MergedTranscript key={id} of={{ companyId: thread.companyId, threadId: id }} agentName={name} />
+      ))}
       <Messages {...props} source={transcriptSource(thread)} agentName={name} />
     </section>
   );
+}
+
+function MergedTranscript(props: {
+  of: Pick<Thread, 'companyId' | 'threadId'>;
+  agentName: (agentId: string) => string;
+}): ReactNode {
+  const { of, agentName } = props;
+  const read = useQuery(threadQuery(of.companyId, of.threadId));
+  const link = (title: string) => (
+    <Link to="/$company/threads/$thread" params={{ company: of.companyId, thread: of.threadId }}>
+      {title}
+    </Link>
+  );
+  return <MergedThread {...{ read, agentName, link }} source={transcriptSource(of)} />;
 }

@@ -1,7 +1,8 @@
 import { useQueryClient } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { lazy, Suspense, type ReactNode } from 'react';
 
 import { desk, draftOwner, drafts, type CompletionResult, type Slot } from '../../../api/desk/desk';
+import type { Thread } from '../../../api/desk/threads';
 import { Problem } from '../../../api/problem';
 import { useText } from '../../../i18n/text';
 import { Refusal } from '../../../parts/Why';
@@ -10,10 +11,15 @@ import type { Dock } from '../call/Dock';
 import { Command, Control } from '../Command';
 import { useAccept } from './screenPop';
 
+const CompleteAsSpam = lazy(() =>
+  import('../../cases/actions/ThreadActions').then((it) => ({ default: it.CompleteAsSpam })),
+);
+
 interface Props {
   agentId: string;
   slot: Slot;
   dock: Dock;
+  thread: Thread | undefined;
   /** The last message on the screen; absent for a contact without a thread. */
   lastSeenNumber: string | undefined;
   /** A case opened the contact, so there is no chat to end. */
@@ -21,7 +27,7 @@ interface Props {
 }
 
 /** Accepts, declines, transfers or completes a chat, an e-mail or a task. */
-export function DigitalControls({ agentId, slot, dock, lastSeenNumber, caseWork }: Props): ReactNode {
+export function DigitalControls({ agentId, slot, dock, thread, lastSeenNumber, caseWork }: Props): ReactNode {
   const t = useText();
   const queries = useQueryClient();
   const { contactId } = slot;
@@ -43,6 +49,7 @@ export function DigitalControls({ agentId, slot, dock, lastSeenNumber, caseWork 
     drafts.saveThen(draftOwner(agentId, slot), () =>
       desk.complete(agentId, contactId, lastSeenNumber, result).catch(refused),
     );
+  const spam = complete('COMPLETION_RESULT_SPAM');
   const title = t(lastSeenNumber && !caseWork && slot.channel === 'CHANNEL_CHAT' ? 'thread.endChat' : 'desk.complete');
   return (
     <>
@@ -55,7 +62,13 @@ export function DigitalControls({ agentId, slot, dock, lastSeenNumber, caseWork 
         shortcut="Alt+W"
       />
       <Command title={t('desk.noAnswerNeeded')} act={complete('COMPLETION_RESULT_NO_ANSWER_NEEDED')} />
-      <Command title={t('desk.spam')} act={complete('COMPLETION_RESULT_SPAM')} />
+      {thread ? (
+        <Suspense fallback={<Control title={t('desk.spam')} disabled />}>
+          <CompleteAsSpam agentId={agentId} thread={thread} complete={spam} />
+        </Suspense>
+      ) : (
+        <Command title={t('desk.spam')} act={spam} />
+      )}
     </>
   );
 }

@@ -106,7 +106,7 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
                 <WrapUpControls agentId={agentId} slot={slot} required={data?.wrapUpCodeRequired} />
               ) : (
                 <DigitalControls
-                  {...{ agentId, slot, dock, lastSeenNumber }}
+                  {...{ agentId, slot, dock, thread, lastSeenNumber }}
                   caseWork={Boolean(caseWorkReason(item))}
                 />
               )}

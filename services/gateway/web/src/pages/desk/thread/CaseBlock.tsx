@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 
 import { CASE_LISTS_KEY } from '../../../api/desk/caseCounts';
 import type { CaseChange } from '../../../api/desk/cases';
-import type { DeskThread, Thread } from '../../../api/desk/threads';
+import type { DeskThread, Thread, ThreadMessage } from '../../../api/desk/threads';
 import { useNames } from '../../../api/names';
 import { useText } from '../../../i18n/text';
 import {
@@ -15,19 +15,22 @@ import {
   SetDueTime,
   SnoozeCase,
 } from '../../cases/CaseControls';
+import { ThreadActions } from '../../cases/actions/ThreadActions';
+import { ThreadLinks } from '../../cases/actions/ThreadLinks';
 import { unlessClosed } from '../../cases/timing';
 
 interface Props {
   agentId: string;
   control: DeskThread;
   thread: Thread;
+  messages: ThreadMessage[];
   serving: boolean;
   write: (text: string) => void;
   changed: () => Promise<unknown>;
 }
 
 /** The thread's case. Its status is independent of the contact's end. */
-export function CaseBlock({ agentId, control, thread, serving, write, changed }: Props): ReactNode {
+export function CaseBlock({ agentId, control, thread, messages, serving, write, changed }: Props): ReactNode {
   const t = useText();
   const [name, queries] = [useNames(), useQueryClient()];
   const change = async (it: CaseChange) => {
@@ -58,6 +61,7 @@ export function CaseBlock({ agentId, control, thread, serving, write, changed }:
           <CaseTags of={live} change={change} readOnly={!serving} />
         </>
       )}
+      <ThreadLinks agentId={agentId} thread={thread} />
       {serving && (
         <div className="small links">
           {live && (
@@ -67,12 +71,13 @@ export function CaseBlock({ agentId, control, thread, serving, write, changed }:
               <SetDueTime of={live} change={change} />
             </>
           )}
-          <EditCase thread={thread} change={change} />
+          {!thread.targetThreadId && <EditCase thread={thread} change={change} />}
           {live?.statusToken && (
             <button type="button" onClick={() => write(`${location.origin}/case/${live.statusToken}`)}>
               {t('case.insertLink')}
             </button>
           )}
+          <ThreadActions {...{ agentId, thread, messages }} />
         </div>
       )}
     </section>

@@ -56,7 +56,7 @@ export function CustomerPane(props: Props): ReactNode {
       {serving && number && <CallCustomer agentId={agentId} number={number} />}
       <Notes of={contact?.notes ?? []} />
       <Suspense>
-        <CaseBlock {...{ agentId, control, thread, serving, write, changed }} />
+        <CaseBlock {...{ agentId, control, thread, messages, serving, write, changed }} />
       </Suspense>
       <Timeline
         {...{ control, thread, serving, show, changed }}

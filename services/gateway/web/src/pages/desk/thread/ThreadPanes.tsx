@@ -21,6 +21,10 @@ import { useEditor } from './useEditor';
 const loadingComposer = import('./Composer');
 const Composer = lazy(() => loadingComposer.then((it) => ({ default: it.Composer })));
 const MailComposer = lazy(() => import('../mail/MailComposer').then((it) => ({ default: it.MailComposer })));
+const MergedThreads = lazy(() =>
+  import('../../cases/actions/ThreadLinks').then((it) => ({ default: it.MergedThreads })),
+);
+const SplitMail = lazy(() => import('../../cases/actions/ThreadActions').then((it) => ({ default: it.SplitMail })));
 
 interface Props {
   agentId: string;
@@ -47,13 +51,24 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
   const customer = thread.customer?.name || t('desk.customer');
   const resend = ({ number }: ThreadMessage) =>
     serving && <Command title={t('thread.resend')} className="link" act={() => control.resend(number)} />;
-  const mailActions = ({ number }: ThreadMessage) =>
-    serving &&
-    (['reply', 'replyAll', 'forward'] as const).map((it) => (
-      <button key={it} type="button" className="link" onClick={() => editor.mailComposer.current?.choose(it, number)}>
-        {t(`mail.${it}`)}
-      </button>
-    ));
+  const mailActions = (of: ThreadMessage) =>
+    serving && (
+      <>
+        {(['reply', 'replyAll', 'forward'] as const).map((it) => (
+          <button
+            key={it}
+            type="button"
+            className="link"
+            onClick={() => editor.mailComposer.current?.choose(it, of.number)}
+          >
+            {t(`mail.${it}`)}
+          </button>
+        ))}
+        <Suspense>
+          <SplitMail {...{ agentId, thread, of }} />
+        </Suspense>
+      </>
+    );
   return (
     <div className="work-panes threaded">
       <CustomerPane
@@ -75,14 +90,19 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
           {earlierId ? (
             <EarlierThread agentId={agentId} contactId={slot.contactId} threadId={earlierId} agentName={agentName} />
           ) : (
-            <Messages
-              thread={thread}
-              messages={messages}
-              source={control.source}
-              agentName={agentName}
-              remedy={resend}
-              mailActions={mailActions}
-            />
+            <div>
+              <Suspense>
+                {thread.mergedThreadIds.length > 0 && <MergedThreads {...{ agentId, thread, agentName }} />}
+              </Suspense>
+              <Messages
+                thread={thread}
+                messages={messages}
+                source={control.source}
+                agentName={agentName}
+                remedy={resend}
+                mailActions={mailActions}
+              />
+            </div>
           )}
         </div>
         <p className="small quiet presence-line">
