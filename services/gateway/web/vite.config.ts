@@ -12,7 +12,7 @@ const FRAMEWORK =
   /node_modules\/(react|react-dom|scheduler|react-intl|intl-messageformat|@formatjs\/.*|@tanstack\/(react-)?(query|router|store|history)(-core)?)\//;
 /** What several pages are made of, the first one among them. */
 const SHARED =
-  /\/src\/(parts\/(?!Action|Amount|DateRange|DateField|LazyDateField)|charts|report\/(?!changes|scriptText|weeklyHours|contacts\/script|threads|speech|recordings|audio|exportText|holiday|figures\/(intervals|tallyColumns)|billing\/(bill|useDocumentText)|contacts\/(caller|contactColumns|outcome))|format\/(?!holiday))|node_modules\/(@tanstack|@internationalized\/date)/;
+  /\/src\/(parts\/(?!Action|Amount|DateRange|DateField|LazyDateField)|charts|report\/(?!changes|scriptText|weeklyHours|contacts\/script|threads|speech|recordings|audio|exportText|holiday|figures\/(intervals|tallyColumns)|billing|contacts\/(caller|contactColumns|outcome))|format\/(?!holiday))|node_modules\/(@tanstack|@internationalized\/date)/;
 /** What the frame and the sign-in have in common. */
 const FRAME =
   /\/src\/(app\/(?!signIn|agent\/(AgentSession|noticeTags|notify|shift)|navigation|useEachClient|shell\/(Preferences|SignOut))|session|i18n\/\w+\.tsx?|api\/(client|session)\.)/;
@@ -22,7 +22,7 @@ const WITH_VISITORS = /\/src\/api\/(attachments|eventText|problem)\./;
 
 /** The fields of the set-up, which the settings pages have too. They need no dialog, so they stay apart from its lists. */
 const FIELDS =
-  /\/src\/(pages\/admin\/(changes\/(Differences|words)|forms\/inboxKinds|fields\/(domain|Fields|fields|Groups|ids|Lines|scope|spans))|parts\/LazyDateField)\./;
+  /\/src\/(pages\/admin\/(changes\/(Differences|words)|forms\/inboxKinds|fields\/(domain|Fields|fields|Groups|ids|scope|spans))|parts\/LazyDateField)\./;
 
 /** What all lists and forms of the set-up have. In one piece it packs better than in ten. A module that these import, and that imports them, belongs here too. */
 const SETUP =
@@ -39,6 +39,12 @@ const PLACES = /\/src\/app\/navigation\/(groups|NavigationIcon|places|setupIndex
 
 /** The queries that the overview shares with other pages. In one piece they pack better. */
 const OVERVIEW_QUERIES = /\/src\/api\/(queries|reports\/(intraday|live|reporting))\./;
+
+/** The texts of an invoice's lines and disputes, which the overview does not need. */
+const INVOICE_TEXTS = /\/src\/report\/billing\/(activities|lineText|quantity|useDisputeText)\./;
+
+/** What an agent does about a thread as a whole. Each piece would be a name in the first script. */
+const THREAD_ACTIONS = /\/src\/pages\/cases\/actions\//;
 
 /** The queries that most pages of the set-up have. In one piece they pack better. */
 const SETUP_QUERIES = /\/src\/api\/admin\/(access|configuration|personNames)\./;
@@ -91,6 +97,8 @@ export default defineConfig({
             { name: 'places', test: PLACES, includeDependenciesRecursively: false },
             { name: 'queries', test: OVERVIEW_QUERIES, includeDependenciesRecursively: false },
             { name: 'admin', test: SETUP_QUERIES, includeDependenciesRecursively: false },
+            { name: 'invoiceTexts', test: INVOICE_TEXTS, includeDependenciesRecursively: false },
+            { name: 'threadActions', test: THREAD_ACTIONS, includeDependenciesRecursively: false },
             { name: 'frame', test: FRAME, minShareCount: 2, priority: 1 },
           ],
         },
