@@ -1,0 +1,1 @@
+export{n as EarlierState}from"./Corrections-Prq9Y1ci.js";

@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-ff5Be_LI.js";

@@ -1,1 +1,0 @@
-import{bt as e}from"./parts-BsvHxl72.js";import{H as t}from"./fields-5i3GMEE5.js";import{B as n}from"./packages-D9srQnvs.js";var r=n();function i(){let n=e();return r.jsxs(r.Fragment,{children:[r.jsx(t,{name:`first`,label:n(`roster.firstDay`),isRequired:!0}),r.jsx(t,{name:`last`,label:n(`roster.lastDay`)})]})}export{i as t};

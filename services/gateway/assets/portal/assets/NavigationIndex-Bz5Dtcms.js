@@ -1,1 +1,0 @@
-export{n as StandaloneIndex}from"./NavigationIndex-DkC8lA38.js";

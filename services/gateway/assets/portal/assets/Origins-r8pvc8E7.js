@@ -1,1 +1,0 @@
-import"./context-CALvtRHh.js";import{o as e}from"./json-DXGeVNp_.js";import{A as t,nt as n,rt as r,w as i}from"./fields-5i3GMEE5.js";import{B as a}from"./packages-D9srQnvs.js";var o=a();function s(){return o.jsx(i,{k:`origins`,wide:!0,placeholder:`https://shop.example`,show:t=>e(t).map(r).join(`, `),read:e=>t(e).map(n)})}export{s as t};

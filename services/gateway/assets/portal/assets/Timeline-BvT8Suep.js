@@ -1,1 +1,0 @@
-export{t as Timeline}from"./Timeline-D3Vp2LG8.js";

@@ -1,0 +1,1 @@
+export{t as Timeline}from"./Timeline-DNfkPzn8.js";

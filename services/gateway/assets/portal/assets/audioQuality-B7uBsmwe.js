@@ -1,1 +1,0 @@
-import{L as e,N as t}from"./packages-D9srQnvs.js";import{_n as n,gn as r}from"./parts-BsvHxl72.js";var i=15e3,a=(a,o)=>t({queryKey:[`audioQuality`,a,o],queryFn:({signal:e})=>{let t={fromMs:String(a),toMs:String(o??0)};return n(r.GET(`/v1/audio-quality`,{params:{query:t},signal:e}))},refetchInterval:!o&&i,placeholderData:o?void 0:e});export{a as t};

@@ -1,1 +1,0 @@
-import{_n as e,gn as t}from"./parts-BsvHxl72.js";var n=n=>e(t.POST(`/v1/people/{login}:invite`,{params:{path:{login:n}},body:{}})),r=(n,r)=>e(t.POST(`/v1/people/{login}:sendInvitation`,{params:{path:{login:n}},body:{portalAddress:location.origin,language:r}}));export{r as n,n as t};
