@@ -35,6 +35,10 @@ pub fn describe_call(request: &DynamicMessage, response: Option<&DynamicMessage>
         ..AuditEntry::default()
     };
     let Some(response) = response else { return Some(entry) };
+    // An agent's request about a thread names no company.
+    if entry.company_id.is_empty() && request.has_field_by_name("thread_id") {
+        entry.company_id = text(response, "company_id").unwrap_or_default();
+    }
     let problems = response.get_field_by_name("problems");
     let refused = problems.is_some_and(|it| it.as_list().is_some_and(|it| !it.is_empty()));
     let revision = number(response, "revision");
