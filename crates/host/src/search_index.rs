@@ -47,36 +47,68 @@ impl Cursor for Candidate {
 }
 
 /// The newest candidates below a cursor.
+///
+/// A frequent word makes every entry a candidate, so an offer neither allocates nor sorts.
 pub struct CandidatePage<'a> {
-    newest: BTreeSet<Candidate>,
+    /// The first `len` are candidates. The others only lend their strings.
+    slots: Vec<Candidate>,
+    len: usize,
+    /// No older candidate is among the newest.
+    oldest_ms: i64,
     before: Option<&'a Candidate>,
     count_max: usize,
 }
 
 impl<'a> CandidatePage<'a> {
     pub fn new(before: Option<&'a Candidate>, count_max: usize) -> Self {
-        Self { newest: BTreeSet::new(), before, count_max }
+        Self { slots: Vec::new(), len: 0, oldest_ms: i64::MIN, before, count_max }
     }
 
-    fn is_full(&self) -> bool {
-        self.newest.len() >= self.count_max
+    fn is_full(&mut self) -> bool {
+        self.keep_newest();
+        self.len >= self.count_max
     }
 
     pub fn offer(&mut self, at_ms: i64, id: &[u8], number: u32) {
-        if self.is_full() && self.newest.first().is_some_and(|it| at_ms < it.at_ms) {
+        let key = (at_ms, id, number);
+        if at_ms < self.oldest_ms
+            || self.before.is_some_and(|it| key >= (it.at_ms, it.id.as_bytes(), it.number))
+        {
             return;
         }
-        let candidate = Candidate { at_ms, id: String::from_utf8_lossy(id).into_owned(), number };
-        if self.before.is_none_or(|before| candidate < *before) {
-            self.newest.insert(candidate);
+        if self.len == self.slots.len() {
+            self.slots.push(Candidate { at_ms, id: String::new(), number });
         }
-        if self.newest.len() > self.count_max {
-            self.newest.pop_first();
+        let slot = &mut self.slots[self.len];
+        (slot.at_ms, slot.number) = (at_ms, number);
+        slot.id.clear();
+        slot.id.push_str(std::str::from_utf8(id).unwrap_or_default());
+        self.len += 1;
+        if self.len > 8 * self.count_max {
+            self.keep_newest();
         }
     }
 
-    pub fn newest_first(self) -> Vec<Candidate> {
-        self.newest.into_iter().rev().collect()
+    /// Leaves the newest candidates at the front, newest first and each once.
+    fn keep_newest(&mut self) {
+        self.slots[..self.len].sort_by(|one, other| other.cmp(one));
+        let mut kept_len = 0;
+        for at in 0..self.len {
+            if kept_len < self.count_max && (kept_len == 0 || self.slots[at] != self.slots[kept_len - 1]) {
+                self.slots.swap(kept_len, at);
+                kept_len += 1;
+            }
+        }
+        self.len = kept_len;
+        if kept_len == self.count_max {
+            self.oldest_ms = self.slots[..kept_len].last().map_or(i64::MAX, |it| it.at_ms);
+        }
+    }
+
+    pub fn newest_first(mut self) -> Vec<Candidate> {
+        self.keep_newest();
+        self.slots.truncate(self.len);
+        self.slots
     }
 }
 
@@ -268,6 +300,23 @@ mod tests {
     use trunkline_search::{Codes, Query, entry};
 
     use super::*;
+
+    #[test]
+    fn a_page_has_what_a_sorted_set_of_all_candidates_has() {
+        for seed in 0..50 {
+            let mut rng = trunkline_model::kernel::Rng(seed);
+            let mut draw = || Candidate {
+                at_ms: rng.below(40) as i64,
+                id: rng.below(3).to_string(),
+                number: rng.below(2) as u32,
+            };
+            let (before, offered) = (draw(), Vec::from_iter((0..20 * seed).map(|_| draw())));
+            let mut page = CandidatePage::new(Some(&before), 5);
+            offered.iter().for_each(|it| page.offer(it.at_ms, it.id.as_bytes(), it.number));
+            let all: BTreeSet<Candidate> = offered.into_iter().filter(|it| *it < before).collect();
+            assert_eq!(page.newest_first(), Vec::from_iter(all.into_iter().rev().take(5)), "seed {seed}");
+        }
+    }
 
     #[test]
     fn the_index_pages_survives_a_torn_entry_and_forgets_what_is_removed() {
