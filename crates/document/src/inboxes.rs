@@ -7,7 +7,7 @@ use trunkline_model::facts::{
 use trunkline_model::vocabulary::{CompanyId, Millis};
 
 use super::lower::{Lower, unplaced};
-use super::schema::inbox as schema;
+use super::schema::{Text, inbox as schema};
 
 impl Lower {
     pub(super) fn inbox(&mut self, at: &str, node: &schema::Inbox, company_id: &CompanyId) -> Inbox {
@@ -45,16 +45,25 @@ impl Lower {
     fn inbox_rule(&mut self, at: &str, node: &schema::Rule) -> InboxRule {
         InboxRule {
             name: self.text(at, "name", &node.name),
-            senders: self.texts(&format!("{at}.from"), &node.from),
-            recipients: self.texts(&format!("{at}.to"), &node.to),
-            subject_phrases: self.texts(&format!("{at}.subject"), &node.subject),
-            text_phrases: self.texts(&format!("{at}.text"), &node.text),
-            languages: self.texts(&format!("{at}.language"), &node.language),
+            senders: self.condition(format!("{at}.from"), node.from.as_deref()),
+            recipients: self.condition(format!("{at}.to"), node.to.as_deref()),
+            subject_phrases: self.condition(format!("{at}.subject"), node.subject.as_deref()),
+            text_phrases: self.condition(format!("{at}.text"), node.text.as_deref()),
+            languages: self.condition(format!("{at}.language"), node.language.as_deref()),
             queue_id: node.queue.as_ref().map(|node| self.id(at, "queue", node)),
             priority: node.priority.as_ref().map(|node| self.whole(at, "priority", Some(node), "a priority")),
             tags: self.texts(&format!("{at}.tags"), &node.tags),
             spam: node.spam,
         }
+    }
+
+    /// An empty list is refused, because it reads as matching nothing and would match everything.
+    fn condition(&mut self, path: String, entries: Option<&[Text]>) -> Vec<String> {
+        let texts = self.texts(&path, entries.unwrap_or_default());
+        if entries.is_some_and(<[Text]>::is_empty) {
+            self.problem(path, "a condition has at least one entry: remove the key to match every message");
+        }
+        texts
     }
 
     fn inbox_survey(&mut self, at: &str, node: &schema::Survey, kind: InboxKind) -> InboxSurvey {

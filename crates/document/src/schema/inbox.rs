@@ -73,15 +73,15 @@ parts! {
         /// The name that agents see.
         name: Text = NEEDED, "text";
         /// The sender: addresses, numbers, or `@example.com` for a domain and its subdomains.
-        from: Vec<Text> = NOTHING, "list, at most 100";
+        from: Option<Vec<Text>> = NOTHING, "list, at most 100";
         /// A recipient of an e-mail in To or Cc, as an address or a domain.
-        to: Vec<Text> = NOTHING, "list, at most 100";
+        to: Option<Vec<Text>> = NOTHING, "list, at most 100";
         /// A part of the subject, without regard to case and accents.
-        subject: Vec<Text> = NOTHING, "list, at most 100";
+        subject: Option<Vec<Text>> = NOTHING, "list, at most 100";
         /// A part of the text above its quotation.
-        text: Vec<Text> = NOTHING, "list, at most 100";
+        text: Option<Vec<Text>> = NOTHING, "list, at most 100";
         /// The language that is recognised in the message.
-        language: Vec<Text> = NOTHING, "list, as `[de, nl]`";
+        language: Option<Vec<Text>> = NOTHING, "list, as `[de, nl]`";
         /// The queue instead of the inbox's. It has the same channel.
         queue: Option<Text> = NOTHING, "`que_…`";
         /// The priority instead of the queue's. The smallest is served first.

@@ -167,9 +167,10 @@ impl<'a> Index<'a> {
         let untouched = case.is_none() && thread.last_incoming_number == 0 && thread.last_reply_number == 0;
         let filed = untouched
             && self.message(&thread.thread_id, 1).is_some_and(|it| it.kind == MessageKind::Automatic);
-        let last = self.message(&thread.thread_id, thread.last_number);
-        let spam_at = work.spam_at.max(last.filter(|it| it.kind == MessageKind::Spam).map(|it| it.added_at));
-        let spam = spam_at >= Some(thread.last_at).max(work.accepted.map(|it| it.0));
+        let (accepted_at, screened_at) =
+            (work.accepted.map(|it| it.0), read::<Timestamp>(self.0, &key::spam(&thread.thread_id)));
+        let spam = work.spam_at >= Some(thread.last_at).max(accepted_at)
+            || screened_at.is_some() && screened_at >= accepted_at;
         let blocked = self.is_blocked(&thread.customer_id)
             && self.customer_threads(&thread.customer_id, 1).contains(&thread.thread_id);
         let others = [

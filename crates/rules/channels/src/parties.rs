@@ -29,7 +29,12 @@ impl MessageParties {
     pub fn role_of(&self, person: &BTreeSet<String>) -> Option<PartyRole> {
         let has = |addresses: &[String]| addresses.iter().any(|it| person.contains(it));
         match self.kind {
-            _ if self.is_incoming() && person.contains(&self.sender) => Some(PartyRole::Sender),
+            // A campaign's notice has its recipient as its sender.
+            _ if (self.is_incoming() || self.kind == MessageKind::Receipt)
+                && person.contains(&self.sender) =>
+            {
+                Some(PartyRole::Sender)
+            }
             MessageKind::Automatic if has(&self.aliases) => Some(PartyRole::Reported),
             _ if has(&self.aliases) => Some(PartyRole::Sender),
             _ => has(&self.recipients).then_some(PartyRole::Recipient),
@@ -42,6 +47,17 @@ impl MessageParties {
         (self.is_incoming() || self.kind == MessageKind::Receipt)
             && self.sender == owner
             && self.aliases.iter().any(|it| person.contains(it))
+    }
+
+    /// Whether it is an outgoing message whose first recipient is the person.
+    pub fn is_to(&self, person: &BTreeSet<String>) -> bool {
+        self.kind.is_outgoing() && self.recipients.first().is_some_and(|it| person.contains(it))
+    }
+
+    /// Whether it is an outgoing message that names recipients, and not the person among them.
+    pub fn is_to_others(&self, person: &BTreeSet<String>) -> bool {
+        let mut named = self.recipients.iter().chain([&self.sender]).filter(|it| !it.is_empty()).peekable();
+        self.kind.is_outgoing() && named.peek().is_some() && !named.any(|it| person.contains(it))
     }
 
     /// Whether another customer than the person wrote it.
@@ -71,6 +87,7 @@ mod tests {
             (Customer, "bob", "", "ann", (Some(Sender), false, false)),
             (Customer, "ann", "", "cy bob", (Some(Recipient), false, true)),
             (Receipt, "ann", "bob", "", (Some(Sender), true, false)),
+            (Receipt, "bob", "", "", (Some(Sender), false, false)),
             (Spam, "bob", "", "", (Some(Sender), false, false)),
             (Copy, "bob", "", "", (Some(Sender), false, false)),
             (Note, "bob", "", "", (Some(Sender), false, false)),

@@ -109,12 +109,16 @@ pub(crate) mod key {
         /// A reply in a web chat that is e-mailed unless it is read.
         unread_reply(thread_id: &ThreadId, number: u64) "unread/{}/{:020}";
         routing(thread_id: &ThreadId) "routing/{}";
+        /// When a thread got spam, until a message comes that needs an answer.
+        spam(thread_id: &ThreadId) "spam/{}";
         blocked(customer_id: &CustomerId) "blocked/{}";
         merge_target(thread_id: &ThreadId) "merge-target/{}";
         merged_threads(target_id: &ThreadId) "merged/{}/";
         merged_thread(target_id: &ThreadId, thread_id: &ThreadId) "merged/{}/{}";
         /// How often a thread was merged into this one, or separated from it.
         merge_count(target_id: &ThreadId) "merge-count/{}";
+        /// A merged thread whose case was open or waiting.
+        merged_pending(thread_id: &ThreadId) "merged-pending/{}";
         split_source(thread_id: &ThreadId) "split-source/{}";
         split_threads(source_id: &ThreadId) "split/{}/";
         split_thread(source_id: &ThreadId, thread_id: &ThreadId) "split/{}/{}";

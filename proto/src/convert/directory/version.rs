@@ -61,6 +61,7 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
         DirectoryFact::InboxDefined(it) if !it.rules.is_empty() => 31,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 31) => 31,
         DirectoryFact::InboxDefined(it) if it.survey.is_some() => 30,
         DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 30) => 30,
         DirectoryFact::InboxDefined(it) if inbox::has_numbers_or_template_parts(it) => 29,

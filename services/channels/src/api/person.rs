@@ -22,7 +22,7 @@ pub(super) struct Person {
     pub customer_ids: BTreeSet<CustomerId>,
     /// In the order of their ids.
     pub threads: Vec<PersonalThread>,
-    /// The other customers whose threads are merged with the person's, or were split from them.
+    /// The other customers whose threads are merged with the person's, or were split from them, and their former customers.
     pub related_ids: BTreeSet<CustomerId>,
 }
 
@@ -93,8 +93,8 @@ pub(super) async fn find(
     Ok(person)
 }
 
-/// Adds the threads that are merged with the person's own or were split from them, if they have the same customer or an anonymous one.
-/// Another person's thread is never taken.
+/// Adds the threads that are merged with the person's own or were split from them, if they have the same customer. Another person's
+/// thread is never taken.
 async fn follow_merges(
     port: &Port,
     person: &mut Person,
@@ -104,13 +104,20 @@ async fn follow_merges(
     let owner_ids: BTreeSet<CustomerId> = own().map(|it| it.customer_id.clone()).collect();
     let related: Vec<ThreadRecord> =
         port.read(|index| own().flat_map(|it| index.related_threads(&it.thread_id)).collect())?;
+    for thread in own() {
+        if port.read(|index| index.customer_number(&thread.thread_id))? > 1 {
+            let first_sender = port.content_of(thread, 1).await?.unwrap_or_default().sender_address;
+            person.related_ids.extend(port.content().find_customer(&thread.company_id, &first_sender).await?);
+        }
+    }
     for thread in related {
         let place = person.threads.binary_search_by(|it| it.record.thread_id.cmp(&thread.thread_id));
         if place.is_ok_and(|at| person.threads[at].own) {
             continue;
         }
-        let known = port.content().address_of(&thread.company_id, &thread.customer_id).await?;
-        if !owner_ids.contains(&thread.customer_id) && !known.is_some_and(|it| address::is_anonymous(&it)) {
+        if !owner_ids.contains(&thread.customer_id)
+            && !Box::pin(is_own_visit(port, &thread, &owner_ids, addresses)).await?
+        {
             person.related_ids.insert(thread.customer_id);
             continue;
         }
@@ -121,6 +128,25 @@ async fn follow_merges(
         }
     }
     Ok(())
+}
+
+/// Whether a thread is an anonymous visitor's that an agent has taken for the person: it is merged with the person's threads alone, the
+/// person is no visitor too, and it gives no other address.
+async fn is_own_visit(
+    port: &Port,
+    thread: &ThreadRecord,
+    owner_ids: &BTreeSet<CustomerId>,
+    addresses: &BTreeSet<String>,
+) -> Result<bool, PortError> {
+    let mut others = port.read(|index| index.merge_group(&thread.thread_id))?;
+    others.retain(|it| it.customer_id != thread.customer_id);
+    let known = port.content().address_of(&thread.company_id, &thread.customer_id).await?;
+    let typed = Box::pin(self::addresses(port, &thread.company_id, &thread.other_customer_ids)).await?;
+    Ok(known.is_some_and(|it| address::is_anonymous(&it))
+        && !addresses.is_empty()
+        && !others.is_empty()
+        && others.iter().all(|it| owner_ids.contains(&it.customer_id))
+        && typed.iter().all(|it| addresses.contains(it)))
 }
 
 /// The customers with a typed address.
@@ -208,12 +234,21 @@ async fn read(
         }
         all.push((message, content, parties));
     }
+    let customer_number = port.read(|index| index.customer_number(&record.thread_id))?;
     let messages = all.into_iter().filter_map(|(record, mut content, parties)| {
         if let Some(mail) = &mut content.mail {
             mail.bcc.retain(|it| addresses.contains(it));
         }
-        let role = parties.role_of(addresses);
-        let exported = if own { !parties.is_from_other(&of_owner) } else { role == Some(PartyRole::Sender) };
+        // A reply from before a correction belongs to its recipient.
+        let early = record.number < customer_number;
+        let role =
+            (early && parties.is_to(addresses)).then_some(PartyRole::Sender).or(parties.role_of(addresses));
+        let to_former = early && parties.is_to_others(&of_owner);
+        let exported = if own {
+            !parties.is_from_other(&of_owner) && !to_former
+        } else {
+            role == Some(PartyRole::Sender)
+        };
         (own || role.is_some()).then_some(PersonalMessage { record, content, role, exported })
     });
     Ok(PersonalThread { messages: messages.collect(), record, own })

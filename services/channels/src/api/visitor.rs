@@ -274,8 +274,7 @@ impl VisitorService for ChannelsApi {
             return Ok(Response::new(api::SubmitRatingResponse {}));
         }
         // The comment is erased with the survey's recipient, which need not be the thread's customer.
-        let author =
-            Box::pin(port.mail_history(&thread)).await?.survey_recipient().map_or(1, |it| it.0.number);
+        let author = Box::pin(port.mail_history(&thread)).await?.rater_number();
         let entry = api::MessageContent {
             text: comment.trim().to_owned(),
             sender_address: port.content_of(&thread, author).await?.unwrap_or_default().sender_address,

@@ -133,7 +133,11 @@ impl Submission<'_> {
         let history = Box::pin(port.mail_history(thread)).await?;
         let (last, to) = match history.last_customer_mail() {
             _ if !attribute(&reply.content, SURVEY).is_empty() => history.survey_recipient().unzip(),
-            last => (last, last.filter(|_| reply.kind == MessageKind::Bot).map(|it| &it.sender)),
+            last => (
+                last,
+                last.filter(|it| reply.kind == MessageKind::Bot && !history.is_of_former_customer(it))
+                    .map(|it| &it.sender),
+            ),
         };
         let to = to.unwrap_or(&reply.address).clone();
         let answered_number = last.map_or(0, |it| it.number);

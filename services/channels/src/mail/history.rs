@@ -54,17 +54,18 @@ impl Port {
         sender: &str,
         reference_digests: &[String],
     ) -> Result<bool, PortError> {
-        let (answered_number, forwarded) = self.read(|index| {
+        let (answered_number, has_others) = self.read(|index| {
             let mut known = reference_digests.iter().filter_map(|it| index.referenced(it));
             let latest = index.latest_messages(thread);
             (
                 known.find(|it| it.0 == thread.thread_id).map(|it| it.1),
-                latest.iter().any(|it| it.kind == MessageKind::Forward),
+                latest.iter().any(|it| it.kind == MessageKind::Forward)
+                    || index.customer_number(&thread.thread_id) > 1,
             )
         })?;
         let answered = self.mail_summary(thread, answered_number.unwrap_or(0)).await?;
-        // Few threads have a forward or a blind copy, and the others are spared the reading.
-        if !forwarded && answered.as_ref().is_none_or(|it| !it.third_party && it.recipients.bcc.is_empty()) {
+        // Few threads have a forward, a former customer or a blind copy, and the others are spared the reading.
+        if !has_others && answered.as_ref().is_none_or(|it| !it.third_party && it.recipients.bcc.is_empty()) {
             return Ok(false);
         }
         Ok(Box::pin(self.mail_history(thread)).await?.is_third_party(sender, answered.as_ref()))

@@ -42,6 +42,7 @@ fn an_inbox_that_cannot_work_is_refused_with_the_cause() {
         ("url: \"https://rate.delphi.example\", ", ""),
         ("agent_idle: 0s", "survey: { question: Good?, delay: 5m }"),
         ("\"@partner.example\"", "partner.example"),
+        ("language: [el]", "language: []"),
         ("language: [el]", "language: [greek]"),
         ("language: [el], queue: que_mail", "language: [el], queue: que_none"),
         ("priority: 0, tags: [vip]", "priority: 1001"),
@@ -74,6 +75,7 @@ fn an_inbox_that_cannot_work_is_refused_with_the_cause() {
         expected the origin at which customers reach the portal, such as https://portal.example
         a web chat asks at once and in its widget: remove `url` and `delay`
         `partner.example` is neither an address nor a domain such as @example.com
+        a condition has at least one entry: remove the key to match every message
         `greek` is not recognised: expected one of ar, bg, ca, cs, da, de, el, en, es, et, fa, fi, fr, he, hi, hr, hu, hy, id, it, ja, ka, ko, lt, lv, nb, nl, pl, pt, ro, ru, sk, sl, sr, sv, th, tr, uk, uz, vi, zh
         cmp_delphi has no queue que_none
         a priority is from -1000 to 1000

@@ -224,6 +224,17 @@ impl Decision<'_> {
         self.record_case(CaseRecord { status: CaseStatus::Closed, handling, ..case }, Some(agent_id));
     }
 
+    /// Opens a follow-up of a case that a merge has closed, with its due time.
+    pub(super) fn resume_case(
+        &mut self,
+        thread: &ThreadRecord,
+        closed: CaseRecord,
+        agent_id: Option<&AgentId>,
+    ) {
+        let next = self.next_case(thread, closed.content_id);
+        self.record_case(CaseRecord { due_at: closed.due_at, handling: closed.handling, ..next }, agent_id);
+    }
+
     /// A person's message reopens a case as a failed reply does, and opens a follow-up of a closed one. A merged thread has its target's.
     pub(super) fn reopen_or_follow_case(&mut self, thread: &ThreadRecord) {
         let target = self.index().merge_target(&thread.thread_id);

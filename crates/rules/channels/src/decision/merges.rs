@@ -39,6 +39,11 @@ impl Index<'_> {
         }
     }
 
+    /// Whether two threads have the same customer, or two that agents have linked.
+    pub(crate) fn have_one_customer(self, thread: &ThreadRecord, other: &ThreadRecord) -> bool {
+        self.person(&thread.customer_id).contains(&other.customer_id)
+    }
+
     /// The e-mail with which a split may begin a thread.
     ///
     /// # Errors
@@ -56,17 +61,24 @@ impl Index<'_> {
         found.and_then(|it| self.thread(&it)).unwrap_or_else(|| thread.clone())
     }
 
-    /// The threads that are merged with a thread, and those that were split from any of them.
+    /// A thread's target and all that are merged into that, or else the thread and all that are merged into it.
+    pub fn merge_group(self, thread_id: &ThreadId) -> Vec<ThreadRecord> {
+        let target_id = self.merge_target(thread_id).map_or_else(|| thread_id.clone(), |it| it.thread_id);
+        self.merged_thread_ids(&target_id)
+            .iter()
+            .chain([&target_id])
+            .filter_map(|it| self.thread(it))
+            .collect()
+    }
+
+    /// The other threads that are merged with a thread or were split from it, also indirectly.
     pub fn related_threads(self, thread_id: &ThreadId) -> Vec<ThreadRecord> {
-        let mut all = vec![self.merge_target(thread_id).map_or_else(|| thread_id.clone(), |it| it.thread_id)];
-        let mut seen: BTreeSet<ThreadId> = all.iter().cloned().collect();
-        let mut next = 0;
-        while let Some(it) = all.get(next) {
-            let found = [self.merged_thread_ids(it), self.split_thread_ids(it)].concat();
-            all.extend(found.into_iter().filter(|it| seen.insert(it.clone())));
-            next += 1;
+        let (mut seen, mut left) = (BTreeSet::from([thread_id.clone()]), vec![thread_id.clone()]);
+        while let Some(next) = left.pop() {
+            let merged = self.merge_group(&next).into_iter().map(|it| it.thread_id);
+            left.extend(merged.chain(self.split_thread_ids(&next)).filter(|it| seen.insert(it.clone())));
         }
-        all.iter().filter(|it| *it != thread_id).filter_map(|it| self.thread(it)).collect()
+        seen.iter().filter(|it| *it != thread_id).filter_map(|it| self.thread(it)).collect()
     }
 }
 
@@ -108,15 +120,18 @@ impl Decision<'_> {
         if !self.index().check_merge(&thread, &target)? {
             return Ok(());
         }
-        if let Some(case) = self.index().unclosed_case(&thread) {
-            let change = self.taking_over(&case, &target, change.ok_or(Rejection::CaseChanged)?);
+        let case = self.index().unclosed_case(&thread);
+        if let Some(case) = &case {
+            let change = self.taking_over(case, &target, change.ok_or(Rejection::CaseChanged)?);
             self.apply_change(agent_id, target_id, change)?;
-            self.close_case(agent_id, case);
         }
         self.withdraw_case_work(thread_id);
-        self.end_duplicate(agent_id, thread_id, target_id);
+        self.end_duplicate(agent_id, &thread, &target);
         for merged_id in self.index().merged_thread_ids(thread_id).iter().chain([thread_id]) {
             self.record_merge(agent_id, merged_id, &target, Some(target_id));
+        }
+        if let Some(case) = case {
+            self.close_case(agent_id, case);
         }
         Ok(())
     }
@@ -127,15 +142,15 @@ impl Decision<'_> {
         let of_status = |status| Vec::from_iter(own.iter().chain([case]).filter(|it| it.status == status));
         let mut by_urgency = [CaseStatus::Open, CaseStatus::Waiting].map(of_status).into_iter();
         let pending = by_urgency.find(|it| !it.is_empty()).unwrap_or_default();
+        // The due time of a waiting case counts only while it is ahead, as when that case is reopened.
+        let ahead =
+            of_status(CaseStatus::Waiting).into_iter().filter_map(|it| it.due_at).filter(|at| *at > self.now);
+        let due_at = of_status(CaseStatus::Open).into_iter().filter_map(|it| it.due_at).chain(ahead).min();
         let owners = own.iter().chain([case]).filter_map(CaseRecord::owner_id);
         let owner_id = owners.into_iter().find(|it| self.case_scope().covers(it, &target.company_id));
         CaseChange {
             status: Some(pending.first().map_or(CaseStatus::Solved, |it| it.status)),
-            due_at: pending
-                .iter()
-                .filter_map(|it| it.due_at)
-                .min()
-                .map_or(FieldChange::Keep, FieldChange::Set),
+            due_at: due_at.map_or(FieldChange::Keep, FieldChange::Set),
             snoozed_until: (pending.iter().map(|it| it.snoozed_until()).min().flatten())
                 .map_or(FieldChange::Remove, FieldChange::Set),
             owner_id: owner_id.cloned().map_or(FieldChange::Keep, FieldChange::Set),
@@ -143,21 +158,32 @@ impl Decision<'_> {
         }
     }
 
-    /// Ends a merged thread's waiting contact as needing no answer, if the answer is owed in the target: the agent serves its contact,
-    /// or that waits for a customer. The target's must be the older, so that no merge takes a longer wait out of the service level.
-    fn end_duplicate(&mut self, agent_id: &AgentId, thread_id: &ThreadId, target_id: &ThreadId) {
-        let (Some(contact), Some(kept)) = (self.index().live_of(thread_id), self.index().live_of(target_id))
+    /// Ends a merged thread's waiting contact as needing no answer, if the same person has waited at least as long for a reply in the
+    /// target. So no merge leaves a question without an agent, or takes a longer wait out of the service level.
+    fn end_duplicate(&mut self, agent_id: &AgentId, thread: &ThreadRecord, target: &ThreadRecord) {
+        let index = self.index();
+        let (Some(contact), Some(kept)) =
+            (index.live_of(&thread.thread_id), index.live_of(&target.thread_id))
         else {
             return;
         };
         let (Phase::Waiting { since }, Some(visit)) = (&contact.phase, &contact.visit) else { return };
-        let answered_there = match kept.agent_id() {
-            Some(serving_id) => serving_id == agent_id,
-            None => kept.reply_owed && !kept.is_with_bot(),
-        };
-        let untouched = self.is_unaccepted(&contact) && !self.is_being_accepted(&contact);
-        let failed = self.index().thread(thread_id).is_some_and(|it| it.undelivered_number > 0);
-        if !answered_there || !untouched || failed || kept.received_at > contact.received_at {
+        let answered_there = index.have_one_customer(thread, target)
+            && kept.reply_owed
+            && kept.case_work.is_none()
+            && !kept.is_with_bot()
+            && kept.agent_id().is_none_or(|it| it == agent_id);
+        let waits_longer =
+            kept.received_at <= contact.received_at && target.unanswered_since <= thread.unanswered_since;
+        // A visitor waits in front of the widget.
+        let in_widget = self
+            .directory
+            .last_inbox(&thread.inbox_id, self.now)
+            .is_some_and(|it| it.kind() == InboxKind::WebChat);
+        let untouched = self.is_unaccepted(&contact)
+            && !self.is_being_accepted(&contact)
+            && thread.undelivered_number == 0;
+        if !answered_there || !waits_longer || in_widget || !untouched {
             return;
         }
         let closed = ContactFact::ContactClosedUnanswered {
@@ -174,16 +200,37 @@ impl Decision<'_> {
         self.end(&contact, ContactEndCause::CalledOff, Party::System);
     }
 
-    /// Separates a thread from its target, if it has one.
+    /// Separates a thread from its target, if it has one. Its case goes on as a follow-up, and a question that no agent has had
+    /// returns to its queue.
     ///
     /// # Errors
     /// Unless it is within the agent's scope.
     pub fn unmerge(&mut self, agent_id: &AgentId, thread_id: &ThreadId) -> Result<(), Rejection> {
         let thread = self.case_scope().thread(self.index(), agent_id, thread_id)?;
-        if self.index().merge_target(thread_id).is_some() {
-            self.record_merge(agent_id, thread_id, &thread, None);
+        if self.index().merge_target(thread_id).is_none() {
+            return Ok(());
+        }
+        let closed = self.index().case_closed_by_merge(thread_id);
+        self.record_merge(agent_id, thread_id, &thread, None);
+        if let Some(closed) = closed {
+            self.resume_case(&thread, closed, Some(agent_id));
+        }
+        let last = self.index().work(thread_id).contact_id.and_then(|it| self.index().contact(&it));
+        let unserved = thread.unanswered_since.is_some() && last.is_some_and(|it| it.agent_ids.is_empty());
+        if let Some(queue) = self.queue_or_inbox(None, &thread).filter(|_| unserved) {
+            self.return_thread(thread_id, thread.last_incoming_number, &queue.queue_id);
         }
         Ok(())
+    }
+
+    /// Before a thread is erased, resumes the cases of the other people whose threads are merged into it.
+    pub(super) fn resume_merged_cases(&mut self, target: &ThreadRecord) {
+        for thread_id in self.index().merged_thread_ids(&target.thread_id) {
+            let thread = self.index().thread(&thread_id).filter(|it| it.customer_id != target.customer_id);
+            if let Some((thread, closed)) = thread.zip(self.index().case_closed_by_merge(&thread_id)) {
+                self.resume_case(&thread, closed, None);
+            }
+        }
     }
 
     fn record_merge(

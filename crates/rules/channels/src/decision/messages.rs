@@ -80,20 +80,17 @@ impl Index<'_> {
     /// The thread that an incoming message continues. An e-mail joins by a reference, or by the case number of a thread with its sender;
     /// never by its subject or its sender alone. Other messages join the sender's latest thread.
     pub fn thread_for(self, inbox: &Inbox, signs: &ThreadSigns, now: Timestamp) -> Option<ThreadRecord> {
-        let continues = |thread: &ThreadRecord| {
+        let goes_on = |thread: &ThreadRecord| {
             let recent = signs.automatic || now.since(thread.last_at) <= inbox.continue_ms;
-            let case_open = || self.unclosed_case(thread).is_some();
-            thread.inbox_id == inbox.inbox_id
-                && !thread.erased
-                && (recent || self.live_of(&thread.thread_id).is_some() || case_open())
+            recent || self.live_of(&thread.thread_id).is_some() || self.unclosed_case(thread).is_some()
         };
-        let continued = |thread: ThreadRecord| match self.merge_target(&thread.thread_id) {
-            Some(target)
-                if thread.inbox_id == inbox.inbox_id && (continues(&thread) || continues(&target)) =>
-            {
-                Some(if self.joins_target(inbox, signs, &thread, &target) { target } else { thread })
-            }
-            _ => Some(thread).filter(continues),
+        let continued = |thread: ThreadRecord| {
+            let target = self.merge_target(&thread.thread_id);
+            let continues = thread.inbox_id == inbox.inbox_id
+                && !thread.erased
+                && target.iter().chain([&thread]).any(goes_on);
+            continues
+                .then(|| target.filter(|it| self.joins_target(inbox, signs, &thread, it)).unwrap_or(thread))
         };
         let latest = self.latest_thread(&inbox.inbox_id, &signs.customer_id);
         if inbox.kind() != InboxKind::Email {
@@ -112,8 +109,8 @@ impl Index<'_> {
         referenced.chain(by_case).chain(empty).find_map(continued)
     }
 
-    /// Whether a message to a merged thread joins the target. It stays where an agent has the thread, where its reply could not leave
-    /// from the target, and where it belongs to a message: a bounce does, and a visitor's widget shows the visitor's last thread.
+    /// Whether a message to a merged thread joins the target. Another person's never does, because the target's replies and its erasure
+    /// are its customer's. A bounce belongs to its message, and a visitor's widget shows the visitor's last thread.
     fn joins_target(
         self,
         inbox: &Inbox,
@@ -122,7 +119,7 @@ impl Index<'_> {
         target: &ThreadRecord,
     ) -> bool {
         let answerable = match inbox.kind() {
-            InboxKind::Email => true,
+            InboxKind::Email => self.have_one_customer(thread, target),
             InboxKind::WebChat => false,
             _ => target.customer_id == signs.customer_id,
         };
@@ -354,6 +351,7 @@ impl Decision<'_> {
             return false;
         };
         self.cancel_queued(&thread);
+        self.resume_merged_cases(&thread);
         self.record_thread(ThreadFact::ThreadErased {
             thread_id: thread_id.clone(),
             company_id: company_id.clone(),
@@ -365,9 +363,11 @@ impl Decision<'_> {
     }
 
     /// Erases a thread that has had no message since `before` and has no live contact but that of a waiting case.
-    /// Returns whether it did.
+    /// The messages of its merged threads count too. Returns whether it did.
     pub fn expire(&mut self, company_id: &CompanyId, thread_id: &ThreadId, before: Timestamp) -> bool {
-        if self.index().thread_of(company_id, thread_id).is_ok_and(|it| it.last_at < before) {
+        let is_idle =
+            |id: &ThreadId| self.index().thread_of(company_id, id).is_ok_and(|it| it.last_at < before);
+        if self.index().merged_thread_ids(thread_id).iter().chain([thread_id]).all(is_idle) {
             self.withdraw_return(thread_id);
             return self.index().live_of(thread_id).is_none() && self.erase(company_id, thread_id);
         }

@@ -71,7 +71,7 @@ impl Index<'_> {
         self.last_survey(&thread.thread_id).filter(|it| !at_work && it.ended_at >= thread.last_incoming_at)
     }
 
-    /// The survey that waits only for its time. None is sent while work on the thread goes on.
+    /// The survey that waits only for its time. None is sent while work on the thread goes on, also in the target of its merge.
     pub(crate) fn unsent_survey(self, thread: &ThreadRecord) -> Option<SurveyRecord> {
         let survey = self.last_survey(&thread.thread_id).filter(|it| it.due_at.is_some())?;
         let solved = self
@@ -80,6 +80,7 @@ impl Index<'_> {
         let spam = self.work(&thread.thread_id).spam_at >= Some(survey.ended_at);
         (solved
             && !spam
+            && self.merge_target(&thread.thread_id).is_none()
             && (thread.undelivered_number == 0 || self.failed_forward(thread).is_some())
             && self.live_of(&thread.thread_id).is_none())
         .then_some(survey)

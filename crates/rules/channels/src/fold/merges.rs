@@ -1,10 +1,11 @@
 //! Folds merges, splits, corrected customers and blocks, and reads their rows.
 
+use trunkline_model::facts::CaseStatus;
 use trunkline_model::vocabulary::{CustomerId, ThreadId};
 
 use crate::case_lists::{relist, relist_blocked};
 use crate::index::Index;
-use crate::records::ThreadRecord;
+use crate::records::{CaseRecord, ThreadRecord};
 use crate::rows::{Order, RowsMut, below, key, read, write};
 
 pub(super) fn merge_changed(rows: &mut dyn RowsMut, thread_id: &ThreadId, target_id: Option<&ThreadId>) {
@@ -17,6 +18,13 @@ pub(super) fn merge_changed(rows: &mut dyn RowsMut, thread_id: &ThreadId, target
         write(rows, &key::merged_thread(target_id, thread_id), thread_id);
         write(rows, &key::merge_target(thread_id), target_id);
         count_merge(rows, target_id);
+        // The merge closes the case with its next fact.
+        let case = Index(&*rows).thread(thread_id).and_then(|it| Index(&*rows).unclosed_case(&it));
+        if case.is_some_and(|it| it.status != CaseStatus::Solved) {
+            write(rows, &key::merged_pending(thread_id), thread_id);
+        }
+    } else {
+        rows.remove(&key::merged_pending(thread_id));
     }
     relist(rows, thread_id);
 }
@@ -91,6 +99,11 @@ impl Index<'_> {
     /// The threads that are merged into a thread, oldest first.
     pub fn merged_thread_ids(self, target_id: &ThreadId) -> Vec<ThreadId> {
         below(self.0, &key::merged_threads(target_id), Order::Ascending, usize::MAX)
+    }
+
+    /// The case of a merged thread, if it was open or waiting until the merge closed it.
+    pub(crate) fn case_closed_by_merge(self, thread_id: &ThreadId) -> Option<CaseRecord> {
+        self.case_of(&self.thread(&read(self.0, &key::merged_pending(thread_id))?)?)
     }
 
     pub fn split_source_id(self, thread_id: &ThreadId) -> Option<ThreadId> {

@@ -243,6 +243,14 @@ fn message_added(rows: &mut dyn RowsMut, at: Timestamp, fact: &ThreadFact) {
             thread.last_incoming_number = *number;
             thread.last_incoming_at = thread.last_incoming_at.max(*sent_at);
             thread.unanswered_since.get_or_insert(at);
+            if rows.get(&key::spam(thread_id)).is_some() {
+                rows.remove(&key::spam(thread_id));
+            }
+        }
+        // The provider's window for a reply opens all the same.
+        MessageKind::Spam => {
+            thread.last_incoming_at = thread.last_incoming_at.max(*sent_at);
+            write(rows, &key::spam(thread_id), &at);
         }
         MessageKind::Agent | MessageKind::Bot => {
             (thread.last_reply_number, thread.unanswered_since) = (*number, None);
@@ -255,7 +263,6 @@ fn message_added(rows: &mut dyn RowsMut, at: Timestamp, fact: &ThreadFact) {
         | MessageKind::Note
         | MessageKind::Receipt
         | MessageKind::Forward
-        | MessageKind::Spam
         | MessageKind::Copy => {}
     }
     // A reply makes up for a reply that has not arrived, and a forward for a forward.

@@ -79,14 +79,22 @@ fn beginning(text: &str) -> &str {
     text.char_indices().nth(READ_LEN_MAX).map_or(text, |(at, _)| &text[..at])
 }
 
-/// A phrase may be broken over two lines.
+/// A phrase may be broken over two lines, and mail programs add soft hyphens and curl apostrophes.
 fn comparable(text: &str) -> String {
-    folded(text).split_whitespace().collect::<Vec<_>>().join(" ")
+    folded(text)
+        .replace(['\u{ad}', '\u{200b}'], "")
+        .replace('’', "'")
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 fn names_address(entry: &str, address: &str) -> bool {
     let Some(domain) = entry.strip_prefix('@') else {
-        return address::universal(entry).as_deref().unwrap_or(entry) == address;
+        let entry = address::universal(entry).unwrap_or_else(|| entry.to_owned());
+        let tagged =
+            address.split_once('@').and_then(|(local, domain)| Some((local.split_once('+')?.0, domain)));
+        return entry == address || tagged.is_some() && tagged == entry.split_once('@');
     };
     let own_domain = address.rsplit_once('@').map(|it| it.1);
     let subdomains = own_domain.and_then(|it| it.strip_suffix(&domain.to_lowercase()));
@@ -177,6 +185,7 @@ mod tests {
             ("big.example", "", "", "", ""),
             ("bob@example.com", "billing@shop.example", "AW: RÜCKERSTATTUNG", "", "refunds"),
             ("bob@example.com", "billing@shop.example", "Счёт 5", "", "refunds"),
+            ("bob@example.com", "billing+2027@shop.example", "Rück\u{ad}erstattung", "", "refunds"),
             ("bob@example.com", "help@shop.example", "Счёт 5", "", ""),
             ("bob@example.com", "", "Your order has been shipped", german, "german"),
             ("bob@example.com", "", "", "ok danke", ""),

@@ -64,6 +64,11 @@ pub struct MailSummary {
 }
 
 impl MailSummary {
+    /// Its sender, or the first recipient of an outgoing one.
+    fn party(&self) -> Option<&String> {
+        if self.kind.is_outgoing() { self.recipients.to.first() } else { Some(&self.sender) }
+    }
+
     fn is_from_customer(&self) -> bool {
         (self.kind.needs_answer() || self.kind == MessageKind::Copy) && !self.third_party
     }
@@ -102,7 +107,9 @@ impl MailHistory {
             .rfind(|it| it.kind == MessageKind::Agent)
             .and_then(|it| it.recipients.to.first());
         let answered = |it: &&MailSummary| {
-            it.is_from_customer() && [Some(&it.sender), Some(&it.reply_to)].contains(&replied_to)
+            it.is_from_customer()
+                && !self.is_of_former_customer(it)
+                && [Some(&it.sender), Some(&it.reply_to)].contains(&replied_to)
         };
         self.mails.iter().rfind(answered).zip(replied_to).or_else(|| {
             let last = self.last_customer_mail()?;
@@ -114,6 +121,12 @@ impl MailHistory {
                 replied_to.filter(|_| self.bounced().contains(last.sender.as_str())).unwrap_or(&last.sender),
             ))
         })
+    }
+
+    /// The number of the message whose sender is the author of a rating.
+    pub fn rater_number(&self) -> u64 {
+        let asked = self.survey_recipient().map(|it| it.0).filter(|it| !self.is_of_former_customer(it));
+        asked.map_or(self.customer_number, |it| it.number)
     }
 
     /// The recipients of a reply to all, without the company's own addresses.
@@ -179,13 +192,19 @@ impl MailHistory {
             // A supplier's ticket system may answer from any address, and by the plus address alone.
             None => self.mails.iter().any(|it| it.kind == MessageKind::Forward),
         };
-        aside && !self.is_customer_side(sender)
+        aside && !self.is_customer_side(sender) || self.is_former_customer(sender)
     }
 
     /// Whether a mail came before the customer was corrected, and is neither from nor to the present one.
-    fn is_of_former_customer(&self, mail: &MailSummary) -> bool {
-        let party = if mail.kind.is_outgoing() { mail.recipients.to.first() } else { Some(&mail.sender) };
-        mail.number < self.customer_number && !mail.third_party && party != Some(&self.customer)
+    pub fn is_of_former_customer(&self, mail: &MailSummary) -> bool {
+        mail.number < self.customer_number && !mail.third_party && mail.party() != Some(&self.customer)
+    }
+
+    /// Whether the thread's mail was with this address until its customer was corrected, and none has been since.
+    fn is_former_customer(&self, address: &str) -> bool {
+        let is_party = |it: &&MailSummary| it.party().is_some_and(|it| it == address);
+        let mut mails = self.mails.iter().filter(is_party).filter(|it| !it.third_party);
+        mails.next_back().is_some_and(|it| self.is_of_former_customer(it))
     }
 
     fn is_customer_side(&self, address: &str) -> bool {
@@ -193,6 +212,6 @@ impl MailHistory {
             MessageKind::Agent => it.recipients.to.first().is_some_and(|it| it == address),
             _ => it.is_from_customer() && (it.sender == address || it.reply_to == address),
         };
-        self.customer == address || self.mails.iter().any(has)
+        self.customer == address || self.mails.iter().any(has) && !self.is_former_customer(address)
     }
 }

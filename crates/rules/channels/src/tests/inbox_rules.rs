@@ -76,6 +76,9 @@ fn the_chosen_queue_gets_a_thread_from_its_bot_and_after_a_crash_between_the_log
 fn spam_opens_no_contact_and_no_rule_takes_an_answer_for_it() {
     let mut world = World::new();
     let spam_id = world.say("inb_api", "seller", "Cheap watches");
+    assert_eq!(world.index().thread(&spam_id).unwrap().last_incoming_at, world.now);
+    let reaction = world.incoming("", MessageKind::Automatic);
+    world.deliver("inb_api", &signs("seller"), reaction);
     assert_eq!((world.new_facts().as_str(), world.listed(CaseList::Spam)), ("", vec![spam_id.clone()]));
     world.decide(|it| it.work_on_case(&anna(), &spam_id)).unwrap();
     world.wait(1_000);

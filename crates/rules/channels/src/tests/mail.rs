@@ -284,6 +284,17 @@ fn after_a_correction_no_default_leads_to_the_former_customer() {
         assert_eq!((all.to, all.cc), (list(to), list(cc)), "{lines:?}");
         assert_eq!(history.default_to(history.last_mail(), |it| it == "help"), list(to));
     }
-    let history = MailHistory { customer_number: 2, ..history(&["in colleague > help", "out > ann"]) };
-    assert_eq!(history.survey_recipient().unwrap().1, "ann");
+    for reply in ["out > ann", "out > colleague"] {
+        let history = MailHistory { customer_number: 3, ..history(&["in colleague > help", reply]) };
+        assert_eq!((history.survey_recipient().unwrap().1.as_str(), history.rater_number()), ("ann", 3));
+    }
+    for (later, aside) in [("aside colleague > help", true), ("out > ann", true), ("out > colleague", false)]
+    {
+        let history = MailHistory { customer_number: 2, ..history(&["in colleague > help", later]) };
+        assert_eq!(
+            [history.is_third_party("colleague", None), history.is_third_party("ann", None)],
+            [aside, false],
+            "{later}"
+        );
+    }
 }

@@ -30,7 +30,7 @@ fn the_target_takes_over_a_case_so_that_nothing_falls_due_later() {
         ((Open, 0, 4), Some((Open, 9, 6)), (Open, 9, 4)),
         ((Open, 2, 1), Some((Solved, 0, 0)), (Open, 2, 1)),
         ((Waiting, 0, 3), Some((Closed, 0, 0)), (Waiting, 0, 3)),
-        ((Waiting, 1, 0), Some((Open, 0, 3)), (Open, 0, 3)),
+        ((Waiting, 1, 0), Some((Open, 8, 3)), (Open, 1, 3)),
         ((Solved, 1, 0), Some((Waiting, 0, 3)), (Waiting, 0, 3)),
         ((Solved, 0, 0), None, (Solved, 0, 0)),
     ] {
@@ -58,6 +58,9 @@ fn the_target_takes_over_a_case_so_that_nothing_falls_due_later() {
         assert_eq!((closed.status, world.index().shown_case(&closed)), (Closed, case));
         assert!(!world.listed(CaseList::Solved).contains(&thread_id));
         assert_eq!(world.change_case(&thread_id, |_| {}), Err(Rejection::ThreadMerged));
+        world.decide(|it| it.unmerge(&anna(), &thread_id)).unwrap();
+        assert_eq!(world.listed(CaseList::Open).contains(&thread_id), merged.0 != Solved);
+        assert_eq!(world.case(&thread_id).unwrap().due_at, after(merged.1));
         world.check_rows();
     }
 }
@@ -66,6 +69,7 @@ fn the_target_takes_over_a_case_so_that_nothing_falls_due_later() {
 fn merges_make_no_chain_and_end_with_a_separation_or_the_targets_erasure() {
     let mut world = World::new();
     let [one, two, three] = ["ann", "bob", "cy"].map(|it| world.answered("inb_api", it));
+    world.change_case(&one, |_| {}).unwrap();
     assert_eq!(world.merge(&one, &one), Err(Rejection::SameThread));
     let revision = world.index().revision(&two);
     world.merge(&one, &two).unwrap();
@@ -84,6 +88,7 @@ fn merges_make_no_chain_and_end_with_a_separation_or_the_targets_erasure() {
     assert_eq!(world.index().merged_thread_ids(&three), std::slice::from_ref(&one));
     world.decide(|it| it.erase(&id("cmp_aurora"), &three));
     assert_eq!(world.index().merge_target(&one), None);
+    assert!(world.listed(CaseList::Open).contains(&one));
     assert_eq!(world.merge(&one, &three), Err(Rejection::Erased));
 
     let results: Vec<_> = (0..21)
@@ -97,24 +102,33 @@ fn merges_make_no_chain_and_end_with_a_separation_or_the_targets_erasure() {
 }
 
 #[test]
-fn an_answer_to_a_merged_thread_joins_the_target_only_where_it_can_be_answered() {
+fn an_answer_to_a_merged_thread_joins_the_target_only_if_it_is_that_customers_and_can_be_answered_there() {
     let mut world = World::new();
     let target_id = world.send_mail("inb_mail", "ann", "t", "");
-    let (near_id, far_id) =
-        (world.send_mail("inb_mail", "bob", "n", ""), world.send_mail("inb_sales", "ann", "f", ""));
+    let [near_id, far_id, bobs_id] =
+        [("inb_mail", "ann", "n"), ("inb_sales", "ann", "f"), ("inb_mail", "bob", "b")]
+            .map(|it| world.send_mail(it.0, it.1, it.2, ""));
     let (api_id, chat_id) = (world.answered("inb_api", "ann"), world.answered("inb_site", "ann"));
     world.hang_up(&target_id);
     world.change_case(&target_id, |it| it.status = Some(CaseStatus::Waiting)).unwrap();
-    for thread_id in [&near_id, &far_id, &api_id, &chat_id] {
+    for thread_id in [&near_id, &far_id, &bobs_id, &api_id, &chat_id] {
         world.merge(thread_id, &target_id).unwrap();
     }
-    assert_eq!(world.send_mail("inb_mail", "bob", "n2", "n"), near_id, "its contact goes on");
+    assert_eq!(world.send_mail("inb_mail", "ann", "n2", "n"), near_id, "its contact goes on");
     assert_eq!((world.case(&near_id), world.case(&target_id).unwrap().status), (None, CaseStatus::Open));
-    [&near_id, &far_id].into_iter().for_each(|it| world.hang_up(it));
+    [&near_id, &far_id, &bobs_id].into_iter().for_each(|it| world.hang_up(it));
 
     // The target's open case keeps them all alive.
     world.wait(60 * DAY);
-    assert_eq!(world.send_mail("inb_mail", "bob", "n3", "n2"), target_id);
+    assert_eq!(world.send_mail("inb_mail", "bob", "b2", "b"), bobs_id);
+    assert_eq!(world.send_mail("inb_sales", "ann", "f2", "f"), far_id);
+    assert_eq!(
+        [world.write("inb_api", "ann").thread_id, world.write("inb_site", "ann").thread_id],
+        [api_id, chat_id]
+    );
+    let before = world.now - Millis(DAY);
+    assert!(!world.decide(|it| it.expire(&id("cmp_aurora"), &target_id, before)));
+    assert_eq!(world.send_mail("inb_mail", "ann", "n3", "n2"), target_id);
     let bounce = ThreadSigns { reference_digests: vec!["n".to_owned()], automatic: true, ..signs("daemon") };
     assert_eq!(
         world.index().thread_for(&world.inbox("inb_mail"), &bounce, world.now).unwrap().thread_id,
@@ -122,31 +136,50 @@ fn an_answer_to_a_merged_thread_joins_the_target_only_where_it_can_be_answered()
     );
     let target = world.index().thread(&target_id).unwrap();
     assert_eq!(world.index().answered_thread(&target, &["n".to_owned(), "t".to_owned()]).thread_id, near_id);
-    assert_ne!(world.write("inb_api", "ann").thread_id, target_id);
-    assert_ne!(world.write("inb_site", "ann").thread_id, target_id);
-    assert_ne!(world.send_mail("inb_sales", "ann", "f2", "f"), target_id);
     world.check_rows();
 }
 
 #[test]
-fn a_waiting_duplicate_ends_only_if_an_older_contact_of_the_target_gets_its_answer() {
+fn a_waiting_duplicate_ends_only_if_its_customer_has_waited_longer_in_the_target() {
     let mut world = World::new();
-    let older_id = world.send_mail("inb_mail", "ann", "1", "");
-    world.wait(MINUTE);
-    let newer_id = world.send_mail("inb_mail", "ann", "2", "");
+    let older_id = world.write("inb_api", "ann").thread_id;
+    world.wait(1_000);
+    let [newer_id, bobs_id, chat_id] = [("inb_mail", "ann"), ("inb_mail", "bob"), ("inb_site", "ann")]
+        .map(|it| world.write(it.0, it.1).thread_id);
     world.new_facts();
-    world.merge(&older_id, &newer_id).unwrap();
-    assert_eq!(world.new_facts(), "");
-    world.decide(|it| it.unmerge(&anna(), &older_id)).unwrap();
+    for (thread_id, target_id) in [(&older_id, &newer_id), (&bobs_id, &older_id), (&chat_id, &older_id)] {
+        world.merge(thread_id, target_id).unwrap();
+        world.decide(|it| it.unmerge(&anna(), thread_id)).unwrap();
+        assert_eq!(world.new_facts(), "");
+    }
     world.merge(&newer_id, &older_id).unwrap();
     assert_eq!(world.new_facts(), "FlowedOut ClosedUnanswered Ended");
-
-    world.hang_up(&older_id);
-    let third_id = world.send_mail("inb_mail", "ann", "3", "");
-    world.merge(&third_id, &older_id).unwrap();
-    assert!(world.index().live_of(&third_id).is_some());
     world.take_over(1_000);
     assert!(world.index().live_of(&newer_id).is_none());
+    world.decide(|it| it.unmerge(&anna(), &newer_id)).unwrap();
+    assert_eq!(world.new_facts(), "Arrived Described ThreadAssigned QueueRequested");
+
+    // The target is answered, and then its customer writes there again.
+    let contact_id = world.serve(&older_id).contact_id;
+    world.reply(&contact_id, 1).unwrap();
+    for _ in 0..2 {
+        world.merge(&newer_id, &older_id).unwrap();
+        assert!(world.index().live_of(&newer_id).is_some());
+        world.decide(|it| it.unmerge(&anna(), &newer_id)).unwrap();
+        world.write("inb_api", "ann");
+    }
+    world.check_rows();
+}
+
+#[test]
+fn a_merged_threads_customer_is_not_asked_for_a_rating() {
+    let mut world = World::new();
+    let (thread_id, target_id) = (world.answered("inb_rated", "ann"), world.answered("inb_api", "ann"));
+    let unsent =
+        |world: &World| world.index().unsent_survey(&world.index().thread(&thread_id).unwrap()).is_some();
+    assert!(unsent(&world));
+    world.merge(&thread_id, &target_id).unwrap();
+    assert!(!unsent(&world));
     world.check_rows();
 }
 

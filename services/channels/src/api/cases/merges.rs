@@ -36,7 +36,10 @@ pub(super) async fn merge(
         };
         let request = api::ChangeCaseRequest {
             title: Some(case.title).filter(|it| {
-                own.is_none() && !it.is_empty() && it.chars().count() <= CaseTexts::TITLE_LEN_MAX
+                own.is_none()
+                    && thread.customer_id == target.customer_id
+                    && !it.is_empty()
+                    && it.chars().count() <= CaseTexts::TITLE_LEN_MAX
             }),
             add_tags: tags::first_fitting(own_tags.iter().chain(&case.tags)),
             ..api::ChangeCaseRequest::default()
@@ -55,7 +58,10 @@ pub(super) async fn split(
     source: &ThreadRecord,
     request: &api::SplitThreadRequest,
 ) -> Result<ThreadId, Status> {
-    check_mail_thread(port, &agent_id, source)?;
+    check_mail_thread(port, &agent_id, source).map_err(|error| match error {
+        PortError::Rejected(Rejection::NotMail) => Rejection::NotSplittable.into(),
+        error => error,
+    })?;
     let original = port.query(|index| index.splittable_message(source, request.number))?;
     let (inbox, subject) = (port.inbox(&source.inbox_id)?, mail::subject(&request.subject)?);
     reply::check_length(&subject, CaseTexts::TITLE_LEN_MAX).map_err(refused)?;

@@ -16,6 +16,7 @@ const INBOXES: &str = "
       - { id: que_billing, name: Billing, channel: chat, required_skills: [skl_alpha], offer_timeout: 5m, reoffer_after: 1s }
     inboxes:
       - { id: inb_site, name: Site, queue: que_chat, web_chat: {} }
+      - { id: inb_shop, name: Shop, queue: que_billing, api: {}, rules: [{ name: All, tags: [deutsch] }] }
       - id: inb_app
         name: App
         queue: que_chat
@@ -61,7 +62,13 @@ fn rules_route_and_tag_and_neither_spam_nor_a_merged_duplicate_is_billed() {
     let centre = start();
     let cluster = &centre.cluster;
     let first_id = write(cluster, "ann@example.com", "Guten Tag, mein Paket ist leider nicht angekommen.");
-    let second_id = write(cluster, "ann@work.example", "Ich möchte außerdem meine Rechnung ändern.");
+    let again =
+        json!({ "externalId": "1", "address": "ann@example.com", "text": "Auch die Rechnung ist falsch." });
+    let second_id = text(
+        &cluster.post("/v1/companies/cmp_alpha/inboxes/inb_shop/messages", &again).unwrap(),
+        "thread_id",
+    )
+    .to_owned();
     let spam_id = write(cluster, "seller@example.com", "Cheap watches");
     assert_eq!(listed(cluster, "agt_1", "tag=deutsch").len(), 2);
     assert_eq!(
@@ -131,7 +138,7 @@ fn rules_route_and_tag_and_neither_spam_nor_a_merged_duplicate_is_billed() {
 }
 
 #[test]
-fn an_erasure_follows_a_merge_to_an_anonymous_chat_and_leaves_another_persons_thread() {
+fn an_erasure_follows_a_merge_to_an_anonymous_chat_only_if_that_can_be_no_other_persons() {
     let centre = start();
     let cluster = &centre.cluster;
     let (ann_id, bob_id) = (
@@ -144,15 +151,15 @@ fn an_erasure_follows_a_merge_to_an_anonymous_chat_and_leaves_another_persons_th
     for thread_id in [id_of(&chat), &bob_id] {
         act(cluster, thread_id, ":merge", json!({ "targetThreadId": ann_id })).unwrap();
     }
-    let contact_id = text(&centre.thread(&ann_id).unwrap()["thread"], "contact_id").to_owned();
-    until("Ann's contact to be closed", || {
-        cluster.post(&format!("/v1/companies/cmp_alpha/contacts/{contact_id}:close"), &json!({}))
-    });
+    let cy_id = write(cluster, "cy@example.com", "Cy's question");
+    for thread in until("the threads", || centre.threads()) {
+        let path =
+            format!("/v1/companies/cmp_alpha/contacts/{}:close", text(&thread["thread"], "contact_id"));
+        cluster.post(&path, &json!({})).unwrap();
+    }
+    erase(&centre, "bob@example.com", 3);
     let left = erase(&centre, "ann@example.com", 1);
-    assert_eq!(
-        (lines(&left[0]), text(&left[0]["thread"], "target_thread_id")),
-        (vec!["customer: Bob's question".to_owned()], "")
-    );
+    assert_eq!(id_of(&left[0]), cy_id);
 }
 
 #[test]
