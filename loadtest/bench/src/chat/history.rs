@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use futures::{StreamExt, TryStreamExt, stream};
 use serde_json::{Value, json};
 use trunkline_rig::http::{Rest, field, list, text};
-use trunkline_rig::{Bar, BenchVerdict, Cluster, Failure, unix_ms, until, within};
+use trunkline_rig::{Bar, BenchVerdict, Cluster, Failure, unix_ms, within};
 
 use super::{KEY, MEMORY_PERCENT_MAX, Options, REQUESTS_AT_ONCE, configure};
 use crate::Paths;
@@ -92,8 +92,7 @@ impl History {
             let words: Vec<&str> = self.words.text(number).take(WORD_COUNT).collect();
             let (customer, words) =
                 (format!("customer{nth}"), format!("{} order A{number}", words.join(" ")));
-            posted =
-                until("a message", async || self.write(&customer, &number.to_string(), &words).await).await?;
+            posted = self.write(&customer, &number.to_string(), &words).await?;
         }
         let status = if nth.is_multiple_of(50) { "CASE_STATUS_OPEN" } else { "CASE_STATUS_SOLVED" };
         let case = json!({ "status": status, "title": "Order", "addTags": Vec::from_iter(nth.is_multiple_of(7).then_some("refund")) });
