@@ -207,9 +207,9 @@ test('an agent finds a thread, merges it into another, and separates it', async 
   await page.getByRole('group', { name: 'Merged thread' }).getByRole('link').click();
   await button(page, 'Separate').click();
   await submit(page, 'Separate');
-  await expect(button(page, 'Open a case')).toBeVisible();
+  await expect(button(page, 'Merge into…')).toBeVisible();
   await list(page, 'Mine').click();
-  await expect(rows(page)).toHaveText([/Rolf Kaiser.*Request of Rolf Kaiser/]);
+  await expect(rows(page)).toHaveText([/Rolf Kaiser.*Request of Rolf Kaiser/, /Sofia Marin.*Request of Sofia Marin/]);
 });
 
 test('the desk follows a colleague’s merge into its thread', async ({ cluster, signIn }) => {

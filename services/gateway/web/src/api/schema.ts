@@ -1523,8 +1523,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Separates a merged thread from its target. Its case stays closed.
-         * @description Separates a merged thread from its target. Its case stays closed.
+         * Separates a merged thread from its target. A case that was open or waiting goes on as a follow-up.
+         * @description Separates a merged thread from its target. A case that was open or waiting goes on as a follow-up.
          */
         post: operations["UnmergeThread"];
         delete?: never;

@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-DeJ5Fh3g.js";

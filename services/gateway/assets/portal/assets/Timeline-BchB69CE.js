@@ -1,0 +1,1 @@
+export{t as Timeline}from"./Timeline-D9r7BeuS.js";

@@ -1,1 +1,0 @@
-export{t as Timeline}from"./Timeline-DNfkPzn8.js";
