@@ -144,8 +144,12 @@ impl Process {
             service => command.args(["serve", service]),
         };
         command.arg("--data").arg(&self.data);
-        // The same setting as in the Helm chart and the systemd units.
-        command.env("MIMALLOC_PURGE_DELAY", "0");
+        // The same settings as in the Helm chart and the systemd units.
+        command.envs([
+            ("MIMALLOC_PURGE_DELAY", "0"),
+            ("MIMALLOC_PAGE_RECLAIM_ON_FREE", "-1"),
+            ("MIMALLOC_GENERIC_COLLECT", "1000"),
+        ]);
         if let Some(config) = &self.config {
             command.arg("--config").arg(config);
         }

@@ -76,6 +76,9 @@ spec:
     - {name: TRUNKLINE_DATA_DIR, value: /data}
     # Memory that is free is given back at once. By default a process that rests keeps what it needed at its start.
     - {name: MIMALLOC_PURGE_DELAY, value: "0"}
+    # Without these, each of a hundred threads keeps the memory that other threads have freed.
+    - {name: MIMALLOC_PAGE_RECLAIM_ON_FREE, value: "-1"}
+    - {name: MIMALLOC_GENERIC_COLLECT, value: "1000"}
     - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
     - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
     - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
