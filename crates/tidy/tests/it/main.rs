@@ -19,11 +19,12 @@ use std::path::{Path, PathBuf};
 /// A file longer than this has a noun in it that wants to get out (about 500 is comfortable).
 const LINE_COUNT_MAX: usize = 600;
 
-const CORE_DEPENDENCIES: &[&str] = &["jiff", "phonelib", "sha2", "thiserror"];
+const CORE_DEPENDENCIES: &[&str] = &["jiff", "phonelib", "rust-stemmers", "sha2", "thiserror"];
 
 /// Crates of the workspace that each crate may name, tests included, without their prefix `trunkline-`. A service may also name its
 /// own rules, and what is in [`BELOW_SERVICES`]. `api` stands for the API crate of every service.
 const LAYERS: &[(&str, &str)] = &[
+    ("crates/articles", "tables"),
     ("crates/audio", "model media-rules runtime"),
     (
         "crates/backup",
@@ -48,13 +49,15 @@ const LAYERS: &[(&str, &str)] = &[
     ("crates/rig", ""),
     ("crates/rules/agent-state", BELOW_RULES),
     ("crates/rules/billing", "model directory-rules work"),
-    ("crates/rules/channels", "model directory-rules search"),
+    ("crates/rules/channels", "model directory-rules knowledge-rules search"),
     ("crates/rules/dialler", "model directory-rules pacing"),
     ("crates/rules/directory", "model"),
     ("crates/rules/gateway", BELOW_RULES),
+    ("crates/rules/knowledge", BELOW_RULES),
     ("crates/rules/media", BELOW_RULES),
     ("crates/rules/pacing", ""),
     ("crates/rules/quality", BELOW_RULES),
+    ("crates/rules/ranking", "search"),
     ("crates/rules/reporting", "model directory-rules work"),
     ("crates/rules/routing", BELOW_RULES),
     ("crates/rules/search", ""),
@@ -81,7 +84,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("services/agent-state", ""),
     // The tests of billing and reporting compare their stores with the recount of the invariants.
     ("services/billing", "invariants exports invoices work"),
-    ("services/channels", "connectors webhooks tables"),
+    ("services/channels", "articles connectors knowledge-rules ranking webhooks tables"),
     ("services/dialler", "exports pacing tables"),
     // It tries flows on media's state machine.
     ("services/directory", "directory-document media-rules tables"),

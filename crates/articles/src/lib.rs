@@ -1,0 +1,1 @@
+//! Renders Markdown, and reads the files of articles.

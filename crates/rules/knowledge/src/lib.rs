@@ -1,0 +1,1 @@
+//! Articles, news and their receipts.

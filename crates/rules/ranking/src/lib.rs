@@ -1,0 +1,1 @@
+//! Ranks articles for a query.
