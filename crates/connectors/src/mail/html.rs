@@ -96,24 +96,26 @@ fn tag_len(text: &str) -> usize {
 }
 
 /// Whether a tree of this HTML stays small. Deep nesting and unclosed formatting make an HTML parser quadratic.
-pub(super) fn is_simple(html: &str) -> bool {
-    let mut open: BTreeMap<String, usize> = BTreeMap::new();
+pub fn is_simple(html: &str) -> bool {
+    // For each open element, the nodes that a copy of it counts as.
+    let mut open: BTreeMap<String, Vec<usize>> = BTreeMap::new();
     let (mut depth, mut formatting_count, mut node_count) = (0_usize, 0_usize, 0_usize);
-    for (token, _) in tokens(html) {
+    for (token, range) in tokens(html) {
         match token {
             Token::Open(name) => {
                 node_count += 1 + formatting_count;
                 if !UNNESTED.contains(&name.as_str()) {
                     depth += 1;
-                    formatting_count += usize::from(FORMATTING.contains(&name.as_str()));
-                    *open.entry(name).or_default() += 1;
+                    // The parser copies the attributes too.
+                    let weight = if FORMATTING.contains(&name.as_str()) { 1 + range.len() / 128 } else { 0 };
+                    formatting_count += weight;
+                    open.entry(name).or_default().push(weight);
                 }
             }
             Token::Close(name) => {
-                if let Some(count) = open.get_mut(&name).filter(|it| **it > 0) {
-                    *count -= 1;
+                if let Some(weight) = open.get_mut(&name).and_then(Vec::pop) {
                     depth -= 1;
-                    formatting_count -= usize::from(FORMATTING.contains(&name.as_str()));
+                    formatting_count -= weight;
                 }
             }
             Token::Text(_) => {}

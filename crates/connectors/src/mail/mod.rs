@@ -19,6 +19,7 @@ mod transfer_encoding;
 pub use body::Body;
 pub use compose::{ComposedMail, Draft, forward_subject, plus_address, reply_subject, with_case_number};
 pub use folder::MailFolder;
+pub use html::is_simple as is_simple_html;
 pub use imap::{FetchedMail, ImapSession, ListedMail};
 pub use kind::MailKind;
 pub use mime::{MailFile, Unreadable};

@@ -251,6 +251,7 @@ fn html_that_would_stall_a_sanitiser_is_shown_as_its_text() {
         "<div>".repeat(100_000),
         "<p>.</p>".repeat(140_000),
         format!("<p>{formatting}</p>{}", "<p>.</p>".repeat(9_000)),
+        format!("<p><b title={}></p>{}", "a".repeat(100_000), "<p>.</p>".repeat(200)),
     ] {
         let raw = html_mail(&format!("<p>Tom &amp; Ann&#33;</p>{html}"));
         assert_eq!(render_html(raw.as_bytes(), ""), None);
