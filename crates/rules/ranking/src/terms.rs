@@ -35,8 +35,11 @@ impl Language {
 
     /// One spelling of a word. German `ü` and `ue` are `u`, except in `neue`, `Dauer` and `Quelle`.
     pub fn fold(&self, word: &str) -> String {
-        if self.0 != "de" {
-            return word.to_owned();
+        match self.0.as_str() {
+            "de" => {}
+            // Their alphabets count such letters as letters of their own.
+            "da" | "fi" | "hu" | "nb" | "nn" | "no" | "sv" | "tr" => return word.to_owned(),
+            _ => return word.chars().map(without_accent).collect(),
         }
         let word = word.replace('ß', "ss").replace("ae", "ä").replace("oe", "ö").replace("ue", "ü");
         let word = word.replace("eü", "eue").replace("aü", "aue").replace("äü", "äue").replace("qü", "que");
@@ -60,6 +63,12 @@ impl Language {
     pub fn stops(&self, word: &str) -> bool {
         STOP_WORDS.iter().any(|(tag, list)| *tag == self.0 && list.split(' ').any(|it| it == word))
     }
+}
+
+fn without_accent(letter: char) -> char {
+    const FORMS: &str = "aàáâãäăą cçćč dď eèéêëęě iìíîï lł nñńň oòóôõö rř sśšș tťț uùúûüů yý zźżž";
+    let forms = (!letter.is_ascii()).then(|| FORMS.split(' ').find(|it| it.contains(letter))).flatten();
+    forms.and_then(|it| it.chars().next()).unwrap_or(letter)
 }
 
 pub fn stop_word_in_any_language(word: &str) -> bool {
@@ -96,8 +105,14 @@ pub fn words(text: &str) -> Vec<String> {
     }
     let unspaced = |it: &char| matches!(it, '\u{e00}'..='\u{e7f}' | '\u{3040}'..='\u{9fff}');
     let mut words = Vec::new();
-    // The lower case of `İ` has a combining dot, which would split the word, as a soft hyphen would.
-    for word in trunkline_search::words(&spaced.replace('İ', "i").replace('\u{ad}', "")) {
+    // A soft hyphen or a combining accent would split its word. The lower case of `İ` has one.
+    let spaced = spaced.replace('İ', "i").replace(|it| matches!(it, '\u{ad}' | '\u{300}'..='\u{36f}'), "");
+    // `Wi-Fi` is also `wifi`.
+    let compounds = spaced
+        .split(|it: char| it != '-' && !it.is_alphanumeric())
+        .filter(|it| it.trim_matches('-').contains('-'));
+    let joined = Vec::from_iter(compounds.map(|it| it.replace('-', ""))).join(" ");
+    for word in trunkline_search::words(&format!("{spaced} {joined}")) {
         for run in Vec::from_iter(word.chars()).chunk_by(|a, b| unspaced(a) == unspaced(b)) {
             let length = if unspaced(&run[0]) { run.len().min(2) } else { run.len() };
             words.extend(run.windows(length).map(String::from_iter).filter(|it| it.len() <= WORD_BYTES_MAX));

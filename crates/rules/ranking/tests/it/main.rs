@@ -16,14 +16,14 @@ fn a_query_finds_the_forms_of_its_words_but_no_stop_words() {
     index.insert("title", &Document { title: "Refunds", ..text("en-gb", "What is paid back, and when") });
     index.insert("de", &text("de", "Die Gebühr der Rechnung war neu: The Who, Hauptstraße"));
     index.insert("ru", &text("ru", "Счёт за звонки"));
-    index.insert("fr", &text("fr", "L'abonnement"));
+    index.insert("fr", &text("fr", "L'abonnement Wi-Fi du café"));
     index.insert("ja", &text("ja", "請求書の再発行について"));
     for (queries, found) in [
         ("refunded|refu|who has the refund?", "title text"),
         ("cancellat", "text"),
         ("Rechnungen|Gebuehr|Gebühren|gebue|hauptstrasse|neuen", "de"),
         ("счета|звонок за счет", "ru"),
-        ("abonnements", "fr"),
+        ("abonnements|wifi|wi fi|cafe|cafe\u{301}", "fr"),
         ("再発行", "ja"),
         ("what is", "title"),
         ("|?|ref|Ware|where is the parcel|was ist die Lieferzeit", ""),
