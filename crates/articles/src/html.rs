@@ -3,6 +3,7 @@
 use htmd::element_handler::{Context, HandlerResult, Handlers};
 use htmd::options::Options;
 use htmd::{Element, HtmlToMarkdown, node::Node};
+use trunkline_connectors::mail::is_simple_html;
 
 use crate::{ArticleFile, ArticleFileError, FILE_BYTES_MAX};
 
@@ -13,7 +14,7 @@ const TAG_COUNT_MAX: usize = 50_000;
 const TAG_COUNT_STEP: usize = 2_000;
 const COLUMN_COUNT_MAX: usize = 50;
 const SKIPPED_TAGS: &str =
-    "head title script style noscript template nav footer form button select textarea svg iframe xml";
+    "head title script style noscript template nav footer select textarea svg iframe xml";
 /// The tags, with their id or class, that Confluence and Zendesk put around a page.
 const SKIPPED_NAMES: &str =
     "div.breadcrumb-section div.page-metadata div.footer a.skip-navigation header.header";
@@ -36,12 +37,13 @@ pub fn read(html: &str) -> Result<ArticleFile, ArticleFileError> {
         })
         .skip_tags(SKIPPED_TAGS.split(' ').collect())
         .add_handler(vec!["table"], table)
-        .add_handler("a b del div em h1 header i p s strike strong".split(' ').collect(), cleaned)
+        .add_handler("a b button del div em h1 header i p s strike strong sup".split(' ').collect(), cleaned)
         .build();
     let parse = |html| converter.html_to_tree(html).ok().filter(|it| bounded(it.root()));
     let mut steps = html.match_indices('<').step_by(TAG_COUNT_STEP).skip(1);
-    let simple =
-        html.matches('<').count() <= TAG_COUNT_MAX && steps.all(|(at, _)| parse(&html[..at]).is_some());
+    let simple = html.matches('<').count() <= TAG_COUNT_MAX
+        && is_simple_html(html)
+        && steps.all(|(at, _)| parse(&html[..at]).is_some());
     let tree = simple.then(|| parse(html)).flatten().ok_or(ArticleFileError::TooComplex)?;
     let body = converter.convert(&tree).ok().filter(|it| it.len() <= 4 * FILE_BYTES_MAX);
     let body = body.ok_or(ArticleFileError::TooComplex)?;
@@ -89,6 +91,13 @@ fn cleaned(handlers: &dyn Handlers, element: &Element) -> Option<HandlerResult> 
         // Confluence writes the name of the space before the title.
         ("h1", _, Some((_, title))) if named("title-heading") => format!("\n\n# {title}\n\n"),
         ("s" | "del" | "strike", ..) if !text.is_empty() => content.replacen(text, &format!("~~{text}~~"), 1),
+        // A page of questions shows each on a button.
+        ("button", ..) => format!("\n\n{text}\n\n"),
+        // The mark of a footnote must not become a digit of a price.
+        ("sup", ..) if !text.contains(char::is_alphabetic) => text
+            .chars()
+            .map(|it| it.to_digit(10).and_then(|at| "⁰¹²³⁴⁵⁶⁷⁸⁹".chars().nth(at as usize)).unwrap_or(it))
+            .collect(),
         // Markdown would show the asterisks of `**Note:**text`.
         ("b" | "strong" | "i" | "em", ..) if touches_word(element.node, &content) => {
             content.trim_matches('*').into()

@@ -43,8 +43,8 @@ pub enum ArticleFileError {
     Empty,
 }
 
-/// Reads a Markdown, text or HTML file. A byte-order mark determines the encoding; else the label `encoding`,
-/// unless it is empty; else it is UTF-8, or, where that fails, the `<meta charset>` of an HTML file.
+/// Reads a Markdown, text or HTML file. A folder mixes encodings, so the code page `encoding`, or else the `<meta charset>` of an
+/// HTML file, applies only to a file that is not Unicode.
 pub fn read_file(path: &str, content: &[u8], encoding: &str) -> Result<ArticleFile, ArticleFileError> {
     let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
     let (name, extension) = name.rsplit_once('.').ok_or(ArticleFileError::UnknownKind)?;
@@ -75,7 +75,7 @@ fn decode(content: &[u8], label: &str, declared: Option<String>) -> Result<Strin
     }
     // An editor that saves a page as UTF-8 leaves its declaration unchanged, so that comes last.
     let declared = declared.and_then(|it| text::encoding(&it)).filter(|it| !it.name().starts_with("UTF"));
-    match Text::of("", content, named).or_else(|_| Text::of("", content, declared)) {
+    match Text::of("", content, None).or_else(|_| Text::of("", content, named.or(declared))) {
         Ok(it) if !it.text.contains('\0') => Ok(it.text),
         Err(fault) if !content.contains(&0) => {
             Err(fault.line.map_or(ArticleFileError::NotText, ArticleFileError::NotUtf8))
@@ -87,7 +87,11 @@ fn decode(content: &[u8], label: &str, declared: Option<String>) -> Result<Strin
 /// Reads `key: value` lines and lists. A YAML parser would refuse the common `title: Refunds: how to`.
 fn with_front_matter(text: &str) -> ArticleFile {
     let keyed = |head: &str| head.lines().any(|it| it.split_once(':').is_some_and(|it| !it.0.contains(' ')));
-    let parts = text.strip_prefix("---\n").and_then(|it| it.split_once("\n---")).filter(|it| keyed(it.0));
+    let parts = text
+        .strip_prefix("---")
+        .and_then(|it| it.trim_start_matches(' ').strip_prefix('\n'))
+        .and_then(|it| it.split_once("\n---"))
+        .filter(|it| keyed(it.0));
     let (head, body) = parts.unwrap_or(("", text));
     let unquote = |value: &str| {
         let inside = |quote| value.trim().strip_prefix(quote)?.strip_suffix(quote);

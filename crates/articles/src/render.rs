@@ -103,7 +103,7 @@ pub(crate) fn parser(markdown: &str) -> Option<Parser<'_>> {
         cell_count += column_count;
     }
     let tables = if cell_count <= CELL_COUNT_MAX { Options::ENABLE_TABLES } else { Options::empty() };
-    Some(Parser::new_ext(markdown, tables | Options::ENABLE_STRIKETHROUGH))
+    Some(Parser::new_ext(markdown, tables | Options::ENABLE_STRIKETHROUGH | Options::ENABLE_FOOTNOTES))
 }
 
 /// The events of a text, in which raw HTML has become text and line breaks.
@@ -119,6 +119,11 @@ fn events(markdown: &str) -> Vec<Event<'_>> {
     for event in parser {
         match event {
             Event::InlineHtml(raw) => events.extend(raw_html(&raw)),
+            Event::FootnoteReference(label) => events.push(Event::Text(format!("[{label}]").into())),
+            Event::Start(Tag::FootnoteDefinition(ref label)) => {
+                let mark = Event::Text(format!("[{label}]").into());
+                events.extend([event, mark]);
+            }
             Event::Html(line) => block += &line,
             Event::End(TagEnd::HtmlBlock) => {
                 events.extend(raw_html(&std::mem::take(&mut block)));

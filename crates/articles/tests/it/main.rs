@@ -22,6 +22,7 @@ fn markdown_becomes_safe_html() {
             "<table><thead><tr><th>a</th></tr></thead><tbody><tr><td>b<br>c</td></tr></tbody></table>",
         ),
         ("| |\n|-|\n|b|", "<table><tbody><tr><td>b</td></tr></tbody></table>"),
+        ("a[^1]\n\n[^1]: b", "<p>a[1]</p>[1]<p>b</p>"),
         ("```x\n<b>\n```", "<pre><code>&lt;b&gt;\n</code></pre>"),
     ] {
         assert_eq!(render_html(markdown), html);
@@ -42,10 +43,11 @@ fn a_file_is_the_same_article_however_it_was_saved() {
             "---\ntitle: \"Ä: b\"\nlang: pt_BR\nx:\n  - y\ntags:\n  - c\n  - 'd'\n---\n# E\n",
             "Ä: b;pt-br;c, d;0;# E",
         ),
-        ("a.md", "---\ntags: [c, d]\n---\n# *T*\n\nx![][i]\n\n[i]: <data:AA>\n", "T;;c, d;1;x"),
+        ("a.md", "--- \ntags: [c, d]\n---\n# *T*\n\nx![][i]\n\n[i]: <data:AA>\n", "T;;c, d;1;x"),
         ("dir\\Name.txt", "x\ny\n", "Name;;;0;x\ny"),
         ("a.htm", word, "T;de-de;a, b;0;* x ~~y~~"),
         ("a.html", "<header class=header>Logo</header><b>A:</b><u>b</u> <i>c</i><i>d</i>", "a;;;0;A:b *cd*"),
+        ("a.html", "<form><button>Fee?</button>5<sup>1</sup> €</form>", "a;;;0;Fee?\n\n5¹ €"),
         ("a.html", confluence, "T;;;1;x"),
         (
             "a.html",
@@ -72,6 +74,7 @@ fn a_file_is_decoded_or_refused_with_its_cause() {
     for (path, content, encoding, expected) in [
         ("a.htm", &b"<meta content='text/html; charset=windows-1251'>\xe4\xe0"[..], "", Ok("да".to_owned())),
         ("a.md", b"\xe4", "windows-1252", Ok("ä".to_owned())),
+        ("a.md", "да".as_bytes(), "windows-1251", Ok("да".to_owned())),
         ("a.md", b"a\n\xe4", "", Err(NotUtf8(2))),
         ("a.md", b"a", "x", Err(UnknownEncoding("x".to_owned()))),
         ("a.docx", b"a", "", Err(UnknownKind)),
@@ -91,6 +94,8 @@ fn deep_nesting_fits_a_small_stack_and_a_bounded_page() {
             assert_eq!(read(tags.repeat(96 / depth) + "a"), None, "{tags}");
             assert_eq!(read(tags.repeat(20_000)), Some(TooComplex), "{tags}");
         }
+        let attributes: String = (0..50_000).map(|it| format!(" a{it}")).collect();
+        assert_eq!(read(format!("<p><b{attributes}>{}", "<p>a".repeat(9_000))), Some(TooComplex));
         let wide = format!("{}\n{}\n{}\n", "|a".repeat(500), "|-".repeat(500), "a\n".repeat(500));
         for text in [
             ">".repeat(99_999),

@@ -24,7 +24,7 @@ const CORE_DEPENDENCIES: &[&str] = &["jiff", "phonelib", "rust-stemmers", "sha2"
 /// Crates of the workspace that each crate may name, tests included, without their prefix `trunkline-`. A service may also name its
 /// own rules, and what is in [`BELOW_SERVICES`]. `api` stands for the API crate of every service.
 const LAYERS: &[(&str, &str)] = &[
-    ("crates/articles", "tables"),
+    ("crates/articles", "connectors tables"),
     ("crates/audio", "model media-rules runtime"),
     (
         "crates/backup",
