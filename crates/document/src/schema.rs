@@ -290,7 +290,7 @@ parts! {
         /// How it is invoiced. Without it, its months have no invoice.
         invoicing: Option<Spanned<Invoicing>> = NOTHING, "keys";
         /// What changes only with the approval of one of its managers. A change of a list that is not empty needs approval too.
-        approvals: Vec<Text> = NOTHING, "list of `scripts`, `hours`, `wrap_up_codes`, `forms`";
+        approvals: Vec<Text> = NOTHING, "list of `scripts`, `hours`, `wrap_up_codes`, `forms`, `articles`";
         /// The exam that certifies agents for it. Only certified agents get its contacts.
         exam: Option<Spanned<Exam>> = NOTHING, "keys";
         /// Its trial period.

@@ -95,6 +95,15 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.InboxSetupService", &[
         (&[Gateway], &["GetMailboxSignIn", "StartMailboxSignIn", "FinishMailboxSignIn", "GetFetchedTemplates", "FetchTemplates"]),
     ]),
+    ("trunkline.channels.v1.KnowledgeDeskService", &[
+        (&[Gateway], &["ListDeskArticles", "SearchDeskArticles", "GetDeskArticle", "RecordArticleUse", "ListDeskNews", "ConfirmNews"]),
+    ]),
+    ("trunkline.channels.v1.KnowledgeService", &[
+        (&[Gateway], &[
+            "ListArticles", "GetArticle", "SearchArticles", "SaveArticle", "PreviewArticle", "ImportArticle", "DecideArticle",
+            "OverrideArticle", "ListNewsReceipts", "GetKnowledgeUsage",
+        ]),
+    ]),
     ("trunkline.channels.v1.NoticeService", &[
         (&[Dialler], &["SendNotice", "ReleaseNotices"]),
     ]),
@@ -165,6 +174,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.directory.v1.CertificationService", &[
         (&[Gateway], &["ListCertifications", "GrantCertification", "RevokeCertification"]),
         (&[Quality], &["RecordExamPass"]),
+        (&[Channels], &["RecordNewsHolds"]),
     ]),
     ("trunkline.directory.v1.CampaignSettingsService", &[(&[Gateway], &["GetCampaignSettings", "ChangeCampaignSettings"])]),
     ("trunkline.directory.v1.SettingsService", &[(&[Gateway], &[

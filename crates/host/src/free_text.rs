@@ -137,7 +137,8 @@ mod tests {
              RevokeApiKeyRequest.name RotateApiKeyRequest.name ChangeCampaignSettingsRequest document file_name \
              RecordSecretRequest RemoveSecretRequest SealSecretRequest StoreSecretRequest SendInvitationRequest SendMailRequest \
              SettingsChange.json SettingsChange.previous_json PreviewFormRequest.json IncludedFile.path \
-             FinishMailboxSignInRequest StartMailboxSignInRequest StartMailImportRequest PlanCustomerImportRequest",
+             FinishMailboxSignInRequest StartMailboxSignInRequest StartMailImportRequest PlanCustomerImportRequest \
+             ArticleProperties ImportArticleRequest PreviewArticleRequest SaveArticleRequest",
         ),
         (
             "a date, or the name of something that is defined",
@@ -148,7 +149,7 @@ mod tests {
         (
             "a filter or a question",
             "LeadCondition LeadSelection ListContactsRequest Recycling SearchDeskThreadsRequest SearchThreadsRequest SearchTranscriptsRequest TryFlowRequest \
-             SaveViewRequest.query",
+             SaveViewRequest.query SearchArticlesRequest SearchDeskArticlesRequest",
         ),
         ("signalling", "ConnectPhoneRequest.offer SendDtmfRequest.digits"),
     ];

@@ -25,13 +25,14 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 32 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 33 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
     ContractRestored { contract_id }
     RevisionCommented { comment }
     CompanyMoved { company_id }
+    ArticlesMoved { company_id }
     AudioStored { sha256, samples }
     SecretStored { name, sealed, author | stored_at as stored_at_ms }
     SecretRemoved { name, author }
@@ -43,6 +44,7 @@ facts! {
     ProposalDecided { proposal_id, outcome, author, reason | decided_at as decided_at_ms }
     CalendarPinned { company_id, calendar_id, pinned }
     CertificationRevoked { company_id, agent_id, author | revoked_at as revoked_at_ms }
+    NewsHoldsChanged { company_id, held_agent_ids, released_agent_ids | expires_at as expires_at_ms }
     PersonSignedOut { login | signed_out_at as signed_out_at_ms }
     TrafficMoved { shares, percent_per_minute, at_once, author | moved_at as moved_at_ms }
     ;

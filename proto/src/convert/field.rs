@@ -1,12 +1,13 @@
 //! The form of core types in a field: ids as text, times as milliseconds, an absent value as the empty text.
 
 use trunkline_model::vocabulary::{
-    AbsenceId, AdjustmentId, AgentId, AttemptId, CalendarId, CalibrationId, CallerDigest, CampaignId,
-    CannedReplyId, Cell, CommandId, CompanyId, ContactId, ContestId, ContractId, Currency, CustomerId,
-    DefectId, DeviceId, DisputeId, Epoch, EvaluationId, EventId, ExamId, FlowId, FormId, InboxId, InvoiceId,
-    ItemId, LeadId, LegId, ListId, MessageId, Millis, Money, NodeId, OfferId, OperatorId, PhoneNumber,
-    Position, ProposalId, QueueId, RuleSetId, ScorecardId, ScriptId, SellerId, SessionId, SiteId, SkillId,
-    StaffGroupId, SwapId, TeamId, ThreadId, Timestamp, TrialId, TrunkId, ViewId, WebhookId, WorkRuleId,
+    AbsenceId, AdjustmentId, AgentId, ArticleId, AttemptId, CalendarId, CalibrationId, CallerDigest,
+    CampaignId, CannedReplyId, Cell, CommandId, CompanyId, ContactId, ContestId, ContractId, Currency,
+    CustomerId, DefectId, DeviceId, DisputeId, Epoch, EvaluationId, EventId, ExamId, FlowId, FormId, InboxId,
+    InvoiceId, ItemId, LeadId, LegId, ListId, MessageId, Millis, Money, NodeId, OfferId, OperatorId,
+    PhoneNumber, Position, ProposalId, QueueId, RuleSetId, ScorecardId, ScriptId, SellerId, SessionId,
+    SiteId, SkillId, StaffGroupId, SwapId, TeamId, ThreadId, Timestamp, TrialId, TrunkId, ViewId, WebhookId,
+    WorkRuleId,
 };
 
 use super::DecodeError;
@@ -94,7 +95,7 @@ ids!(
     TrunkId,
     WebhookId
 );
-ids!(AdjustmentId, CustomerId, MessageId, ThreadId);
+ids!(AdjustmentId, ArticleId, CustomerId, MessageId, ThreadId);
 ids!(
     AbsenceId,
     AttemptId,

@@ -59,8 +59,8 @@ pub use parts::encode_parts;
 pub use price::{priced_per, tariff};
 pub use reports::{figures_published, read_figures_published};
 pub use threads::{
-    case_status, case_status_number, case_work_reason_number, delivery_status, delivery_status_number,
-    message_kind_number,
+    article_properties, case_status, case_status_number, case_work_reason_number, delivery_status,
+    delivery_status_number, message_kind_number, read_article_properties, read_article_use,
 };
 
 pub trait WireFact: LogFact {

@@ -13,7 +13,7 @@ use super::{DecodeError, Field};
 use crate::routing::v1 as wire;
 
 facts! {
-    RoutingFact as routing_fact, body Routing, schema version 9 by version_of;
+    RoutingFact as routing_fact, body Routing, schema version 10 by version_of;
     ContactQueued {
         contact_id, company_id, queue_id, visit, priority, required_skills, node_id, place, plan,
         caller_digest, wanted
@@ -47,6 +47,7 @@ facts! {
 /// callers to others. Version 7: agents consult queues, and a transfer to a colleague is a cause of its own.
 /// Version 8: agents are not lent, and calls overflow to a client's centre; an older reader knows neither reason.
 /// Version 9: a case returns to its owner; an older reader does not know that cause.
+/// Version 10: agents are held for unread news; an older reader does not know that reason.
 fn version_of(fact: &RoutingFact) -> u32 {
     let promised = |wanted: &WantedAgent| wanted.because == WantedBecause::Promised;
     match fact {
@@ -57,6 +58,12 @@ fn version_of(fact: &RoutingFact) -> u32 {
         RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::Transferred => 7,
         RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::Consulted => 6,
         RoutingFact::ContactTurnedAway { way_out, .. } if way_out.reason == FlowOutReason::ClientCentre => 8,
+        RoutingFact::OfferMade { passed_over, .. }
+            if passed_over.iter().any(|it| it.reason == PassedOverReason::UnreadNews) =>
+        {
+            10
+        }
+        RoutingFact::ContactOpened { reason: OpenedReason::UnreadNews, .. } => 10,
         RoutingFact::OfferMade { passed_over, .. }
             if passed_over.iter().any(|it| {
                 matches!(it.reason, PassedOverReason::NotLent | PassedOverReason::NotCertified)
@@ -109,10 +116,11 @@ message!(WantedAgent { agent_id, because, wait_if_busy | until as until_ms });
 optional!(WantedAgent);
 
 values!(PassedOverReason as wire::PassedOverReason [
-    IdleLessLong, LacksSkill, NotReady, Busy, MissedThisContact, NoDevice, RanksBehind, AnotherWanted, NotLent, NotCertified
+    IdleLessLong, LacksSkill, NotReady, Busy, MissedThisContact, NoDevice, RanksBehind, AnotherWanted, NotLent, NotCertified,
+    UnreadNews
 ]);
 values!(OpenedReason as wire::OpenedReason [
-    TimeOver, SignedOut, NotReady, NoDevice, Busy, LacksSkill, Missed, NotCertified
+    TimeOver, SignedOut, NotReady, NoDevice, Busy, LacksSkill, Missed, NotCertified, UnreadNews
 ]);
 values!(WantedBecause as wire::WantedBecause [LastAgent, Owner, Pushed, Pulled, Promised, Consulted, Transferred, CaseOwner]);
 values!(QueueMode as wire::QueueMode [Open, Paused, Drained]);

@@ -1,14 +1,15 @@
 //! Converts the facts of the threads log.
 
 use trunkline_model::facts::{
-    CaseHandling, CaseStatus, CaseWorkReason, DeliveryStatus, MessageKind, OutgoingMessageRef, ThreadFact,
+    ArticleProperties, ArticleUse, CaseHandling, CaseStatus, CaseWorkReason, DeliveryStatus, MessageKind,
+    NewsTerms, OutgoingMessageRef, ThreadFact,
 };
 
 use super::{DecodeError, Field, WireEnum};
 use crate::threads::v1 as wire;
 
 facts! {
-    ThreadFact as thread_fact, body Threads, schema version 7 by version_of;
+    ThreadFact as thread_fact, body Threads, schema version 8 by version_of;
     ThreadOpened { thread_id, company_id, inbox_id, customer_id }
     MessageAdded {
         thread_id, company_id, inbox_id, number, message_id, kind, agent_id, byte_count, file_count, dedup_digest,
@@ -36,10 +37,20 @@ facts! {
     ThreadCustomerChanged { thread_id, company_id, customer_id, number }
     SenderBlockChanged { customer_id, company_id, blocked, agent_id }
     CustomerImported { customer_id, company_id, other_customer_ids }
+    ArticleRevised { company_id, article_id, version, properties, body, author, imported, approval_required }
+    ArticleVersionDecided { company_id, article_id, version, outcome, author, reason }
+    NewsRead { company_id, article_id, version, agent_id }
+    ArticleUsed { company_id, article_id, agent_id, contact_id, kind, date }
+    ArticleSearchFailed { company_id, contact_id, query, date }
 }
 
 fn version_of(fact: &ThreadFact) -> u32 {
     match fact {
+        ThreadFact::ArticleRevised { .. }
+        | ThreadFact::ArticleVersionDecided { .. }
+        | ThreadFact::NewsRead { .. }
+        | ThreadFact::ArticleUsed { .. }
+        | ThreadFact::ArticleSearchFailed { .. } => 8,
         ThreadFact::MessageAdded { kind: MessageKind::Imported | MessageKind::ImportedReply, .. }
         | ThreadFact::CustomerImported { .. } => 7,
         ThreadFact::MessageAdded { kind: MessageKind::Spam | MessageKind::Copy, .. }
@@ -63,12 +74,17 @@ fn version_of(fact: &ThreadFact) -> u32 {
 
 message!(OutgoingMessageRef { inbox_id, message_id, kind, contact_id });
 message!(CaseHandling { owner_agent_id, tag_digests | snoozed_until as snoozed_until_ms });
-optional!(OutgoingMessageRef, CaseHandling);
+message!(ArticleProperties {
+    title, language, keywords, archived, news | publish_at as publish_at_ms, expires_at as expires_at_ms
+});
+message!(NewsTerms { queue_ids, confirm_within_ms, important, confirm_again });
+optional!(OutgoingMessageRef, CaseHandling, NewsTerms);
 
 values!(MessageKind as wire::MessageKind [
     Customer, Automatic, Bulk, Agent, Bot, Receipt, Note, Forward, Spam, Copy, Imported, ImportedReply
 ]);
 values!(DeliveryStatus as wire::DeliveryStatus [Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read]);
+values!(ArticleUse as wire::ArticleUse [Opened, Helpful, Unhelpful]);
 values!(CaseStatus as wire::CaseStatus [Open, Waiting, Solved, Closed]);
 values!(CaseWorkReason as wire::CaseWorkReason [Due, SnoozeEnded, Requested]);
 
@@ -109,4 +125,24 @@ pub fn case_status_number(status: CaseStatus) -> i32 {
 /// The case status of a wire number; `None` when it is unspecified or unknown.
 pub fn case_status(number: i32) -> Option<CaseStatus> {
     WireEnum::from_number(number, "status").ok()
+}
+
+pub fn article_properties(properties: &ArticleProperties) -> Option<wire::ArticleProperties> {
+    properties.to_wire()
+}
+
+/// The properties of a request.
+///
+/// # Errors
+/// When they are absent, or an id is malformed.
+pub fn read_article_properties(
+    wire: Option<wire::ArticleProperties>,
+) -> Result<ArticleProperties, DecodeError> {
+    Field::from_wire(wire, "properties")
+}
+
+/// # Errors
+/// When the number is unspecified or unknown.
+pub fn read_article_use(number: i32) -> Result<ArticleUse, DecodeError> {
+    WireEnum::from_number(number, "kind")
 }

@@ -105,6 +105,12 @@ pub(super) fn directory(fact: &Fact) -> String {
         Fact::CertificationRevoked { company_id, agent_id, .. } => {
             format!("{} no longer certified for {}", short(agent_id), short(company_id))
         }
+        Fact::NewsHoldsChanged { company_id, held_agent_ids, released_agent_ids, expires_at } => format!(
+            "agents with unread news of {}: {} held until {expires_at}, {} released",
+            short(company_id),
+            held_agent_ids.len(),
+            released_agent_ids.len()
+        ),
         Fact::SecretStored { name, .. } => format!("secret {name} stored"),
         Fact::SecretRemoved { name, .. } => format!("secret {name} removed"),
         Fact::ViewSaved { view_id, .. } => format!("view {} saved", short(view_id)),
@@ -139,6 +145,7 @@ pub(super) fn directory(fact: &Fact) -> String {
         Fact::PromptDefined(it) => {
             format!("{} {} defined", if it.music { "music" } else { "prompt" }, it.name)
         }
+        Fact::ArticlesMoved { company_id } => format!("the articles of {company_id} move along"),
         Fact::CompanyMoved { company_id } => format!("{company_id} moves to another cell"),
         Fact::RevisionCommented { .. } => "the author commented on the revision".to_owned(),
         Fact::AudioStored { samples, .. } => format!("{} of audio stored", seconds(samples.length())),

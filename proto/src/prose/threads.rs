@@ -1,6 +1,6 @@
 //! The sentences of the threads log.
 
-use trunkline_model::facts::ThreadFact as Fact;
+use trunkline_model::facts::{ArticleUse, ThreadFact as Fact};
 
 use super::short;
 
@@ -58,6 +58,20 @@ pub(super) fn thread(fact: &Fact) -> String {
             let links = other_customer_ids.iter().map(|it| format!(", linked with {}", short(it)));
             std::iter::once("imported".to_owned()).chain(links).collect()
         }
+        Fact::ArticleRevised { version, approval_required: true, .. } => {
+            format!("version {version} waits for approval")
+        }
+        Fact::ArticleRevised { version, .. } => format!("version {version} saved"),
+        Fact::ArticleVersionDecided { version, outcome, .. } => {
+            format!("version {version} {}", outcome.as_str())
+        }
+        Fact::NewsRead { version, agent_id, .. } => format!("version {version} read by {}", short(agent_id)),
+        Fact::ArticleUsed { agent_id, kind, .. } => match kind {
+            ArticleUse::Opened => format!("opened by {}", short(agent_id)),
+            ArticleUse::Helpful => format!("found helpful by {}", short(agent_id)),
+            ArticleUse::Unhelpful => format!("found unhelpful by {}", short(agent_id)),
+        },
+        Fact::ArticleSearchFailed { .. } => "a search found no article".to_owned(),
         Fact::ThreadErased { .. } => "erased".to_owned(),
         Fact::AgentMessageSent { number, .. } => format!("was sent message {number}"),
         Fact::AgentMessageRead { number, .. } => format!("read message {number}"),

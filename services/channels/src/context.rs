@@ -41,6 +41,7 @@ pub(crate) struct Context {
     pub webhooks: Option<Webhooks>,
     pub search_index: SearchIndex,
     pub dialler: OwnerClient,
+    pub directory_owner: OwnerClient,
     reporting: OwnerClient,
 }
 
@@ -82,8 +83,24 @@ impl Context {
         });
         let inboxes = Inboxes::new(&config, &host.platform)?;
         let dialler = host.owners(Identity::Dialler, "dialler", Vec::new(), DEADLINE_DEFAULT);
+        let directory_owner = host.owners(
+            Identity::Directory,
+            "directory",
+            addresses(&platform.endpoints.directory),
+            DEADLINE_DEFAULT,
+        );
         let search_index = SearchIndex::new(platform.data_dir.join("channels").join("search"));
-        Ok(Self { host, place, inboxes, secrets, webhooks, search_index, dialler, reporting })
+        Ok(Self {
+            host,
+            place,
+            inboxes,
+            secrets,
+            webhooks,
+            search_index,
+            dialler,
+            directory_owner,
+            reporting,
+        })
     }
 
     /// A contact that the agent is offered, serves or wraps up. Any other is refused as not found.

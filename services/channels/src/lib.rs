@@ -12,6 +12,7 @@
 //! | the recipients and quotations of e-mails, and a chat's replies by e-mail; ratings | `mail/`; `surveys.rs` |
 //! | the threads that a recovery lost | `lost_threads.rs` |
 //! | fill and prune the search index | `search/` |
+//! | articles and news, with their gRPC services | `knowledge/` |
 //! | gRPC; the tasks of mailboxes and messengers | `api/`; `inboxes/` |
 
 mod api;
@@ -24,6 +25,7 @@ mod erasure;
 mod imports;
 mod inboxes;
 mod intake;
+mod knowledge;
 mod lost_threads;
 mod mail;
 mod moves;

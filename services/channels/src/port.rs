@@ -18,6 +18,7 @@ use crate::content::{ContentError, ContentStore};
 use crate::context::Context;
 use crate::imports::MailImports;
 use crate::inboxes::templates::TemplateCache;
+use crate::knowledge::KnowledgeCache;
 use crate::search::IndexQueue;
 use crate::watchers::Watchers;
 
@@ -99,6 +100,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         | R::TooLate
         | R::SameAgent
         | R::NotCertified
+        | R::UnreadNews
         | R::NotSkilled
         | R::UnknownAgent
         | R::CaseBusy
@@ -141,6 +143,7 @@ struct TenureResources {
     index_queue: IndexQueue,
     mail_imports: MailImports,
     template_cache: TemplateCache,
+    knowledge: KnowledgeCache,
     sign_in_counts: parking_lot::Mutex<BTreeMap<InboxId, u64>>,
     sending: parking_lot::Mutex<BTreeMap<CompanyId, Arc<()>>>,
 }
@@ -169,6 +172,7 @@ impl Port {
                 index_queue,
                 mail_imports: MailImports::default(),
                 template_cache: TemplateCache::default(),
+                knowledge: KnowledgeCache::default(),
                 sign_in_counts: Default::default(),
                 sending: Default::default(),
             }),
@@ -198,6 +202,10 @@ impl Port {
 
     pub fn template_cache(&self) -> &TemplateCache {
         &self.shared.template_cache
+    }
+
+    pub fn knowledge(&self) -> &KnowledgeCache {
+        &self.shared.knowledge
     }
 
     pub fn mail_imports(&self) -> &MailImports {

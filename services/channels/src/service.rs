@@ -20,7 +20,7 @@ use trunkline_runtime_log::Pace;
 use crate::context::Context;
 use crate::port::Port;
 use crate::watchers::Topic;
-use crate::{erasure, mail, opt_outs, recovery, reservations, search, surveys};
+use crate::{erasure, knowledge, mail, opt_outs, recovery, reservations, search, surveys};
 
 /// How long a takeover waits for the key store to open the references of live contacts.
 const REFERENCES_TIME_MAX: Duration = Duration::from_secs(3);
@@ -237,6 +237,8 @@ impl CellService for Context {
         workers.spawn(Box::pin(opt_outs::migrate(port.clone())));
         workers.spawn(Box::pin(search::fill(port.clone())));
         workers.spawn(Box::pin(moves::run::<Self>(port.clone())));
+        workers.spawn(Box::pin(knowledge::report_holds(port.clone())));
+        workers.spawn(Box::pin(knowledge::build_indexes(port.clone())));
         workers.spawn(sweep(port.clone()));
         workers.spawn(return_cases(port.clone()));
         workers.spawn(Box::pin(surveys::run(port.clone())));

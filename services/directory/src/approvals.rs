@@ -1,5 +1,6 @@
-//! The requests about proposals and certifications.
+//! The requests about proposals, certifications and news holds.
 
+use std::collections::BTreeSet;
 use std::str::FromStr;
 
 use tonic::{Request, Response, Status};
@@ -258,6 +259,21 @@ impl CertificationService for Api {
         let change = CertificationChange::Pass { exam_version, attempt_number, passed_at };
         self.certify(traceparent, &it.company_id, &it.agent_id, change).await?;
         Ok(Response::new(pb::RecordExamPassResponse {}))
+    }
+
+    async fn record_news_holds(
+        &self,
+        request: Request<pb::RecordNewsHoldsRequest>,
+    ) -> Result<Response<pb::RecordNewsHoldsResponse>, Status> {
+        let (traceparent, it) = (telemetry::extract(&request), request.into_inner());
+        let ids = |texts: &[String]| texts.iter().map(|it| id(it)).collect::<Result<BTreeSet<AgentId>, _>>();
+        let (company_id, held, released) =
+            (id(&it.company_id)?, ids(&it.held_agent_ids)?, ids(&it.released_agent_ids)?);
+        let decide = Box::new(move |directory: &Directory, now: Timestamp| {
+            Ok(Vec::from_iter(directory.change_news_holds(now, company_id, held, released)))
+        });
+        self.gate.ask(|answer| OwnerRequest::Decide { decide, traceparent, answer }).await?;
+        Ok(Response::new(pb::RecordNewsHoldsResponse {}))
     }
 }
 

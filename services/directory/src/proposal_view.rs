@@ -78,6 +78,8 @@ fn covers(scope: ApprovalScope, kind: DefinitionKind, key: &str) -> bool {
         }
         // A proposal states its hours apart from its definitions.
         ApprovalScope::Hours => false,
+        // Articles are no definitions.
+        ApprovalScope::Articles => false,
     }
 }
 

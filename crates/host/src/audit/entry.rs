@@ -8,7 +8,7 @@ use trunkline_model::facts::AuditEntry;
 use trunkline_model::vocabulary::{Currency, Millis, Money};
 
 /// The subject is the first of these fields that the request has.
-const SUBJECT_FIELDS: [&str; 14] = [
+const SUBJECT_FIELDS: [&str; 15] = [
     "list_id",
     "campaign_id",
     "contact_id",
@@ -23,6 +23,7 @@ const SUBJECT_FIELDS: [&str; 14] = [
     "proposal_id",
     "trial_id",
     "inbox_id",
+    "article_id",
 ];
 /// The most changed definitions that are listed by name; the rest are only counted.
 const CHANGES_NAMED_MAX: usize = 10;
@@ -155,6 +156,14 @@ fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option
         "UndoRecycling" => format!("{} closed again", shown(response, "closed_count")),
         "LinkCustomer" => text(request, "unlink_customer_id").map_or("linked", |_| "unlinked").to_owned(),
         "BlockSender" => (if flag(request, "blocked") { "blocked" } else { "unblocked" }).to_owned(),
+        "DecideArticle" => {
+            format!(
+                "version {} {}",
+                shown(request, "version"),
+                if flag(request, "approved") { "approved" } else { "rejected" }
+            )
+        }
+        "OverrideArticle" => format!("version {}", shown(request, "version")),
         "ImportCustomers" => {
             format!(
                 "{} added, {} replaced",

@@ -1,7 +1,7 @@
 //! The directory log without the records that have expired.
 //!
 //! Each service folds this log into a state of its own, so its snapshot holds records and not a state. Definitions of all times stay,
-//! because past months are priced and reported by them. Sign-outs and acknowledged alerts, which come with every shift, do not.
+//! because past months are priced and reported by them. Sign-outs, acknowledged alerts and news holds, which come with every shift, do not.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -62,7 +62,8 @@ impl Fold for DirectoryRecords {
         };
         if let Some(
             DirectoryFact::PassEnded { expires_at, .. }
-            | DirectoryFact::AlertsAcknowledged { expires_at, .. },
+            | DirectoryFact::AlertsAcknowledged { expires_at, .. }
+            | DirectoryFact::NewsHoldsChanged { expires_at, .. },
         ) = only
         {
             self.expiring.insert((*expires_at, position));

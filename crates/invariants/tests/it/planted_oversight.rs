@@ -45,6 +45,29 @@ fn an_offer_to_an_uncertified_agent_is_found() {
     }
 }
 
+#[test]
+fn an_offer_to_an_agent_with_unread_news_is_found() {
+    // The agent, the time of the offer, and how many directory records routing had read.
+    for (number, at, read_count, violation_count) in
+        [(1, 5_000, 2, 1), (2, 5_000, 2, 0), (1, 5_000, 1, 0), (1, 9_000, 2, 0)]
+    {
+        let mut pen = HistoryBuilder::default();
+        pen.directory(0, vec![revision(1, 0), company(&[])]);
+        let hold = DirectoryFact::NewsHoldsChanged {
+            company_id: id("cmp_aurora"),
+            held_agent_ids: vec![agent(1)],
+            released_agent_ids: Vec::new(),
+            expires_at: Timestamp(9_000),
+        };
+        pen.directory(0, vec![hold]);
+        pen.routing(at, vec![offer_made(1, 1, number)]);
+        let read = InputPosition { log: LogName::Directory, cell: CELL, position: Position(read_count) };
+        pen.history.routing[0].1.outcome.consumed = vec![read];
+        let found = offers_are_certified::INVARIANT.check(&pen.history);
+        assert_eq!(found.len(), violation_count, "agent {number} at {at}");
+    }
+}
+
 fn company(codes: &[&str]) -> DirectoryFact {
     let wrap_up_codes =
         codes.iter().map(|it| WrapUpCode { code: (*it).to_owned(), meaning: String::new() }).collect();

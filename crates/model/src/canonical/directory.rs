@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 968413
+    checksum 484840
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -218,7 +218,7 @@ crate::canonical! {
         Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy }
         AlertKind { LongWait, QueueStopped, InboxFailing, ServiceLevel, CertificationsEnding, Unreachable, LongBreak }
         AnswerKind { Yes, No, Scale, Choice }
-        ApprovalScope { Scripts, Hours, WrapUpCodes, Forms, Approvals }
+        ApprovalScope { Scripts, Hours, WrapUpCodes, Forms, Approvals, Articles }
         BandRule { Graduated, Volume }
         Boundary { Split, Start }
         CalledFirst { Agent, Caller }
@@ -237,13 +237,14 @@ crate::canonical! {
             SkillDefined(it), CalendarDefined(it), QueueDefined(it), FlowDefined(it), NumberDefined(it), AgentDefined(it),
             ContractDefined(it), ApiKeyDefined(it), BlocklistEntryDefined(it), PersonDefined(it), ScriptDefined(it),
             InboxDefined(it), CannedReplyDefined(it), TeamDefined(it), PromptDefined(it), RevisionCommented { comment },
-            CompanyMoved { company_id },
+            CompanyMoved { company_id }, ArticlesMoved { company_id },
             AudioStored { sha256, samples }, DefinitionRetired { kind, key }, RevisionWithdrawn { effective_at },
             ContractRestored { contract_id }, PassKeyMinted { secret, minted_at }, PassEnded { pass_id, expires_at },
             PersonSignedOut { login, signed_out_at }, ChangeProposed(it),
             ProposalDecided { proposal_id, outcome, author, reason, decided_at },
             CalendarPinned { company_id, calendar_id, pinned }, CertificationGranted(it),
             CertificationRevoked { company_id, agent_id, author, revoked_at },
+            NewsHoldsChanged { company_id, held_agent_ids, released_agent_ids, expires_at },
             AlertsAcknowledged { kind, queue_ids, agent_ids, author, expires_at },
             SecretStored { name, sealed, author, stored_at }, SecretRemoved { name, author },
             ViewSaved { view_id, view, author, saved_at }, ViewDeleted { view_id, author },

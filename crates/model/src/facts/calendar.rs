@@ -31,6 +31,12 @@ pub fn parse_date(text: &str) -> Result<Date, CalendarError> {
     if date.to_string() == text { Ok(date) } else { Err(bad()) }
 }
 
+/// The day of an instant in a zone, or in UTC when the zone is unknown.
+pub fn day_of(at: Timestamp, zone: &str) -> Date {
+    let instant = jiff::Timestamp::from_millisecond(at.0).unwrap_or_default();
+    time_zone(zone).unwrap_or(TimeZone::UTC).to_datetime(instant).date()
+}
+
 /// The instant of `YYYY-MM-DD` (the first instant of that day in `zone`) or of an RFC 3339 text with its offset.
 ///
 /// # Errors

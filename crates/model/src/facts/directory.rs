@@ -55,6 +55,10 @@ facts! {
         CompanyMoved {
             company_id: CompanyId,
         },
+        /// The move takes the company's facts of the threads log along, also if it has had no inbox.
+        ArticlesMoved {
+            company_id: CompanyId,
+        },
         OperatorDefined(Operator),
         CompanyDefined(Company),
         SkillDefined(Skill),
@@ -119,6 +123,8 @@ facts! {
         CertificationGranted(Certification),
         /// A certification ended before its expiry. It belongs to no revision.
         CertificationRevoked { company_id: CompanyId, agent_id: AgentId, author: String, revoked_at: Timestamp },
+        /// Agents with overdue news get no contact of the company until `expires_at` or their release. It belongs to no revision.
+        NewsHoldsChanged { company_id: CompanyId, held_agent_ids: Vec<AgentId>, released_agent_ids: Vec<AgentId>, expires_at: Timestamp },
         AlertsAcknowledged {
             kind: AlertKind,
             queue_ids: Vec<QueueId>,
@@ -531,6 +537,7 @@ impl DirectoryFact {
             | Self::RevisionWithdrawn { .. }
             | Self::RevisionCommented { .. }
             | Self::CompanyMoved { .. }
+            | Self::ArticlesMoved { .. }
             | Self::AudioStored { .. }
             | Self::PassKeyMinted { .. }
             | Self::SecretStored { .. }
@@ -544,6 +551,7 @@ impl DirectoryFact {
             | Self::CalendarPinned { .. }
             | Self::CertificationGranted(_)
             | Self::CertificationRevoked { .. }
+            | Self::NewsHoldsChanged { .. }
             | Self::PersonSignedOut { .. }
             | Self::TrafficMoved { .. } => None,
             Self::OperatorDefined(it) => Some((DefinitionKind::Operator, it.operator_id.to_string())),

@@ -193,11 +193,13 @@ pub enum PassedOverReason {
     /// Dedicated to another company, which cannot lend an agent now.
     NotLent,
     NotCertified,
+    /// The agent has not confirmed important news of the company in time.
+    UnreadNews,
 }
 
 impl PassedOverReason {
     /// Every reason, in declaration order.
-    pub const ALL: [PassedOverReason; 10] = [
+    pub const ALL: [PassedOverReason; 11] = [
         Self::IdleLessLong,
         Self::LacksSkill,
         Self::NotReady,
@@ -208,6 +210,7 @@ impl PassedOverReason {
         Self::AnotherWanted,
         Self::NotLent,
         Self::NotCertified,
+        Self::UnreadNews,
     ];
 
     pub const fn as_str(self) -> &'static str {
@@ -222,6 +225,7 @@ impl PassedOverReason {
             Self::AnotherWanted => "another agent is wanted first",
             Self::NotLent => "kept for its own company",
             Self::NotCertified => "not certified",
+            Self::UnreadNews => "has unread news",
         }
     }
 }
@@ -241,11 +245,13 @@ pub enum OpenedReason {
     Missed,
     /// The agent has no valid certification for the company.
     NotCertified,
+    /// The agent has not confirmed important news of the company in time.
+    UnreadNews,
 }
 
 impl OpenedReason {
     /// Every reason, in declaration order.
-    pub const ALL: [OpenedReason; 8] = [
+    pub const ALL: [OpenedReason; 9] = [
         Self::TimeOver,
         Self::SignedOut,
         Self::NotReady,
@@ -254,6 +260,7 @@ impl OpenedReason {
         Self::LacksSkill,
         Self::Missed,
         Self::NotCertified,
+        Self::UnreadNews,
     ];
 
     pub const fn as_str(self) -> &'static str {
@@ -266,6 +273,7 @@ impl OpenedReason {
             Self::LacksSkill => "lacks a skill",
             Self::Missed => "missed this contact",
             Self::NotCertified => "not certified",
+            Self::UnreadNews => "has unread news",
         }
     }
 }

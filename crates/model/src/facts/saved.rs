@@ -4,9 +4,9 @@ use super::workforce::{
     AdjustmentKind, ExcuseReason, ForecastAdjustment, PlannedActivity, PlannedKind, RequestStatus, Shift,
 };
 use super::{
-    About, Activity, CaseHandling, CaseStatus, CaseWorkReason, DeliveryStatus, FlowOutReason, InvoiceLine,
-    InvoiceLineKind, LineDetails, MessageKind, QueueMode, ReleaseOutcome, ServiceCredit, UsageUnit, WayOut,
-    WorkSpan,
+    About, Activity, ArticleProperties, CaseHandling, CaseStatus, CaseWorkReason, DeliveryStatus,
+    FlowOutReason, InvoiceLine, InvoiceLineKind, LineDetails, MessageKind, NewsTerms, ProposalOutcome,
+    QueueMode, ReleaseOutcome, ServiceCredit, UsageUnit, WayOut, WorkSpan,
 };
 use crate::vocabulary::Party;
 
@@ -18,6 +18,8 @@ crate::saved_records! {
     }
     WayOut { reason, to }
     CaseHandling { owner_agent_id, snoozed_until, tag_digests }
+    ArticleProperties { title, language, keywords, publish_at, expires_at, archived, news }
+    NewsTerms { queue_ids, confirm_within_ms, important, confirm_again }
     About { channel, reference, subject, link, author }
     WorkSpan { activity, from, to, at_once, place }
     InvoiceLine {
@@ -43,6 +45,7 @@ crate::saved_choices! {
     DeliveryStatus { Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read }
     CaseStatus { Open, Waiting, Solved, Closed }
     CaseWorkReason { Due, SnoozeEnded, Requested }
+    ProposalOutcome { Approved, Rejected, Overridden, Withdrawn, Superseded }
     QueueMode { Open, Paused, Drained }
     FlowOutReason {
         QueueFull, NobodySignedIn, WaitedTooLong, MediaLost, Drained, Overflowed, QueueDrained, NobodyCan, NobodyReady, ExitKey,

@@ -133,6 +133,8 @@ ids! {
     AdjustmentId "adj";
     /// One person who serves contacts.
     AgentId "agt";
+    /// An article of a knowledge base, or a news item.
+    ArticleId "art";
     /// One permitted call or notice to a lead.
     AttemptId "att";
     /// Business hours and holidays.

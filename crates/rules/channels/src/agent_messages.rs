@@ -42,11 +42,6 @@ pub fn checked_text(typed: &str) -> Result<String, Rejection> {
     if text.is_empty() { Err(Rejection::EmptyAgentMessage) } else { Ok(text) }
 }
 
-/// Whether a login may act as the recipient. The empty login is an operator's key, as of a custom agent desktop.
-pub(crate) fn is_recipient(directory: &Directory, now: Timestamp, login: &str, agent_id: &AgentId) -> bool {
-    login.is_empty() || directory.person(login, now).is_some_and(|it| it.agent_id.as_ref() == Some(agent_id))
-}
-
 /// Keeps the messages that a login may read. Another sender's text may be about a company outside a limited supervisor's scope.
 pub fn retain_readable(
     messages: &mut Vec<AgentMessageRecord>,
@@ -57,7 +52,7 @@ pub fn retain_readable(
 ) {
     let unlimited =
         directory.person(login, now).is_some_and(|it| it.teams.is_empty() && it.companies.is_empty());
-    if !unlimited && !is_recipient(directory, now, login, agent_id) {
+    if !unlimited && !directory.acts_as_agent(login, agent_id, now) {
         messages.retain(|it| it.author == login);
     }
 }

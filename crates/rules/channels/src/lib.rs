@@ -26,6 +26,7 @@
 //! | what the search indexes, and what matches | `search.rs` |
 //! | the names that customers see | `names.rs` |
 //! | supervisors' messages to agents | `agent_messages.rs`, `decision/agent_messages.rs` |
+//! | the knowledge base, whose rules are a crate of their own | `decision/knowledge.rs` |
 
 pub mod address;
 pub mod agent_messages;

@@ -24,6 +24,8 @@ pub enum Rejection {
     SameAgent,
     #[error("the contact cannot go to an agent that is not certified for its company")]
     NotCertified,
+    #[error("the contact cannot go to an agent that has not confirmed important news of its company")]
+    UnreadNews,
     #[error("the contact cannot go to an agent that has the skills for no queue of its company")]
     NotSkilled,
     #[error("the contact cannot go to an agent that is unknown or does not serve its channel")]
@@ -123,6 +125,7 @@ impl Rejection {
             Self::TooLate => "TOO_LATE",
             Self::SameAgent => "SAME_AGENT",
             Self::NotCertified => "NOT_CERTIFIED",
+            Self::UnreadNews => "UNREAD_NEWS",
             Self::NotSkilled => "NOT_SKILLED",
             Self::UnknownAgent | Self::UnknownRecipient => "UNKNOWN_AGENT",
             Self::NewerMessage { .. } => "NEWER_MESSAGE",

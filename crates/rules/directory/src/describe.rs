@@ -288,12 +288,14 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
         | DirectoryFact::CalendarPinned { .. }
         | DirectoryFact::CertificationGranted(_)
         | DirectoryFact::CertificationRevoked { .. }
+        | DirectoryFact::NewsHoldsChanged { .. }
         | DirectoryFact::AlertsAcknowledged { .. }
         | DirectoryFact::PersonSignedOut { .. }
         | DirectoryFact::TrafficMoved { .. }
         | DirectoryFact::RevisionApplied { .. }
         | DirectoryFact::RevisionCommented { .. }
         | DirectoryFact::CompanyMoved { .. }
+        | DirectoryFact::ArticlesMoved { .. }
         | DirectoryFact::AudioStored { .. }
         | DirectoryFact::DefinitionRetired { .. }
         | DirectoryFact::RevisionWithdrawn { .. }

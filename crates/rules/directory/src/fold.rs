@@ -8,6 +8,7 @@ mod first_increments;
 mod hash;
 mod inboxes;
 pub(super) mod names;
+pub(super) mod news_holds;
 mod ownership;
 mod people;
 pub(super) mod proposals;
@@ -45,8 +46,7 @@ pub struct Directory {
     /// The last revision that came from a document, or changed more than people and keys.
     pub(super) configured_revision: u64,
     change_counts: change_counts::ChangeCounts,
-    /// The first revision that moved a company with its data.
-    first_moves: BTreeMap<CompanyId, u64>,
+    first_moves: BTreeMap<CompanyId, cells::FirstMoves>,
     /// Every revision that was not withdrawn.
     revisions: SharedMap<u64, Revision>,
     /// The revision whose definitions are being folded.
@@ -75,6 +75,7 @@ pub struct Directory {
     traffic: Option<Traffic>,
     proposals: proposals::Proposals,
     certifications: certifications::Certifications,
+    news_holds: news_holds::NewsHolds,
     secrets: BTreeMap<String, secrets::StoredSecret>,
     views: views::SavedViews,
     pub(super) revocations: Revocations,
@@ -132,6 +133,7 @@ impl Directory {
             self.teams.next_change_after(at),
             self.prompts.next_change_after(at),
             self.next_certification_change(at),
+            self.news_holds.next_expiry_after(at),
             contracts.filter(|since| *since > at).min(),
         ]
         .into_iter()
@@ -431,9 +433,8 @@ impl Directory {
                 self.revisions.insert(*revision, Revision { effective_at, author, documented });
             }
             DirectoryFact::RevisionWithdrawn { effective_at } => self.withdraw(*effective_at, since.1),
-            DirectoryFact::CompanyMoved { company_id } => {
-                self.first_moves.entry(company_id.clone()).or_insert(since.1);
-            }
+            DirectoryFact::CompanyMoved { company_id } => self.note_move(company_id, since.1, None),
+            DirectoryFact::ArticlesMoved { company_id } => self.note_move(company_id, since.1, Some(since.1)),
             DirectoryFact::ContractRestored { contract_id } => {
                 if let Some(history) = self.contracts.get_mut(contract_id) {
                     history.agreed.put(since, Some(()));
@@ -482,6 +483,12 @@ impl Directory {
             | DirectoryFact::CalendarPinned { .. }
             | DirectoryFact::CertificationGranted(_)
             | DirectoryFact::CertificationRevoked { .. } => self.take_oversight(fact),
+            DirectoryFact::NewsHoldsChanged {
+                company_id,
+                held_agent_ids,
+                released_agent_ids,
+                expires_at,
+            } => self.news_holds.change(company_id, held_agent_ids, released_agent_ids, *expires_at),
             DirectoryFact::SecretStored { name, sealed, author, stored_at } => {
                 self.store_secret(name, sealed, author, *stored_at)
             }

@@ -46,6 +46,7 @@ pub use document::{DesiredState, Located, Problem, WantedContract};
 pub use fold::Directory;
 pub use fold::certifications::CertificationRecord;
 pub use fold::names::{DisplayName, Names, WrapUpCodeName};
+pub use fold::news_holds::NEWS_HOLD_TIME;
 pub use fold::proposals::{ProposalDecision, ProposalRecord};
 pub use fold::secrets::{IDENTITY_SECRET_BYTES_MIN, SecretRejection, StoredSecret, check_secret};
 pub use fold::supervision::Supervision;

@@ -48,6 +48,10 @@ permissions! {
     CertificationsWrite = "certifications.write",
     /// Take exams.
     ExamsTake = "exams.take",
+    /// Read a company's articles and news with all versions, and how they are used.
+    KnowledgeRead = "knowledge.read",
+    /// Write and import articles and news.
+    KnowledgeWrite = "knowledge.write",
     /// Read a company's trial and its defects.
     TrialsRead = "trials.read",
     /// Record defects.
@@ -194,6 +198,8 @@ impl Grant {
         Self {
             permissions: &[
                 NamesRead,
+                KnowledgeRead,
+                KnowledgeWrite,
                 ReportsRead,
                 QualityRead,
                 EvaluationsAppeal,
@@ -227,6 +233,8 @@ impl Grant {
             Role::Supervisor => Self {
                 permissions: &[
                     NamesRead,
+                    KnowledgeRead,
+                    KnowledgeWrite,
                     ApprovalsRead,
                     CertificationsRead,
                     CertificationsWrite,
@@ -277,6 +285,8 @@ impl Grant {
             Role::Evaluator => Self {
                 permissions: &[
                     NamesRead,
+                    KnowledgeRead,
+                    KnowledgeWrite,
                     ReportsRead,
                     ViewsUse,
                     ContactsRead,
@@ -297,6 +307,8 @@ impl Grant {
             Role::Manager => Self {
                 permissions: &[
                     NamesRead,
+                    KnowledgeRead,
+                    KnowledgeWrite,
                     CertificationsRead,
                     ApprovalsRead,
                     ApprovalsDecide,
@@ -328,6 +340,7 @@ impl Grant {
             Role::Reader => Self {
                 permissions: &[
                     NamesRead,
+                    KnowledgeRead,
                     CertificationsRead,
                     ApprovalsRead,
                     TrialsRead,

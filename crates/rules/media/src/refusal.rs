@@ -39,6 +39,8 @@ pub enum CallRefusal {
     ColleagueHasNoPhone,
     #[error("cannot go to an agent that is not certified for its company")]
     NotCertified,
+    #[error("cannot go to an agent that has not confirmed important news of its company")]
+    UnreadNews,
     #[error("cannot go to an agent of another cell")]
     OtherCell,
     #[error("cannot go to an agent that is signed out or on a break")]
@@ -79,6 +81,7 @@ impl CallRefusal {
             Self::SameAgent => "SAME_AGENT",
             Self::UnknownAgent => "UNKNOWN_AGENT",
             Self::NotCertified => "NOT_CERTIFIED",
+            Self::UnreadNews => "UNREAD_NEWS",
             Self::OtherCell => "OTHER_CELL",
             Self::ColleagueHasNoPhone | Self::SupervisorHasNoPhone => "NOT_REACHABLE",
             Self::NotAvailable => "NOT_AVAILABLE",
@@ -98,7 +101,7 @@ impl CallRefusal {
     /// The SIP status for a phone that gave the command.
     pub const fn sip_status(self) -> u16 {
         match self {
-            Self::NumberNotAllowed | Self::NotCertified | Self::OtherCell => 403,
+            Self::NumberNotAllowed | Self::NotCertified | Self::UnreadNews | Self::OtherCell => 403,
             Self::ColleagueHasNoPhone | Self::NotAvailable | Self::QueueClosed => 480,
             Self::Consults | Self::Busy => 486,
             _ => 404,

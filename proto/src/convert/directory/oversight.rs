@@ -34,7 +34,7 @@ message!(Certification {
     company_id, agent_id, exam_version, attempt_number, author | granted_at as granted_at_ms, expires_at as expires_at_ms
 });
 message!(Trial { trial_id, first_date, last_date, terms, evaluation_count_min });
-values!(ApprovalScope as wire::ApprovalScope [Scripts, Hours, WrapUpCodes, Forms, Approvals]);
+values!(ApprovalScope as wire::ApprovalScope [Scripts, Hours, WrapUpCodes, Forms, Approvals, Articles]);
 values!(ProposalOutcome as wire::ProposalOutcome [Approved, Rejected, Overridden, Withdrawn, Superseded]);
 
 optional_boxed!(Exam, Trial);

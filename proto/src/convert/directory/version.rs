@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{
-    AlertThresholds, DefinitionKind, DirectoryFact, PricedPer, Role, Tariff, Trunk, WrapUpMode,
+    AlertThresholds, ApprovalScope, DefinitionKind, DirectoryFact, PricedPer, Role, Tariff, Trunk, WrapUpMode,
 };
 use trunkline_model::vocabulary::{
     AlertKind, Channel, LEVEL_MAX, Millis, QueuePlan, RecordingRule, Share, SkillLevel, Term, TermMetric,
@@ -52,6 +52,7 @@ use crate::convert::quality::has_choices_or_guidance;
 /// Version 30: inboxes have surveys; an older directory would drop them.
 /// Version 31: inboxes have rules; an older reader would send every message to the inbox's queue.
 /// Version 32: mailboxes are signed in, and WhatsApp inboxes have a business account; an older directory would drop both.
+/// Version 33: companies approve articles and move with them, and agents are held for unread news; an older reader knows none of it.
 pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -61,6 +62,9 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::NewsHoldsChanged { .. } | DirectoryFact::ArticlesMoved { .. } => 33,
+        DirectoryFact::CompanyDefined(it) if it.approvals.contains(&ApprovalScope::Articles) => 33,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 33) => 33,
         DirectoryFact::InboxDefined(it) if inbox::has_sign_in_or_business_account(it) => 32,
         DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 32) => 32,
         DirectoryFact::InboxDefined(it) if !it.rules.is_empty() => 31,

@@ -155,6 +155,17 @@ pub fn routing() -> Vec<Sample<RoutingFact>> {
             "open to all agents of que_aurora, not agt_anna alone: missed this contact",
         ),
         (
+            "unread_news",
+            RoutingFact::ContactOpened {
+                contact_id: contact(),
+                queue_id: id("que_aurora"),
+                visit: 1,
+                agent_id: agent(),
+                reason: OpenedReason::UnreadNews,
+            },
+            "open to all agents of que_aurora, not agt_anna alone: has unread news",
+        ),
+        (
             "",
             RoutingFact::StepBegan {
                 contact_id: contact(),

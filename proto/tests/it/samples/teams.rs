@@ -125,6 +125,11 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
         ),
         (
             "",
+            DirectoryFact::ArticlesMoved { company_id: id("cmp_aurora") },
+            "the articles of cmp_aurora move along",
+        ),
+        (
+            "",
             DirectoryFact::AlertsAcknowledged {
                 kind: trunkline_model::vocabulary::AlertKind::LongBreak,
                 queue_ids: Vec::new(),

@@ -1,8 +1,9 @@
 use trunkline_model::facts::{
-    AnyFact, CaseHandling, CaseStatus, CaseWorkReason, ContactFact, CopiedRecord, DeliveryStatus,
-    MessageKind, MoveStage, MoveStep, OutgoingMessageRef, Recorded, ThreadFact,
+    AnyFact, ArticleProperties, ArticleUse, CaseHandling, CaseStatus, CaseWorkReason, ContactFact,
+    CopiedRecord, DeliveryStatus, MessageKind, MoveStage, MoveStep, NewsTerms, OutgoingMessageRef,
+    ProposalOutcome, Recorded, ThreadFact,
 };
-use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position, Timestamp};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Millis, Position, Timestamp};
 
 use super::{NOON, Sample, id};
 
@@ -302,6 +303,77 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
                 other_customer_ids: vec![id("cus_two")],
             },
             "imported, linked with cus_two",
+        ),
+        (
+            "",
+            ThreadFact::ArticleRevised {
+                company_id: id("cmp_aurora"),
+                article_id: id("art_luggage"),
+                version: 2,
+                properties: ArticleProperties {
+                    title: "A second suitcase".to_owned(),
+                    language: "en".to_owned(),
+                    keywords: "baggage".to_owned(),
+                    publish_at: Some(Timestamp(1_000)),
+                    expires_at: Some(Timestamp(9_000)),
+                    archived: true,
+                    news: Some(NewsTerms {
+                        queue_ids: vec![id("que_bookings")],
+                        confirm_within_ms: Millis(3_000),
+                        important: true,
+                        confirm_again: true,
+                    }),
+                },
+                body: "It costs **€45**.".to_owned(),
+                author: "sven".to_owned(),
+                imported: true,
+                approval_required: true,
+            },
+            "version 2 waits for approval",
+        ),
+        (
+            "",
+            ThreadFact::ArticleVersionDecided {
+                company_id: id("cmp_aurora"),
+                article_id: id("art_luggage"),
+                version: 2,
+                outcome: ProposalOutcome::Rejected,
+                author: "ines".to_owned(),
+                reason: "It costs €50.".to_owned(),
+            },
+            "version 2 rejected",
+        ),
+        (
+            "",
+            ThreadFact::NewsRead {
+                company_id: id("cmp_aurora"),
+                article_id: id("art_luggage"),
+                version: 2,
+                agent_id: id("agt_anna"),
+            },
+            "version 2 read by agt_anna",
+        ),
+        (
+            "",
+            ThreadFact::ArticleUsed {
+                company_id: id("cmp_aurora"),
+                article_id: id("art_luggage"),
+                agent_id: id("agt_anna"),
+                contact_id: Some(id("ctc_one")),
+                kind: ArticleUse::Helpful,
+                date: "2027-01-05".to_owned(),
+            },
+            "found helpful by agt_anna",
+        ),
+        (
+            "",
+            ThreadFact::ArticleSearchFailed {
+                company_id: id("cmp_aurora"),
+                contact_id: Some(id("ctc_one")),
+                query: "skis".to_owned(),
+                date: "2027-01-05".to_owned(),
+            },
+            "a search found no article",
         ),
     ]
 }

@@ -37,6 +37,8 @@ use trunkline_channels_api::v1::desk_service_server::DeskServiceServer;
 use trunkline_channels_api::v1::import_service_server::ImportServiceServer;
 use trunkline_channels_api::v1::inbox_service_server::InboxServiceServer;
 use trunkline_channels_api::v1::inbox_setup_service_server::InboxSetupServiceServer;
+use trunkline_channels_api::v1::knowledge_desk_service_server::KnowledgeDeskServiceServer;
+use trunkline_channels_api::v1::knowledge_service_server::KnowledgeServiceServer;
 use trunkline_channels_api::v1::notice_service_server::NoticeServiceServer;
 use trunkline_channels_api::v1::search_service_server::SearchServiceServer;
 use trunkline_channels_api::v1::thread_service_server::ThreadServiceServer;
@@ -54,6 +56,7 @@ use trunkline_runtime_host::cell_host::Cells;
 use trunkline_runtime_host::cell_host::request::{id, invalid, optional_id};
 
 use crate::context::Context;
+use crate::knowledge::KnowledgeApi;
 use crate::port::{Port, refused};
 
 const REQUEST_BYTES_MAX: usize = 4 * MESSAGE_BYTES_MAX;
@@ -97,6 +100,8 @@ pub(crate) fn routes(cells: &Cells<Context>) -> Routes {
         .add_service(ImportServiceServer::new(api.clone()))
         .add_service(InboxServiceServer::new(api.clone()))
         .add_service(InboxSetupServiceServer::new(api.clone()))
+        .add_service(KnowledgeServiceServer::new(KnowledgeApi(cells.clone())))
+        .add_service(KnowledgeDeskServiceServer::new(KnowledgeApi(cells.clone())))
         .add_service(SearchServiceServer::new(api.clone()))
         .add_service(NoticeServiceServer::new(api.clone()))
         .add_service(CustomerDataServiceServer::new(api));

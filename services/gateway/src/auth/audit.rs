@@ -164,9 +164,12 @@ mod tests {
         });
         let force = json!({"agentId": "agt_anna", "presence": "PRESENCE_WANTED_NOT_READY", "notReadyReason": "lunch", "reason": "left"});
         let forced = noted("agent_state.v1.AgentStateService/ForcePresence", force, json!({}));
+        let decision =
+            json!({"companyId": "cmp_a", "articleId": "art_1", "version": 2, "reason": "too early"});
+        let decided = noted("channels.v1.KnowledgeService/DecideArticle", decision, json!({}));
         let lines: Vec<_> = billing
             .into_iter()
-            .chain([forced])
+            .chain([forced, decided])
             .flatten()
             .map(|(action, about)| format!("{action}: {}", about.trim()))
             .collect();
@@ -181,6 +184,7 @@ mod tests {
                 "dispute_answered: cmp_a dsp_1 invoice inv_1: 2.50 net claimed, refused; reason: checked",
                 "dispute_withdrawn: cmp_a dsp_1 invoice inv_1: 2.50 net claimed",
                 "agent_forced: agt_anna not ready (lunch); reason: left",
+                "article_decided: cmp_a art_1 version 2 rejected; reason: too early",
             ]
         );
     }

@@ -28,6 +28,8 @@ const CONFIGURATION: &str = "ConfigurationService";
 const CAMPAIGN_SETTINGS: &str = "CampaignSettingsService";
 const SETTINGS: &str = "SettingsService";
 const SECRETS: &str = "SecretService";
+/// Its authors are shown by name, so a company's key names none.
+const KNOWLEDGE: &str = "KnowledgeService";
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Peer(pub(crate) SocketAddr);
@@ -115,7 +117,9 @@ impl Gateway {
         }
         let Caller::Person(person) = &visitor.caller else {
             // A key cannot act as a person.
-            if route.person_scoped() {
+            if route.person_scoped()
+                || (visitor.caller.of_client() && route.rpc.parent_service().name() == KNOWLEDGE)
+            {
                 number_masking::sign(message, "");
             }
             if [ACCESS, CONFIGURATION, CAMPAIGN_SETTINGS, SETTINGS, SECRETS]

@@ -84,7 +84,10 @@ mod tests {
                     .contains(&route.permission.as_str());
                 let expected = if clients { Access::Forbidden } else { Access::Granted };
                 assert_eq!(of(Role::Administrator, company_id), expected, "{name}");
-                if route.method != Method::GET && !["SaveView", "DeleteView"].contains(&route.rpc.name()) {
+                // A search is a POST only because its words must not be in a URL.
+                if route.method != Method::GET
+                    && !["SaveView", "DeleteView", "SearchArticles"].contains(&route.rpc.name())
+                {
                     assert_ne!(of(Role::Reader, company_id), Access::Granted, "{name}");
                 }
                 if ["/v1/directory", "/v1/billing", "/v1/raft", "/v1/people", "/v1/keys"]

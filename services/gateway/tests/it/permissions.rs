@@ -20,6 +20,7 @@ async fn a_reader_gets_no_voicemail_audio_over_rest_grpc_or_grpc_web() {
     let signed_in = sign_in(&scene, "reader", PASSWORD).await;
     let permissions = json!([
         "names.read",
+        "knowledge.read",
         "certifications.read",
         "approvals.read",
         "trials.read",

@@ -121,6 +121,8 @@ fn differs(
                 || (gated(old) && !gated(new))
                 || (old.trial.is_some() && old.trial != new.trial)
         }
+        // Articles are not in the directory log.
+        ApprovalScope::Articles => false,
         ApprovalScope::WrapUpCodes => old.wrap_up_codes != new.wrap_up_codes,
         ApprovalScope::Forms => old.evaluation_forms != new.evaluation_forms,
         ApprovalScope::Scripts => !scripts(before).eq(scripts(at)),

@@ -1,12 +1,15 @@
-//! No offer goes to an agent without the certification that the contact's company requires.
+//! No offer goes to an agent without the certification that the contact's company requires, or to an agent that it holds for
+//! unread news. A take-over, which routing sees as a consultation, ignores holds.
 //!
 //! An offer is judged by the directory records that its routing record says it had read: routing cannot know a later revocation.
 //! An expiry needs no record, and counts at once.
 
+use std::collections::BTreeSet;
+
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{Delivered, DirectoryFact, RoutingFact};
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, ContactId, LogName, Position, WantedBecause};
 
 use crate::checks::{Invariant, Violation};
 use crate::history::RecordLocation;
@@ -14,12 +17,13 @@ use crate::verifier::Check;
 
 pub const INVARIANT: Invariant = Invariant {
     name: "offers_are_certified",
-    promise: "no offer goes to an agent without the certification that its company requires",
+    promise: "no offer goes to an agent without the certification that its company requires, or with overdue news",
     start: |context| {
         Box::new(Offers {
             log: &context.directory.directory,
             directory: Directory::default(),
             folded_count: 0,
+            consulting: BTreeSet::new(),
         })
     },
 };
@@ -29,6 +33,8 @@ struct Offers<'a> {
     /// The fold of the first records of `log`.
     directory: Directory,
     folded_count: usize,
+    /// The contacts that wait for a consulted colleague.
+    consulting: BTreeSet<ContactId>,
 }
 
 impl Offers<'_> {
@@ -57,11 +63,27 @@ impl Check for Offers<'_> {
             return;
         };
         for it in &record.outcome.facts {
-            if let RoutingFact::OfferMade { contact_id, company_id, agent_id, .. } = &it.fact
-                && !self.at(read.position).certified(agent_id, company_id, it.meta.occurred_at)
-            {
-                let message = format!("was offered to {agent_id} without a certification for {company_id}");
-                found.push(Violation::at(INVARIANT.name, place, contact_id, message));
+            match &it.fact {
+                RoutingFact::ContactQueued { contact_id, wanted: Some(wanted), .. }
+                    if wanted.because == WantedBecause::Consulted =>
+                {
+                    self.consulting.insert(contact_id.clone());
+                }
+                RoutingFact::ContactDequeued { contact_id, .. } => drop(self.consulting.remove(contact_id)),
+                RoutingFact::OfferMade { contact_id, company_id, agent_id, .. } => {
+                    let (consults, at) = (self.consulting.contains(contact_id), it.meta.occurred_at);
+                    let directory = self.at(read.position);
+                    let message = if !directory.certified(agent_id, company_id, at) {
+                        format!("was offered to {agent_id} without a certification for {company_id}")
+                    } else if directory.held_for_news(agent_id, company_id, at) && !consults {
+                        format!("was offered to {agent_id} in spite of unread news of {company_id}")
+                    } else {
+                        continue;
+                    };
+                    found.push(Violation::at(INVARIANT.name, place, contact_id, message));
+                }
+                // No other fact makes an offer, or begins a consultation.
+                _ => {}
             }
         }
     }

@@ -13,11 +13,14 @@ pub enum ApprovalScope {
     Forms,
     /// The list of scopes itself, which every other scope implies.
     Approvals,
+    /// The articles of its knowledge base. Channels holds them back; no revision waits for this scope.
+    Articles,
 }
 
 impl ApprovalScope {
     /// Every scope, in declaration order.
-    pub const ALL: [Self; 5] = [Self::Scripts, Self::Hours, Self::WrapUpCodes, Self::Forms, Self::Approvals];
+    pub const ALL: [Self; 6] =
+        [Self::Scripts, Self::Hours, Self::WrapUpCodes, Self::Forms, Self::Approvals, Self::Articles];
 
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -26,6 +29,7 @@ impl ApprovalScope {
             Self::WrapUpCodes => "wrap_up_codes",
             Self::Forms => "forms",
             Self::Approvals => "approvals",
+            Self::Articles => "articles",
         }
     }
 }

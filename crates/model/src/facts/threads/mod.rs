@@ -1,13 +1,16 @@
 //! The facts of the threads log, which channels writes. They hold ids, sizes, times and codes, and no customer's data in the clear.
 
-use super::{CaseWorkReason, LogFact, MoveStep};
+mod knowledge;
+
+pub use self::knowledge::*;
+use super::{CaseWorkReason, LogFact, MoveStep, ProposalOutcome};
 use crate::vocabulary::{
-    AgentId, AttemptId, Cell, CommandId, CompanyId, ContactId, CustomerId, InboxId, LogName, MessageId,
-    QueueId, ThreadId, Timestamp,
+    AgentId, ArticleId, AttemptId, Cell, CommandId, CompanyId, ContactId, CustomerId, InboxId, LogName,
+    MessageId, QueueId, ThreadId, Timestamp,
 };
 
 facts! {
-    /// A fact about a thread, a customer, an inbox, or a message to an agent.
+    /// A fact about a thread, a customer, an inbox, an article, or a message to an agent.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ThreadFact {
         /// A thread begins: the messages with one customer at one inbox.
@@ -94,6 +97,39 @@ facts! {
         SenderBlockChanged { customer_id: CustomerId, company_id: CompanyId, blocked: bool, agent_id: AgentId },
         /// A person's profile was imported. Its customers are linked with each other, and no longer with those of an earlier import.
         CustomerImported { customer_id: CustomerId, company_id: CompanyId, other_customer_ids: Vec<CustomerId> },
+
+        // The knowledge base.
+        /// An article has a new version, which supersedes one that waits for approval.
+        ArticleRevised {
+            company_id: CompanyId,
+            article_id: ArticleId,
+            version: u32,
+            properties: ArticleProperties,
+            body: String,
+            author: String,
+            imported: bool,
+            approval_required: bool,
+        },
+        ArticleVersionDecided {
+            company_id: CompanyId,
+            article_id: ArticleId,
+            version: u32,
+            outcome: ProposalOutcome,
+            author: String,
+            reason: String,
+        },
+        NewsRead { company_id: CompanyId, article_id: ArticleId, version: u32, agent_id: AgentId },
+        ArticleUsed {
+            company_id: CompanyId,
+            article_id: ArticleId,
+            agent_id: AgentId,
+            contact_id: Option<ContactId>,
+            kind: ArticleUse,
+            /// The day in the operator's time zone, `YYYY-MM-DD`.
+            date: String,
+        },
+        /// An agent's search found no article. The query is sealed.
+        ArticleSearchFailed { company_id: CompanyId, contact_id: Option<ContactId>, query: String, date: String },
     }
 }
 
@@ -121,6 +157,11 @@ impl ThreadFact {
             | Self::ThreadCustomerChanged { company_id, .. }
             | Self::SenderBlockChanged { company_id, .. }
             | Self::CustomerImported { company_id, .. }
+            | Self::ArticleRevised { company_id, .. }
+            | Self::ArticleVersionDecided { company_id, .. }
+            | Self::NewsRead { company_id, .. }
+            | Self::ArticleUsed { company_id, .. }
+            | Self::ArticleSearchFailed { company_id, .. }
             | Self::ThreadErased { company_id, .. } => Some(company_id),
             Self::AgentMessageSent { .. } | Self::AgentMessageRead { .. } => None,
         }
@@ -305,6 +346,11 @@ impl LogFact for ThreadFact {
             | Self::CustomerImported { customer_id, .. }
             | Self::SenderBlockChanged { customer_id, .. } => customer_id.to_string(),
             Self::InboxAdvanced { inbox_id, .. } => inbox_id.to_string(),
+            Self::ArticleRevised { article_id, .. }
+            | Self::ArticleVersionDecided { article_id, .. }
+            | Self::NewsRead { article_id, .. }
+            | Self::ArticleUsed { article_id, .. } => article_id.to_string(),
+            Self::ArticleSearchFailed { company_id, .. } => format!("{company_id}/searches"),
             Self::AgentMessageSent { agent_id, number, .. } | Self::AgentMessageRead { agent_id, number } => {
                 Self::agent_message_stream(agent_id, *number)
             }

@@ -42,7 +42,7 @@ ids!(
     WorkRuleId
 );
 
-ids!(TeamId);
+ids!(ArticleId, TeamId);
 
 impl Saved for Money {
     fn save(&self, out: &mut Vec<u8>) {

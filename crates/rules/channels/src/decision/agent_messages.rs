@@ -4,7 +4,7 @@ use trunkline_model::facts::ThreadFact;
 use trunkline_model::vocabulary::{AgentId, CommandId};
 
 use super::Decision;
-use crate::agent_messages::{UNREAD_COUNT_MAX, is_recipient};
+use crate::agent_messages::UNREAD_COUNT_MAX;
 use crate::rejection::Rejection;
 
 impl Decision<'_> {
@@ -44,7 +44,7 @@ impl Decision<'_> {
         number: u64,
         login: &str,
     ) -> Result<(), Rejection> {
-        if !is_recipient(self.directory, self.now, login, &agent_id) {
+        if !self.directory.acts_as_agent(login, &agent_id, self.now) {
             return Err(Rejection::NotRecipient);
         }
         if self.index().unread_agent_messages(&agent_id, self.now).iter().any(|it| it.number == number) {

@@ -328,6 +328,9 @@ impl<'a> Decision<'a> {
                 if serves && !self.directory.certified(&colleague_id, &contact.company_id, self.now) {
                     return Err(Rejection::NotCertified);
                 }
+                if serves && self.directory.held_for_news(&colleague_id, &contact.company_id, self.now) {
+                    return Err(Rejection::UnreadNews);
+                }
                 (None, Some(serves.then_some(colleague_id).ok_or(Rejection::UnknownAgent)?))
             }
         };

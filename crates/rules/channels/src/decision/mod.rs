@@ -9,6 +9,7 @@ mod cases;
 mod contacts;
 mod deliveries;
 mod imports;
+mod knowledge;
 mod links;
 mod merges;
 mod messages;

@@ -216,6 +216,11 @@ fn apply(rows: &mut dyn RowsMut, meta: &Meta, fact: &ThreadFact) {
         ThreadFact::AgentMessageRead { agent_id, number } => {
             agent_messages::fold_read(rows, agent_id, *number, at)
         }
+        ThreadFact::ArticleRevised { .. }
+        | ThreadFact::ArticleVersionDecided { .. }
+        | ThreadFact::NewsRead { .. }
+        | ThreadFact::ArticleUsed { .. }
+        | ThreadFact::ArticleSearchFailed { .. } => trunkline_knowledge_rules::fold(rows, meta, fact),
     }
 }
 

@@ -132,6 +132,19 @@ fn a_contact_is_not_transferred_to_an_uncertified_colleague() {
 }
 
 #[test]
+fn a_contact_is_not_transferred_to_a_colleague_with_overdue_news() {
+    let (mut world, _, Reservation { contact_id, .. }) = active();
+    let hold =
+        world.directory.change_news_holds(world.now, id("cmp_aurora"), [id("agt_ben")].into(), [].into());
+    trunkline_model::kernel::Decider::evolve(&mut world.directory, &hold.unwrap());
+    let ben = TransferTarget::Agent(id("agt_ben"));
+    assert_eq!(
+        world.decide(|it| it.transfer(&anna(), &contact_id, ben, "", None)),
+        Err(Rejection::UnreadNews)
+    );
+}
+
+#[test]
 fn without_the_companys_skills_an_agent_gets_no_transfer_and_reads_only_the_present_contact() {
     use trunkline_model::facts::{DirectoryFact, Queue};
     let (mut world, _, Reservation { contact_id, .. }) = active();

@@ -21,7 +21,9 @@ fn code(code: &str) -> WrapUpCode {
 
 fn document(edits: &[Edit]) -> DesiredState {
     let mut wanted = good();
-    wanted.companies[0].wanted.approvals = ApprovalScope::ALL.to_vec();
+    // A pinned digest depends on this list.
+    use ApprovalScope::{Approvals, Forms, Hours, Scripts, WrapUpCodes};
+    wanted.companies[0].wanted.approvals = vec![Scripts, Hours, WrapUpCodes, Forms, Approvals];
     wanted.people.push(placed("people[0]", samples::person("ines", Role::Manager)));
     edits.iter().for_each(|edit| edit(&mut wanted));
     wanted

@@ -6,18 +6,24 @@ use super::Directory;
 use trunkline_model::facts::{DefinitionKind, DirectoryFact};
 use trunkline_model::vocabulary::Cell;
 
-/// By the one cell that a fact concerns; `None` for all.
-pub(super) type ChangeCounts = BTreeMap<Option<Cell>, u64>;
+/// Each by the one cell that a fact concerns; `None` for all.
+#[derive(Clone, Default)]
+pub(super) struct ChangeCounts {
+    configuration: BTreeMap<Option<Cell>, u64>,
+    /// Holds change often, and concern only routing.
+    news_holds: BTreeMap<Option<Cell>, u64>,
+}
 
 impl Directory {
-    /// Stays the same while only people, keys and saved views change.
+    /// Stays the same while only people, keys, saved views and news holds change.
     pub fn change_count(&self) -> u64 {
-        self.change_counts.values().sum()
+        self.change_counts.configuration.values().sum()
     }
 
-    /// Also stays the same while agents are defined that have only ever been in one other cell.
+    /// Also stays the same while agents are defined that have only ever been in one other cell. Counts the cell's news holds.
     pub fn change_count_in(&self, cell: Cell) -> u64 {
-        [None, Some(cell)].iter().filter_map(|it| self.change_counts.get(it)).sum()
+        let ChangeCounts { configuration, news_holds } = &self.change_counts;
+        [None, Some(cell)].iter().flat_map(|it| [configuration.get(it), news_holds.get(it)]).flatten().sum()
     }
 
     pub(super) fn count_change(&mut self, fact: &DirectoryFact) {
@@ -27,6 +33,12 @@ impl Directory {
                 .stated(agent.agent_id.as_str())
                 .all(|it| it.cell == agent.cell)
                 .then_some(agent.cell),
+            DirectoryFact::NewsHoldsChanged { company_id, .. } => {
+                let mut cells = self.companies.stated(company_id.as_str()).map(|it| it.cell);
+                let cell = cells.next().filter(|first| cells.all(|it| it == *first));
+                *self.change_counts.news_holds.entry(cell).or_default() += 1;
+                return;
+            }
             DirectoryFact::RevisionApplied { revision, source_sha256, .. } if !source_sha256.is_empty() => {
                 self.configured_revision = *revision;
                 return;
@@ -43,7 +55,7 @@ impl Directory {
         {
             self.configured_revision = self.revision;
         }
-        *self.change_counts.entry(cell).or_default() += 1;
+        *self.change_counts.configuration.entry(cell).or_default() += 1;
     }
 }
 

@@ -84,6 +84,16 @@ impl Directory {
         self.agents(at).filter(works).collect()
     }
 
+    /// Whether a login may confirm something as an agent. The empty login is an operator's key, as of a custom agent desktop.
+    pub fn acts_as_agent(&self, login: &str, agent_id: &AgentId, at: Timestamp) -> bool {
+        login.is_empty() || self.person(login, at).is_some_and(|it| it.agent_id.as_ref() == Some(agent_id))
+    }
+
+    /// Whether an agent has the skills for a queue, at once or after a step.
+    pub fn qualified_for(&self, agent: &Agent, queue_id: &QueueId, at: Timestamp) -> bool {
+        self.queue(queue_id, at).is_some_and(|it| qualifies(agent, it))
+    }
+
     /// Whether a change of an agent's skills could change which contacts of a company outside `supervision` the agent gets.
     pub(crate) fn restaffs_others(
         &self,

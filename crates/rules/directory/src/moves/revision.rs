@@ -9,15 +9,18 @@ use crate::{DesiredState, Directory, Problem};
 const FINAL_BEFORE: Millis = Millis::from_secs(60);
 
 impl Directory {
-    /// A fact for each company whose cell the planned facts change.
+    /// The facts for each company whose cell the planned facts change.
     pub(crate) fn moves_by(&self, planned: &[DirectoryFact], at: Timestamp) -> Vec<DirectoryFact> {
         let moved = |fact: &DirectoryFact| match fact {
             DirectoryFact::CompanyDefined(it) if self.last_company(&it.company_id, at)?.cell != it.cell => {
-                Some(DirectoryFact::CompanyMoved { company_id: it.company_id.clone() })
+                Some([
+                    DirectoryFact::CompanyMoved { company_id: it.company_id.clone() },
+                    DirectoryFact::ArticlesMoved { company_id: it.company_id.clone() },
+                ])
             }
             _ => None,
         };
-        planned.iter().filter_map(moved).collect()
+        planned.iter().filter_map(moved).flatten().collect()
     }
 
     /// The final moves that `after` no longer has.

@@ -37,12 +37,16 @@ fn revision(
     directory.decide(now, order)
 }
 
-/// One cell for each ten minutes. The first `unmarked_count` revisions are those of an earlier release.
-fn through(cells: &[u32], unmarked_count: i64) -> Directory {
+/// One cell for each ten minutes. Of the two facts that mark a move, each revision keeps as many as its release wrote.
+fn through(cells: &[u32], mark_count: impl Fn(i64) -> u8) -> Directory {
     let mut directory = Directory::default();
     for (nth, cell) in (0..).zip(cells) {
         let mut facts = revision(&directory, minute(10 * nth), 10 * nth, *cell).unwrap();
-        facts.retain(|it| nth >= unmarked_count || !matches!(it, DirectoryFact::CompanyMoved { .. }));
+        facts.retain(|it| match it {
+            DirectoryFact::CompanyMoved { .. } => mark_count(nth) >= 1,
+            DirectoryFact::ArticlesMoved { .. } => mark_count(nth) >= 2,
+            _ => true,
+        });
         facts.iter().for_each(|it| directory.evolve(it));
     }
     directory
@@ -53,18 +57,19 @@ fn company() -> CompanyId {
 }
 
 #[test]
-fn neither_a_move_of_an_earlier_release_nor_one_without_an_inbox_takes_anything_along() {
-    let directory = through(&[0, 1, 2], 2);
-    let moved = CompanyMove { company_id: company(), at: minute(20), from: Cell(1), to: Cell(2) };
+fn a_move_of_a_company_without_an_inbox_takes_along_what_its_release_took() {
+    let directory = through(&[0, 1, 2, 0], |nth| [0, 0, 1, 2][nth as usize]);
+    let moved =
+        |at, from, to| CompanyMove { company_id: company(), at: minute(at), from: Cell(from), to: Cell(to) };
     assert_eq!(
-        [LOG, LogName::Threads].map(|log| directory.moves(log, &company(), minute(30))),
-        [vec![moved], vec![]]
+        [LOG, LogName::Threads].map(|log| directory.moves(log, &company(), minute(40))),
+        [vec![moved(20, 1, 2), moved(30, 2, 0)], vec![moved(30, 2, 0)]]
     );
 }
 
 #[test]
 fn a_planned_move_can_be_undone_until_a_minute_before_it() {
-    let mut directory = through(&[0, 1], 0);
+    let mut directory = through(&[0, 1], |_| 2);
     let Err(Rejection::Problems(problems)) = revision(&directory, Timestamp(minute(9).0 + 1), 10, 0) else {
         panic!("accepted")
     };
@@ -75,7 +80,7 @@ fn a_planned_move_can_be_undone_until_a_minute_before_it() {
 
 #[test]
 fn a_cell_that_is_two_moves_behind_gives_the_company_away_before_it_takes_it_back() {
-    let (directory, mut rows) = (through(&[0, 1, 0], 0), BTreeMap::new());
+    let (directory, mut rows) = (through(&[0, 1, 0], |_| 2), BTreeMap::new());
     let other =
         CellMoves { rows: &BTreeMap::new(), directory: &directory, log: LOG, cell: Cell(1), now: minute(5) };
     assert_eq!((other.holds(&company()), other.next_task(&company()).unwrap().0), (false, MoveTask::Copy));
@@ -129,7 +134,7 @@ fn a_record_is_copied_once_also_when_a_recovery_uses_its_position_again() {
 fn the_cell_with_the_companys_data_restores_its_suppressions_whichever_cell_wrote_them() {
     // Cell 1 wrote them. The recovery has lost the arrival, the move, or the company.
     for (cells, expected) in [(&[0, 1][..], [true, false]), (&[0], [true, false]), (&[], [false, true])] {
-        let (rows, directory) = (&BTreeMap::new(), &through(cells, 0));
+        let (rows, directory) = (&BTreeMap::new(), &through(cells, |_| 2));
         let restores = |cell| {
             CellMoves { rows, directory, log: LOG, cell: Cell(cell), now: minute(30) }
                 .restores(&company(), cell == 1)

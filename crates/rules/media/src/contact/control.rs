@@ -189,6 +189,7 @@ impl Contact {
             Target::Agent(colleague_id) => {
                 context.check_colleague(agent_id, colleague_id)?;
                 self.check_routable(colleague_id, context)?;
+                self.check_news_read(colleague_id, context)?;
                 Ok((
                     back,
                     Some(Owner { agent_id: colleague_id.clone(), until: context.now + TRANSFER_WAIT_MAX }),
@@ -214,6 +215,7 @@ impl Contact {
             Target::Agent(colleague_id) => {
                 context.check_colleague(agent_id, &colleague_id)?;
                 self.check_routable(&colleague_id, context)?;
+                self.check_news_read(&colleague_id, context)?;
                 let free = !context.availability.on_call();
                 free.then_some(ConsultedParty::Agent(colleague_id)).ok_or(CallRefusal::Busy)
             }
@@ -230,6 +232,12 @@ impl Contact {
             return Err(CallRefusal::OtherCell);
         }
         self.check_certified(agent_id, context)
+    }
+
+    fn check_news_read(&self, agent_id: &AgentId, context: &ControlContext<'_>) -> Result<(), CallRefusal> {
+        let held =
+            self.company_id().is_some_and(|it| context.directory.held_for_news(agent_id, it, context.now));
+        (!held).then_some(()).ok_or(CallRefusal::UnreadNews)
     }
 
     fn check_certified(&self, agent_id: &AgentId, context: &ControlContext<'_>) -> Result<(), CallRefusal> {

@@ -98,9 +98,17 @@ fn a_colleague_without_a_certificate_or_of_another_cell_gets_no_transfer_or_cons
     let company = Company { exam: Some(Box::new(samples::exam("acme"))), ..samples::company("acme") };
     let certification = samples::certification("ben", "acme", Timestamp(9_000));
     let (lacking, other) = (Some("NOT_CERTIFIED"), Some("OTHER_CELL"));
+    let hold = |until_ms| DirectoryFact::NewsHoldsChanged {
+        company_id: id("cmp_acme"),
+        held_agent_ids: vec![id("agt_ben")],
+        released_agent_ids: Vec::new(),
+        expires_at: Timestamp(until_ms),
+    };
     for (fact, codes) in [
         (DirectoryFact::CompanyDefined(company.clone()), [lacking, lacking, lacking, lacking, None]),
         (DirectoryFact::CertificationGranted(certification), [None; 5]),
+        (hold(9_000), [Some("UNREAD_NEWS"), Some("UNREAD_NEWS"), None, None, None]),
+        (hold(2_000), [None; 5]),
         (
             DirectoryFact::AgentDefined(Agent { cell: Cell(1), ..samples::agent("ben") }),
             [other, other, other, None, None],

@@ -6,7 +6,7 @@ mod tests;
 
 use jiff::civil::Date;
 use trunkline_directory_rules::{Directory, day_start, parse_date};
-use trunkline_model::facts::calendar::time_zone;
+use trunkline_model::facts::calendar::day_of;
 use trunkline_model::facts::quality::{
     CriterionKind, DefectSeverity, DefectStatus, QualityFact, TrialCriterion, TrialVerdict,
 };
@@ -206,13 +206,7 @@ fn term_criterion(term: &Term, ratio: Option<(u64, u64)>) -> TrialCriterion {
 
 /// The day of an instant in the operator's time zone, `YYYY-MM-DD`.
 pub fn local_date(directory: &Directory, at: Timestamp) -> String {
-    let zone = directory
-        .operator(at)
-        .and_then(|it| time_zone(&it.time_zone).ok())
-        .unwrap_or(jiff::tz::TimeZone::UTC);
-    jiff::Timestamp::from_millisecond(at.0)
-        .map(|it| zone.to_datetime(it).date().to_string())
-        .unwrap_or_default()
+    day_of(at, directory.operator(at).map_or("UTC", |it| &it.time_zone)).to_string()
 }
 
 fn date(text: &str) -> Result<Date, TrialRejection> {

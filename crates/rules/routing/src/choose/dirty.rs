@@ -127,7 +127,14 @@ impl Router {
     pub(crate) fn freshen(&mut self) -> MatchCandidates {
         let mut fresh =
             MatchCandidates { all: std::mem::take(&mut self.touched.all), ..MatchCandidates::default() };
+        let mut watches = Vec::new();
         if std::mem::take(&mut self.touched.directory) {
+            // News holds can change every second, which must not postpone the exits of unserved contacts.
+            if self.pools.change_count == self.directory.change_count() {
+                let watch =
+                    |(id, it): (&ContactId, &Waiting)| Some((id.clone(), self.pools.watched(it.into())?));
+                watches.extend(self.book.in_order().filter(|(_, it)| leads_out(&it.plan)).filter_map(watch));
+            }
             self.replan_retired();
             // An agent who was moved to another cell works here until the session ends.
             let stays = |agent_id| self.agents.get(agent_id).is_some_and(|it| it.signed_in || it.busy());
@@ -135,6 +142,7 @@ impl Router {
                 self.directory.agents(self.now).filter(|it| it.cell == self.cell || stays(&it.agent_id));
             self.pools =
                 Pools::of(known.map(|it| (&it.agent_id, it.skills.as_slice(), it.channels.as_slice())));
+            self.pools.change_count = self.directory.change_count();
             self.pools.shares = Shares::of(self.directory.companies(self.now));
             self.pools.gates = Gates::of(&self.directory, self.now, |agent_id| self.pools.number(agent_id));
             self.touched.agents = self.agents.all().map(|(agent_id, _)| agent_id.clone()).collect();
@@ -174,6 +182,11 @@ impl Router {
                 }
             }
         }
+        for (contact_id, watch) in watches {
+            if let Some(waiting) = self.book.waiting(&contact_id) {
+                self.pools.resume_watch(self.now, waiting.into(), watch);
+            }
+        }
         fresh.agents.sort_unstable();
         fresh.agents.dedup();
         fresh.groups = self.pools.shares.opened();
@@ -207,7 +220,7 @@ impl Router {
                     // The contact belongs to this agent, who missed it. The router calls the same agent again
                     // after a while.
                     Some(agent) if missed.until(waiting, self.pools.agent_id(agent)).is_some() => {}
-                    Some(agent) => self.pools.seeks_one(ask.clone(), group, agent, waiting.into()),
+                    Some(agent) => self.pools.seeks_one(ask.clone(), group, agent, waiting),
                     // The agent is in another cell. The contact waits as for one who is signed out.
                     None if wanted.is_some_and(|it| self.directory.agent(it, self.now).is_some()) => {
                         self.pools.prepare(waiting)

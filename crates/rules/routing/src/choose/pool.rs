@@ -20,8 +20,10 @@ pub(crate) struct Pool {
     counts: [u32; Availability::COUNT],
     /// The contacts that seek an agent here and whose company has no share.
     pub seekers: BTreeSet<SeekOrder>,
-    /// Whether the directory has an agent who can serve them, signed in or not.
+    /// Whether the directory has an agent who can serve them, signed in or not, held or not.
     pub able: bool,
+    /// How many signed-in agents are missing here only because of unread news.
+    pub held_count: u32,
     /// Whether the number of available agents has changed.
     pub restaffed: bool,
 }
@@ -81,7 +83,8 @@ impl Pool {
 
     /// What keeps the contacts from being served; `None` when an agent serves them.
     pub fn missing(&self) -> Option<Unserved> {
-        if self.there.is_empty() {
+        // A held agent counts as not ready: the hold lasts for as long as the agent ignores the news.
+        if self.there.is_empty() && self.held_count == 0 {
             return Some(if self.able { Unserved::NobodySignedIn } else { Unserved::NobodyCan });
         }
         // An agent with a contact will be free again, so it counts.

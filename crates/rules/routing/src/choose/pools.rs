@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use super::availability::{AgentAvailability, Availability, served};
-use super::certified::{GateNo, Gates, Need};
+use super::certified::{Barrier, GateNo, Gates, Need, ignores_hold};
 use super::lending::Lenders;
 use super::pool::Pool;
 use super::selection::{Fixed, Key, key_of};
 use super::shares::{GroupNo, NO_SHARE, Shares};
 use crate::choose::watches::{Watch, Watches};
-use crate::state::waiting::Rank;
+use crate::state::waiting::{Rank, Waiting};
 use crate::state::want::Want;
 use trunkline_model::kernel::Index;
 use trunkline_model::vocabulary::{
@@ -34,8 +34,10 @@ pub(crate) struct Pools {
     numbers: Index<AgentId, AgentNo>,
     pub(super) pools: Vec<Pool>,
     by_want: BTreeMap<GateNo, Index<Want, PoolNo>>,
-    /// The agents who are certified for each company. It is set before the first pool is made.
+    /// The agents who are certified for each company, and those that it holds. It is set before the first pool is made.
     pub gates: Gates,
+    /// The `change_count` of the directory from which the pools were built.
+    pub change_count: u64,
     /// For each defined queue, the pool of a contact that enters it now.
     queues: BTreeMap<QueueId, PoolNo>,
     /// Whether the number of available agents has changed in any pool.
@@ -72,6 +74,8 @@ pub(super) struct Agent {
     channels: Option<Box<Channels>>,
     /// The pools that the agent can serve, with the constant part of its rank in each.
     pub(super) pools: Vec<(PoolNo, Fixed)>,
+    /// The pools that the agent could serve but for unread news.
+    held_from: Vec<PoolNo>,
     /// `None` while the agent is signed out.
     pub(super) standing: Option<AgentAvailability>,
 }
@@ -103,6 +107,7 @@ impl Pools {
                 rules: rules.to_vec(),
                 channels: served(rules).map(Box::new),
                 pools: Vec::new(),
+                held_from: Vec::new(),
                 standing: None,
             });
         }
@@ -178,6 +183,11 @@ impl Pools {
                     self.watches.stir(*number);
                 }
             }
+            for number in it.held_from.iter().filter(|_| before.is_some() != standing.is_some()) {
+                let count = &mut self.pools[*number as usize].held_count;
+                *count = if standing.is_some() { *count + 1 } else { *count - 1 };
+                self.watches.stir(*number);
+            }
             let at_work_for = |it: Option<AgentAvailability>| it.map_or(NO_SHARE, |it| it.at_work_for);
             self.shares.moves(at_work_for(before), at_work_for(standing));
             let idle_since = |it: Option<AgentAvailability>| it.map(|it| it.stats.idle_since);
@@ -205,10 +215,11 @@ impl Pools {
 
     /// Registers a contact as seeking only this agent. Its pool is created too, because explanations list the other agents who
     /// could serve it.
-    pub(crate) fn seeks_one(&mut self, ask: SeekOrder, group: GroupNo, agent: AgentNo, need: Need<'_>) {
+    pub(crate) fn seeks_one(&mut self, ask: SeekOrder, group: GroupNo, agent: AgentNo, waiting: &Waiting) {
+        let need = Need::from(waiting);
         self.prepare(need);
-        // A contact that was pushed or promised to an agent needs no skill of it, but still the certification.
-        if !self.certified(agent, need) {
+        // A contact that was pushed or promised to an agent needs no skill of it, but the gate still applies.
+        if self.barrier(agent, need).is_some_and(|it| it != Barrier::UnreadNews || !ignores_hold(waiting)) {
             return;
         }
         self.enter(SeekingContact {
@@ -261,9 +272,16 @@ impl Pools {
         let mut pool = Pool::of(want.clone());
         for (agent, it) in self.agents.iter_mut().enumerate() {
             let agent = AgentNo::try_from(agent).unwrap_or(AgentNo::MAX);
-            if want.fulfilled_by(&it.skills, &it.rules) && self.gates.admits(gate, agent) {
+            let barrier = self.gates.barrier(gate, agent);
+            if barrier == Some(Barrier::NotCertified) || !want.fulfilled_by(&it.skills, &it.rules) {
+                continue;
+            }
+            pool.able = true;
+            if barrier == Some(Barrier::UnreadNews) {
+                it.held_from.push(number);
+                pool.held_count += u32::from(it.standing.is_some());
+            } else {
                 let fixed = want.fixed(&it.agent_id, &it.skills);
-                pool.able = true;
                 it.pools.push((number, fixed));
                 pool.moves(agent, fixed, None, it.standing.as_ref());
             }
@@ -285,6 +303,13 @@ impl Pools {
         let number = self.pool(need);
         let missing = self.pools[number as usize].missing();
         self.watches.begin(now, number, missing, leaver)
+    }
+
+    /// Goes on with a watch of the pools that these replace.
+    pub(crate) fn resume_watch(&mut self, now: Timestamp, need: Need<'_>, mut watch: Watch) {
+        let number = self.pool(need);
+        watch.look(now, self.pools[number as usize].missing());
+        self.watches.resume(number, watch);
     }
 
     /// The same for a pool that is already watched; `None` for any other.
@@ -340,17 +365,16 @@ impl Pools {
         self.signed_in.iter().map(|(_, agent)| *agent).filter(move |agent| !able(agent))
     }
 
-    /// How many agents of the directory can serve `want`, signed in or not.
+    /// How many agents of the directory can serve `want`, signed in or not, held or not.
     pub(crate) fn able_count(&self, need: Need<'_>) -> u32 {
         let able = (0..).zip(&self.agents).filter(|(agent, _)| self.able(*agent, need)).count();
-        u32::try_from(able).unwrap_or(u32::MAX)
+        u32::try_from(able + self.barred(need, Barrier::UnreadNews).count()).unwrap_or(u32::MAX)
     }
 
-    /// The agents who lack only the certification, each with whether it is signed in.
-    pub(crate) fn uncertified(&self, need: Need<'_>) -> impl Iterator<Item = bool> {
-        let lacking =
-            (0..).zip(&self.agents).filter(move |(agent, _)| self.lacks_only_certification(*agent, need));
-        lacking.map(|(_, it)| it.standing.is_some())
+    /// The skilled agents that a barrier stops, each with whether it is signed in.
+    pub(crate) fn barred(&self, need: Need<'_>, by: Barrier) -> impl Iterator<Item = bool> {
+        let barred = move |agent| self.barrier(agent, need) == Some(by) && self.skilled(agent, need.want);
+        (0..).zip(&self.agents).filter(move |(agent, _)| barred(*agent)).map(|(_, it)| it.standing.is_some())
     }
 
     /// How many signed-in agents can serve `want`, by availability.
@@ -392,19 +416,15 @@ impl Pools {
     /// Whether an agent can serve `want`.
     pub(crate) fn able<'a>(&self, agent: AgentNo, need: impl Into<Need<'a>>) -> bool {
         let need: Need<'a> = need.into();
-        self.skilled(agent, need.want) && self.certified(agent, need)
+        self.skilled(agent, need.want) && self.barrier(agent, need).is_none()
     }
 
-    pub(crate) fn lacks_only_certification(&self, agent: AgentNo, need: Need<'_>) -> bool {
-        !self.certified(agent, need) && self.skilled(agent, need.want)
-    }
-
-    fn skilled(&self, agent: AgentNo, want: &Want) -> bool {
+    pub(crate) fn skilled(&self, agent: AgentNo, want: &Want) -> bool {
         let it = &self.agents[agent as usize];
         want.fulfilled_by(&it.skills, &it.rules)
     }
 
-    fn certified(&self, agent: AgentNo, need: Need<'_>) -> bool {
-        self.gates.admits(self.gates.gate(need), agent)
+    pub(crate) fn barrier(&self, agent: AgentNo, need: Need<'_>) -> Option<Barrier> {
+        self.gates.barrier(self.gates.gate(need), agent)
     }
 }

@@ -10,6 +10,7 @@
 
 use std::collections::BTreeSet;
 
+use super::certified::ignores_hold;
 use super::pools::{Availability, served};
 use crate::command::{OrderRefused, SupervisorCommand};
 use crate::engine::{Cause, Router, Timer};
@@ -155,6 +156,10 @@ impl Router {
         }
         let channels = defined.and_then(|agent| served(&agent.channels));
         match self.standing(agent_id, view, channels.as_ref())?.near(waiting.want.channel) {
+            // A hold usually lasts seconds, so the contact waits as for a busy agent.
+            Availability::Available if !wait_if_busy && self.held(agent_id, waiting) => {
+                Some(OpenedReason::UnreadNews)
+            }
             Availability::Available => None,
             Availability::NotReady
                 if matches!(wanted.because, WantedBecause::Transferred | WantedBecause::CaseOwner) =>
@@ -167,6 +172,11 @@ impl Router {
             Availability::NotReady => Some(OpenedReason::NotReady),
             Availability::NoDevice => Some(OpenedReason::NoDevice),
         }
+    }
+
+    /// Whether a contact is held back from an agent with unread news.
+    pub(crate) fn held(&self, agent_id: &AgentId, waiting: &Waiting) -> bool {
+        self.directory.held_for_news(agent_id, &waiting.company_id, self.now) && !ignores_hold(waiting)
     }
 
     pub(crate) fn wanted(
@@ -208,7 +218,10 @@ impl Router {
         if !(Millis(1_000)..=WANTED_MS_MAX).contains(&span) {
             return Err(OrderRefused::BadSpan(span));
         }
-        if let Some(reason) = self.not_to_be_had(waiting, &wanted) {
+        let held = self.directory.held_for_news(&wanted.agent_id, &waiting.company_id, self.now);
+        if let Some(reason) =
+            self.not_to_be_had(waiting, &wanted).or(held.then_some(OpenedReason::UnreadNews))
+        {
             return Err(OrderRefused::InVain { agent_id: wanted.agent_id, reason });
         }
         let agent = self.directory.agent(&wanted.agent_id, self.now);

@@ -89,6 +89,12 @@ impl Watches {
         watched.since
     }
 
+    /// Watches a pool since the times of `watch`. Of several watches for one pool, the latest times count.
+    pub(crate) fn resume(&mut self, pool: PoolNo, watch: Watch) {
+        let watched = self.pools.entry(pool).or_insert(Watched { since: watch, leavers: BTreeSet::new() });
+        watched.since.0.iter_mut().zip(watch.0).for_each(|(since, other)| *since = other.max(*since));
+    }
+
     /// Since when a pool has been unserved, as last recorded; `None` if the pool is not watched.
     pub(crate) fn get(&self, pool: PoolNo) -> Option<Watch> {
         self.pools.get(&pool).map(|watched| watched.since)

@@ -3,6 +3,7 @@
 
 use super::live::{CONTACT_KEPT_BACK, LAPSE_AFTER};
 use super::pending::PendingReservation;
+use crate::choose::certified::Barrier;
 use crate::choose::dirty::Missed;
 use crate::choose::pools::{AgentNo, Availability, Pools};
 use crate::choose::selection::Key;
@@ -160,11 +161,12 @@ impl Router {
             let wanted = it.wanted.as_ref().is_none_or(|wanted| wanted.agent_id == wish.agent_id);
             let paused = self.switched(&it.queue_id, QueueMode::Paused);
             let certified = self.directory.certified(&wish.agent_id, &it.company_id, self.now);
-            it.visit == visit && it.leaves_for().is_none() && wanted && !paused && certified
+            let admitted = certified && !self.held(&wish.agent_id, it);
+            it.visit == visit && it.leaves_for().is_none() && wanted && !paused && admitted
         };
         let Some(waiting) = waiting.filter(waits).filter(|_| wish.expires_at > self.now) else {
-            // The caller has left or wants another agent now, the queue was paused, the certification has ended, or
-            // the answer took too long. No phone will ring.
+            // The caller has left or wants another agent now, the queue was paused, the certification has ended, a
+            // hold has begun, or the answer took too long. No phone will ring.
             self.release(wish.agent_id, wish.offer_id, token);
             return;
         };
@@ -257,9 +259,12 @@ pub(crate) fn passed_over(
         (agent, reason)
     });
     let unskilled = pools.others(waiting).filter(|agent| Some(*agent) != chosen);
-    let unskilled = unskilled.map(|agent| match pools.lacks_only_certification(agent, waiting.into()) {
-        true => (agent, PassedOverReason::NotCertified),
-        false => (agent, PassedOverReason::LacksSkill),
+    let unskilled = unskilled.map(|agent| {
+        match pools.barrier(agent, waiting.into()).filter(|_| pools.skilled(agent, want)) {
+            Some(Barrier::NotCertified) => (agent, PassedOverReason::NotCertified),
+            Some(Barrier::UnreadNews) => (agent, PassedOverReason::UnreadNews),
+            None => (agent, PassedOverReason::LacksSkill),
+        }
     });
     let missing = missing.iter().map(|(_, agent)| (*agent, PassedOverReason::MissedThisContact));
     let nearest = missing.chain(others).chain(unskilled).take(PASSED_OVER_MAX);

@@ -2,8 +2,9 @@
 //! how long; the pools know which agents are there.
 //!
 //! The time counts from the later of the contact's arrival and the moment this owner first saw the condition under the current
-//! directory. So a take-over or a new directory may keep a contact longer, and never sends it away sooner. The router checks a
-//! contact only when its pool begins or ceases to be served, and when the contact's timer expires.
+//! directory. So a take-over or a new directory may keep a contact longer, and never sends it away sooner. A change of news
+//! holds keeps the time. The router checks a contact only when its pool begins or ceases to be served, and when the contact's timer
+//! expires.
 //!
 //! Only the agents count, and not whether the queue makes offers. So pausing a queue opens no exit and closes none. A contact does
 //! not leave while a phone rings for it or is about to. It does not leave while it waits for one agent alone either: when that agent

@@ -1,5 +1,6 @@
 //! Why a contact still waits, and what would end its wait.
 
+use crate::choose::certified::Barrier;
 use crate::choose::dirty::Missed;
 use crate::choose::pools::Availability;
 use crate::choose::shares::ShareView;
@@ -28,6 +29,8 @@ pub struct Explanation<'a> {
     pub nobody_has: Vec<SkillId>,
     /// How many agents lack only the company's certification.
     pub uncertified_count: u32,
+    /// How many signed-in agents could serve it but for unread news. For a contact with a wanted agent, only that agent counts.
+    pub held_count: u32,
     pub next_step: Option<NextStep>,
     /// When the contact leaves if no agent serves it until then, and where it goes.
     pub unserved_exit: Option<(Timestamp, Destination)>,
@@ -71,6 +74,8 @@ pub enum WaitReason {
     },
     /// The agents with the skills, or all of them who are signed in, lack the company's certification.
     NotCertified,
+    /// A signed-in agent with the skills is held for the company's unread news, and no other agent takes contacts.
+    UnreadNews,
     /// No agent of the cell can do what the contact needs.
     NobodyCan,
     /// No agent who can serve the contact is signed in.
@@ -129,12 +134,20 @@ impl Router {
             staffing,
             candidates: passed_over(&self.pools, waiting, None, &missed),
             nobody_has: self.pools.unheard_of(&waiting.want).into_iter().cloned().collect(),
-            uncertified_count: self.pools.uncertified(waiting.into()).map(|_| 1).sum(),
+            uncertified_count: self.pools.barred(waiting.into(), Barrier::NotCertified).map(|_| 1).sum(),
+            held_count: self.held_count(waiting),
             next_step: next_step(waiting),
             unserved_exit: self.unserved_exit(contact_id, waiting).map(|(at, way_out)| (at, way_out.to)),
             expected,
             share: self.share(waiting),
         })
+    }
+
+    fn held_count(&self, waiting: &Waiting) -> u32 {
+        match &waiting.wanted {
+            Some(wanted) => self.held(&wanted.agent_id, waiting).into(),
+            None => self.pools.barred(waiting.into(), Barrier::UnreadNews).map(u32::from).sum(),
+        }
     }
 
     fn share(&self, waiting: &Waiting) -> ShareView {
@@ -206,8 +219,12 @@ impl Router {
         };
         let deserted = available + no_device + busy + not_ready == 0;
         match until {
+            _ if available + busy == 0 && self.held_count(waiting) > 0 => WaitReason::UnreadNews,
             _ if deserted
-                && self.pools.uncertified(waiting.into()).any(|signed_in| signed_in || able == 0) =>
+                && self
+                    .pools
+                    .barred(waiting.into(), Barrier::NotCertified)
+                    .any(|signed_in| signed_in || able == 0) =>
             {
                 WaitReason::NotCertified
             }
@@ -251,6 +268,7 @@ impl WaitReason {
             | Self::QueuePaused { .. }
             | Self::NodeLost
             | Self::NotCertified
+            | Self::UnreadNews
             | Self::NobodyCan
             | Self::NobodySignedIn
             | Self::NobodyReady
@@ -270,6 +288,7 @@ impl WaitReason {
             Self::NotLent => "not_lent",
             Self::WaitsForAgent { .. } => "waits_for_agent",
             Self::NotCertified => "not_certified",
+            Self::UnreadNews => "unread_news",
             Self::NobodyCan => "nobody_can",
             Self::NobodySignedIn => "nobody_signed_in",
             Self::NobodyReady => "nobody_ready",
@@ -288,7 +307,8 @@ impl Explanation<'_> {
             some => some.iter().map(ToString::to_string).collect::<Vec<_>>().join(" and "),
         };
         let Staffing { able, available: _, no_device, busy, not_ready } = self.staffing;
-        let away = able.saturating_sub(self.staffing.available + no_device + busy + not_ready);
+        let away =
+            able.saturating_sub(self.staffing.available + no_device + busy + not_ready + self.held_count);
         let one_of = |count: u32, deed: &str| match count {
             0 => None,
             1 => Some(format!("an agent {deed}")),
@@ -310,7 +330,10 @@ impl Explanation<'_> {
                     "becomes"
                 };
                 vec![
-                    format!("{agent_id} {free} free"),
+                    match self.held_count {
+                        0 => format!("{agent_id} {free} free"),
+                        _ => format!("{agent_id} confirms the overdue news"),
+                    },
                     format!("any agent who can serve it may get it, from {until} on"),
                 ]
             }
@@ -328,6 +351,7 @@ impl Explanation<'_> {
                 one_of(self.share.at_work, "at work for its company becomes free").into_iter().collect()
             }
             WaitReason::NotCertified
+            | WaitReason::UnreadNews
             | WaitReason::NobodySignedIn
             | WaitReason::NobodyReady
             | WaitReason::AllBusy
@@ -348,6 +372,7 @@ impl Explanation<'_> {
             releases.extend(one_of(not_ready, "who can serve it becomes ready"));
             releases.extend(one_of(no_device, "who can serve it has a phone again"));
             releases.extend(one_of(away, "who can serve it signs in"));
+            releases.extend(one_of(self.held_count, "who can serve it confirms the overdue news"));
             let certified = format!("with its skills is certified for {}", self.waiting.company_id);
             releases.extend(one_of(self.uncertified_count, &certified));
         }

@@ -158,7 +158,8 @@ fn missing(router: &Router, waiting: &Waiting) -> Option<Unserved> {
     };
     match there.is_empty() {
         true => Some(Unserved::NobodySignedIn),
-        false => (!there.iter().any(serves)).then_some(Unserved::NobodyReady),
+        false => (!there.iter().filter(|it| !held(router, it.0, waiting)).any(serves))
+            .then_some(Unserved::NobodyReady),
     }
 }
 
@@ -188,6 +189,7 @@ pub(crate) fn could_serve(router: &Router, waiting: &Waiting, agent_id: &AgentId
     waiting.wanted.as_ref().is_none_or(|wanted| wanted.agent_id == *agent_id)
         && (skilled(router, agent_id, &waiting.want) || pushed)
         && certified(router, agent_id, waiting)
+        && !router.held(agent_id, waiting)
         && available(router, agent_id, view, waiting.want.channel)
         && !missed(router, waiting, agent_id)
 }
@@ -212,6 +214,10 @@ fn skilled(router: &Router, agent_id: &AgentId, want: &Want) -> bool {
 
 fn certified(router: &Router, agent_id: &AgentId, waiting: &Waiting) -> bool {
     router.directory.certified(agent_id, &waiting.company_id, router.now)
+}
+
+fn held(router: &Router, agent_id: &AgentId, waiting: &Waiting) -> bool {
+    router.directory.held_for_news(agent_id, &waiting.company_id, router.now)
 }
 
 /// The rank of an agent who is busy or not ready.
@@ -255,6 +261,8 @@ fn passed_over(
                 (5, PassedOverReason::LacksSkill)
             } else if !certified(router, agent_id, waiting) {
                 (5, PassedOverReason::NotCertified)
+            } else if held(router, agent_id, waiting) {
+                (5, PassedOverReason::UnreadNews)
             } else if kept_back || !fits(router, agent_id, view, waiting.want.channel) {
                 (3, PassedOverReason::Busy)
             } else if !view.ready {

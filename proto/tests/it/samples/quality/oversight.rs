@@ -101,6 +101,24 @@ pub fn oversight() -> Vec<Sample<DirectoryFact>> {
             },
             "agt_anna no longer certified for cmp_aurora",
         ),
+        (
+            "",
+            DirectoryFact::NewsHoldsChanged {
+                company_id: id("cmp_aurora"),
+                held_agent_ids: vec![id("agt_anna"), id("agt_ben")],
+                released_agent_ids: vec![id("agt_carla")],
+                expires_at: NOON,
+            },
+            "agents with unread news of cmp_aurora: 2 held until 2026-03-02T12:00:00.000Z, 1 released",
+        ),
+        (
+            "articles",
+            DirectoryFact::CompanyDefined(Company {
+                approvals: vec![ApprovalScope::Articles],
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
     ]
 }
 

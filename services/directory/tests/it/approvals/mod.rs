@@ -6,6 +6,7 @@ use expect_test::expect;
 use serde_json::json;
 use trunkline_directory_api::v1 as pb;
 use trunkline_directory_api::v1::approval_service_client::ApprovalServiceClient;
+use trunkline_directory_api::v1::certification_service_client::CertificationServiceClient;
 use trunkline_runtime::grpc::{self, reason_of};
 
 use crate::common::portal::change;
@@ -95,6 +96,30 @@ async fn a_form_and_a_restore_wait_like_a_document_and_an_override_shows_its_rea
     assert!(process.document(0).await.contains("sale"));
 }
 
+#[tokio::test]
+async fn news_holds_are_recorded_only_when_they_change_something() {
+    let world = World::new();
+    let process = world.start().await;
+    process.apply(&with_keys("approvals: [articles]"), 0).await.unwrap();
+    let mut client = CertificationServiceClient::new(grpc::channel_with_deadline(
+        &process.address,
+        grpc::REQUEST_TIME_MAX,
+    ));
+    let (_, before) = process.folded().await;
+    let ids = |ids: &str| ids.split_whitespace().map(str::to_owned).collect();
+    for (held, released, record_count) in
+        [("agt_zoe", "agt_anna", 0), ("agt_anna", "", 1), ("", "agt_anna", 2)]
+    {
+        let request = pb::RecordNewsHoldsRequest {
+            company_id: "cmp_aurora".to_owned(),
+            held_agent_ids: ids(held),
+            released_agent_ids: ids(released),
+        };
+        client.record_news_holds(request).await.unwrap();
+        assert_eq!(process.folded().await.1 - before, record_count);
+    }
+}
+
 #[test]
 fn a_faulty_exam_or_trial_is_refused_with_place_and_cause() {
     let rows = [
@@ -105,7 +130,7 @@ fn a_faulty_exam_or_trial_is_refused_with_place_and_cause() {
         "trial: { id: trl_a, from: 1.3.2026, to: 2026-03-31 }",
     ];
     expect![[r#"
-        20:17 `prices` is not one of scripts, hours, wrap_up_codes, forms, approvals
+        20:17 `prices` is not one of scripts, hours, wrap_up_codes, forms, approvals, articles
 
         20:40 the pool has only 1 question(s)
         20:54 a pass mark is above 0 % and at most 100 %

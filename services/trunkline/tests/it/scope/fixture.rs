@@ -150,6 +150,8 @@ pub fn objects(cluster: &Cluster, name: &str, digit: u8, findings: &mut Vec<Stri
         Some(json!({"byteCount": "21", "content": "cGhvbmUKKzQ5MTcxMzkyMDAwOTcK"})),
     );
     make("customer", "customerId", &format!("threads/{thread_id}"), None);
+    let properties = json!({"title": name, "language": "en", "news": {}});
+    make("article", "articleId", "articles", Some(json!({"properties": properties, "body": name})));
     make("proposal", "proposalId", "proposals", None);
     make("export", "exportId", "exports", Some(json!({"what": "contacts"})));
     let schedule = json!({"what": "contacts", "every": "month", "target": "share"});

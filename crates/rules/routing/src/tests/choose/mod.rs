@@ -2,6 +2,7 @@
 
 mod certified;
 mod lending;
+mod news;
 pub(super) mod presets;
 pub(super) mod pushed;
 pub(super) mod rings;

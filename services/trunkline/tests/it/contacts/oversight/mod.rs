@@ -1,5 +1,7 @@
 //! What a client controls, through a whole process: approvals, the exam of its agents, and its trial.
 
+mod knowledge;
+
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::Path;
