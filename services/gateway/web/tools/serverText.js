@@ -22,8 +22,8 @@ const UNSHOWN = [
   // Facts that belong to no contact, which only the command line prints.
   /^proto\/src\/prose\/(audit|campaigns|quality|reports|threads|workforce)/,
   // Words that are searched for in text.
-  /^crates\/connectors\/src\/(mail\/(kind|quotation|refusal)|sms\/keywords)|\/card_number\//,
-  /^crates\/rules\/(speech\/|dialler\/src\/place\/zone_names)/,
+  /^crates\/connectors\/src\/(mail\/(kind|quotation|refusal)|sms\/keywords)|\/card_number\/|^crates\/articles\/src\/html/,
+  /^crates\/rules\/(speech\/|ranking\/src\/terms|dialler\/src\/place\/zone_names)/,
   // Documents, which have a language of their own.
   /^crates\/invoices\/src\/(language|pdf|ubl|cii)|^services\/billing\/src\/print\/(cause|words)/,
 ];

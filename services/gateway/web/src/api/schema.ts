@@ -414,6 +414,86 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/articles": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the articles by title, without the news.
+         * @description Lists the articles by title, without the news.
+         */
+        get: operations["ListDeskArticles"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/articles:search": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Searches the articles and news of one company.
+         * @description Searches the articles and news of one company.
+         */
+        post: operations["SearchDeskArticles"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/articles/{article_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns an article or a news item with its text.
+         * @description Returns an article or a news item with its text.
+         */
+        get: operations["GetDeskArticle"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/articles/{article_id}:use": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Records that the agent has opened or rated an article. A repeat changes nothing.
+         * @description Records that the agent has opened or rated an article. A repeat changes nothing.
+         */
+        post: operations["RecordArticleUse"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/calendar-feed": {
         parameters: {
             query?: never;
@@ -1185,6 +1265,47 @@ export interface paths {
          * @description Confirms that the agent has read a message. Only the agent or an operator's key can. A repeat changes nothing.
          */
         post: operations["ConfirmAgentMessage"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/news": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the news for the agent: unread first and by due time, and then the newest first.
+         * @description Lists the news for the agent: unread first and by due time, and then the newest first.
+         */
+        get: operations["ListDeskNews"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/news/{article_id}:confirm": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Records the agent's receipt. Only the agent or an operator's key can. It is refused with `ARTICLE_CHANGED` when a later
+         * @description Records the agent's receipt. Only the agent or an operator's key can. It is refused with `ARTICLE_CHANGED` when a later
+         *     version has to be confirmed.
+         */
+        post: operations["ConfirmNews"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2068,6 +2189,171 @@ export interface paths {
          * @description Lists the contacts that were abandoned in the last hour, and whether the same caller has been served since.
          */
         get: operations["ListAbandonedContacts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/articles": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the latest version of each article by title, or of each news item, newest first.
+         * @description Lists the latest version of each article by title, or of each news item, newest first.
+         */
+        get: operations["ListArticles"];
+        put?: never;
+        /**
+         * Creates an article, or adds a version. Unchanged content adds none, and the content of the last approved version
+         * @description Creates an article, or adds a version. Unchanged content adds none, and the content of the last approved version
+         *     withdraws a later one. It is refused with `ARTICLE_CHANGED` when `base_version` is not the latest.
+         */
+        post: operations["SaveArticle"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/articles:import": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Saves a file of Markdown or HTML as the article of its path. A file that is unchanged since its last import changes nothing.
+         * @description Saves a file of Markdown or HTML as the article of its path. A file that is unchanged since its last import changes nothing.
+         */
+        post: operations["ImportArticle"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/articles:preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Renders Markdown as agents will see it.
+         * @description Renders Markdown as agents will see it.
+         */
+        post: operations["PreviewArticle"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/articles:search": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Searches the articles and news that agents see now.
+         * @description Searches the articles and news that agents see now.
+         */
+        post: operations["SearchArticles"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/articles/{article_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a version's text, and the list of versions.
+         * @description Returns a version's text, and the list of versions.
+         */
+        get: operations["GetArticle"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/articles/{article_id}:decide": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Approves or rejects the latest version.
+         * @description Approves or rejects the latest version.
+         */
+        post: operations["DecideArticle"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/articles/{article_id}:override": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Publishes the latest version without the company's approval.
+         * @description Publishes the latest version without the company's approval.
+         */
+        post: operations["OverrideArticle"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/articles/{article_id}/receipts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the agents that have confirmed news, and those that have yet to.
+         * @description Lists the agents that have confirmed news, and those that have yet to.
+         */
+        get: operations["ListNewsReceipts"];
         put?: never;
         post?: never;
         delete?: never;
@@ -4078,6 +4364,26 @@ export interface paths {
          * @description Lists the rated items behind an invoice line.
          */
         get: operations["ListRatedItems"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/knowledge-usage": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Counts the use of articles, and lists the searches that found nothing.
+         * @description Counts the use of articles, and lists the searches that found nothing.
+         */
+        get: operations["GetKnowledgeUsage"];
         put?: never;
         post?: never;
         delete?: never;
@@ -8581,6 +8887,86 @@ export interface components {
             /** @description The text; empty when its key is lost. */
             text: string;
         };
+        /** @description An article that a search found. */
+        "trunkline.channels.v1.ArticleHit": {
+            /** @description The article, `art_…`. */
+            articleId: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The passage with most words of the query, as plain text. */
+            excerpt: string;
+            /** @description Its language. */
+            language: string;
+            /** @description It is news. */
+            news: boolean;
+            /** @description Its title. */
+            title: string;
+            /** @description The version that agents see. */
+            version: number;
+        };
+        /** @description The use of one article. An agent counts once for each contact, and otherwise once a day. */
+        "trunkline.channels.v1.ArticleUsage": {
+            /** @description The article, `art_…`. */
+            articleId: string;
+            /** @description How often they found it helpful. */
+            helpfulCount: number;
+            /** @description How often agents opened it. */
+            openedCount: number;
+            /** @description Its latest title. */
+            title: string;
+            /** @description How often they found it unhelpful. */
+            unhelpfulCount: number;
+        };
+        /** @description A version of an article or of news, without its text. */
+        "trunkline.channels.v1.ArticleView": {
+            /** @description The article, `art_…`. */
+            articleId: string;
+            /** @description The name of the person that saved it; empty for a company's key. */
+            authorName: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the receipts of news are due; zero before its publication.
+             */
+            dueAtMs: string;
+            /** @description An administrator published it without approval. */
+            overridden: boolean;
+            /** @description Its title, dates and audience. */
+            properties?: components["schemas"]["trunkline.threads.v1.ArticleProperties"];
+            /**
+             * Format: int64
+             * @description Unix time from which it is or was in force; zero unless it is approved.
+             */
+            publishedAtMs: string;
+            /** @description The version that agents see now; zero for none. */
+            publishedVersion: number;
+            /**
+             * Format: int64
+             * @description In an agent's routes: Unix time of the agent's receipt; zero without one.
+             */
+            readAtMs: string;
+            /** @description The agents that have confirmed news. It is set only for the latest version, in a company's routes. */
+            readCount: number;
+            /** @description The reason of its rejection, approval or override. Agents do not get it. */
+            reason: string;
+            /** @description In an agent's routes: the agent is in the audience of news, and has not confirmed it. */
+            receiptRequired: boolean;
+            /**
+             * Format: int64
+             * @description Unix time at which it was saved.
+             */
+            savedAtMs: string;
+            /**
+             * @description Its state.
+             * @enum {string}
+             */
+            state: "ARTICLE_STATE_UNSPECIFIED" | "ARTICLE_STATE_PENDING" | "ARTICLE_STATE_REJECTED" | "ARTICLE_STATE_SCHEDULED" | "ARTICLE_STATE_PUBLISHED" | "ARTICLE_STATE_EXPIRED" | "ARTICLE_STATE_ARCHIVED" | "ARTICLE_STATE_REPLACED";
+            /** @description Likewise the agents of its audience that have not. */
+            unreadCount: number;
+            /** @description From 1. */
+            version: number;
+        };
         "trunkline.channels.v1.Attribute": {
             key: string;
             value: string;
@@ -8784,6 +9170,19 @@ export interface components {
         };
         /** @description The message counts as read. */
         "trunkline.channels.v1.ConfirmAgentMessageResponse": Record<string, never>;
+        /** @description A receipt. */
+        "trunkline.channels.v1.ConfirmNewsRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The article, `art_…`. */
+            articleId?: string;
+            /** @description The login of the person, which the gateway sets. */
+            author?: string;
+            /** @description The version that the agent has read. */
+            version?: number;
+        };
+        /** @description The receipt is recorded. */
+        "trunkline.channels.v1.ConfirmNewsResponse": Record<string, never>;
         /** @description The customer and the subject of one contact. */
         "trunkline.channels.v1.ContactSubject": {
             /**
@@ -8850,6 +9249,26 @@ export interface components {
             /** @description With `repeated` and `shared_number`: another row with the address. */
             otherRowNumber: number;
         };
+        /** @description The company's decision. */
+        "trunkline.channels.v1.DecideArticleRequest": {
+            /** @description False rejects the version. */
+            approved?: boolean;
+            /** @description The article, `art_…`. */
+            articleId?: string;
+            /** @description The login of the person, which the gateway sets. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description At most 500 characters. A rejection needs one. */
+            reason?: string;
+            /** @description The version that the author has read. */
+            version?: number;
+        };
+        /** @description The decision is recorded. */
+        "trunkline.channels.v1.DecideArticleResponse": {
+            /** @description The latest version. */
+            article?: components["schemas"]["trunkline.channels.v1.ArticleView"];
+        };
         /** @description A canned reply for one contact. */
         "trunkline.channels.v1.DeskCannedReply": {
             /** @description The canned reply, `rpl_…`. */
@@ -8883,6 +9302,18 @@ export interface components {
         };
         /** @description It is enabled. */
         "trunkline.channels.v1.EnableWebhookResponse": Record<string, never>;
+        /** @description Words that found no article. */
+        "trunkline.channels.v1.FailedSearch": {
+            /** @description How often agents searched for them. */
+            count: number;
+            /**
+             * Format: int64
+             * @description Unix time of the last search.
+             */
+            lastAtMs: string;
+            /** @description The words in lower case. */
+            query: string;
+        };
         /** @description A template at Meta. */
         "trunkline.channels.v1.FetchedTemplate": {
             /** @description Meta's word for what is in the way, as `PAUSED`, `IMAGE` or `COPY_CODE`; may be empty. */
@@ -8948,6 +9379,19 @@ export interface components {
              */
             signedInAtMs: string;
         };
+        /** @description A version with its text. */
+        "trunkline.channels.v1.GetArticleResponse": {
+            /** @description The version. */
+            article?: components["schemas"]["trunkline.channels.v1.ArticleView"];
+            /** @description Its text in Markdown. */
+            body: string;
+            /** @description Its text as HTML, with only headings, paragraphs, lists, tables, emphasis, code, quotations and links. */
+            html: string;
+            /** @description The `base_version` of a change. */
+            latestVersion: number;
+            /** @description The last 100 versions, newest first. */
+            versions: components["schemas"]["trunkline.channels.v1.ArticleView"][];
+        };
         /** @description The HTML of an e-mail. */
         "trunkline.channels.v1.GetCaseHtmlResponse": {
             /** @description The number of remote images that were removed. */
@@ -8981,6 +9425,13 @@ export interface components {
             /** @description In the order of the request. An unknown or erased contact has no entry, nor has a call without a known name. */
             subjects: components["schemas"]["trunkline.channels.v1.ContactSubject"][];
         };
+        /** @description An article with its text. */
+        "trunkline.channels.v1.GetDeskArticleResponse": {
+            /** @description The published version. */
+            article?: components["schemas"]["trunkline.channels.v1.ArticleView"];
+            /** @description Its text as HTML, with only headings, paragraphs, lists, tables, emphasis, code, quotations and links. */
+            html: string;
+        };
         /** @description The HTML of an e-mail. */
         "trunkline.channels.v1.GetDeskHtmlResponse": {
             /** @description The number of remote images that were removed. */
@@ -9001,6 +9452,15 @@ export interface components {
         "trunkline.channels.v1.GetFetchedTemplatesResponse": {
             /** @description The last list that was fetched. */
             fetched?: components["schemas"]["trunkline.channels.v1.FetchedTemplates"];
+        };
+        /** @description The use of a knowledge base. */
+        "trunkline.channels.v1.GetKnowledgeUsageResponse": {
+            /** @description The 200 articles that were opened most. */
+            articles: components["schemas"]["trunkline.channels.v1.ArticleUsage"][];
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The 200 most frequent among the period's last 5,000. They are kept for 30 days. */
+            failedSearches: components["schemas"]["trunkline.channels.v1.FailedSearch"][];
         };
         /** @description The sign-in of a mailbox. */
         "trunkline.channels.v1.GetMailboxSignInResponse": {
@@ -9107,6 +9567,30 @@ export interface components {
             /** @description The contact, `ctc_…`. */
             contactId: string;
         };
+        /** @description One file of a folder. */
+        "trunkline.channels.v1.ImportArticleRequest": {
+            /** @description The login of the person, which the gateway sets. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The file, at most 512 KiB. */
+            content?: string;
+            /** @description The code page of a file that is not Unicode, as `windows-1251`. */
+            encoding?: string;
+            /** @description The language of a file that names none. */
+            language?: string;
+            /** @description Its path within the folder, at most 500 characters. It identifies the article, and its extension the format. */
+            path?: string;
+        };
+        /** @description The file is imported. */
+        "trunkline.channels.v1.ImportArticleResponse": {
+            /** @description The latest version. */
+            article?: components["schemas"]["trunkline.channels.v1.ArticleView"];
+            /** @description The import has created the article, or changed it. */
+            changed: boolean;
+            /** @description The file's images that were left out. */
+            imageCount: number;
+        };
         /** @description Some customers. */
         "trunkline.channels.v1.ImportCustomersRequest": {
             /** @description The company, `cmp_…`. */
@@ -9139,6 +9623,17 @@ export interface components {
             /** @description Oldest first. */
             messages: components["schemas"]["trunkline.channels.v1.AgentMessage"][];
         };
+        /** @description A page of a company's articles. */
+        "trunkline.channels.v1.ListArticlesResponse": {
+            /** @description The company approves every version. */
+            approvalRequired: boolean;
+            /** @description The latest version of each. */
+            articles: components["schemas"]["trunkline.channels.v1.ArticleView"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description The articles and news items that wait for approval. */
+            pendingCount: number;
+        };
         /** @description Canned replies. */
         "trunkline.channels.v1.ListCannedRepliesResponse": {
             /** @description The token for the next page; empty at the end. */
@@ -9160,6 +9655,15 @@ export interface components {
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
         };
+        /** @description A page of articles. */
+        "trunkline.channels.v1.ListDeskArticlesResponse": {
+            /** @description The published version of each. */
+            articles: components["schemas"]["trunkline.channels.v1.ArticleView"][];
+            /** @description The agent's companies that have a published article or news item. */
+            companyIds: string[];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+        };
         /** @description A page of a list. */
         "trunkline.channels.v1.ListDeskCasesResponse": {
             /** @description The token for the next page; empty at the end. */
@@ -9174,6 +9678,13 @@ export interface components {
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
         };
+        /** @description A page of news. */
+        "trunkline.channels.v1.ListDeskNewsResponse": {
+            /** @description The published version of each. */
+            news: components["schemas"]["trunkline.channels.v1.ArticleView"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+        };
         /** @description Events. */
         "trunkline.channels.v1.ListEventsResponse": {
             /** @description The position after these events. It is never empty, and does not expire. */
@@ -9184,6 +9695,13 @@ export interface components {
             more: boolean;
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
+        };
+        /** @description A page of receipts. */
+        "trunkline.channels.v1.ListNewsReceiptsResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description The missing ones first. */
+            receipts: components["schemas"]["trunkline.channels.v1.NewsReceipt"][];
         };
         /** @description Deliveries. The log keeps the last 500 delivered events, and as many failed ones. */
         "trunkline.channels.v1.ListWebhookDeliveriesResponse": {
@@ -9297,6 +9815,38 @@ export interface components {
             text: string;
             verified: boolean;
         };
+        /** @description Whether an agent has confirmed news. */
+        "trunkline.channels.v1.NewsReceipt": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The receipt is missing after it was due. */
+            overdue: boolean;
+            /**
+             * Format: int64
+             * @description Unix time of the receipt; zero without one.
+             */
+            readAtMs: string;
+            /** @description The version that the agent read. */
+            version: number;
+        };
+        /** @description An administrator's decision. */
+        "trunkline.channels.v1.OverrideArticleRequest": {
+            /** @description The article, `art_…`. */
+            articleId?: string;
+            /** @description The login of the person, which the gateway sets. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description 1 to 500 characters. The company reads it. */
+            reason?: string;
+            /** @description The version that the author has read. */
+            version?: number;
+        };
+        /** @description The decision is recorded. */
+        "trunkline.channels.v1.OverrideArticleResponse": {
+            /** @description The latest version. */
+            article?: components["schemas"]["trunkline.channels.v1.ArticleView"];
+        };
         /** @description A spreadsheet of customers. */
         "trunkline.channels.v1.PlanCustomerImportRequest": {
             /** @description What each column means, as in CustomerColumn; recognised from the headings when the list is empty. */
@@ -9359,6 +9909,18 @@ export interface components {
             /** @description The thread, `thr_…`. */
             threadId: string;
         };
+        /** @description A text to render. */
+        "trunkline.channels.v1.PreviewArticleRequest": {
+            /** @description The text in Markdown, at most 100,000 bytes. */
+            body?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description The rendered text. */
+        "trunkline.channels.v1.PreviewArticleResponse": {
+            /** @description Its text as HTML, with only headings, paragraphs, lists, tables, emphasis, code, quotations and links. */
+            html: string;
+        };
         /** @description Something that happened to a contact, a thread or a case. */
         "trunkline.channels.v1.PublicEvent": {
             /** @description What it is about. */
@@ -9409,6 +9971,24 @@ export interface components {
             /** @description The queue to which the contact was transferred, `que_…`. */
             toQueueId: string;
         };
+        /** @description A use of an article. */
+        "trunkline.channels.v1.RecordArticleUseRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The article, `art_…`. */
+            articleId?: string;
+            /** @description The login of the person, which the gateway sets. */
+            author?: string;
+            /** @description The contact that the agent is serving, `ctc_…`; may be empty. */
+            contactId?: string;
+            /**
+             * @description What the agent did.
+             * @enum {string}
+             */
+            kind?: "ARTICLE_USE_UNSPECIFIED" | "ARTICLE_USE_OPENED" | "ARTICLE_USE_HELPFUL" | "ARTICLE_USE_UNHELPFUL";
+        };
+        /** @description The use is recorded. */
+        "trunkline.channels.v1.RecordArticleUseResponse": Record<string, never>;
         /** @description The delivery status of a reply. */
         "trunkline.channels.v1.ReportMessageStatusRequest": {
             /** @description The company, `cmp_…`. */
@@ -9473,6 +10053,28 @@ export interface components {
             /** @description Whether more messages follow. Ask again after the last one. */
             truncated: boolean;
         };
+        /** @description A new article, or a new version. */
+        "trunkline.channels.v1.SaveArticleRequest": {
+            /** @description The article, `art_…`; empty for a new one. */
+            articleId?: string;
+            /** @description The login of the person, which the gateway sets. */
+            author?: string;
+            /** @description The latest version that the client has read; zero for a new article. */
+            baseVersion?: number;
+            /** @description The text in Markdown, at most 100,000 bytes. */
+            body?: string;
+            /** @description The client's id for a new article, `cmd_…`. A repeat creates no second one. */
+            commandId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description Its title, dates and audience. */
+            properties?: components["schemas"]["trunkline.threads.v1.ArticleProperties"];
+        };
+        /** @description The article is saved. */
+        "trunkline.channels.v1.SaveArticleResponse": {
+            /** @description The latest version. */
+            article?: components["schemas"]["trunkline.channels.v1.ArticleView"];
+        };
         /** @description Opens or changes a case. */
         "trunkline.channels.v1.SaveCaseRequest": {
             /** @description Tags to add. A case has at most 10, each of at most 40 characters. They are stored in lower case. */
@@ -9514,6 +10116,40 @@ export interface components {
         "trunkline.channels.v1.SaveCaseResponse": {
             /** @description The case. */
             case?: components["schemas"]["trunkline.channels.v1.Case"];
+        };
+        /** @description A search. */
+        "trunkline.channels.v1.SearchArticlesRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description Keeps the articles in this language; empty for all. */
+            language?: string;
+            /** @description Words, or a customer's whole message: at most 2,000 characters. */
+            query?: string;
+        };
+        /** @description What a search found. */
+        "trunkline.channels.v1.SearchArticlesResponse": {
+            /** @description At most 10, best first. */
+            hits: components["schemas"]["trunkline.channels.v1.ArticleHit"][];
+        };
+        /** @description A search. */
+        "trunkline.channels.v1.SearchDeskArticlesRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact that the agent is serving, `ctc_…`; may be empty. */
+            contactId?: string;
+            /** @description Keeps the articles in this language; empty for all. */
+            language?: string;
+            /** @description Words, or a customer's whole message: at most 2,000 characters. */
+            query?: string;
+            /** @description The agent typed the query and has finished. Only such a search is reported when it finds nothing. */
+            submitted?: boolean;
+        };
+        /** @description What a search found. */
+        "trunkline.channels.v1.SearchDeskArticlesResponse": {
+            /** @description At most 10, best first. */
+            hits: components["schemas"]["trunkline.channels.v1.ArticleHit"][];
         };
         /** @description An agent's search in the threads of one company. */
         "trunkline.channels.v1.SearchDeskThreadsRequest": {
@@ -12351,7 +12987,7 @@ export interface components {
             /** @description Newest first. */
             proposals: components["schemas"]["trunkline.directory.v1.ProposalView"][];
             /** @description What needs the company's approval now. */
-            scopes: ("APPROVAL_SCOPE_UNSPECIFIED" | "APPROVAL_SCOPE_SCRIPTS" | "APPROVAL_SCOPE_HOURS" | "APPROVAL_SCOPE_WRAP_UP_CODES" | "APPROVAL_SCOPE_FORMS" | "APPROVAL_SCOPE_APPROVALS")[];
+            scopes: ("APPROVAL_SCOPE_UNSPECIFIED" | "APPROVAL_SCOPE_SCRIPTS" | "APPROVAL_SCOPE_HOURS" | "APPROVAL_SCOPE_WRAP_UP_CODES" | "APPROVAL_SCOPE_FORMS" | "APPROVAL_SCOPE_APPROVALS" | "APPROVAL_SCOPE_ARTICLES")[];
         };
         /** @description Revisions, newest first. */
         "trunkline.directory.v1.ListRevisionsResponse": {
@@ -12667,7 +13303,7 @@ export interface components {
             /** @description The reason for the decision. */
             reason: string;
             /** @description The parts that need the approval. */
-            scopes: ("APPROVAL_SCOPE_UNSPECIFIED" | "APPROVAL_SCOPE_SCRIPTS" | "APPROVAL_SCOPE_HOURS" | "APPROVAL_SCOPE_WRAP_UP_CODES" | "APPROVAL_SCOPE_FORMS" | "APPROVAL_SCOPE_APPROVALS")[];
+            scopes: ("APPROVAL_SCOPE_UNSPECIFIED" | "APPROVAL_SCOPE_SCRIPTS" | "APPROVAL_SCOPE_HOURS" | "APPROVAL_SCOPE_WRAP_UP_CODES" | "APPROVAL_SCOPE_FORMS" | "APPROVAL_SCOPE_APPROVALS" | "APPROVAL_SCOPE_ARTICLES")[];
             /** @description Old and new text of each part that needs the approval. */
             texts: components["schemas"]["trunkline.directory.v1.ProposedText"][];
         };
@@ -12690,7 +13326,7 @@ export interface components {
              * @description The kind of part.
              * @enum {string}
              */
-            scope: "APPROVAL_SCOPE_UNSPECIFIED" | "APPROVAL_SCOPE_SCRIPTS" | "APPROVAL_SCOPE_HOURS" | "APPROVAL_SCOPE_WRAP_UP_CODES" | "APPROVAL_SCOPE_FORMS" | "APPROVAL_SCOPE_APPROVALS";
+            scope: "APPROVAL_SCOPE_UNSPECIFIED" | "APPROVAL_SCOPE_SCRIPTS" | "APPROVAL_SCOPE_HOURS" | "APPROVAL_SCOPE_WRAP_UP_CODES" | "APPROVAL_SCOPE_FORMS" | "APPROVAL_SCOPE_APPROVALS" | "APPROVAL_SCOPE_ARTICLES";
         };
         /** @description Rejects a proposal. */
         "trunkline.directory.v1.RejectProposalRequest": {
@@ -17274,7 +17910,7 @@ export interface components {
             queueId: string;
             /**
              * @description Why the contact waits: `offered`, `asked`, `leaves`, `queue_paused`, `node_lost`, `kept_back`, `hard_quota`,
-             *     `not_lent`, `waits_for_agent`, `not_certified`,
+             *     `not_lent`, `waits_for_agent`, `not_certified`, `unread_news`,
              *     `nobody_can`, `nobody_signed_in`, `nobody_ready`, `all_busy`, `no_device` or `missed`.
              */
             reason: string;
@@ -17518,6 +18154,24 @@ export interface components {
             queues: components["schemas"]["trunkline.routing.v1.QueueView"][];
             /** @description Whether a complete list begins here: the client forgets all earlier queues. Otherwise these are changes. */
             whole: boolean;
+        };
+        "trunkline.threads.v1.ArticleProperties": {
+            archived: boolean;
+            /** Format: int64 */
+            expiresAtMs: string;
+            keywords: string;
+            language: string;
+            news?: components["schemas"]["trunkline.threads.v1.NewsTerms"];
+            /** Format: int64 */
+            publishAtMs: string;
+            title: string;
+        };
+        "trunkline.threads.v1.NewsTerms": {
+            confirmAgain: boolean;
+            /** Format: int64 */
+            confirmWithinMs: string;
+            important: boolean;
+            queueIds: string[];
         };
         /** @description A span in which an agent did not do what was planned. */
         "trunkline.workforce.v1.AdherenceException": {
@@ -19288,6 +19942,153 @@ export interface operations {
             };
         };
     };
+    ListDeskArticles: {
+        parameters: {
+            query?: {
+                /** @description Keeps those of one company, `cmp_…`. */
+                companyId?: string;
+                /** @description How many rows, at most 500; zero for 100. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of articles. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListDeskArticlesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SearchDeskArticles: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SearchDeskArticlesRequest"];
+            };
+        };
+        responses: {
+            /** @description What a search found. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SearchDeskArticlesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetDeskArticle: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The article, `art_…`. */
+                article_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description An article with its text. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetDeskArticleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RecordArticleUse: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The article, `art_…`. */
+                article_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.RecordArticleUseRequest"];
+            };
+        };
+        responses: {
+            /** @description The use is recorded. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.RecordArticleUseResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ChangeCalendarFeed: {
         parameters: {
             query?: never;
@@ -20789,6 +21590,83 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.channels.v1.ConfirmAgentMessageResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListDeskNews: {
+        parameters: {
+            query?: {
+                /** @description How many rows, at most 500; zero for 100. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+                /** @description Leaves out the news that the agent has confirmed. */
+                unread?: boolean;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of news. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListDeskNewsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ConfirmNews: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The article, `art_…`. */
+                article_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.ConfirmNewsRequest"];
+            };
+        };
+        responses: {
+            /** @description The receipt is recorded. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ConfirmNewsResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -22347,6 +23225,343 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.ListAbandonedContactsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListArticles: {
+        parameters: {
+            query?: {
+                /** @description Lists the news instead of the other articles. */
+                news?: boolean;
+                /** @description How many rows, at most 500; zero for 100. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+                /** @description Keeps those whose latest version has this state. */
+                state?: "ARTICLE_STATE_UNSPECIFIED" | "ARTICLE_STATE_PENDING" | "ARTICLE_STATE_REJECTED" | "ARTICLE_STATE_SCHEDULED" | "ARTICLE_STATE_PUBLISHED" | "ARTICLE_STATE_EXPIRED" | "ARTICLE_STATE_ARCHIVED" | "ARTICLE_STATE_REPLACED";
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of a company's articles. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListArticlesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SaveArticle: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SaveArticleRequest"];
+            };
+        };
+        responses: {
+            /** @description The article is saved. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SaveArticleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ImportArticle: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.ImportArticleRequest"];
+            };
+        };
+        responses: {
+            /** @description The file is imported. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ImportArticleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PreviewArticle: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.PreviewArticleRequest"];
+            };
+        };
+        responses: {
+            /** @description The rendered text. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.PreviewArticleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SearchArticles: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SearchArticlesRequest"];
+            };
+        };
+        responses: {
+            /** @description What a search found. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SearchArticlesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetArticle: {
+        parameters: {
+            query?: {
+                /** @description Zero for the latest. */
+                version?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The article, `art_…`. */
+                article_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A version with its text. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetArticleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DecideArticle: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The article, `art_…`. */
+                article_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.DecideArticleRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is recorded. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.DecideArticleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    OverrideArticle: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The article, `art_…`. */
+                article_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.OverrideArticleRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is recorded. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.OverrideArticleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListNewsReceipts: {
+        parameters: {
+            query?: {
+                /** @description How many rows, at most 500; zero for 100. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The article, `art_…`. */
+                article_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of receipts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListNewsReceiptsResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -26394,6 +27609,43 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.billing.v1.ListRatedItemsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetKnowledgeUsage: {
+        parameters: {
+            query?: {
+                /** @description Its first day in the operator's time zone, `YYYY-MM-DD`; empty for 29 days before the last. */
+                firstDate?: string;
+                /** @description Its last day; empty for today. */
+                lastDate?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The use of a knowledge base. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetKnowledgeUsageResponse"];
                 };
             };
             /** @description What went wrong. */

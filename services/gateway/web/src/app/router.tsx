@@ -243,6 +243,13 @@ const cases = createRoute({
   component: lazyRouteComponent(() => import('../pages/cases/Cases'), 'Cases'),
 });
 
+const knowledge = createRoute({
+  getParentRoute: () => root,
+  path: '/knowledge',
+  validateSearch: values('of', 'id'),
+  component: lazyRouteComponent(() => import('../pages/knowledge/agent/Knowledge'), 'Knowledge'),
+});
+
 const exams = createRoute({
   getParentRoute: () => root,
   path: '/exams',
@@ -453,6 +460,12 @@ const certifications = createRoute({
   path: '/agreement/certifications',
   component: lazyRouteComponent(() => import('../pages/oversight/Certifications'), 'Certifications'),
 });
+const knowledgeBase = createRoute({
+  getParentRoute: () => company,
+  path: '/knowledge',
+  validateSearch: values('view', 'id', 'version', 'from', 'to'),
+  component: lazyRouteComponent(() => import('../pages/knowledge/staff/KnowledgeBase'), 'KnowledgeBase'),
+});
 const invoices = createRoute({
   getParentRoute: () => company,
   path: '/invoices',
@@ -541,6 +554,7 @@ const ofClient = [
   approvals,
   trial,
   certifications,
+  knowledgeBase,
   calls,
   call,
   thread,
@@ -559,6 +573,7 @@ export const router = createRouter({
     welcome,
     desk,
     cases,
+    knowledge,
     exams,
     myDay,
     myQuality,

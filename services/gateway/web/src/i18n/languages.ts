@@ -13,6 +13,7 @@ import type floor from './floor/en.json';
 import type forecast from './forecast/en.json';
 import type forms from './forms/en.json';
 import type imports from './imports/en.json';
+import type knowledge from './knowledge/en.json';
 import type mail from './mail/en.json';
 import type more from './more/en.json';
 import type navigation from './navigation/en.json';
@@ -30,6 +31,7 @@ import type views from './views/en.json';
 
 export type MessageId =
   | keyof typeof en
+  | keyof typeof knowledge
   | keyof typeof mail
   | keyof typeof more
   | keyof typeof imports

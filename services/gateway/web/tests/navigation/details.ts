@@ -41,6 +41,14 @@ export async function detailsOf(api: Api): Promise<Record<string, string[]>> {
   const transcript = { ...AURORA, contact_id: digital[1]! };
   const { thread } = await api.get('/v1/companies/{company_id}/contacts/{contact_id}/transcript', transcript);
 
+  const articleIds = [];
+  for (const news of [false, true]) {
+    const { articles } = await api.get('/v1/companies/{company_id}/articles', { ...AURORA, news });
+    articleIds.push(...articles.slice(0, 1).map((it) => it.articleId));
+  }
+  const knowledge = ['news', 'pending', 'usage', 'import', 'compose'].map((it) => `view=${it}`);
+  knowledge.push(...articleIds.flatMap((it) => [`id=${it}`, `id=${it}&view=edit`]));
+
   const survey = '/cmp_aurora/campaigns/cpg_aurora-survey';
   const leads = `${survey}/lists?list=${lists[0]!.listId}`;
   return {
@@ -78,6 +86,7 @@ export async function detailsOf(api: Api): Promise<Record<string, string[]>> {
       `/cmp_aurora/invoices/${month}?line=${encodeURIComponent(lineId)}&item=${itemId}`,
       `/cmp_aurora/invoices/${month}/reconciliation?row=report%2Fhold`,
     ],
+    '/cmp_aurora/knowledge': knowledge.map((it) => `/cmp_aurora/knowledge?${it}`),
     '/cmp_aurora/disputes': disputes.slice(-2).map((it) => `/cmp_aurora/disputes/${it.disputeId}`),
     '/admin/billing': ['/admin/billing'],
     '/setup/agents': ['/setup/agents?id=agt_anna', '/setup/import'],

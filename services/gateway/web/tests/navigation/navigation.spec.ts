@@ -42,6 +42,7 @@ readOnlyTest('a user with one client is not asked, and an agent has a flat rail 
   await expect(railOf(agent).getByRole('link')).toHaveText([
     'Desk',
     'Cases',
+    'Knowledge',
     'My day',
     'My shifts',
     'My quality',

@@ -8,12 +8,12 @@ import type { Page } from '@playwright/test';
 export type Language = 'en' | 'ru';
 
 /** The only places for an id or an untranslated word: a value to copy, a document, and the name of a key. */
-const VERBATIM = 'code:not(:is(h1, h2, h3, a, button) *), pre, textarea, kbd, noscript';
+const VERBATIM = 'code:not(:is(h1, h2, h3, a, button) *), pre, textarea, kbd, noscript, .article-text';
 /** The label of the field in which an administrator chooses an id. */
 const ID_LABEL = /^(ID|Идентификатор)$/;
 /** The fields of responses that hold what a user typed. The server's own sentences and words are in others. */
 const TYPED =
-  /(name|title|text|meaning|login|author|comment|subject|term|owner|actor|claim|answer|feedback|ground|note|phrase|prompt|sip_user|tag)s?$|reasons(\.reason)?$/i;
+  /(name|title|text|meaning|login|author|comment|subject|term|owner|actor|claim|answer|feedback|ground|note|phrase|prompt|sip_user|tag|keyword|excerpt|searches\.query)s?$|reasons(\.reason)?$/i;
 /** Addresses, file names, abbreviations such as EUR, the key Alt, and the codes of a language and an encoding. */
 const NEUTRAL = /\S*\w(@|\.[a-z]|:\/\/)\S+|\b[A-Z]{2,4}\b|\bAlt\b|^(en|windows-1252)$/g;
 
@@ -61,9 +61,9 @@ export const watchTypedTexts = (page: Page) =>
     };
     const visit = (key: string, value: unknown) => {
       if (typeof value === 'string') keep(key, value);
-      const { author, reason, companyId, wrapUpCode } = Object(value);
+      const { author, authorName, reason, companyId, wrapUpCode } = Object(value);
       // A reason without an author may be the server's.
-      if (author && typeof reason === 'string') typed.add(reason);
+      if ((author || authorName) && typeof reason === 'string') typed.add(reason);
       // This client of the demo has no list of results, so its agents type them.
       if (companyId === 'cmp_borealis' && wrapUpCode) typed.add(wrapUpCode);
       if (value && typeof value === 'object')

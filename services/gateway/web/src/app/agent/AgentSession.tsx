@@ -17,6 +17,7 @@ import { HeaderPhone } from '../../phone/HeaderPhone';
 import { usePhone } from '../../phone/store';
 import { useClientFilter } from '../client';
 import { may, useMay, useSession } from '../session';
+import { useNewsAlert } from './useNewsAlert';
 import { useRequestedCases } from './useRequestedCases';
 import { WorkAlerts } from './WorkAlerts';
 
@@ -26,6 +27,7 @@ export function AgentSession({ agentId, hasPhone }: { agentId: string; hasPhone:
   const { agent, error } = useAgent(agentId, useMay('supervise'));
   useQuery(heartbeatQuery(agentId, agent?.sessionId ?? ''));
   useRequestedCases(agentId, agent);
+  useNewsAlert(agentId);
   useEffect(() => {
     const timer = setInterval(() => drafts.retry(agentId), RETRY_MS);
     return () => clearInterval(timer);

@@ -9,6 +9,7 @@ import { FIND_ID } from './Find';
 import { CASES, type Group } from './groups';
 import { useNavigationKeys } from './keys';
 import { NavigationIcon } from './NavigationIcon';
+import { NewsBadge } from './NewsBadge';
 import { PageShortcuts } from './PageShortcuts';
 import { VIEW_PAGES, type Address } from './places';
 import { useSetupIndex } from './setupIndex';
@@ -59,6 +60,7 @@ export function Navigation(): ReactNode {
               <NavigationIcon of={it.icon} />
               {t(it.name)}
               {it.pages.includes(CASES) && <CaseBadge />}
+              {it.name === 'nav.knowledge' && <NewsBadge />}
             </Entry>
           ))}
           <Account />
@@ -109,6 +111,7 @@ function Column({ of, fold, chosen }: { of: Group; fold: () => void; chosen: () 
               <span className="cut">{t(it.name)}</span>
               {count !== undefined && <span className="small quiet">{number(count)}</span>}
               {it === CASES && <CaseBadge />}
+              {it.name === 'nav.knowledge' && <NewsBadge />}
             </Entry>
           </Fragment>
         );

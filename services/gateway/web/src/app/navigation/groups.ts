@@ -57,6 +57,7 @@ export const CASES = page('nav.cases', '/cases', OPTIONAL);
 const OF_AGENT = [
   flat('nav.desk', 'headset', '/desk'),
   ...group('nav.cases', 'briefcase', [CASES]),
+  flat('nav.knowledge', 'book', '/knowledge'),
   flat('nav.myDay', 'clock', '/my-day'),
   flat('nav.myShifts', 'calendar', '/my-shifts'),
   flat('nav.myQuality', 'tick', '/my-quality'),
@@ -108,6 +109,7 @@ export function groupsOf(who: Session): Group[] {
       can('handle') && page('nav.desk', '/desk', { folds: true, details: ['/my-day', '/my-quality', '/exams'] }),
       seated && page('nav.myDay', '/my-day'),
       seated && page('nav.myShifts', '/my-shifts'),
+      seated && page('nav.knowledge', '/knowledge'),
       seated && CASES,
     ]),
     group('nav.floor', 'pulse', [
@@ -153,6 +155,7 @@ export function groupsOf(who: Session): Group[] {
       can('listen') && ofClient('speech.title', '/calls/speech'),
       can('supervise') && page('audio.title', '/audio-quality'),
       can('certifications') && ofClient('certifications.title', '/agreement/certifications'),
+      can('knowledge') && ofClient('nav.knowledgeBase', '/knowledge'),
       can('configureQuality') && { ...ofClient('nav.forms', '/forms'), heading: 'setup.nav.settings' },
       can('configureQuality') && ofClient('nav.reasons', '/reasons'),
       can('configureQuality') && ofClient('nav.phrases', '/phrases'),

@@ -20,6 +20,7 @@ import { CallBar } from './call/CallBar';
 import { InternalCall } from './call/InternalCall';
 import { useLine } from './call/line';
 import { Idle } from './Idle';
+import { KnowledgePanel, NewsBanner } from './knowledge';
 import { useOpenSlot, useSeenMessages } from './openWork';
 import { Rail } from './rail/Rail';
 import { keepDrafts } from './thread/replyDrafts';
@@ -73,6 +74,12 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
       </main>
     );
   }
+  // It stands below the controls, so that its arrival does not move them.
+  const news = (
+    <Suspense>
+      <NewsBanner agentId={agentId} />
+    </Suspense>
+  );
   return (
     <main id="main" className="workplace desk">
       <Rail
@@ -113,10 +120,12 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
               slot={open}
               line={call === open ? line : undefined}
               item={item}
+              news={news}
+              Knowledge={KnowledgePanel}
             />
           )}
         </Suspense>
-        {!open && (line ? <InternalCall of={line} /> : <Idle agent={agent} outdated={Boolean(error)} />)}
+        {!open && (line ? <InternalCall of={line} /> : <Idle agent={agent} outdated={Boolean(error)} news={news} />)}
       </div>
     </main>
   );

@@ -16,7 +16,7 @@ import { MyCallbacks } from './MyCallbacks';
 const Previews = lazy(() => import('./lead/Previews').then((it) => ({ default: it.Previews })));
 
 /** The desk without a contact: what to do next, the callbacks, and the colleagues. */
-export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): ReactNode {
+export function Idle({ agent, outdated, news }: { agent: Agent; outdated: boolean; news: ReactNode }): ReactNode {
   const t = useText();
   const { prepareCall } = usePhone();
   const dock = useDock('idle');
@@ -48,6 +48,7 @@ export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): 
           )}
         </div>
       </header>
+      {news}
       <div className="work-panes">
         <div className="pane script-and-result">
           <Suspense>

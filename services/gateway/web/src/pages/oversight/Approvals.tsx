@@ -1,9 +1,10 @@
 import './oversight.css';
 
 import { useQuery, useQueryClient } from '@tanstack/react-query';
-import { useParams } from '@tanstack/react-router';
+import { Link, useParams } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
+import { summaryQuery } from '../../api/knowledge/articles';
 import { useNames } from '../../api/names';
 import { decideProposal, isPending, proposalsQuery, type Proposal, type ProposalVerb } from '../../api/oversight';
 import { absent } from '../../api/problem';
@@ -23,16 +24,25 @@ export function Approvals(): ReactNode {
   const { company } = useParams({ from: '/$company/agreement/approvals' });
   useTitle(t('approvals.title'));
   const read = useQuery(proposalsQuery(company));
+  // A cluster need not run channels, so its failure is not this page's.
+  const articleCount = useQuery({ ...summaryQuery(company), enabled: useMay('knowledge') }).data?.pendingCount ?? 0;
   if (absent(read.error)) return <Missing />;
   const { proposals = [], scopes } = read.data ?? {};
   const [pending, decided] = [proposals.filter(isPending), proposals.filter((it) => !isPending(it))];
   const asked = list(scopes?.map((scope) => t('approvals.scope', { scope }).toLowerCase()) ?? []);
   return (
     <main id="main" className="page oversight">
-      <h1>{read.data ? t('approvals.waiting', { count: pending.length }) : t('approvals.title')}</h1>
+      <h1>{read.data ? t('approvals.waiting', { count: pending.length + articleCount }) : t('approvals.title')}</h1>
       <Late of={read} />
       {scopes && (
         <p className="lead quiet">{asked ? t('approvals.asked', { scopes: asked }) : t('approvals.notAsked')}</p>
+      )}
+      {articleCount > 0 && (
+        <p className="lead">
+          <Link to="/$company/knowledge" params={{ company }} search={{ view: 'pending' }}>
+            {t('knowledge.waiting', { count: articleCount })}
+          </Link>
+        </p>
       )}
       {pending.map((it) => (
         <ProposalArticle key={it.proposalId} company={company} of={it} />

@@ -96,7 +96,7 @@ export function oversightShape({ t, label, percent, formats }: Wording): Shape {
     },
   };
   const scope = (it: string) =>
-    /^(scripts|hours|wrap_up_codes|forms)$/.test(it)
+    /^(scripts|hours|wrap_up_codes|forms|articles)$/.test(it)
       ? t('approvals.scope', { scope: `APPROVAL_SCOPE_${it.toUpperCase()}` })
       : it;
   return {

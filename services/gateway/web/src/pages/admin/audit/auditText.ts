@@ -74,6 +74,7 @@ export const ACTIONS: Record<string, MessageId> = {
   proposal_rejected: 'audit.proposalRejected',
   proposal_withdrawn: 'audit.proposalWithdrawn',
   approval_overridden: 'audit.approvalOverridden',
+  article_decided: 'knowledge.audit',
   certification_granted: 'audit.certificationGranted',
   certification_revoked: 'audit.certificationRevoked',
   trial_decided: 'audit.trialDecided',

@@ -13,7 +13,7 @@ import { ChipsField, More } from '../fields/Groups';
 import { Part, useBound, usePlace } from '../fields/scope';
 import { ExamFields } from './ExamFields';
 
-const SCOPES = ['scripts', 'hours', 'wrap_up_codes', 'forms'];
+const SCOPES = ['scripts', 'hours', 'wrap_up_codes', 'forms', 'articles'];
 
 export function OversightFields(): ReactNode {
   const t = useText();

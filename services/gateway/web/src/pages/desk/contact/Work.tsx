@@ -19,6 +19,7 @@ import { Consultation } from '../call/Consultation';
 import { DockPane, useDock } from '../call/Dock';
 import type { Line } from '../call/line';
 import { caseWorkReason } from '../caseWork';
+import type { KnowledgePanel } from '../knowledge';
 import { useLead } from '../lead/useLead';
 import { useThread } from '../thread/useThread';
 import { CallerPane } from './CallerPane';
@@ -40,10 +41,13 @@ interface Props {
   line: Line | undefined;
   /** Present while channels has the contact at this desk. */
   item: WorkItem | undefined;
+  news: ReactNode;
+  /** The desk loads it, since this page's size budget is full. */
+  Knowledge: typeof KnowledgePanel;
 }
 
 /** The open contact: its client and controls, the customer, the script or the thread, and the result. */
-export function Work({ agentId, slot, line, item }: Props): ReactNode {
+export function Work({ agentId, slot, line, item, news, Knowledge }: Props): ReactNode {
   const t = useText();
   const name = useNames();
   const status = useSlotStatus();
@@ -72,6 +76,11 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
   const recorded = data
     ? data.recording !== 'RECORDING_RULE_UNSPECIFIED'
     : line?.call?.recording !== 'CALL_RECORDING_UNSPECIFIED';
+  const knowledge = (
+    <Suspense>
+      <Knowledge {...{ agentId, slot, messages }} contact={data} />
+    </Suspense>
+  );
   return (
     <section className="work" aria-label={client}>
       <header className={`pane work-head ${threaded ? 'threaded' : ''}`}>
@@ -117,10 +126,15 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
         <Late of={line?.error ? { error: line.error, dataUpdatedAt: 0 } : read} />
         {threaded && <Late of={threadRead} />}
       </header>
+      {news}
       {threaded ? (
         <Suspense>
           {thread && (
-            <ThreadPanes {...{ agentId, slot, item, control, thread, messages }} contact={data} dock={transfer} />
+            <ThreadPanes
+              {...{ agentId, slot, item, control, thread, messages, knowledge }}
+              contact={data}
+              dock={transfer}
+            />
           )}
         </Suspense>
       ) : (
@@ -139,6 +153,7 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
             )}
             {state !== 'ringing' && <ResultAndNote agentId={agentId} slot={slot} contact={data} />}
           </section>
+          {knowledge}
           {line ? <CallDock of={line} dock={dock} /> : transfer}
           {earlierId && !(line ? dock.open : transfer) && (
             <DockPane title={t('thread.earlier')} close={() => setEarlierId('')}>

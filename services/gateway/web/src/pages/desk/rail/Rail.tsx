@@ -72,6 +72,7 @@ export function Rail({ outdated, ...work }: ComponentProps<typeof WorkList> & { 
               ['Alt E', 'thread.reply'],
               ['#', 'canned.title'],
               ['Alt N', 'desk.note'],
+              ['Alt I', 'knowledge.search'],
               ['Alt W', 'shortcuts.finish'],
               ['Alt G', 'agent.available'],
               ['Alt 1…9', 'shortcuts.work'],

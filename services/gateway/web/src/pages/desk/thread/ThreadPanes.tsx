@@ -36,10 +36,12 @@ interface Props {
   messages: ThreadMessage[];
   /** Takes the place of the right pane. */
   dock: ReactNode;
+  knowledge: ReactNode;
 }
 
 /** A contact with a thread: the customer, the messages with the composer, canned replies and the result. */
-export function ThreadPanes({ agentId, slot, item, contact, control, thread, messages, dock }: Props): ReactNode {
+export function ThreadPanes(props: Props): ReactNode {
+  const { agentId, slot, item, contact, control, thread, messages, dock, knowledge } = props;
   const t = useText();
   const name = useNames();
   const serving = isConnected(slot);
@@ -116,6 +118,7 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
       {dock || (
         // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control
         <section className="pane script-and-result" aria-label={t('desk.script')} tabIndex={0}>
+          {slotState(slot) !== 'wrapUp' && knowledge}
           {serving && <CannedReplies editor={editor} />}
           {contact && contact.scripts.length > 0 && (
             <Scripts agentId={agentId} slot={slot} of={contact} folded={serving} />

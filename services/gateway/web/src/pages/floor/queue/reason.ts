@@ -12,6 +12,7 @@ const REASONS = {
   not_lent: 'why.notLent',
   waits_for_agent: 'why.waitsForAgent',
   not_certified: 'certifications.lacking',
+  unread_news: 'agentNews.holding',
   nobody_can: 'why.nobodyCan',
   nobody_signed_in: 'why.nobodySignedIn',
   nobody_ready: 'why.nobodyReady',

@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-2QWJLZs6.js";

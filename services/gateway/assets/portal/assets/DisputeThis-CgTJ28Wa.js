@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-Ba2PkvcX.js";

@@ -1,3 +1,0 @@
-import{n as e}from"./rolldown-runtime-Dl_DZoUm.js";import{B as t,V as n}from"./packages-D9srQnvs.js";import{o as r}from"./json-DXGeVNp_.js";import"./context-DcBPjwuO.js";import{P as i,h as a}from"./fields-CoW3uu1X.js";var o=e(n(),1),s=t();function c({required:e,...t}){let n=i(t.k),[c,l]=o.useState(null),u=c??r(n.value).join(`
-`),d=t=>{l(t);let r=t.match(/\S(.*\S)?/g)??[];n.set(r.length>0||e?[...r]:void 0)};return s.jsx(a,{...t,bound:n,children:e=>s.jsx(`textarea`,{...e,rows:Math.min(Math.max(u.split(`
-`).length,2),12),value:u,onChange:({target:e})=>d(e.value),onBlur:()=>l(null)})})}export{c as t};

@@ -1,1 +1,0 @@
-export{t as default}from"./ProviderFaults-BvZQE6TD.js";

@@ -1,1 +1,0 @@
-export{a as MergedThreads}from"./threadActions-Dkoe7zwG.js";

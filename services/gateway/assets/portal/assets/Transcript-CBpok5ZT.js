@@ -1,0 +1,1 @@
+export{n as Transcript}from"./Transcript-D-g9gNXM.js";

@@ -1,1 +1,0 @@
-import{L as e,N as t}from"./packages-D9srQnvs.js";import{dn as n,fn as r}from"./parts-CKjSTyNj.js";var i=15e3,a=(a,o)=>t({queryKey:[`audioQuality`,a,o],queryFn:({signal:e})=>{let t={fromMs:String(a),toMs:String(o??0)};return r(n.GET(`/v1/audio-quality`,{params:{query:t},signal:e}))},refetchInterval:!o&&i,placeholderData:o?void 0:e});export{a as t};

@@ -1,1 +1,0 @@
-import{P as e}from"./packages-D9srQnvs.js";import{at as t}from"./parts-CKjSTyNj.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};
