@@ -3,6 +3,7 @@
 mod campaigns;
 mod chats;
 mod history;
+mod knowledge;
 mod links;
 mod mail;
 mod names;
@@ -101,6 +102,7 @@ async fn prepare(
         _ => vec![("history", "none: calls are imported into an embedded log only".to_owned())],
     };
     oversight::start(&cluster).await?;
+    knowledge::start(&cluster).await?;
     summary.push(("approvals", "Aurora has a script to approve, and a trial with two defects".to_owned()));
     let document = options.document.display().to_string();
     let (cluster, simulation) = if keep_calling {
