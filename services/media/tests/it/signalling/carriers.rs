@@ -54,8 +54,10 @@ async fn the_next_trunk_is_tried_when_the_first_one_fails_and_never_once_the_num
         for status in responses {
             first.respond(&invite, *status, false).await;
         }
+        // The node of an earlier round repeats its INVITE to a port that this round may have got.
+        let sender = |it: &Message| it.value("via").and_then(|via| via.split(';').next()).map(str::to_owned);
         let failed_over = tokio::select! {
-            _ = second.request(Method::Invite) => true,
+            _ = second.until(|it| it.method() == Some(&Method::Invite) && sender(it) == sender(&invite)) => true,
             _ = world.fact("OutsideFailed") => false,
         };
         assert_eq!(failed_over, fails_over, "{responses:?}");
