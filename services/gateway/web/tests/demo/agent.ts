@@ -123,6 +123,18 @@ export const AGENT_ROWS: RowTests = {
     await expect(requests.filter({ hasText: /^Leave/ })).toContainText('Waits for');
   },
 
+  'articles and news': async (page) => {
+    await page.getByRole('link', { name: /^Knowledge/ }).click();
+    await page.getByRole('searchbox', { name: 'Search articles and news' }).fill('pushchairs');
+    await button(page, 'Luggage allowances').click();
+    await expect(page.locator('.article-text')).toContainText('23 kg');
+    await button(page, /Back$/).click();
+    await button(page, 'A second suitcase costs €45').click();
+    await button(page, 'I have read this').click();
+    await expect(page.locator('.article-text')).toContainText('€45');
+    await expect(button(page, 'I have read this')).toBeHidden();
+  },
+
   'an exam': async (page) => {
     await openGroup(page, 'Exams');
     await button(page, 'Begin the exam').click();

@@ -31,7 +31,8 @@ export const CLIENT_ROWS: RowTests = {
     await expect(page.locator('ins', { hasText: 'recorded' })).toBeVisible();
     await button(page, 'Approve: Scripts').click();
     await submit(page, 'Approve');
-    await expect(page.locator('h1')).toHaveText('No change waits for approval');
+    // The news about the strike still waits.
+    await expect(page.locator('h1')).toHaveText('1 change waits for approval');
     expect(await cluster.run('get')).toContain('Say that the call is **recorded**');
     // Other tests expect a proposal.
     const json = JSON.stringify({ text: '# Aurora Travel, good day\n- Ask for the **booking number**.\n' });
@@ -40,7 +41,7 @@ export const CLIENT_ROWS: RowTests = {
       author: 'ada',
     });
     await page.reload();
-    await expect(page.locator('h1')).toHaveText('1 change waits for approval');
+    await expect(page.locator('h1')).toHaveText('2 changes wait for approval');
   },
 
   'judging a trial': async (page) => {
