@@ -1,5 +1,6 @@
 # Every option of a pod, laid over ci/one-site-values.yaml.
 maintenance: {enabled: true}
+speech: {enabled: true}
 pod:
   priorityClassName: office
   podLabels: {team: voice, app.kubernetes.io/component: other}

@@ -3,6 +3,7 @@
 rendered.py CHART PROGRAM: prints a line a check that fails, and last `N passed, N failed`. PROGRAM may be empty.
 """
 
+import hashlib
 import json
 import os
 import re
@@ -92,12 +93,12 @@ def check_pods(where, things):
         check(spec["securityContext"]["runAsNonRoot"] and spec["securityContext"]["runAsUser"] > 0, f"{at} runs as root")
         check(spec["securityContext"]["seccompProfile"]["type"] == "RuntimeDefault", f"{at} has no seccomp profile")
         check(bool(spec.get("hostNetwork")) == media, f"{at} is on the wrong network")
-        for container in spec["containers"]:
+        for container in spec["containers"] + spec.get("initContainers", []):
             own = container["securityContext"]
             check(own["readOnlyRootFilesystem"] and not own["allowPrivilegeEscalation"], f"{at} may change its image")
             check(own["capabilities"] == {"drop": ["ALL"]}, f"{at} has capabilities")
             check("memory" in container["resources"]["limits"], f"{at} has no limit of memory")
-            if thing["kind"] in ("Deployment", "StatefulSet") and not name.endswith("-maintenance"):
+            if thing["kind"] in ("Deployment", "StatefulSet") and container in spec["containers"] and not name.endswith("-maintenance"):
                 check("readinessProbe" in container and "livenessProbe" in container, f"{at} has no probes")
                 drain = [arg for arg in container["args"] if "drain_ms_max" in arg]
                 drain_ms = int(drain[0].split("=")[-1]) if drain else 8000
@@ -347,7 +348,7 @@ def check_keys(chart: str) -> None:
 def check_stopped(chart: str) -> None:
     """During a restore nothing but the maintenance pod runs, and nothing starts a pod."""
     for values in ("one-site-values.yaml", "three-sites-values.yaml", "small-values.yaml"):
-        things = render(chart, values, "--set", "maintenance.stopServices=true,load.enabled=false")
+        things = render(chart, values, "--set", "maintenance.stopServices=true,load.enabled=false,speech.enabled=true,quality.replicas=1")
         running = [thing["metadata"]["name"] for _, thing, _ in pods(things) if thing["kind"] != "Pod" and thing["spec"].get("replicas") != 0]
         scalers = [thing["kind"] for thing in things if thing["kind"] in ("HorizontalPodAutoscaler", "ScaledObject")]
         check(running + scalers == ["trunkline-maintenance"], f"{values}: with the services stopped there are {running + scalers}")
@@ -407,6 +408,48 @@ def check_turn(chart: str) -> None:
     check(egress == [[{"ports": [{"port": 7700, "protocol": "UDP"}]}]], f"coturn may send to {egress}")
     holders = [name for name, _, spec in pods(things) if "turn_secret" in secret_folders(spec)]
     check(holders == ["trunkline-media"], f"the secret of coturn is in {holders}")
+
+
+def check_speech(chart: str, program: str) -> None:
+    """Only quality reaches the speech server, which has a thread for each whole core."""
+    offline = "speech.release.url=,speech.model.claim=models,speech.model.file=base.bin"
+    check_topology(chart, Path(chart, "ci/small-values.yaml"), program, "--set", f"speech.enabled=true,{offline}")
+    own, other = "http://trunkline-speech:8178/v1/audio/transcriptions", "https://speech.example/v1"
+    for values, change, caller, url, threads in [
+        ("one-site-values.yaml", "networkPolicy.enabled=false", "quality", own, "2"),
+        ("one-site-values.yaml", f"settings.quality.speech.url={other},speech.resources.limits.cpu=3500m", "quality", other, "3"),
+        ("small-values.yaml", "settings.quality.speech.timeout_ms=1000,speech.resources.limits.cpu=8", "back-office", own, "8"),
+        ("small-values.yaml", f"{offline},speech.resources.requests.cpu=500m", "back-office", own, "1"),
+    ]:
+        things = render(chart, values, "--set", f"speech.enabled=true,{change}")
+        pod = workloads(things)
+        (settings,) = settings_of(things, pod[caller]["spec"]).values()
+        check(f'url = "{url}"' in settings, f"with {change}, {caller} does not post to {url}")
+        arguments = pod["speech"]["spec"]["containers"][0]["args"]
+        check(arguments[arguments.index("--threads") + 1] == threads, f"with {change}, the speech server has {arguments}")
+        check(pod["speech"]["spec"]["serviceAccountName"] == "default", "the speech server has the role of the services")
+        policy = next(it["spec"] for it in things if (it["kind"], it["metadata"]["name"]) == ("NetworkPolicy", "trunkline-speech"))
+        admitted = [peer["podSelector"]["matchLabels"] for rule in policy["ingress"] for peer in rule["from"]]
+        check(admitted == [pod[caller]["metadata"]["labels"]], f"with {change}, the speech server admits {admitted}")
+        check(("Egress" in policy["policyTypes"]) == (offline in change), f"with {change}, its policy is for {policy['policyTypes']}")
+    before, after = (workloads(render(chart, "one-site-values.yaml", "--set", it)) for it in ("speech=null", "speech.enabled=true"))
+    changed = sorted(name for name in after if before.get(name) != after[name])
+    check(changed == ["quality", "speech"], f"the speech server changes {changed}")
+    check_speech_download(after["speech"]["spec"])
+
+
+def check_speech_download(spec) -> None:
+    """The init container unpacks the server where the pod starts it, and stops at a wrong checksum."""
+    with tempfile.TemporaryDirectory() as folder:
+        server, archive = Path(folder, "whisper-bin-ubuntu-x64/whisper-server"), Path(folder, "release.tar.gz")
+        server.parent.mkdir()
+        server.touch()
+        subprocess.run(["tar", "-czf", archive, server.parent.name], cwd=folder, check=True)
+        for checksum, good in [("0" * 64, False), (hashlib.sha256(archive.read_bytes()).hexdigest(), True)]:
+            command = [*spec["initContainers"][0]["command"], "release", archive.as_uri(), checksum]
+            done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+            unpacked = Path(folder, spec["containers"][0]["command"][0].removeprefix("/downloads/")).exists()
+            check((done.returncode == 0) == unpacked == good, f"the download with the checksum {checksum}: {done.stderr}")
 
 
 def check_alerts(chart: str) -> None:
@@ -496,6 +539,7 @@ def main(chart, program):
     check_sites(chart)
     check_pools(chart, program)
     check_turn(chart)
+    check_speech(chart, program)
     check_alerts(chart)
     check_reference(chart)
     check_metrics(chart)

@@ -74,3 +74,11 @@
 - {values: {cells: 2, media: {pools: {east: {cells: [2], replicas: 2}}}}, says: "media.pools.east.cells: there is no cell 2"}
 - {values: {media: {pools: {East: {cells: [0], replicas: 2}}}}, says: "media.pools.East: expected a name"}
 - {values: {media: {replicas: 1, advertised: {a: 203.0.113.1}, pools: {east: {cells: [0], replicas: 2}}}}, says: "names only 1 machines for 3 nodes"}
+- {values: {speech: {enabled: true}}, says: "speech.enabled: only quality uses the server"}
+- {values: {speech: {model: {url: ggml-base.bin}}}, says: "at '/speech/model/url'"}
+- {values: {quality: {replicas: 1}, speech: {enabled: true, model: null}}, says: "speech: its defaults are missing"}
+- {values: {quality: {replicas: 1}, speech: {enabled: true, model: {url: ""}}}, says: "speech.model: name a url"}
+- {values: {quality: {replicas: 1}, speech: {enabled: true, model: {claim: models}}}, says: "speech.model: a claim needs a file"}
+- {values: {quality: {replicas: 1}, speech: {enabled: true, model: {sha256: ""}}}, says: "speech.model.sha256: expected the 64 hex digits"}
+- {values: {quality: {replicas: 1}, speech: {enabled: true, release: {sha256: abc}}}, says: "speech.release.sha256: expected the 64 hex digits"}
+- {values: {quality: {replicas: 1}, speech: {enabled: true, resources: {requests: {cpu: null}}}}, says: "speech.resources: name a limit or a request of cpu"}

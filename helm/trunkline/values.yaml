@@ -262,6 +262,24 @@ quality:
   nodeSelector: {}
   tolerations: []
 
+# whisper.cpp, for the transcripts of quality (docs/configure/speech-analytics.md). It sets settings.quality.speech.url unless you do.
+speech:
+  enabled: false
+  replicas: 1              # each transcribes one request at a time
+  image: ghcr.io/ggml-org/whisper.cpp:main
+  release:                 # downloaded at each start, because the image's own server runs only on processors like its builder's
+    url: https://github.com/ggml-org/whisper.cpp/releases/download/v1.9.2/whisper-bin-ubuntu-x64.tar.gz   # the image's server when empty
+    sha256: 46811a3ecf584307480a220b9ef5ff81b7b22dc41577cbc274ce3afc61f753b1
+  model:
+    url: https://huggingface.co/ggerganov/whisper.cpp/resolve/main/ggml-small-q8_0.bin
+    sha256: 49c8fb02b65e6049d5fa6c04f81f53b867b5ec9540406812c643f177317f779f
+    claim: ""              # in place of the download: a PersistentVolumeClaim
+    file: ""               # and the model's path in it
+  extraArgs: []            # of whisper-server
+  resources: {requests: {cpu: "2", memory: 1Gi}, limits: {memory: 2Gi}}   # a thread for each core of the CPU limit, or else of the request
+  nodeSelector: {kubernetes.io/arch: amd64}
+  tolerations: []
+
 # Forecasts and rosters (docs/use/planner.md). With 0 replicas it does not run.
 workforce:
   replicas: 0              # a second one is a standby

@@ -127,6 +127,24 @@
 {{- end }}
 {{- end }}
 
+{{- define "trunkline.checkSpeech" -}}
+{{- $of := .Values.speech }}
+{{- if not (and $of.image $of.model $of.resources) }}
+{{- fail "speech: its defaults are missing; upgrade with --reset-then-reuse-values in place of --reuse-values" }}
+{{- end }}
+{{- if not (.Values.quality).replicas }}{{ fail "speech.enabled: only quality uses the server, so set quality.replicas too" }}{{ end }}
+{{- if not (or $of.model.url $of.model.claim) }}{{ fail "speech.model: name a url, or a claim and a file" }}{{ end }}
+{{- if ne (empty $of.model.claim) (empty $of.model.file) }}{{ fail "speech.model: a claim needs a file, and a file a claim" }}{{ end }}
+{{- range $name, $download := include "trunkline.speechDownloads" . | fromJson }}
+{{- if not (regexMatch "^[0-9a-f]{64}$" ($download.sha256 | default "")) }}
+{{- fail (printf "speech.%s.sha256: expected the 64 hex digits that sha256sum prints for the file" $name) }}
+{{- end }}
+{{- end }}
+{{- if not (or ($of.resources.limits).cpu ($of.resources.requests).cpu) }}
+{{- fail "speech.resources: name a limit or a request of cpu, which gives the number of threads" }}
+{{- end }}
+{{- end }}
+
 {{- define "trunkline.checkStores" -}}
 {{- $stores := include "trunkline.stores" . | fromJson }}
 {{- range $key := list "archive" "keyStore" "channels" "recordings" "backup" "sharedBucket" }}

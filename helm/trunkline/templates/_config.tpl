@@ -80,6 +80,9 @@ s3_endpoint: {{ . | quote }}
 {{- $urls := list (printf "turns:%s:443?transport=tcp" .) }}
 {{- $_ := set $given.media "webrtc" (dict "turn_urls" $urls "turn_secret" (dict "file" "/files/turn_secret/secret")) }}
 {{- end }}
+{{- if and (.Values.speech).enabled (not ((.Values.settings.quality).speech).url) }}
+{{- $_ := set $given "quality" (dict "speech" (dict "url" (printf "http://%s-speech:8178/v1/audio/transcriptions" $name))) }}
+{{- end }}
 {{- $given = mergeOverwrite $given (include "trunkline.storeSettings" . | fromJson) }}
 {{- if .Values.tls.enabled }}
 {{- $_ := set $given "tls" (dict "files" "/tls" "domain" (include "trunkline.domain" .) "mode" .Values.tls.mode) }}

@@ -94,3 +94,11 @@ agent-state gateway media routing {{ ternary "back-office" "billing channels dia
 {{- .webrtc | default (ternary "" 7600 $taken) }}
 {{- end }}
 {{- end }}
+
+{{/* What a pod of the speech server downloads, as JSON: `release` and `model`, each with its url and sha256. */}}
+{{- define "trunkline.speechDownloads" -}}
+{{- $downloads := dict }}
+{{- if (.Values.speech.release).url }}{{ $_ := set $downloads "release" .Values.speech.release }}{{ end }}
+{{- if not .Values.speech.model.claim }}{{ $_ := set $downloads "model" .Values.speech.model }}{{ end }}
+{{- toJson $downloads }}
+{{- end }}
