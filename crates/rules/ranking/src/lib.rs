@@ -36,18 +36,18 @@ struct Entry {
     id: String,
     language: Language,
     length: u16,
-    words: Box<[Word]>,
+    words: Box<[InternedTerm]>,
 }
 
 /// An interned word. The pointer is half the size of an `Arc<str>`.
-type Word = Arc<String>;
+type InternedTerm = Arc<String>;
 
 /// The words of one language. They are kept whole, because a prefix can be longer than the stem.
 #[derive(Debug, Default)]
 struct Vocabulary {
     /// Each list is sorted by document number.
-    postings: BTreeMap<Word, Vec<Posting>>,
-    stems: BTreeMap<String, Vec<Word>>,
+    postings: BTreeMap<InternedTerm, Vec<Posting>>,
+    stems: BTreeMap<String, Vec<InternedTerm>>,
     document_count: u32,
     length_sum: u64,
 }
@@ -167,7 +167,7 @@ impl Vocabulary {
         query: &Query,
         word: &str,
         prefix: bool,
-    ) -> Vec<(&Word, &Vec<Posting>)> {
+    ) -> Vec<(&InternedTerm, &Vec<Posting>)> {
         let folded = language.fold(word);
         let mut matches: Vec<_> = if prefix {
             self.postings.range::<String, _>(&folded..).take_while(|it| it.0.starts_with(&folded)).collect()
