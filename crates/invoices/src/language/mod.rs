@@ -227,12 +227,7 @@ impl Language {
                     many
                 }
             }
-            Language::Russian => match (whole % 10, whole % 100) {
-                (_, 11..=14) => many,
-                (1, _) => one,
-                (2..=4, _) => few,
-                _ => many,
-            },
+            Language::Russian => trunkline_spoken::russian::plural(whole, [one, few, many]),
         }
     }
 

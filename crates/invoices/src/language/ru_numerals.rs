@@ -1,57 +1,21 @@
 //! Amounts in Russian words (сумма прописью).
 
-use super::{Forms, Language, whole};
+use trunkline_spoken::russian::{cardinal, currency_nouns};
+
 use crate::{Amount, Currency};
 
-const ONES: &str = "один два три четыре пять шесть семь восемь девять десять одиннадцать двенадцать тринадцать \
-    четырнадцать пятнадцать шестнадцать семнадцать восемнадцать девятнадцать";
-const TENS: &str = "десять двадцать тридцать сорок пятьдесят шестьдесят семьдесят восемьдесят девяносто";
-const HUNDREDS: &str = "сто двести триста четыреста пятьсот шестьсот семьсот восемьсот девятьсот";
-const MILLIONS: &str = "миллион миллиард триллион квадриллион";
-const CENTS: Forms = ["цент", "цента", "центов", ""];
+/// The currencies whose totals are written in words. Each has 100 minor units.
+const CURRENCIES: [&str; 3] = ["RUB", "USD", "EUR"];
 
-/// `Одна тысяча двадцать два рубля 05 копеек`; `None` for a currency whose nouns are not listed.
+/// `Одна тысяча двадцать два рубля 05 копеек`; `None` for a currency that is not listed.
 pub(crate) fn in_words(amount: Amount, currency: Currency) -> Option<String> {
-    let (major, minor) = match currency.code() {
-        "RUB" => (["рубль", "рубля", "рублей", ""], ["копейка", "копейки", "копеек", ""]),
-        "USD" => (["доллар США", "доллара США", "долларов США", ""], CENTS),
-        "EUR" => (["евро"; 4], CENTS),
-        _ => return None,
-    };
+    let code = CURRENCIES.into_iter().find(|code| *code == currency.code())?;
     let (units, cents) = (amount.0.unsigned_abs() / 100, amount.0.unsigned_abs() % 100);
+    let (major, minor) = currency_nouns(code, units, cents)?;
     let sign = if amount.0 < 0 { "минус " } else { "" };
-    let text = format!("{sign}{} {} {cents:02} {}", cardinal(units), noun(units, major), noun(cents, minor));
+    let text = format!("{sign}{} {major} {cents:02} {minor}", cardinal(units));
     let mut letters = text.chars();
     Some(letters.next()?.to_uppercase().chain(letters).collect())
-}
-
-fn noun(count: u64, forms: Forms) -> &'static str {
-    Language::Russian.form(whole(count), forms)
-}
-
-/// The word at a place, counted from 1.
-fn word(list: &'static str, place: u64) -> Option<&'static str> {
-    list.split(' ').zip(1..).find_map(|(word, nth)| (place == nth).then_some(word))
-}
-
-/// Masculine, below 10^18.
-fn cardinal(number: u64) -> String {
-    let mut words = Vec::new();
-    for power in (0..6_u32).rev() {
-        let group = number / 1_000_u64.pow(power) % 1_000;
-        let (tens, ones) = if group % 100 < 20 { (0, group % 100) } else { (group / 10 % 10, group % 10) };
-        let ones = word(if power == 1 && ones <= 2 { "одна две" } else { ONES }, ones);
-        words.extend(
-            [word(HUNDREDS, group / 100), word(TENS, tens), ones].into_iter().flatten().map(str::to_owned),
-        );
-        words.extend(match (group, power) {
-            (0, _) | (_, 0) => None,
-            (_, 1) => Some(noun(group, ["тысяча", "тысячи", "тысяч", ""]).to_owned()),
-            _ => word(MILLIONS, u64::from(power) - 1)
-                .map(|it| it.to_owned() + noun(group, ["", "а", "ов", ""])),
-        });
-    }
-    if words.is_empty() { "ноль".to_owned() } else { words.join(" ") }
 }
 
 #[cfg(test)]
