@@ -38,7 +38,7 @@ need_cargo() {
 }
 
 # Of the sound packages, the second has the prompts, the first only the name `en` for their directory.
-need_calls() { need_packages curl sip-tester asterisk-core-sounds-en asterisk-core-sounds-en-wav asterisk-moh-opsound-wav; }
+need_calls() { need_packages curl espeak-ng sip-tester asterisk-core-sounds-en asterisk-core-sounds-en-wav asterisk-moh-opsound-wav; }
 
 # need_server PACKAGE UNIT PROGRAM. Tests start the server themselves. The package would also start one for the whole network.
 need_server() {

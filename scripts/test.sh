@@ -123,7 +123,7 @@ can_mount() { unshare "$@" mount -t tmpfs tmpfs "$results" 2>/dev/null; }
 # Debian has no package of Mailpit, so it comes from the PATH or from conda-forge. The continuous build never skips its tests.
 has_mailpit() { [[ -n ${CI:-} ]] || command -v mailpit >/dev/null || command -v micromamba >/dev/null; }
 
-# Debian has no package of whisper.cpp, Vault or MinIO either.
+# Debian 12 has no package of whisper.cpp, Vault or MinIO either.
 has_micromamba() { command -v micromamba >/dev/null; }
 
 # Whether the need that a test names is met. The step installs and starts everything that is not listed here.
@@ -160,7 +160,7 @@ lint_scripts() {
     linters=$(target)/python-linters
     shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/{ready,release} \
         crates/connectors/tests/peers/ready crates/keys/tests/peers/ready crates/places/tests/peers/ready \
-        services/quality/tests/peers/ready helm/trunkline/files/*.sh || return
+        services/media/tests/peers/ready services/quality/tests/peers/ready helm/trunkline/files/*.sh || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
     "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
     "$linters/bin/ruff" check --no-cache chaos/rounds/peers services/quality/tests/peers || return
@@ -210,6 +210,7 @@ start_peers() {
     TRUNKLINE_WEBHOOK_LIBRARY=$(crates/webhooks/tests/peers/ready) || stop "no library for the tests of webhooks"
     export TRUNKLINE_WEBHOOK_LIBRARY
     TRUNKLINE_INVOICE_VALIDATORS=$(crates/invoices/tests/validators/ready) || stop "no validators for the tests of invoices"
+    TRUNKLINE_PIPER=$(services/media/tests/peers/ready) || stop "no Piper for the test of text-to-speech"
     need_inbox_peers
     if has_micromamba; then
         TRUNKLINE_WHISPER=$(services/quality/tests/peers/ready) || stop "no speech-to-text server for the test of transcripts"
@@ -218,7 +219,7 @@ start_peers() {
         export TRUNKLINE_WHISPER TRUNKLINE_VAULT TRUNKLINE_MINIO
     fi
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"
-    export TRUNKLINE_PEERS TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA
+    export TRUNKLINE_PEERS TRUNKLINE_PIPER TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA
 }
 
 rust_skipped=0

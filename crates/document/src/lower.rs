@@ -239,7 +239,18 @@ impl Lower {
     pub(super) fn prompt(&mut self, at: &str, node: &schema::Prompt) -> Prompt {
         let audio = self.texts(&format!("{at}.audio"), &node.audio);
         let title = self.optional_text(at, "title", node.title.as_ref());
-        Prompt { name: self.text(at, "name", &node.name), title, music: node.music, audio }
+        let text = self.optional_text(at, "text", node.text.as_ref());
+        let language = self.optional_text(at, "language", node.language.as_ref());
+        let voice = self.optional_text(at, "voice", node.voice.as_ref());
+        Prompt {
+            name: self.text(at, "name", &node.name),
+            title,
+            music: node.music,
+            audio,
+            text,
+            language,
+            voice,
+        }
     }
 
     fn not_ready_reason(&mut self, at: &str, node: &schema::NotReadyReason) -> NotReadyReason {

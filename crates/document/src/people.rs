@@ -100,6 +100,7 @@ impl Lower {
             transcribed: node.transcribe,
             language: it.optional_text(at, "language", node.language.as_ref()),
             phrases: unplaced(it.all(&format!("{at}.phrases"), &node.phrases, Self::phrase)),
+            values_synthesized: node.synthesize_values,
         };
         node.speech
             .as_ref()

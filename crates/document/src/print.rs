@@ -93,7 +93,10 @@ fn definition(fact: &DirectoryFact, zone: &str) -> Option<Map> {
             .text("name", &it.name)
             .nonempty("title", &it.title)
             .flag("music", it.music)
-            .texts("audio", &it.audio),
+            .texts("audio", &it.audio)
+            .nonempty("text", &it.text)
+            .nonempty("language", &it.language)
+            .nonempty("voice", &it.voice),
         DirectoryFact::CalendarDefined(it) => calendar(it),
         DirectoryFact::QueueDefined(it) => queue::queue(it),
         DirectoryFact::FlowDefined(it) => queue::flow(it),

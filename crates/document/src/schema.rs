@@ -48,7 +48,7 @@ parts! {
         skills: Vec<Spanned<Skill>> = NOTHING, "list";
         /// Groups of agents.
         teams: Vec<Spanned<Team>> = NOTHING, "list";
-        /// Prompts and music that were uploaded in the portal.
+        /// Texts for text-to-speech, and prompts and music that were uploaded in the portal.
         prompts: Vec<Spanned<Prompt>> = NOTHING, "list";
         /// Business hours.
         calendars: Vec<Spanned<Calendar>> = NOTHING, "list";
@@ -140,7 +140,7 @@ parts! {
         name: Text = NEEDED, "text";
     }
 
-    /// An uploaded prompt or music class. It takes precedence over a file of the same name on a media node.
+    /// A text for [text-to-speech](configure/text-to-speech.md), or an uploaded prompt or music class. It takes precedence over a file of the same name on a media node.
     Prompt at "prompts[]" {
         /// The name by which flows and queues refer to it; `de/welcome` is `welcome` in German.
         name: Text = NEEDED, "prompt";
@@ -149,7 +149,13 @@ parts! {
         /// Whether it is music on hold.
         music: bool = "false", "`true` or `false`";
         /// The digests of the parts that the portal stored, in playing order.
-        audio: Vec<Text> = NEEDED, "list of 64 hex digits, at most 20";
+        audio: Vec<Text> = NOTHING, "list of 64 hex digits, at most 20";
+        /// What is spoken, in place of `audio`. `{name}` and `{name:format}` stand for values of the lead or of a CRM lookup.
+        text: Option<Text> = NOTHING, "text, at most 1,000 characters";
+        /// The language of the text. Without it, the one that its name begins with, or else `ru` for Cyrillic and `en` for the rest.
+        language: Option<Text> = NOTHING, "`de`, `en-us`, …";
+        /// The voice on the text-to-speech server. Without it, the one of `media.tts.voices`.
+        voice: Option<Text> = NOTHING, "text";
     }
 
     /// How telephone numbers are typed. They are stored and shown with `+` and the country code.

@@ -234,6 +234,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &["ConnectPhone", "ConnectVisitor"]),
         (&[Media], &["LocatePhones"]),
     ]),
+    ("trunkline.media.v1.PromptService", &[(&[Gateway], &["PreviewPrompt"])]),
     ("trunkline.media.v1.RecordingFileService", &[
         (&[Quality], &["StoreRecordingFile", "GetRecordingFile", "RedactRecording"]),
     ]),

@@ -138,7 +138,8 @@ mod tests {
              RecordSecretRequest RemoveSecretRequest SealSecretRequest StoreSecretRequest SendInvitationRequest SendMailRequest \
              SettingsChange.json SettingsChange.previous_json PreviewFormRequest.json IncludedFile.path \
              FinishMailboxSignInRequest StartMailboxSignInRequest StartMailImportRequest PlanCustomerImportRequest \
-             ArticleProperties ImportArticleRequest PreviewArticleRequest SaveArticleRequest",
+             ArticleProperties ImportArticleRequest PreviewArticleRequest SaveArticleRequest PreviewPromptRequest \
+             SampleValue",
         ),
         (
             "a date, or the name of something that is defined",

@@ -25,7 +25,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 33 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 34 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -95,7 +95,7 @@ message!(Operator {
 message!(Site { site_id, name });
 repeated!(Site);
 message!(Team { team_id, name });
-message!(Prompt { name, title, music, audio });
+message!(Prompt { name, title, music, audio, text, language, voice });
 message!(Trunk {
     trunk_id,
     address,

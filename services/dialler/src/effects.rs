@@ -116,6 +116,11 @@ async fn place_call(port: &Port, permit: Permit, number: String, values: LeadVal
         DialMode::Progressive => AttemptMode::Progressive,
         DialMode::Predictive => AttemptMode::Predictive,
     };
+    // A lead's values leave the dialler only for a call that may speak them.
+    let speaks_values = mode == AttemptMode::Agentless
+        || port
+            .context()
+            .with_directory(|it, now| !it.personal_prompts(None, &campaign.prompts(), now).is_empty());
     let request = DialLeadRequest {
         campaign_id: attempt.campaign_id.to_string(),
         lead_id: attempt.lead_id.to_string(),
@@ -132,7 +137,7 @@ async fn place_call(port: &Port, permit: Permit, number: String, values: LeadVal
         values: values
             .0
             .into_iter()
-            .filter(|_| mode == AttemptMode::Agentless)
+            .filter(|_| speaks_values)
             .map(|(column, text)| LeadValue { column, text })
             .collect(),
         flow_id: campaign.flow_id.map(|it| it.to_string()).unwrap_or_default(),

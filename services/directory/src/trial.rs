@@ -95,17 +95,23 @@ impl<'a> Trial<'a> {
             directory_revision: 1,
             plan: Plan::Serve(Box::new(service)),
         };
-        let mut next = Input::Invited(Box::new(invited));
+        let (mut next, mut folder) = (Input::Invited(Box::new(invited)), String::new());
         for _ in 0..INPUT_COUNT_MAX {
             self.contact.handle(self.now, next);
             let (mut playing, mut answered) = (false, None);
             while let Some(output) = self.contact.poll() {
                 match output {
                     Output::Play { prompt } => {
-                        self.steps.push(step("prompt", &prompt, format!("hears {prompt}")));
+                        let named = |name: &str| directory.prompt(name, now);
+                        let heard = match named(&format!("{folder}/{prompt}")).or_else(|| named(&prompt)) {
+                            Some(it) if !it.text.is_empty() => format!("hears {prompt}: {}", it.text.trim()),
+                            _ => format!("hears {prompt}"),
+                        };
+                        self.steps.push(step("prompt", &prompt, heard));
                         playing = true;
                     }
                     Output::Language { language } => {
+                        folder.clone_from(&language);
                         self.steps.push(step(
                             "language",
                             &language,

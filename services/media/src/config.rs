@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use serde::Deserialize;
 use trunkline_runtime::config::within;
 use trunkline_runtime::network::Network;
+use trunkline_tts::TtsConfig;
 
 use crate::plane::PlaneConfig;
 use crate::recording::store::RecordingsConfig;
@@ -37,6 +38,8 @@ pub struct MediaConfig {
     pub sip_trace_bytes_max: usize,
     /// Ports, prompts and music.
     pub plane: PlaneConfig,
+    /// Text-to-speech.
+    pub tts: TtsConfig,
     /// Browser phones and call buttons.
     pub webrtc: WebrtcConfig,
     /// The networks that calls may come from, such as `10.1.0.0/16`. An INVITE from another network is refused with
@@ -105,6 +108,7 @@ impl Default for MediaConfig {
             sip_tls: SipTlsConfig::default(),
             sip_trace_bytes_max: 16 << 20,
             plane: PlaneConfig::default(),
+            tts: TtsConfig::default(),
             webrtc: WebrtcConfig::default(),
             trunks: vec!["127.0.0.0/8".to_owned(), "::1/128".to_owned()],
             name_servers: Vec::new(),
@@ -134,6 +138,7 @@ impl MediaConfig {
     pub fn check(&self) -> Result<(), String> {
         self.plane.check().map_err(|reason| format!("plane.{reason}"))?;
         self.webrtc.check().map_err(|reason| format!("webrtc.{reason}"))?;
+        self.tts.check().map_err(|reason| format!("tts.{reason}"))?;
         self.networks()?;
         self.lookup_networks()?;
         self.recordings.check().map_err(|reason| format!("recordings.{reason}"))?;

@@ -56,4 +56,5 @@ pub use service::{Media, run};
 pub use sip::tls::SipTlsConfig;
 pub use trunkline_media_audio::{plane, wire};
 pub use trunkline_media_sip as sip;
+pub use trunkline_tts::{TtsConfig, TtsEngine};
 pub use webrtc::config::{BrowserCodec, WebrtcConfig};

@@ -16,6 +16,7 @@ use trunkline_media_api::v1::campaign_call_service_server::CampaignCallServiceSe
 use trunkline_media_api::v1::contact_service_server::ContactServiceServer;
 use trunkline_media_api::v1::media_service_server::MediaServiceServer;
 use trunkline_media_api::v1::phone_service_server::PhoneServiceServer;
+use trunkline_media_api::v1::prompt_service_server::PromptServiceServer;
 use trunkline_media_api::v1::recording_file_service_server::RecordingFileServiceServer;
 use trunkline_media_api::v1::recording_service_server::RecordingServiceServer;
 use trunkline_media_api::v1::sip_relay_service_server::SipRelayServiceServer;
@@ -36,6 +37,7 @@ use crate::api::call_control::CallApi;
 use crate::api::campaigns::CampaignApi;
 use crate::api::contacts::ContactApi;
 use crate::api::offers::MediaApi;
+use crate::api::prompts::PromptApi;
 use crate::call;
 use crate::call::open_lines::OpenLines;
 use crate::config::MediaConfig;
@@ -231,6 +233,9 @@ impl Media {
             privacy::load_keys(&node).await;
             followers.spawn_endless("media privacy", privacy::maintain(Arc::clone(&node)));
             read_music(&node).await;
+            let tts = node.platform.health.component("media/tts");
+            tts.ready();
+            followers.spawn_endless("media text prompts", follow::text_prompts(Arc::clone(&node), tts));
             let component = node.platform.health.component("media/log");
             followers.spawn("media spool", follow::spool(Arc::clone(&node), component, followers.clone()));
             let trunks = node.platform.health.component("media/trunks");
@@ -252,6 +257,7 @@ impl Media {
                 .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
                 .add_service(SipTraceServiceServer::new(SipTraceApi(node.stack.trace().clone())))
                 .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
+                .add_service(PromptServiceServer::new(PromptApi(Arc::clone(&node))))
                 .add_service(VoicemailServiceServer::new(recording_api()))
                 .add_service(RecordingFileServiceServer::new(recording_api()))
                 .add_service(RecordingServiceServer::new(recording_api()));

@@ -57,6 +57,7 @@ fn sections() -> impl IntoIterator<Item = Section> {
         "media.recordings" "RecordingsConfig" in "../../media/src/recording/store.rs"
             = trunkline_media::RecordingsConfig;
         "media.sip_tls" "SipTlsConfig" in "../../../crates/sip/src/tls.rs" = trunkline_media::SipTlsConfig;
+        "media.tts" "TtsConfig" in "../../../crates/tts/src/config.rs" = trunkline_media::TtsConfig;
         "media.webrtc" "WebrtcConfig" in "../../media/src/webrtc/config.rs" = trunkline_media::WebrtcConfig;
         "reporting" "ReportingConfig" in "../../reporting/src/config.rs" = trunkline_reporting::ReportingConfig;
         "reporting.exports" "ExportsConfig" in "../../reporting/src/exports/config.rs"
@@ -99,7 +100,7 @@ Every key of the operator's document and every setting of a process. `trunkline 
 
 ## The document
 
-A *span* is written `250ms`, `4s`, `2m`, `8h`, `30d`, or put together, as `1m30s`. A *prompt* is an upload, or a file in
+A *span* is written `250ms`, `4s`, `2m`, `8h`, `30d`, or put together, as `1m30s`. A *prompt* is a text, an upload, or a file in
 `media.plane.prompt_dir` without its `.wav`, a *music class* one in `media.plane.music_dir`. A *destination* has the keys
 of the part of that name.
 ";
@@ -180,6 +181,7 @@ fn form(type_name: &str) -> Option<&'static str> {
         | "RecordingsConfig"
         | "SipTlsConfig"
         | "SpeechConfig"
+        | "TtsConfig"
         | "WebrtcConfig"
         | "Vec<ProviderConfig>" => {
             return None;

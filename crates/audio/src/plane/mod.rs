@@ -287,6 +287,25 @@ impl MediaPlane {
         self.send(leg, Command::Play { leg, prompt: prompt.to_owned(), clip })
     }
 
+    /// As [`MediaPlane::play`], for audio that is still being made. The leg hears silence until `clip` gives it, and the prompt ends if
+    /// the sender is dropped. `clip` is closed when the prompt is cut.
+    ///
+    /// # Errors
+    /// When the thread is busy.
+    pub fn play_pending(
+        &self,
+        leg: LegHandle,
+        prompt: &str,
+        clip: oneshot::Receiver<Arc<library::Clip>>,
+    ) -> Result<(), PlaneError> {
+        self.send(leg, Command::PlayPending { leg, prompt: prompt.to_owned(), clip })
+    }
+
+    /// Whether there is an upload or a file of this name that can be played.
+    pub async fn has_recording(&self, prompt: &str) -> bool {
+        self.0.library.prompt(prompt).await.is_ok()
+    }
+
     /// Plays a music class to the leg, over and over, instead of what the leg hears now. Waits for the files when the
     /// class is used for the first time.
     ///

@@ -3,9 +3,12 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use tokio::sync::oneshot::{self, error::TryRecvError};
+
 use super::library::Clip;
 use super::{LegHandle, PlaneEvent, PlayEnd};
 use crate::wire::Codec;
+use crate::wire::g711::FRAME_LEN;
 
 pub(super) const FRAME: Duration = Duration::from_millis(20);
 /// When the thread is later than this, it skips the time it missed instead of sending all packets at once.
@@ -15,13 +18,22 @@ pub(super) struct Player {
     source: Source,
     /// When the next packet is due. It is counted from the first packet, so that delays do not add up.
     pub(super) next_at: Instant,
-    pub(super) sent_count: u64,
     /// Distinguishes this prompt or music from earlier ones on the same leg.
     pub(super) serial: u64,
 }
 
 enum Source {
-    Prompt { name: String, clip: Arc<Clip>, next: usize },
+    Prompt {
+        name: String,
+        clip: Arc<Clip>,
+        next: usize,
+    },
+    /// A prompt whose audio is still being made. The leg hears silence meanwhile.
+    Pending {
+        name: String,
+        clip: oneshot::Receiver<Arc<Clip>>,
+        silence: [u8; FRAME_LEN],
+    },
     Music(MusicPosition),
 }
 
@@ -34,12 +46,21 @@ pub(super) struct MusicPosition {
 
 impl Player {
     pub(super) fn prompt(now: Instant, serial: u64, name: String, clip: Arc<Clip>) -> Self {
-        Self { source: Source::Prompt { name, clip, next: 0 }, next_at: now, sent_count: 0, serial }
+        Self { source: Source::Prompt { name, clip, next: 0 }, next_at: now, serial }
+    }
+
+    pub(super) fn pending(
+        now: Instant,
+        serial: u64,
+        name: String,
+        clip: oneshot::Receiver<Arc<Clip>>,
+    ) -> Self {
+        Self { source: Source::Pending { name, clip, silence: [0; FRAME_LEN] }, next_at: now, serial }
     }
 
     pub(super) fn music(now: Instant, serial: u64, clips: Arc<[Arc<Clip>]>) -> Self {
         let music = MusicPosition { clips, clip: 0, next: 0 };
-        Self { source: Source::Music(music), next_at: now, sent_count: 0, serial }
+        Self { source: Source::Music(music), next_at: now, serial }
     }
 
     /// Resumes where the leg's last music stopped, if this is the same music.
@@ -57,7 +78,7 @@ impl Player {
             Source::Music(MusicPosition { clips, clip, next }) => {
                 Some(MusicPosition { clips: Arc::clone(clips), clip: *clip, next: *next })
             }
-            Source::Prompt { .. } => None,
+            Source::Prompt { .. } | Source::Pending { .. } => None,
         }
     }
 
@@ -70,7 +91,18 @@ impl Player {
         if now.saturating_duration_since(self.next_at) > CATCH_UP_MAX {
             self.next_at = now;
         }
+        if let Source::Pending { name, clip, .. } = &mut self.source {
+            match clip.try_recv() {
+                Ok(clip) => self.source = Source::Prompt { name: std::mem::take(name), clip, next: 0 },
+                Err(TryRecvError::Empty) => {}
+                Err(TryRecvError::Closed) => return None,
+            }
+        }
         let frame = match &mut self.source {
+            Source::Pending { silence, .. } => {
+                silence.fill(codec.silence());
+                &silence[..]
+            }
             Source::Prompt { clip, next, .. } => {
                 let frame = clip.frame(codec, *next)?;
                 *next += 1;
@@ -86,21 +118,19 @@ impl Player {
             }
         };
         self.next_at += FRAME;
-        self.sent_count += 1;
         Some(frame)
     }
 
     /// The event that reports the end of a prompt. Music has none.
     pub(super) fn ended(self, leg: LegHandle, end: PlayEnd) -> Option<PlaneEvent> {
-        match self.source {
-            Source::Prompt { name, clip, .. } => Some(PlaneEvent::PlayEnded {
-                leg,
-                prompt: name,
-                played_ms: (self.sent_count * FRAME.as_millis() as u64).min(clip.length_ms()),
-                end,
-            }),
-            Source::Music(_) => None,
-        }
+        let (prompt, played_ms) = match self.source {
+            Source::Prompt { name, clip, next } => {
+                (name, (next as u64 * FRAME.as_millis() as u64).min(clip.length_ms()))
+            }
+            Source::Pending { name, .. } => (name, 0),
+            Source::Music(_) => return None,
+        };
+        Some(PlaneEvent::PlayEnded { leg, prompt, played_ms, end })
     }
 }
 
@@ -146,6 +176,19 @@ mod tests {
         other.resume_from(&stopped);
         assert_eq!(([(); 2].map(|()| heard(&mut again)), heard(&mut other)), ([false, true], true));
         assert!(Player::prompt(now, 4, "p".to_owned(), clip(1, 1)).position().is_none());
+    }
+
+    #[test]
+    fn a_pending_prompt_is_silence_until_its_audio_comes_and_ends_when_none_will() {
+        let (now, codec) = (Instant::now(), Codec::Pcma);
+        let heard = |player: &mut Player| player.next_frame(now, codec).map(|it| it[0]);
+        let (audio, pending) = oneshot::channel();
+        let mut player = Player::pending(now, 1, "p".to_owned(), pending);
+        assert_eq!([(); 2].map(|()| heard(&mut player)), [Some(codec.silence()); 2]);
+        audio.send(clip(1_000, 1)).unwrap();
+        assert_eq!([(); 2].map(|()| heard(&mut player)), [Some(codec.encode(1_000)), None]);
+        let (_, abandoned) = oneshot::channel();
+        assert_eq!(heard(&mut Player::pending(now, 2, "p".to_owned(), abandoned)), None);
     }
 
     #[test]

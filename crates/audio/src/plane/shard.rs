@@ -38,6 +38,7 @@ pub(super) enum Command {
     Add { leg: LegHandle, sockets: Sockets },
     SetRemote { leg: LegHandle, remote: RemoteMedia },
     Play { leg: LegHandle, prompt: String, clip: Arc<Clip> },
+    PlayPending { leg: LegHandle, prompt: String, clip: oneshot::Receiver<Arc<Clip>> },
     Music { leg: LegHandle, clips: Arc<[Arc<Clip>]> },
     Tap { leg: LegHandle, tap: Option<mpsc::Sender<ReceivedAudio>> },
     Stop { leg: LegHandle },
@@ -206,6 +207,9 @@ impl Worker {
             }
             Command::Play { leg, prompt, clip } => {
                 self.set_player(now, leg, |serial| Player::prompt(now, serial, prompt, clip));
+            }
+            Command::PlayPending { leg, prompt, clip } => {
+                self.set_player(now, leg, |serial| Player::pending(now, serial, prompt, clip));
             }
             Command::Music { leg, clips } => {
                 self.set_player(now, leg, |serial| Player::music(now, serial, clips));

@@ -40,7 +40,8 @@ impl Uploads {
     /// The parts of the uploaded prompt or music class of this name. `None` when there is no such upload.
     pub(super) async fn clips(&self, name: &str, music: bool) -> Result<Option<Music>, LibraryError> {
         let upload = self.resolver.get().and_then(|resolve| resolve(name));
-        let Some(Prompt { audio: digests, .. }) = upload.filter(|it| it.music == music) else {
+        let Some(Prompt { audio: digests, .. }) = upload.filter(|it| it.music == music && it.text.is_empty())
+        else {
             return Ok(None);
         };
         if let Some(clips) = self.playlists.lock().get(&digests) {

@@ -23,6 +23,20 @@ pub enum WavError {
 /// Accepts the format tags 1 (PCM, 16 bits), 6 (A-law), 7 (µ-law) and 0xFFFE (extensible, with one of these). Two channels are
 /// mixed.
 pub fn samples(file: &[u8]) -> Result<Vec<i16>, WavError> {
+    read(file, false)
+}
+
+/// As [`samples`], for a file whose writer did not know its length when it wrote the header.
+pub fn streamed_samples(file: &[u8]) -> Result<Vec<i16>, WavError> {
+    read(file, true)
+}
+
+/// Reads 16-bit little-endian mono samples without a header, as linear samples at 8 kHz.
+pub fn bare_samples(data: &[u8], rate: u32) -> Vec<i16> {
+    Format { coding: Coding::Pcm16, stereo: false, rate }.decode(data)
+}
+
+fn read(file: &[u8], streamed: bool) -> Result<Vec<i16>, WavError> {
     let riff = file.first_chunk::<12>().ok_or(WavError::NotWav)?;
     if &riff[..4] != b"RIFF" || &riff[8..] != b"WAVE" {
         return Err(WavError::NotWav);
@@ -32,6 +46,8 @@ pub fn samples(file: &[u8]) -> Result<Vec<i16>, WavError> {
     while let Some((head, body)) = rest.split_first_chunk::<8>() {
         let name = &head[..4];
         let length = u32::from_le_bytes([head[4], head[5], head[6], head[7]]) as usize;
+        let open_ended = streamed && name == b"data" && (length == 0 || length > body.len());
+        let length = if open_ended { body.len() } else { length };
         let chunk =
             body.get(..length).ok_or_else(|| WavError::Cut(String::from_utf8_lossy(name).into_owned()))?;
         match name {

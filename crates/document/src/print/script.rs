@@ -58,4 +58,5 @@ pub(super) fn speech(it: &SpeechSettings) -> Map {
         .flag("transcribe", it.transcribed)
         .nonempty("language", &it.language)
         .parts("phrases", it.phrases.iter().map(phrase))
+        .flag("synthesize_values", it.values_synthesized)
 }

@@ -65,6 +65,8 @@ parts! {
         language: Option<Text> = NOTHING, "`en`, `ru`, …";
         /// What its agents must say, or must not.
         phrases: Vec<Spanned<Phrase>> = NOTHING, "list, at most 100";
+        /// Whether the company allows that its customers' values go to the operator's text-to-speech server. Otherwise espeak-ng speaks them.
+        synthesize_values: bool = "false", "`true` or `false`";
     }
 
     /// A required or forbidden phrase.

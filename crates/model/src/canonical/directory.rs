@@ -131,7 +131,10 @@ crate::canonical! {
             length_ms_max, short_ms, short_count_max, free_ms, free_count, bands, band_rule, bands_count_free, boundary,
             passed_basis_points
         }
-        Prompt { name, music, audio; title } + { "title": (!title.is_empty()).then_some(title) }
+        Prompt { name, music, audio; title, text, language, voice } + {
+            "title": (!title.is_empty()).then_some(title), "text": (!text.is_empty()).then_some(text),
+            "language": (!language.is_empty()).then_some(language), "voice": (!voice.is_empty()).then_some(voice)
+        }
         Proposal { proposal_id, company_id, scopes, facts, hours, planned_at, proposed_at, digest }
         Queue {
             queue_id, company_id, name, required_skills, priority, offer_timeout_ms, wrap_up_ms, wait_ms_max, waiting_count_max,
@@ -169,7 +172,9 @@ crate::canonical! {
             "default_alphabet": (*default_alphabet != SmsAlphabet::Gsm).then_some(default_alphabet)
         }
         SpecialDay { date, weekday }
-        SpeechSettings { transcribed, language, phrases }
+        SpeechSettings { transcribed, language, phrases; values_synthesized } + {
+            "values_synthesized": values_synthesized.then_some(true)
+        }
         StaffGroup {
             staff_group_id, name, queues, teams, calendar_id, service_level_basis_points, occupancy_max_basis_points,
             shrinkage_basis_points

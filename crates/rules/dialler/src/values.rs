@@ -2,6 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use trunkline_model::facts::PromptText;
+use trunkline_model::vocabulary::StepAction;
+
 use crate::CampaignAt;
 use crate::list::{ColumnRole, Columns};
 use crate::spelling::plain;
@@ -51,7 +54,7 @@ fn next_placeholder(template: &str) -> Option<(&str, (&str, &str))> {
     template.split_once('{').and_then(|(before, it)| Some((before, it.split_once('}')?)))
 }
 
-/// Whether a row has every cell that the campaign's text has or its flow speaks.
+/// Whether a row has every cell that the campaign's text has or its prompts speak.
 pub(crate) fn fills_notice(subject: CampaignAt<'_>, columns: &[String], cells: &[String]) -> bool {
     let CampaignAt { directory, campaign, at, .. } = subject;
     let filled = || columns.iter().zip(cells).filter(|it| !it.1.is_empty()).map(|it| it.0);
@@ -63,7 +66,17 @@ pub(crate) fn fills_notice(subject: CampaignAt<'_>, columns: &[String], cells: &
         .into_iter()
         .flat_map(|it| it.steps.iter().map(|it| it.act.prompt()).chain([it.greeting_prompt.as_str()]));
     let mut spoken = prompts.filter_map(|it| it.strip_prefix("lead/spell/").or(it.strip_prefix("lead/")));
-    written.all(|(_, (heading, _))| filled().any(|it| it.to_lowercase() == heading.trim().to_lowercase()))
+    // A lookup may give any value, and a step gives the digits under its name.
+    let steps = flow.map(|it| it.steps.as_slice()).unwrap_or_default();
+    let looks_up = steps.iter().any(|it| matches!(it.act, StepAction::Lookup { .. }));
+    let asked = || steps.iter().filter(|it| matches!(it.act, StepAction::Digits { .. })).map(|it| &it.name);
+    let texts = directory.personal_prompts(flow, &campaign.prompts(), at);
+    let mut texts = texts.iter().filter_map(|it| PromptText::parse(&it.text).ok());
+    let texts_filled = looks_up
+        || texts.all(|text| text.placeholders().all(|it| filled().chain(asked()).any(|key| it.names(key))));
+    texts_filled
+        && written
+            .all(|(_, (heading, _))| filled().any(|it| it.to_lowercase() == heading.trim().to_lowercase()))
         && spoken.all(|name| filled().any(|it| it.replace(' ', "_").eq_ignore_ascii_case(name)))
 }
 

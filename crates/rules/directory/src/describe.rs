@@ -3,6 +3,7 @@
 mod inboxes;
 mod oversight;
 mod parties;
+mod prompt;
 mod quality;
 mod rostering;
 mod staffing;
@@ -145,9 +146,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
         ],
         DirectoryFact::SkillDefined(it) => vec![field("name", &it.name)],
         DirectoryFact::TeamDefined(it) => vec![field("name", &it.name)],
-        DirectoryFact::PromptDefined(it) => {
-            vec![field("title", &it.title), field("music", it.music), secret("audio", &it.audio.concat())]
-        }
+        DirectoryFact::PromptDefined(it) => prompt::fields(it),
         DirectoryFact::CalendarDefined(it) => {
             let open: Vec<String> = it.open.iter().map(opening_text).collect();
             vec![

@@ -345,12 +345,12 @@ impl Directory {
         self.scripts.all(at)
     }
 
-    /// An uploaded prompt or music class.
+    /// An upload or a text prompt.
     pub fn prompt(&self, name: &str, at: Timestamp) -> Option<&Prompt> {
         self.prompts.get(name, at)
     }
 
-    /// The uploaded prompts and music classes, by name.
+    /// The uploads and text prompts, by name.
     pub fn prompts(&self, at: Timestamp) -> impl Iterator<Item = &Prompt> {
         self.prompts.all(at)
     }

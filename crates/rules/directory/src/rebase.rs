@@ -106,7 +106,7 @@ carry! {
     Rostering { work_rules(each, |it| it.work_rule_id.clone()), shift_templates, adherence }
     Skill { skill_id, name }
     Team { team_id, name }
-    Prompt { name, title, music, audio }
+    Prompt { name, title, music, audio, text, language, voice }
     Calendar {
         calendar_id, name, time_zone, open,
         closed_dates(each, Clone::clone),

@@ -1,7 +1,8 @@
-//! The prompts and music that a configuration names. They are files on the media nodes.
+//! The prompts and music that a configuration names.
 
-use crate::DesiredState;
-use trunkline_model::vocabulary::{Destination, StepTarget, spoken};
+use crate::{DesiredState, Directory};
+use trunkline_model::facts::{Flow, Prompt};
+use trunkline_model::vocabulary::{Destination, StepAction, StepTarget, Timestamp, spoken};
 
 /// A file that callers are to hear.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -10,7 +11,7 @@ pub enum Sound {
     Music(String),
 }
 
-/// Every prompt and music class that a configuration names and that was not uploaded, with the place where it does.
+/// Every prompt and music class that a configuration names and does not define, with the place where it does.
 pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
     let mut sounds = Vec::new();
     let mut prompt = |path: String, name: &str| {
@@ -41,21 +42,7 @@ pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
         }
     }
     for placed in &wanted.flows {
-        let (path, flow) = (&placed.path, &placed.wanted);
-        prompt(format!("{path}.greeting_prompt"), &flow.greeting_prompt);
-        prompt(format!("{path}.closed_prompt"), &flow.closed_prompt);
-        if let Some(to) = &flow.closed_to {
-            on_the_way(&format!("{path}.closed_to"), to, &mut prompt);
-        }
-        for (index, step) in flow.steps.iter().enumerate() {
-            let at = format!("{path}.steps[{index}]");
-            prompt(at.clone(), step.act.prompt());
-            for (way, to) in step.all_ways() {
-                if let StepTarget::To(to) = to {
-                    on_the_way(&format!("{at}{way}.to"), to, &mut prompt);
-                }
-            }
-        }
+        in_flow(&placed.path, &placed.wanted, &mut prompt);
     }
     for placed in wanted.flows.iter().filter(|it| !it.wanted.music.is_empty()) {
         sounds.push((format!("{}.music", placed.path), Sound::Music(placed.wanted.music.clone())));
@@ -68,6 +55,40 @@ pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
             .any(|it| it.wanted.name == *name && it.wanted.music == matches!(sound, Sound::Music(_)))
     });
     sounds
+}
+
+impl Directory {
+    /// The text prompts with placeholders that a lead can hear: among `names`, and in its flow, in each language that the flow sets.
+    pub fn personal_prompts(&self, flow: Option<&Flow>, names: &[&str], at: Timestamp) -> Vec<&Prompt> {
+        let (mut all, mut folders) = (Vec::new(), vec![String::new()]);
+        if let Some(flow) = flow {
+            in_flow("", flow, &mut |_, name| all.push(name.to_owned()));
+            folders.extend(flow.steps.iter().filter_map(|it| match &it.act {
+                StepAction::Language { language } => Some(format!("{language}/")),
+                _ => None,
+            }));
+        }
+        all.extend(names.iter().map(|it| (*it).to_owned()));
+        let names = all.iter().flat_map(|name| folders.iter().map(move |folder| format!("{folder}{name}")));
+        names.filter_map(|name| self.prompt(&name, at)).filter(|it| it.is_personal()).collect()
+    }
+}
+
+fn in_flow(path: &str, flow: &Flow, prompt: &mut impl FnMut(String, &str)) {
+    prompt(format!("{path}.greeting_prompt"), &flow.greeting_prompt);
+    prompt(format!("{path}.closed_prompt"), &flow.closed_prompt);
+    if let Some(to) = &flow.closed_to {
+        on_the_way(&format!("{path}.closed_to"), to, prompt);
+    }
+    for (index, step) in flow.steps.iter().enumerate() {
+        let at = format!("{path}.steps[{index}]");
+        prompt(at.clone(), step.act.prompt());
+        for (way, to) in step.all_ways() {
+            if let StepTarget::To(to) = to {
+                on_the_way(&format!("{at}{way}.to"), to, prompt);
+            }
+        }
+    }
 }
 
 fn on_the_way(path: &str, to: &Destination, prompt: &mut impl FnMut(String, &str)) {

@@ -40,4 +40,6 @@ pub struct Customer {
     pub language: String,
     /// What is added to the priority of queues.
     pub priority: i32,
+    /// The keys of the answer with their values, for text prompts.
+    pub values: Vec<(String, String)>,
 }

@@ -87,6 +87,8 @@ metrics! {
     CELLS_FOLLOWED "trunkline.host.cells.followed" "Cells that this process has caught up with, as owner or standby, by resource kind.";
     FOLD_POSITION "trunkline.host.fold.position" "The last position folded, by service, log and cell.";
     FACTS_FOLDED "trunkline.host.facts.folded" "Facts folded, by service and log.";
+    TTS_TEXTS "trunkline.media.tts.texts" "Texts given to a text-to-speech engine, by engine and outcome.";
+    TTS_FALLBACKS "trunkline.media.tts.fallbacks" "Prompts that espeak-ng spoke because the text-to-speech server failed or was late.";
     // billing and reporting
     ITEMS_RATED "trunkline.billing.items.rated" "Items rated.";
     ITEMS_UNRATED "trunkline.billing.items.unrated" "Pieces of work without a price, by reason.";

@@ -73,6 +73,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("crates/stores", "model runtime runtime-log runtime-places"),
     ("crates/tables", "model"),
     ("crates/tidy", ""),
+    ("crates/tts", "https media-audio model runtime spoken tables"),
     (
         "crates/webhooks",
         "model directory-rules webhooks-rules https proto schemas api runtime runtime-log runtime-places runtime-host",
@@ -90,7 +91,7 @@ const LAYERS: &[(&str, &str)] = &[
     // It tries flows on media's state machine.
     ("services/directory", "directory-document media-rules tables"),
     ("services/gateway", "https"),
-    ("services/media", "https media-audio media-sip rig"),
+    ("services/media", "https media-audio media-sip rig tts"),
     // It reads the draft of a form for its preview.
     ("services/quality", "directory-document https search speech"),
     ("services/reporting", "invariants workforce-rules exports work"),

@@ -24,17 +24,19 @@ impl Field for SpeechSettings {
     type Wire = Option<wire::SpeechSettings>;
 
     fn to_wire(&self) -> Self::Wire {
-        let Self { transcribed, language, phrases } = self;
+        let Self { transcribed, language, phrases, values_synthesized } = self;
         (*self != Self::default()).then(|| wire::SpeechSettings {
             transcribed: *transcribed,
             language: language.clone(),
             phrases: phrases.to_wire(),
+            values_synthesized: *values_synthesized,
         })
     }
 
     fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        let wire::SpeechSettings { transcribed, language, phrases } = wire.unwrap_or_default();
-        Ok(Self { transcribed, language, phrases: Field::from_wire(phrases, field)? })
+        let wire::SpeechSettings { transcribed, language, phrases, values_synthesized } =
+            wire.unwrap_or_default();
+        Ok(Self { transcribed, language, phrases: Field::from_wire(phrases, field)?, values_synthesized })
     }
 }
 

@@ -53,6 +53,7 @@ use crate::convert::quality::has_choices_or_guidance;
 /// Version 31: inboxes have rules; an older reader would send every message to the inbox's queue.
 /// Version 32: mailboxes are signed in, and WhatsApp inboxes have a business account; an older directory would drop both.
 /// Version 33: companies approve articles and move with them, and agents are held for unread news; an older reader knows none of it.
+/// Version 34: prompts are texts, and companies allow their values on the text-to-speech server; an older reader would play nothing.
 pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -62,6 +63,9 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::PromptDefined(it) if !it.text.is_empty() => 34,
+        DirectoryFact::CompanyDefined(it) if it.speech.values_synthesized => 34,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 34) => 34,
         DirectoryFact::NewsHoldsChanged { .. } | DirectoryFact::ArticlesMoved { .. } => 33,
         DirectoryFact::CompanyDefined(it) if it.approvals.contains(&ApprovalScope::Articles) => 33,
         DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 33) => 33,

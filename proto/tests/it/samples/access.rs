@@ -154,7 +154,16 @@ pub fn access() -> Vec<Sample<DirectoryFact>> {
                         texts: vec!["I guarantee".to_owned()],
                         queues: vec![id("que_aurora")],
                     }],
+                    values_synthesized: false,
                 },
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
+            "synthesis",
+            DirectoryFact::CompanyDefined(Company {
+                speech: SpeechSettings { values_synthesized: true, ..SpeechSettings::default() },
                 ..samples::company("aurora")
             }),
             "company cmp_aurora defined, answered within 20 s counts",

@@ -87,6 +87,7 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
                 title: String::new(),
                 music: true,
                 audio: vec!["ab".repeat(32)],
+                ..Prompt::default()
             }),
             "music calm defined",
         ),
@@ -97,8 +98,20 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
                 title: "Приветствие".to_owned(),
                 music: false,
                 audio: vec!["ab".repeat(32)],
+                ..Prompt::default()
             }),
             "prompt privetstvie defined",
+        ),
+        (
+            "text",
+            DirectoryFact::PromptDefined(Prompt {
+                name: "due".to_owned(),
+                text: "{balance:EUR} are due on {due}.".to_owned(),
+                language: "en-us".to_owned(),
+                voice: "en_US-ljspeech-medium".to_owned(),
+                ..Prompt::default()
+            }),
+            "prompt due defined",
         ),
         (
             "sites",

@@ -249,6 +249,7 @@ companies:
       - { id: rpl_hello, title: Greeting, shortcut: hi, language: el, queues: [que_chat], text: "Hello {first_name}" }
     speech:
       transcribe: true
+      synthesize_values: true
       language: el
       phrases:
         - { name: Promise, forbidden: true, texts: [I guarantee, no risk], queues: [que_loans] }
@@ -336,3 +337,5 @@ people:
     language: ru
     subject: corp:77
     password: $argon2id$v=19$m=64,t=1,p=1$c2FsdHNhbHRzYWx0$aGFzaGhhc2hoYXNoaGFzaA
+prompts:
+  - { name: due, title: Amount due, text: "{name}, you owe {sum:EUR}.", language: en-us, voice: en_US-ljspeech-medium }

@@ -62,7 +62,6 @@ fn every_key_survives_printing() {
         "sip_ha1_sha256",
         "key_sha256",
         "password",
-        "prompts",
         "audio",
         "cell",
     ];

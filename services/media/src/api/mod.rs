@@ -1,7 +1,8 @@
-//! The gRPC interface: offers from routing, call control, callbacks and campaigns.
+//! The gRPC interface: offers from routing, call control, callbacks, campaigns and previews of prompts.
 
 pub(crate) mod call_control;
 mod call_state;
 pub(crate) mod campaigns;
 pub(crate) mod contacts;
 pub(crate) mod offers;
+pub(crate) mod prompts;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use trunkline_media_rules::{Input, LegRef, Offer, StandBy};
-use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::facts::{Prompt, ReleaseOutcome};
 use trunkline_model::vocabulary::{AgentId, ContactId};
 
 use super::audio::log_refusal;
@@ -23,6 +23,8 @@ pub(crate) struct CampaignLink {
     /// Taken by the one INVITE that the permit allows.
     pub(super) route: Option<LeadRoute>,
     pub(super) values: BTreeMap<String, String>,
+    /// The text prompts that speak those values, until their rendering begins.
+    pub(super) personal_prompts: Vec<Prompt>,
     /// The open line that the contact has.
     loan: Option<(Role, AgentId)>,
 }
@@ -33,6 +35,7 @@ impl CampaignLink {
         lines: OpenLines,
         route: LeadRoute,
         values: BTreeMap<String, String>,
+        personal_prompts: Vec<Prompt>,
     ) -> Self {
         Self {
             node: Arc::clone(node),
@@ -40,6 +43,7 @@ impl CampaignLink {
             lines,
             route: Some(route),
             values,
+            personal_prompts,
             loan: None,
         }
     }

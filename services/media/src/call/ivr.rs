@@ -10,6 +10,7 @@ use trunkline_model::vocabulary::{Millis, Spoken, spoken};
 use super::ContactTask;
 use crate::node::crm_lookup::LookupRequest;
 use crate::node::inbox::CallMessage;
+use crate::plane::PlaneError;
 
 /// The language of numbers for a caller whose flow has named none.
 const LANGUAGE_DEFAULT: &str = "en";
@@ -56,6 +57,10 @@ impl ContactTask {
     /// Plays a prompt in the caller's language, or tells the caller its place or its wait.
     pub(super) async fn play(&mut self, prompt: &str) {
         let Some(handle) = self.caller() else { return };
+        if let Some(text) = self.text_prompt(prompt).await {
+            let played = self.play_text(handle, prompt, &text);
+            return self.note_played(prompt, played);
+        }
         let values = self.campaign.as_ref().map(|it| &it.values);
         let names = match spoken(prompt) {
             None => spoken_value(prompt, values.unwrap_or(&BTreeMap::new()), &self.language)
@@ -69,7 +74,12 @@ impl ContactTask {
             Some(_) if self.language.is_empty() => LANGUAGE_DEFAULT,
             _ => &self.language,
         };
-        match self.node.plane.say(handle, prompt, language, &names).await {
+        let played = self.node.plane.say(handle, prompt, language, &names).await;
+        self.note_played(prompt, played);
+    }
+
+    fn note_played(&mut self, prompt: &str, played: Result<(), PlaneError>) {
+        match played {
             Ok(()) => self.play_count += 1,
             Err(error) => {
                 warn!(contact_id = %self.stream.contact_id, prompt, %error, "could not play a prompt");

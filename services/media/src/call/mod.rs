@@ -20,6 +20,7 @@ pub(crate) mod open_lines;
 mod partition;
 pub(crate) mod reservation;
 mod silence;
+mod speech;
 pub(crate) mod trace;
 mod voicemail;
 
@@ -38,6 +39,7 @@ use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactEndCause, OfferId, Party, PhoneNumber, Timestamp,
 };
 use trunkline_runtime::pause::PauseWatch;
+use trunkline_tts::Rendering;
 
 use self::audio::Audio;
 use self::campaign::CampaignLink;
@@ -154,6 +156,7 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         caller_id,
         language: String::new(),
         play_count: 0,
+        renderings: Vec::new(),
         recording: None,
         trace,
         again: VecDeque::new(),
@@ -209,6 +212,8 @@ struct ContactTask {
     language: String,
     /// How many prompts have begun without the media plane having reported their end.
     play_count: u32,
+    /// The audio of text prompts with this customer's values, newest first.
+    renderings: Vec<Arc<Rendering>>,
     recording: Option<VoicemailRecording>,
     trace: Trace,
     /// Inputs that came from the contact's own effects. The engine takes them before the next message.
@@ -266,6 +271,9 @@ impl ContactTask {
     async fn serve(&mut self, first: Input, arrival: Option<OwnedSemaphorePermit>) -> Result<(), Fenced> {
         self.turn(self.last_at, first).await?;
         drop(arrival);
+        if !self.closed {
+            self.prepare_speech();
+        }
         let (ended, clock) = (self.writer.ended.clone(), self.node.platform.clock.clone());
         let mut watch_at = clock.now();
         loop {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use trunkline_media_rules::{
     DestinationResolver, Input, LeadCall, PermitRefusal, PermitTerms, RING_MAX, serves,
 };
-use trunkline_model::facts::{AttemptMode, FEATURE_LEVEL_ANSWERING_MACHINES};
+use trunkline_model::facts::{AttemptMode, FEATURE_LEVEL_ANSWERING_MACHINES, Prompt};
 use trunkline_model::vocabulary::{
     AgentId, AttemptId, CampaignId, Channel, CompanyId, Epoch, FlowId, Key, LeadId, Millis, NodeId,
     PhoneNumber, QueueId, Timestamp, TrunkId,
@@ -83,6 +83,7 @@ pub(crate) fn dial_lead(
     let admitted = node.campaigns.lock().admit(now, &permit.attempt_id, permit.expires_at, terms)?;
     if let (Some(trunk_id), Ok((_, start, call)), Some(writer)) = (admitted, prepared, writer) {
         let contact_id = permit.attempt_id.contact_id();
+        let prompts = personal_prompts(node, &call, now);
         let route = LeadRoute {
             contact_id,
             trunk_id,
@@ -90,11 +91,22 @@ pub(crate) fn dial_lead(
             caller_id: call.caller_id,
             pooled: call.mode.has_pool(),
         };
-        let campaign = Some(CampaignLink::new(node, lines.clone(), route, call.values));
+        let campaign = Some(CampaignLink::new(node, lines.clone(), route, call.values, prompts));
         call::start(node, &writer, CallStart { campaign, ..start });
         node.pools_changed();
     }
     Ok(())
+}
+
+/// The text prompts with the lead's values that may follow its answer.
+fn personal_prompts(node: &Node, call: &PermittedCall, now: Timestamp) -> Vec<Prompt> {
+    let directory = node.directory.read();
+    let flow = call.flow_id.as_ref().and_then(|flow_id| directory.flow(flow_id, now));
+    directory
+        .personal_prompts(flow, &[&call.abandon_prompt, &call.machine_prompt], now)
+        .into_iter()
+        .cloned()
+        .collect()
 }
 
 /// Resolves a call in the directory. The error says what is wrong with it.

@@ -21,6 +21,8 @@ use trunkline_runtime::{deadline, error_chain};
 const ANSWER_BYTES_MAX: usize = 16 << 10;
 /// The longest answer that can select a branch.
 const WORD_LEN_MAX: usize = 40;
+/// Objects under a longer path are skipped, because each of their values would repeat it.
+const KEY_LEN_MAX: usize = 100;
 
 #[derive(Debug, Serialize)]
 pub(crate) struct LookupRequest {
@@ -115,7 +117,7 @@ impl CrmLookup {
     }
 }
 
-/// Reads a response. A key that is `null` counts as absent, other keys are ignored, and an empty body has no keys.
+/// Reads a response. A key that is `null` counts as absent, other keys are only spoken, and an empty body has no keys.
 fn read(body: &[u8]) -> Result<Customer, String> {
     let body = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body).trim_ascii();
     let keys = match serde_json::from_slice(body) {
@@ -159,7 +161,30 @@ fn read(body: &[u8]) -> Result<Customer, String> {
         note: text("note")?,
         language: word("language", 8)?,
         priority,
+        values: values("", &keys),
     })
+}
+
+/// The texts and numbers of an object, for text prompts. Those of an inner object have keys such as `order.due`.
+fn values(prefix: &str, keys: &Map<String, Value>) -> Vec<(String, String)> {
+    let mut found = Vec::new();
+    for (key, value) in keys {
+        let key = format!("{prefix}{key}");
+        match value {
+            Value::String(text) => found.push((key, text.clone())),
+            Value::Number(number) => {
+                // In some languages, a point before exactly three digits would separate thousands.
+                let text = number.to_string();
+                let ambiguous = text.split_once('.').is_some_and(|(_, fraction)| fraction.len() == 3);
+                found.push((key, if ambiguous { text + "0" } else { text }));
+            }
+            Value::Object(inner) if key.len() < KEY_LEN_MAX => {
+                found.extend(values(&format!("{key}."), inner))
+            }
+            Value::Object(_) | Value::Array(_) | Value::Bool(_) | Value::Null => {}
+        }
+    }
+    found
 }
 
 fn may_connect(allowed: &[Network], ip: IpAddr, cleartext_token: bool) -> io::Result<()> {
@@ -268,6 +293,7 @@ mod tests {
                 note: note.to_owned(),
                 language: String::new(),
                 priority,
+                values: Vec::new(),
             })
         };
         let failed = |reason: &str| Err(reason.to_owned());
@@ -294,8 +320,17 @@ mod tests {
                 failed("`answer` is not a word: expected at most 40 of a-z, A-Z, 0-9, `-`, `_`"),
             ),
         ] {
-            assert_eq!(read(body.as_bytes()), expected, "{body}");
+            let read = read(body.as_bytes()).map(|it| Customer { values: Vec::new(), ..it });
+            assert_eq!(read, expected, "{body}");
         }
+    }
+
+    #[test]
+    fn texts_and_numbers_are_kept_for_prompts() {
+        let body = r#"{"name": "Anna", "order": {"items": [1], "sum": 1.125}, "vip": true}"#;
+        let expected =
+            [("name", "Anna"), ("order.sum", "1.1250")].map(|(key, text)| (key.to_owned(), text.to_owned()));
+        assert_eq!(read(body.as_bytes()).unwrap().values, expected);
     }
 
     #[tokio::test]

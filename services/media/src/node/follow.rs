@@ -2,10 +2,11 @@
 //! Failures to follow or record are reported in the node's health.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::sync::mpsc;
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::{AgentFact, Delivered, DirectoryFact, Outcome};
+use trunkline_model::facts::{AgentFact, Delivered, DirectoryFact, Outcome, Prompt};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, NodeId};
 use trunkline_runtime::health::Component;
@@ -21,6 +22,9 @@ use crate::node::Node;
 use crate::node::browsers::BROWSER_GONE;
 use crate::node::followed_state::KnownAgents;
 use crate::node::inbox::CallMessage;
+
+/// The pause before texts that could not be spoken are tried again. A revision that was planned for later is noticed as late.
+const TEXTS_REFRESHED_EVERY: Duration = Duration::from_secs(30);
 
 /// Reads both logs to their ends, and keeps following them. From then on, `gone` is told of each media node whose lease runs
 /// out.
@@ -100,10 +104,28 @@ async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>
         match delivered {
             Ok(Delivered { outcome, .. }) => {
                 let node = &node;
+                let prompts =
+                    outcome.facts.iter().any(|it| matches!(it.fact, DirectoryFact::PromptDefined(_)));
                 long_work::run_for(outcome.facts.len(), move || fold_directory(node, &outcome));
+                if prompts {
+                    node.prompts_changed.notify_one();
+                }
             }
             Err(error) => return stop(&node, "directory", &error, &shutdown),
         }
+    }
+}
+
+/// Keeps the audio of text prompts in step with the directory. A failure is a remark in the node's health: calls go on.
+pub(crate) async fn text_prompts(node: Arc<Node>, health: Component) {
+    loop {
+        let texts: Vec<Prompt> =
+            node.directory.read().prompts(node.now()).filter(|it| !it.text.is_empty()).cloned().collect();
+        match node.fixed_texts.refresh(&texts).await {
+            Ok(()) => health.ready(),
+            Err(reason) => health.ready_with(reason),
+        }
+        let _ = tokio::time::timeout(TEXTS_REFRESHED_EVERY, node.prompts_changed.notified()).await;
     }
 }
 

@@ -27,6 +27,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use jiff::Zoned;
+use jiff::tz::TimeZone;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::{Notify, Semaphore, mpsc, watch};
 use tracing::warn;
@@ -34,13 +36,14 @@ use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{
     CampaignCalls, HomeDevices, MediaPool, Neighbours, Phones, RefusedCalls, RoutingOwners, Sites,
 };
-use trunkline_model::facts::ContactFact;
+use trunkline_model::facts::{ContactFact, calendar};
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, Timestamp};
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owner_client::OwnerClient;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::spool::{Spool, SpoolOptions};
+use trunkline_tts::{FixedTexts, Synthesizer};
 
 use crate::config::MediaConfig;
 use crate::node::agent_calls::AgentCalls;
@@ -112,6 +115,10 @@ pub(crate) struct Node {
     pub sites: Mutex<Sites>,
     pub recordings: RecordingStore,
     pub customers: CrmLookup,
+    pub synthesizer: Arc<Synthesizer>,
+    pub fixed_texts: FixedTexts,
+    /// Told when the directory log defines a prompt.
+    pub prompts_changed: Notify,
     pub routing: OwnerClient,
     gate: gate::GateClient,
     /// A call holds a permit from its INVITE until its first facts are durable.
@@ -151,10 +158,14 @@ impl Node {
         };
         // The settings were checked.
         let allowed = config.lookup_networks().unwrap_or_default();
+        let synthesizer = Synthesizer::new(config.tts.clone(), platform.telemetry.clone());
         Self {
             started_at: platform.clock.now(),
             spool: Spool::new(spool, &platform.telemetry),
             customers: CrmLookup::new(allowed, config.lookup_token_dir.clone()),
+            fixed_texts: FixedTexts::new(Arc::clone(&synthesizer)),
+            synthesizer,
+            prompts_changed: Notify::new(),
             routing: queue_position::routing(&platform, &agent_state),
             gate: gate::GateClient::new(&platform),
             sites: Mutex::new(Sites::new(config.site.clone())),
@@ -191,6 +202,13 @@ impl Node {
             writer: Mutex::default(),
             previous_writer: Mutex::default(),
         }
+    }
+
+    /// The time in the operator's zone.
+    pub fn local_now(&self) -> Zoned {
+        let now = self.now();
+        let zone = self.directory.read().operator(now).and_then(|it| calendar::time_zone(&it.time_zone).ok());
+        jiff::Timestamp::from_millisecond(now.0).unwrap_or_default().to_zoned(zone.unwrap_or(TimeZone::UTC))
     }
 
     pub fn now(&self) -> Timestamp {

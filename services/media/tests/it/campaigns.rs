@@ -3,6 +3,7 @@
 use std::time::{Duration, SystemTime};
 
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media::{MediaConfig, TtsConfig};
 use trunkline_media_api::v1::campaign_call_service_client::CampaignCallServiceClient;
 use trunkline_media_api::v1::{DescribePoolsRequest, DescribePoolsResponse, DialLeadRequest, PermitRefusal};
 use trunkline_model::facts::*;
@@ -18,10 +19,10 @@ const LEAD: &str = "+4930777777";
 const CALLER_ID: &str = "+4930555000";
 
 /// A node with two trunks, and the dialler's way to it.
-struct Rig {
-    world: World,
-    node: Node,
-    carriers: [Ua; 2],
+pub(crate) struct Rig {
+    pub world: World,
+    pub node: Node,
+    pub carriers: [Ua; 2],
     dialler: CampaignCallServiceClient<tonic::transport::Channel>,
     epoch: u64,
 }
@@ -33,6 +34,11 @@ fn now() -> i64 {
 impl Rig {
     /// The first trunk is preferred. Each has so many lines, or no limit.
     async fn new(line_count: u32) -> Self {
+        Self::with(line_count, Vec::new(), TtsConfig::default()).await
+    }
+
+    /// With further definitions.
+    pub async fn with(line_count: u32, more: Vec<DirectoryFact>, tts: TtsConfig) -> Self {
         let unused = "127.0.0.1:0".parse().unwrap();
         let (world, mut carriers) = (World::new().await, [Ua::new(unused).await, Ua::new(unused).await]);
         let trunk = |(number, carrier): (u32, &Ua)| Trunk {
@@ -46,8 +52,13 @@ impl Rig {
             greeting_prompt: "notice".to_owned(),
             ..flow("notice", "sales")
         });
-        world.define(vec![samples::revision(2, 0), DirectoryFact::OperatorDefined(operator), notice]).await;
-        let node = world.start(world.config()).await;
+        world
+            .define(
+                [vec![samples::revision(2, 0), DirectoryFact::OperatorDefined(operator), notice], more]
+                    .concat(),
+            )
+            .await;
+        let node = world.start(MediaConfig { tts, ..world.config() }).await;
         for carrier in &mut carriers {
             carrier.peer = node.sip;
         }
@@ -74,7 +85,7 @@ impl Rig {
         tokio::time::timeout(PATIENCE, ask).await.expect("the pools in time")
     }
 
-    fn permit(&self, number: u32, mode: Mode) -> DialLeadRequest {
+    pub fn permit(&self, number: u32, mode: Mode) -> DialLeadRequest {
         DialLeadRequest {
             attempt_id: format!("att_a{number}"),
             campaign_id: "cpg_x".to_owned(),
@@ -99,7 +110,7 @@ impl Rig {
     }
 
     /// Dials, and returns the INVITE that the first trunk gets.
-    async fn rings(&mut self, permit: DialLeadRequest) -> Message {
+    pub async fn rings(&mut self, permit: DialLeadRequest) -> Message {
         assert_eq!(self.dial(permit).await, PermitRefusal::Unspecified);
         self.carriers[0].request(Method::Invite).await
     }
@@ -118,7 +129,7 @@ impl Rig {
         self.world.agent_state.tell_at(now(), fact).await;
     }
 
-    async fn stop(self) {
+    pub async fn stop(self) {
         self.node.stop().await;
     }
 }

@@ -108,9 +108,9 @@ fn upload(name: &str, music: bool, codes: &[u8]) -> Vec<DirectoryFact> {
     };
     let prompt = Prompt {
         name: name.to_owned(),
-        title: String::new(),
         music,
         audio: codes.iter().map(digest).collect(),
+        ..Prompt::default()
     };
     codes.iter().map(part).chain([DirectoryFact::PromptDefined(prompt)]).collect()
 }

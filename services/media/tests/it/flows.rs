@@ -3,22 +3,27 @@
 use crate::recordings::Talk;
 use crate::support;
 
+use support::json_server::JsonServer;
 use support::*;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use trunkline_model::facts::*;
 use trunkline_model::samples::revision;
 use trunkline_model::vocabulary::*;
 
-fn asking(prompt: &str) -> Asking {
+pub(crate) fn asking(prompt: &str) -> Asking {
     Asking { prompt: prompt.to_owned(), wait_ms: Millis(10_000), tries: 2 }
 }
 
-fn step(name: &str, act: StepAction, ways: &[(&str, StepTarget)], otherwise: StepTarget) -> FlowStep {
+pub(crate) fn step(
+    name: &str,
+    act: StepAction,
+    ways: &[(&str, StepTarget)],
+    otherwise: StepTarget,
+) -> FlowStep {
     let ways = ways.iter().map(|(when, way)| StepWay { when: (*when).to_owned(), way: way.clone() });
     FlowStep { name: name.to_owned(), act, ways: ways.collect(), otherwise }
 }
 
-fn to(name: &str) -> StepTarget {
+pub(crate) fn to(name: &str) -> StepTarget {
     StepTarget::Step(name.to_owned())
 }
 
@@ -34,27 +39,10 @@ fn steps(facts: &[Recorded<ContactFact>]) -> Vec<(&str, &str, &str)> {
     told.collect()
 }
 
-/// A mock CRM that rates every caller as a good one. Returns its address, and the request that it received.
-async fn program() -> (String, tokio::sync::oneshot::Receiver<String>) {
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let (address, (seen, asked)) = (listener.local_addr().unwrap(), tokio::sync::oneshot::channel());
-    tokio::spawn(async move {
-        let (mut stream, _) = listener.accept().await.unwrap();
-        let mut request = Vec::new();
-        while !request.ends_with(b"}") {
-            stream.read_buf(&mut request).await.unwrap();
-        }
-        seen.send(String::from_utf8(request).unwrap()).unwrap();
-        let body = r#"{"answer": "gold", "note": "a good customer"}"#;
-        let head = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\n\r\n", body.len());
-        stream.write_all(format!("{head}{body}").as_bytes()).await.unwrap();
-    });
-    (format!("http://{address}/callers"), asked)
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn keys_digits_and_a_program_decide_how_a_caller_waits() {
-    let (world, (url, asked)) = (World::new().await, program().await);
+    let (world, crm) = (World::new().await, JsonServer::new().await);
+    let url = crm.url("/callers");
     let queue = || StepTarget::To(Destination::Queue(id("que_sales")));
     let digits = StepAction::Digits { asking: asking("hello"), count_min: 2, count_max: 4, secret: false };
     let steps_of_sales = vec![
@@ -74,6 +62,9 @@ async fn keys_digits_and_a_program_decide_how_a_caller_waits() {
     for pressed in ["9", "1", "4", "7", "#"] {
         rtp.press(pressed.parse().unwrap());
     }
+    let asked = crm.next().await;
+    assert_eq!([&asked.body["caller"], &asked.body["digits"]], ["+4930111111", "47"]);
+    asked.answer(200, "application/json", br#"{"answer": "gold", "note": "a good customer"}"#).await;
     let facts = world.facts_until("visit", |it| names(it).contains(&"ContactQueueRequested")).await;
     let taken = [("choose", "1", ""), ("number", "", "47"), ("who", "gold", ""), ("first", "", "")];
     assert_eq!(steps(&facts), taken);
@@ -87,8 +78,6 @@ async fn keys_digits_and_a_program_decide_how_a_caller_waits() {
         _ => None,
     });
     assert_eq!(priority, Some(sales().priority - 5));
-    let asked = asked.await.unwrap();
-    assert!(asked.contains(r#""caller":"+4930111111""#) && asked.ends_with(r#""digits":"47"}"#), "{asked}");
     caller.bye(&invite, &ok).await;
     world.ended(1).await;
     node.stop().await;

@@ -20,5 +20,6 @@ mod queue_exits;
 mod recordings;
 mod ring_groups;
 mod signalling;
+mod text_prompts;
 mod transfers;
 mod voicemail;

@@ -47,8 +47,8 @@ pub(crate) fn run(args: &TryArgs) -> Result<(), Failure> {
     if !found.is_empty() {
         return Err(refuse(&name, &found));
     }
-    // Their audio is in a cluster, and a trial plays none.
-    document.wanted.prompts.clear();
+    // The audio of uploads is in a cluster, and a trial plays none.
+    document.wanted.prompts.retain(|it| it.wanted.audio.is_empty());
     let command = ApplyRevision {
         wanted: Some(document.wanted),
         withdraws: None,

@@ -44,6 +44,11 @@ pub struct Campaign {
 }
 
 impl Campaign {
+    /// The prompts that it plays besides those of its flow; an empty name is none.
+    pub fn prompts(&self) -> [&str; 3] {
+        [&self.abandon_prompt, &self.machine_prompt, &self.opt_out_prompt]
+    }
+
     pub fn new(campaign_id: CampaignId, queue_id: QueueId, purpose: CampaignPurpose) -> Self {
         Self {
             campaign_id,

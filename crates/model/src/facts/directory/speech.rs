@@ -1,4 +1,4 @@
-//! A company's settings for speech analytics.
+//! A company's settings for speech analytics and text-to-speech.
 
 use crate::vocabulary::QueueId;
 
@@ -11,6 +11,8 @@ pub struct SpeechSettings {
     pub language: String,
     /// What its agents must say, or must not.
     pub phrases: Vec<PhraseRule>,
+    /// The company's consent: its customers' values may go to the operator's text-to-speech server.
+    pub values_synthesized: bool,
 }
 
 /// A required or forbidden phrase.

@@ -166,7 +166,7 @@ fn a_no_that_an_earlier_release_only_remarked_closes_its_lead_and_its_merged_row
 #[test]
 fn a_row_that_lacks_a_value_of_the_notice_is_reported() {
     for (text, prompt) in
-        [("{name}, pay { open sum }", ""), ("", "lead/open_sum"), ("", "lead/spell/Open_sum")]
+        [("{name}, pay { open sum }", ""), ("", "lead/open_sum"), ("", "lead/spell/Open_sum"), ("", "due")]
     {
         let flow = facts::Flow { greeting_prompt: prompt.to_owned(), ..samples::flow("sales") };
         let notice = Campaign {
@@ -176,6 +176,12 @@ fn a_row_that_lacks_a_value_of_the_notice_is_reported() {
         };
         let mut world = World::new("2027-01-12T10:00Z", &[], vec![notice]);
         world.definitions.push(world.recorder.write(0, DirectoryFact::FlowDefined(flow)));
+        let due = facts::Prompt {
+            name: "due".to_owned(),
+            text: "Pay {open_sum:EUR}".to_owned(),
+            ..Default::default()
+        };
+        world.definitions.push(world.recorder.write(0, DirectoryFact::PromptDefined(due)));
         world.take_over();
         assert_eq!(
             import(&mut world, "Name,Phone,Open sum,Note|Eva,#01,5,|Tom,#02,,x", 9),

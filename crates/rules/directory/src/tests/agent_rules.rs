@@ -146,8 +146,12 @@ fn a_phrase_has_words_and_queues_of_its_company() {
                 texts: vec!["?".to_owned()],
                 queues,
             };
-            it.companies[0].wanted.speech =
-                SpeechSettings { transcribed: true, language: "English".to_owned(), phrases: vec![phrase] };
+            it.companies[0].wanted.speech = SpeechSettings {
+                transcribed: true,
+                language: "English".to_owned(),
+                phrases: vec![phrase],
+                values_synthesized: false,
+            };
         },
         expect![[r#"
             companies[0].speech.language: `English` is not a language code, such as `en` or `ru`

@@ -1,18 +1,20 @@
 //! The IVR: a caller hears prompts, chooses from DTMF menus and enters digits. The contact then goes to the flow's queue, or
 //! where a step leads. A survey may follow the conversation; it is a flow as well.
 
-use std::collections::VecDeque;
+mod result;
 
+pub(super) use self::result::IvrResult;
+use self::result::Overrun;
 use super::callback::QueuePlace;
 use super::consultation::disconnected;
 use super::{AfterPrompt, Contact, Phase, Timer};
 use crate::flow_query::{Answer, Customer, FlowQuery};
-use crate::input::{NextDestination, QueueTerms, Service};
+use crate::input::{NextDestination, Service};
 use crate::output::Output;
 use trunkline_model::facts::{About, ContactFact};
 use trunkline_model::vocabulary::{
-    Channel, ContactEndCause, ContactId, Destination, FlowStep, Key, Millis, NumberOf, PRIORITIES, Party,
-    PhoneNumber, RatingScale, RecordingEnd, StepAction, StepTarget, Timestamp,
+    Channel, ContactId, Destination, FlowStep, Key, Millis, Party, RatingScale, RecordingEnd, StepAction,
+    StepTarget, Timestamp,
 };
 
 /// The music of a caller who is expected to press keys: silence.
@@ -22,8 +24,6 @@ pub const QUIET: &str = "silence";
 const STEPS_TAKEN_MAX: u32 = 200;
 /// The margin added to a lookup's timeout for media's answer to arrive.
 const ANSWER_WITHIN: Millis = Millis(2_000);
-/// The maximum length of the note that agents see about a caller, in characters.
-const NOTE_LEN_MAX: usize = 200;
 /// How many DTMF digits are kept for later questions. Further ones are dropped.
 const TYPE_AHEAD_COUNT_MAX: usize = 64;
 /// A digit that follows the previous one within this time belongs to the same input.
@@ -50,96 +50,6 @@ enum IvrActivity {
     Listening { keys: String, tries: u32 },
     /// Waits for media to answer a lookup.
     Resolving { number: u32 },
-}
-
-/// The data that IVR steps have collected for a contact.
-#[derive(Debug, Default)]
-pub(super) struct IvrResult {
-    count: u32,
-    /// What is added to the priority of queues.
-    priority: i32,
-    /// What the caller typed last.
-    digits: String,
-    /// Notes about the caller, for agents.
-    notes: Vec<String>,
-    /// The language that the current step has chosen, until a fact records it. Empty for none.
-    language: String,
-    /// Why the current step's CRM lookup failed, until a fact records it.
-    failure: String,
-    caller: Option<PhoneNumber>,
-    dialled: Option<PhoneNumber>,
-    /// Whether the caller's agent has hung up, and a survey follows.
-    surveyed: bool,
-    /// Digits that the caller pressed while no step asked (RFC 4730 §3.5).
-    type_ahead: VecDeque<Key>,
-    /// Set when an input ended at its maximum length, while the caller may still be typing it.
-    overrun: Option<Overrun>,
-}
-
-/// The rest of an input that is dropped, so that it does not answer the next question.
-#[derive(Debug, Clone, Copy)]
-struct Overrun {
-    until: Timestamp,
-    /// Whether digits are dropped besides the closing `#`. After an input of fixed length they are type-ahead.
-    digits: bool,
-}
-
-impl IvrResult {
-    /// The numbers that steps may decide by.
-    pub fn between(caller: Option<PhoneNumber>, dialled: Option<PhoneNumber>) -> Self {
-        Self { caller, dialled, ..Self::default() }
-    }
-
-    /// The result for a caller whose media node was lost. `priority` is the one that it had in its last queue.
-    pub fn again(caller: Option<PhoneNumber>, priority: i32, queue: &QueueTerms) -> Self {
-        Self { priority: priority.saturating_sub(queue.priority), ..Self::between(caller, None) }
-    }
-
-    /// Forgets what the steps have added, for a flow that begins again.
-    pub fn begin_again(&mut self) {
-        (self.priority, self.notes) = (0, Vec::new());
-    }
-
-    pub fn priority_in(&self, queue: &QueueTerms) -> i32 {
-        let (first, last) = (*PRIORITIES.start(), *PRIORITIES.end());
-        match self.priority {
-            0 => queue.priority,
-            by => queue.priority.saturating_add(by).clamp(first, last),
-        }
-    }
-
-    /// A caller who leaves its survey was served all the same.
-    pub fn cause(&self, cause: ContactEndCause) -> ContactEndCause {
-        let left = matches!(cause, ContactEndCause::FlowedOut | ContactEndCause::LeftInFlow);
-        if self.surveyed && left { ContactEndCause::Completed } else { cause }
-    }
-
-    /// Whether a key is the rest of an input that has ended.
-    fn overruns(&mut self, now: Timestamp, key: Key) -> bool {
-        let Some(overrun) = self.overrun.take().filter(|it| now <= it.until) else { return false };
-        let closes = key.as_str() == "#";
-        if overrun.digits && !closes {
-            self.overrun = Some(Overrun { until: now + INTER_DIGIT_TIME, ..overrun });
-        }
-        closes || overrun.digits
-    }
-
-    fn number(&self, of: NumberOf) -> &str {
-        let number = match of {
-            NumberOf::Caller => &self.caller,
-            NumberOf::Dialled => &self.dialled,
-            NumberOf::Digits => return &self.digits,
-        };
-        number.as_ref().map_or("", PhoneNumber::reveal)
-    }
-
-    /// Takes the note for agents; returns it only once.
-    fn note(&mut self) -> Option<String> {
-        let note = std::mem::take(&mut self.notes).join("; ");
-        let plain = |it: char| if it.is_control() { ' ' } else { it };
-        let note: String = note.chars().map(plain).take(NOTE_LEN_MAX).collect();
-        (!note.is_empty()).then_some(note)
-    }
 }
 
 impl IvrSession {
@@ -179,6 +89,7 @@ impl Contact {
         let step = session.step().filter(|_| call.ivr.count <= STEPS_TAKEN_MAX).cloned();
         let Some(step) = step else { return self.own_queue(now, session, facts) };
         let digits = call.ivr.digits.clone();
+        call.ivr.set_values(&step.name, Vec::new());
         match step.act {
             StepAction::Say { prompt } => self.play_step(now, session, prompt, 0, facts),
             StepAction::Menu(collect)
@@ -457,6 +368,7 @@ impl Contact {
         digits.clone_into(&mut call.ivr.digits);
         if let Some(step) = session.step().filter(|_| !secret) {
             call.ivr.notes.push(format!("{}: {digits}", step.name));
+            call.ivr.set_values(&step.name, vec![(step.name.clone(), digits.to_owned())]);
         }
         self.step_taken(now, session, "", if secret { "" } else { digits }, facts);
     }
@@ -480,8 +392,9 @@ impl Contact {
                 );
             }
             Answer::Customer(Err(reason)) => self.lookup_failed(now, session, reason),
-            Answer::Customer(Ok(Customer { answer, note, language, priority })) => {
-                let Some(call) = &mut self.call else { return };
+            Answer::Customer(Ok(Customer { answer, note, language, priority, values })) => {
+                let (Some(call), Some(step)) = (&mut self.call, session.step()) else { return };
+                call.ivr.set_values(&step.name, values);
                 call.ivr.priority = call.ivr.priority.saturating_add(priority);
                 if !note.is_empty() {
                     call.ivr.notes.push(note);
@@ -561,6 +474,11 @@ impl Contact {
         let IvrSession { service, visit, enqueued_at, .. } = session;
         let enqueued_at = enqueued_at.unwrap_or(now);
         self.route_from_silence(now, QueuePlace { service, visit: visit - 1, enqueued_at }, to, facts);
+    }
+
+    /// What text prompts may speak, newest first: the keys of CRM lookups, and digits that are not secret under their step's name.
+    pub fn prompt_values(&self) -> impl Iterator<Item = &(String, String)> {
+        self.call.iter().flat_map(|call| call.ivr.values())
     }
 
     /// The step in which the caller may press keys now.

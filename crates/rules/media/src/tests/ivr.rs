@@ -215,6 +215,7 @@ fn a_program_says_who_calls_or_does_not_answer_in_time() {
         note: "owes us\nnothing".to_owned(),
         language: String::new(),
         priority: -2_000,
+        values: Vec::new(),
     };
     let answer = Answer::Customer(Ok(customer));
     check(

@@ -7,6 +7,7 @@ pub mod agent_state;
 pub mod carrier;
 pub mod centre;
 pub mod dns;
+pub mod json_server;
 pub mod outage;
 pub mod phone;
 pub mod rtp;

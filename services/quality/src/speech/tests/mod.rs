@@ -36,7 +36,8 @@ fn aurora() -> Company {
     };
     let phrases =
         vec![phrase("Thanks", false, "thank you for your patience"), phrase("Promise", true, "I guarantee")];
-    let speech = SpeechSettings { transcribed: true, language: "en".to_owned(), phrases };
+    let speech =
+        SpeechSettings { transcribed: true, language: "en".to_owned(), phrases, values_synthesized: false };
     Company { speech, ..samples::company("aurora") }
 }
 

@@ -26,7 +26,8 @@ async fn campaign(dir: &TempDir, keys: &str, lead_count: u32) -> (Cluster, Side)
     );
     let document = std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator);
     let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
-    cluster.apply_text(dir.path(), &document.replacen("    flows:\n", &company, 1));
+    let prompts = "prompts: [{ name: due, text: '{due}' }]\n";
+    cluster.apply_text(dir.path(), &(document.replacen("    flows:\n", &company, 1) + prompts));
     carrier.ua.peer = cluster.sip();
     until("the campaign at the dialler", || {
         cluster.post(&format!("{CAMPAIGN}/switch"), &json!({ "running": true }))
@@ -46,6 +47,12 @@ async fn at_work(cluster: &Cluster) -> Side {
     sign_in(cluster, "agt_1");
     go_ready(cluster, "agt_1");
     phone
+}
+
+#[track_caller]
+fn hears_speech(side: &Side) {
+    let is_speech = |packet: &Vec<u8>| packet.iter().any(|code| code & 0x7f < 0x50);
+    assert!(std::iter::repeat_with(|| side.sound.hear()).take(1_000).any(|it| is_speech(&it)));
 }
 
 async fn is_hung_up_on(side: &Side) {
@@ -100,8 +107,7 @@ async fn an_agentless_call_speaks_the_leads_value_and_takes_an_opt_out() {
     let called = carrier.answers().await;
     assert!(called.value("from").unwrap().contains(ALPHA), "{called:?}");
     // A silent line gets the flow after 2 s, which are 100 packets.
-    let is_speech = |packet: &Vec<u8>| packet.iter().any(|code| code & 0x7f < 0x50);
-    assert!(std::iter::repeat_with(|| carrier.sound.hear()).take(1_000).any(|it| is_speech(&it)));
+    hears_speech(&carrier);
     carrier.sound.press("9".parse().unwrap());
     is_hung_up_on(&carrier).await;
     has_fact(&cluster, "campaigns", "NumberSuppressed");
@@ -113,8 +119,7 @@ async fn an_agentless_call_speaks_the_leads_value_and_takes_an_opt_out() {
 #[tokio::test]
 async fn an_agent_leaves_a_message_and_takes_the_next_lead_without_a_wrap_up() {
     let dir = TempDir::new().unwrap();
-    let (cluster, mut carrier) =
-        campaign(&dir, "mode: progressive, machine_prompt: hello-world, lines: 1", 2).await;
+    let (cluster, mut carrier) = campaign(&dir, "mode: progressive, machine_prompt: due, lines: 1", 2).await;
     let mut agent = at_work(&cluster).await;
     agent.answers().await;
     carrier.answers().await;
@@ -129,6 +134,8 @@ async fn an_agent_leaves_a_message_and_takes_the_next_lead_without_a_wrap_up() {
             &json!({ "agentId": "agt_1" }),
         )
         .unwrap();
+    // The message is nothing but the lead's value.
+    hears_speech(&carrier);
     is_hung_up_on(&carrier).await;
     is_busy(&carrier).await;
     assert!(facts(&cluster.data, "agents").unwrap().iter().all(|it| it["name"] != "WrapUpStarted"));
