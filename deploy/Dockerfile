@@ -15,7 +15,7 @@ RUN deploy/image/program /out
 FROM ${BASE}
 # The first of the sounds has only the name `en` for the folder of the second. Only the chart's TURN pods run coturn.
 RUN apt-get update -q \
- && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends ca-certificates coturn libssl3 \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends ca-certificates coturn espeak-ng libssl3 \
     asterisk-core-sounds-en asterisk-core-sounds-en-wav asterisk-moh-opsound-wav \
  && apt-get clean \
  && rm -rf /var/lib/apt/lists/* /var/log/apt /var/log/dpkg.log /var/cache/ldconfig/aux-cache \
