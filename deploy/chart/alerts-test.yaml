@@ -406,6 +406,20 @@ tests:
     - {labels: '{alertname="TrunklineWebhookBehind"}', value: 1}
     - {labels: '{alertname="TrunklineWebhookDisabled"}', value: 1}
 
+- name: text-to-speech fails for minutes
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_media_tts_texts_total{namespace="t", engine="piper", outcome="failed"}', values: '0+1x40'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 4m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 8m
+    exp_samples:
+    - {labels: '{alertname="TrunklineTextToSpeechFails"}', value: 1}
+
 - name: calls are refused before they have a contact
   interval: 15s
   input_series:

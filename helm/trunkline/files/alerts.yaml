@@ -221,6 +221,11 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations: {summary: "A recording in {{ $labels.namespace }} has waited {{ $value | humanizeDuration }} at the stage {{ $labels.stage }}"}
+  - alert: TrunklineTextToSpeechFails
+    expr: sum by (namespace, engine) (increase(trunkline_media_tts_texts_total{outcome="failed"}[2m])) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.engine }} fails to speak prompts in {{ $labels.namespace }}"}
   - alert: TrunklineWebhookBehind
     expr: max by (namespace, webhook) (trunkline_webhooks_delay_seconds) > 3600
     for: 5m
