@@ -26,7 +26,7 @@ const FIELDS =
 
 /** What all lists and forms of the set-up have. In one piece it packs better than in ten. A module that these import, and that imports them, belongs here too. */
 const SETUP =
-  /\/src\/pages\/admin\/(agents\/channels|changes\/Review|fields\/Skills|lists\/(address|blanks|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField)|start\/CopyButton)\./;
+  /\/src\/pages\/admin\/(agents\/channels|changes\/Review|fields\/Skills|lists\/(address|blanks|ItemParts|ListPage|NewItem)|start\/CopyButton)\./;
 
 /** Small controls that the desk's panes share. In one piece they pack better. */
 const DESK_CONTROLS = /\/src\/pages\/desk\/(caseWork|Command|CustomerRequested|Icon)\./;

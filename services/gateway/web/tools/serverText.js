@@ -24,6 +24,8 @@ const UNSHOWN = [
   // Words that are searched for in text.
   /^crates\/connectors\/src\/(mail\/(kind|quotation|refusal)|sms\/keywords)|\/card_number\/|^crates\/articles\/src\/html/,
   /^crates\/rules\/(speech\/|ranking\/src\/terms|dialler\/src\/place\/zone_names)/,
+  // Words that text-to-speech speaks.
+  /^crates\/rules\/spoken\//,
   // Documents, which have a language of their own.
   /^crates\/invoices\/src\/(language|pdf|ubl|cii)|^services\/billing\/src\/print\/(cause|words)/,
 ];

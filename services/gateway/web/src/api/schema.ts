@@ -6694,6 +6694,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/prompts:preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Speaks a text as callers would hear it. Stores nothing.
+         * @description Speaks a text as callers would hear it. Stores nothing.
+         *     INVALID_ARGUMENT when the text has a fault; FAILED_PRECONDITION when no engine can speak it.
+         */
+        post: operations["PreviewPrompt"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/queues": {
         parameters: {
             query?: never;
@@ -14269,6 +14290,34 @@ export interface components {
             /** @description The contact, `ctc_…`; empty for a call to a colleague. */
             contactId: string;
         };
+        /** @description A text prompt, which need not be applied yet. */
+        "trunkline.media.v1.PreviewPromptRequest": {
+            /** @description Its language, as `de` or `en-us`; empty to take it from the name or the alphabet. */
+            language?: string;
+            /** @description Its name, which may begin with a language, as `de/welcome`; may be empty. */
+            prompt?: string;
+            /** @description Invented values for the placeholders. They go to the text-to-speech server. A placeholder without one gets an example. */
+            samples?: components["schemas"]["trunkline.media.v1.SampleValue"][];
+            /** @description Its text, at most 1,000 characters, with placeholders such as `{due:date}`. */
+            text?: string;
+            /** @description Its voice on the text-to-speech server; empty for the one that the operator set for the language. */
+            voice?: string;
+        };
+        /** @description The spoken text. */
+        "trunkline.media.v1.PreviewPromptResponse": {
+            /** @description Linear PCM, 16 bits little-endian, mono, 8,000 samples a second. */
+            audio: string;
+            /** @description The engine that spoke it: `espeak-ng`, `piper` or `openai`. */
+            engine: string;
+            /** @description Why espeak-ng spoke in place of the server; empty when it did not, or no server is set. */
+            fallbackReason: string;
+            /** @description The language in which it was spoken. */
+            language: string;
+            /** @description The value that was used for each name in the text, in their order. */
+            samples: components["schemas"]["trunkline.media.v1.SampleValue"][];
+            /** @description What the engine was given: the text with its values in words. */
+            spokenText: string;
+        };
         /** @description A callback that an agent promises. */
         "trunkline.media.v1.PromiseCallbackRequest": {
             /** @description The agent who promises it, `agt_…`. */
@@ -14330,6 +14379,13 @@ export interface components {
         };
         /** @description Agent and caller hear each other. */
         "trunkline.media.v1.RetrieveCallResponse": Record<string, never>;
+        /** @description An invented value of a placeholder. */
+        "trunkline.media.v1.SampleValue": {
+            /** @description The name in the placeholder, without its format. */
+            placeholder: string;
+            /** @description The value, as a lead list or a CRM would have it. */
+            text: string;
+        };
         /** @description Arranges a callback. */
         "trunkline.media.v1.ScheduleCallbackRequest": {
             /**
@@ -31862,6 +31918,39 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.directory.v1.ChangePlanningSettingsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PreviewPrompt: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.PreviewPromptRequest"];
+            };
+        };
+        responses: {
+            /** @description The spoken text. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.PreviewPromptResponse"];
                 };
             };
             /** @description What went wrong. */

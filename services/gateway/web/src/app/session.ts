@@ -24,6 +24,7 @@ const PERMISSIONS = {
   forecast: 'forecasts.read',
   announce: 'forecasts.announce',
   configure: 'configuration.read',
+  editPrompts: 'configuration.write',
   invoice: 'invoices.write',
   margins: 'margins.read',
   access: 'access.read',

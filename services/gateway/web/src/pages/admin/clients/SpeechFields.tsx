@@ -1,4 +1,4 @@
-/** A company's settings for speech analytics. */
+/** A company's settings for speech analytics and text-to-speech. */
 
 import type { ReactNode } from 'react';
 
@@ -11,9 +11,12 @@ import { Part } from '../fields/scope';
 export function SpeechFields(): ReactNode {
   const t = useText();
   return (
-    <More title={t('speech.title')} keys="speech">
+    <More title={t('setup.key.speech')} keys="speech">
       <Part at="speech">
-        <TickField k="transcribe" />
+        <div className="whole">
+          <TickField k="synthesize_values" />
+          <TickField k="transcribe" />
+        </div>
         <TextField k="language" placeholder="en" />
         <PhraseRows queues={optionsOf(useChoices('queue'))} />
       </Part>

@@ -64,7 +64,9 @@ export function Trial({ flow }: { flow: Item }): ReactNode {
       <Findings of={read.data?.problems ?? []} className="bad" />
       <ol className="trial" aria-live="polite">
         {events.map((event, index) => {
-          const prompt = event.kind === 'prompt' && item('prompt', event.subject);
+          const folder = events.slice(0, index).findLast((it) => it.kind === 'language')?.subject ?? '';
+          const prompt =
+            event.kind === 'prompt' && (item('prompt', `${folder}/${event.subject}`) ?? item('prompt', event.subject));
           return (
             // oxlint-disable-next-line react/no-array-index-key -- events only get more
             <li key={index} className={event.kind === 'reply' ? 'quiet' : ''}>

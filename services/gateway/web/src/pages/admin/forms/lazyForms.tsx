@@ -17,4 +17,5 @@ export const CannedReplyForm = onDemand(async () => (await import('./InboxForm')
 export const BreakReasons = onDemand(async () => (await import('./OperatorForms')).BreakReasons);
 export const Trunks = onDemand(async () => (await import('./OperatorForms')).Trunks);
 export const OperatorForm = onDemand(async () => (await import('./OperatorForms')).OperatorForm);
+export const PromptForm = onDemand(async () => (await import('../prompts/PromptForm')).PromptForm);
 export const RuleSets = onDemand(async () => (await import('../campaigns/RuleSets')).RuleSets);

@@ -2,17 +2,17 @@ import { lazy, Suspense, type ReactNode } from 'react';
 
 import { useClientFilter } from '../../../app/client';
 import { useText } from '../../../i18n/text';
-import { Failed, Refusal } from '../../../parts/Why';
+import { Refusal } from '../../../parts/Why';
 import { useSetup } from '../changes/context';
 import { add, textOf, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { Options, optionsOf } from '../fields/Fields';
 import { INBOX_KINDS, type InboxKind } from '../forms/inboxKinds';
-import { AUDIO_FILES, FilePicker, useNewPrompt } from '../prompts/PromptField';
 import { blank, inboxParts } from './blanks';
 
 /** The dialog weighs more than all the rest of a list, which need not wait for it. */
 const Action = lazy(() => import('../../../parts/Action').then((it) => ({ default: it.Action })));
+const NewPrompt = lazy(() => import('../prompts/NewPrompt').then((it) => ({ default: it.NewPrompt })));
 
 const OF_CLIENT = new Set<Kind>(['queue', 'flow', 'number', 'script', 'contract', 'inbox', 'canned_reply']);
 const NUMBERED = new Set<Kind>(['number', 'blocklist_entry']);
@@ -34,16 +34,12 @@ export function NewItem({ kind, client, title, done }: Props): ReactNode {
   const t = useText();
   const setup = useSetup();
   const words = useWords();
-  const upload = useNewPrompt(false, done);
   if (!setup.revision) return null;
   if (kind === 'prompt') {
     return (
-      <>
-        <FilePicker className="file" accept={AUDIO_FILES} pick={upload.mutate}>
-          {t(upload.isPending ? 'setup.audio.uploading' : 'setup.audio.upload')}
-        </FilePicker>
-        <Failed of={upload} />
-      </>
+      <Suspense>
+        <NewPrompt done={done} />
+      </Suspense>
     );
   }
   const create = async (form: FormData) => {

@@ -10,12 +10,12 @@ import {
   ContractForm,
   InboxForm,
   OperatorForm,
+  PromptForm,
   RuleSets,
   Trunks,
 } from '../forms/lazyForms';
 import { QueueForm } from '../forms/QueueForm';
 import { BlockedForm, CalendarForm, GroupForm, NumberForm, ScriptForm } from '../forms/SmallForms';
-import { PromptForm } from '../prompts/PromptForm';
 import { ListPage, OperatorPage } from './ListPage';
 
 const LISTS: Record<string, [Kind, MessageId, () => ReactNode]> = {

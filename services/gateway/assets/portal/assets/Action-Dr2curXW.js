@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-Cpx2TR9C.js";

@@ -1,0 +1,1 @@
+export{n as Transcript}from"./Transcript-b3maEKV3.js";

@@ -1,1 +1,0 @@
-export{n as Transcript}from"./Transcript-D-g9gNXM.js";

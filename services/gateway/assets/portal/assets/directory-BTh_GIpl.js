@@ -1,1 +1,0 @@
-import{F as e}from"./packages-BQr7ryd-.js";import{at as t}from"./parts-DJmqkxPJ.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};
