@@ -12,20 +12,20 @@ use crate::values::{RowError, billionths, whole};
 const SERIAL_DAYS: std::ops::Range<i128> = 20_000..80_000;
 const BILLION: i128 = 1_000_000_000;
 
-/// How the English and German names of the months begin.
+/// How the English, German and Russian names of the months begin.
 const MONTHS: [&[&str]; 12] = [
-    &["jan"],
-    &["feb"],
-    &["mar", "mär", "mrz"],
-    &["apr"],
-    &["may", "mai"],
-    &["jun"],
-    &["jul"],
-    &["aug"],
-    &["sep"],
-    &["oct", "okt"],
-    &["nov"],
-    &["dec", "dez"],
+    &["jan", "янв"],
+    &["feb", "фев"],
+    &["mar", "mär", "mrz", "мар"],
+    &["apr", "апр"],
+    &["may", "mai", "май", "мая"],
+    &["jun", "июн"],
+    &["jul", "июл"],
+    &["aug", "авг"],
+    &["sep", "сен"],
+    &["oct", "okt", "окт"],
+    &["nov", "ноя"],
+    &["dec", "dez", "дек"],
 ];
 const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 

@@ -8,6 +8,7 @@ mod fixed_texts;
 mod server;
 mod synthesizer;
 mod text;
+mod value;
 
 pub use config::{TtsConfig, TtsEngine};
 pub use fixed_texts::FixedTexts;

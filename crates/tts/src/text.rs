@@ -1,22 +1,22 @@
-//! Fills the placeholders of a prompt's text. Dates and amounts are read as imports read them, and written out in words, because
-//! engines get their grammar wrong.
+//! Fills the placeholders of a prompt's text. Dates and amounts are written out in words, because engines get their grammar wrong.
 
 use jiff::Zoned;
-use jiff::civil::{Date, DateTime, Time};
-use jiff::fmt::temporal::Pieces;
+use jiff::civil::{Date, Time};
 use trunkline_model::facts::{Placeholder, PromptText, TextPart, ValueFormat};
 use trunkline_model::vocabulary::Currency;
 use trunkline_spoken::{Language, Value};
-use trunkline_tables::amount::{AmountError, WrittenAmount};
-use trunkline_tables::datetime::{Moment, moment};
-use trunkline_tables::notation::{DateOrder, DecimalMark, Notation};
+use trunkline_tables::notation::DateOrder;
+
+use crate::value::{self, UNITS};
 
 /// The rest of a longer value is not spoken.
 const VALUE_CHAR_COUNT_MAX: usize = 200;
 /// From this length on, bare digits are taken for a telephone or customer number.
 const CODE_DIGIT_COUNT_MIN: usize = 7;
-/// What authors write after a time or a date, and the word for it that the value's own words have already.
-const UNITS: [(&str, &str); 3] = [("Uhr", "Uhr"), ("года", "года"), ("г", "года")];
+/// What authors write beside an amount, in lower case. The amount's words name its currency themselves.
+const CURRENCY_SIGNS: [char; 4] = ['$', '€', '£', '₽'];
+const CURRENCY_WORDS: [&str; 9] =
+    ["euro", "euros", "dollar", "dollars", "pounds", "евро", "руб", "рублей", "рубля"];
 
 /// The text with each placeholder replaced by its value in words; by nothing when there is no value. `now` gives the zone in which
 /// UTC times are said, and the year that dates leave out.
@@ -37,23 +37,21 @@ pub fn fill(
         };
         let value = plain(&value_of(placeholder).unwrap_or_default());
         let next = if let Some(TextPart::Literal(it)) = text.0.get(index + 1) { it } else { "" };
-        let unit = UNITS.iter().find_map(|(written, said)| {
-            let rest = next.trim_start().strip_prefix(written)?;
-            (!rest.starts_with(char::is_alphanumeric)).then_some((rest, *said))
-        });
-        let words = match Language::of(language) {
-            Some(language) => {
-                let names_year = unit.is_some_and(|(_, said)| said == "года");
-                let after = unit.map_or(next, |(rest, _)| rest);
-                Sentence { language, before: &filled, after, names_year, now }
-                    .words(&value, placeholder.format)
-            }
-            None => unworded(&value, placeholder.format),
+        let Some(language) = Language::of(language) else {
+            filled.push_str(&unworded(&value, placeholder.format).unwrap_or(value));
+            continue;
         };
-        if let Some((rest, _)) = unit.filter(|(_, said)| words.as_ref().is_some_and(|it| it.contains(said))) {
-            skipped_len = next.len() - rest.len();
+        let sentence = Sentence { language, before: &filled, after: next, names_year: false, now };
+        match sentence
+            .with_currency(&value, placeholder.format)
+            .or_else(|| sentence.with_unit(&value, placeholder.format))
+        {
+            Some(Replacement { before, words, after }) => {
+                skipped_len = next.len() - after.len();
+                filled = format!("{before}{words}");
+            }
+            None => filled.push_str(&value),
         }
-        filled.push_str(words.as_deref().unwrap_or(&value));
     }
     filled
 }
@@ -106,27 +104,63 @@ struct Sentence<'a> {
     now: &'a Zoned,
 }
 
-impl Sentence<'_> {
+/// A value's words, and what stays of the text around them.
+struct Replacement<'a> {
+    before: &'a str,
+    words: String,
+    after: &'a str,
+}
+
+impl<'a> Sentence<'a> {
+    /// An amount whose currency also stands in the text: `${x}`, `{x} €`, `{x:EUR} Euro`.
+    fn with_currency(self, value: &str, format: ValueFormat) -> Option<Replacement<'a>> {
+        let expected = match format {
+            ValueFormat::Amount(currency) => Some(currency),
+            ValueFormat::Auto => None,
+            _ => return None,
+        };
+        let (head, tail) = (self.before.trim_end(), self.after.trim_start());
+        let word = tail.split(|it: char| !it.is_alphabetic()).next().unwrap_or_default();
+        let (before, sign, after) =
+            match (head.strip_suffix(CURRENCY_SIGNS), tail.strip_prefix(CURRENCY_SIGNS)) {
+                (Some(before), _) => (before, &head[before.len()..], self.after),
+                (_, Some(after)) => (self.before, &tail[..tail.len() - after.len()], after),
+                _ if expected?.as_str() == word || CURRENCY_WORDS.contains(&word.to_lowercase().as_str()) => {
+                    (self.before, "", &tail[word.len()..])
+                }
+                _ => return None,
+            };
+        let sentence = Self { before, after, ..self };
+        let words = sentence
+            .amount(value, expected)
+            .or_else(|| sentence.amount(&format!("{value} {sign}"), expected))?;
+        Some(Replacement { before, words, after })
+    }
+
+    /// Any other value. A unit after it, as in `{x} Uhr`, is left out when the value's words have it.
+    fn with_unit(self, value: &str, format: ValueFormat) -> Option<Replacement<'a>> {
+        let unit = UNITS.iter().find_map(|(written, said)| {
+            let rest = self.after.trim_start().strip_prefix(written)?;
+            (!rest.starts_with(char::is_alphanumeric)).then_some((rest, *said))
+        });
+        let names_year = unit.is_some_and(|(_, said)| said == "года");
+        let words =
+            Self { after: unit.map_or(self.after, |it| it.0), names_year, ..self }.words(value, format)?;
+        let after = unit.filter(|(_, said)| words.contains(said)).map_or(self.after, |it| it.0);
+        Some(Replacement { before: self.before, words, after })
+    }
+
     /// `None` when the value is not of the format, or has two meanings. It is then spoken as it is written.
     fn words(self, value: &str, format: ValueFormat) -> Option<String> {
-        let date = |order| Some(self.date(self.read_moment(value, order)?.0?));
+        let date = |order| Some(self.date(value::date(value, order, self.now)?.0));
         match format {
             ValueFormat::Auto => self.by_its_look(value),
             ValueFormat::Text => None,
             ValueFormat::Date => date(None),
             ValueFormat::DayFirstDate => date(Some(DateOrder::Dmy)),
             ValueFormat::MonthFirstDate => date(Some(DateOrder::Mdy)),
-            // The order of an ambiguous date makes no difference to its time.
-            ValueFormat::Time => {
-                let (_, time) = self
-                    .read_moment(value, None)
-                    .or_else(|| self.read_moment(value, Some(DateOrder::Dmy)))?;
-                Some(self.time(time?))
-            }
-            ValueFormat::Number => {
-                let number = self.read_amount(value).filter(|it| it.currency(None) == Ok(None))?;
-                Some(self.say(Value::Number(number.micros)))
-            }
+            ValueFormat::Time => Some(self.time(value::time(value, self.now)?)),
+            ValueFormat::Number => Some(self.say(Value::Number(value::number(value, self.language)?))),
             ValueFormat::Spell => Some(self.say(Value::Spelt(value))),
             ValueFormat::Amount(currency) => self.amount(value, Some(currency)),
         }
@@ -134,15 +168,16 @@ impl Sentence<'_> {
 
     fn by_its_look(self, value: &str) -> Option<String> {
         let has_only = |marks: &str| value.chars().all(|it| it.is_ascii_digit() || marks.contains(it));
-        let runs = || value.split(|it: char| !it.is_ascii_digit()).filter(|it| !it.is_empty());
+        let runs = || value::digit_runs(value);
         let is_year = |it: &str| it.len() == 4 && (it.starts_with("19") || it.starts_with("20"));
         let dated = runs().count() >= 3 && runs().any(is_year) && value.contains(['-', '.', '/']);
         runs().next()?;
-        if (dated || value.contains(':')) && has_only("-./:+, TZAPMapm") {
-            return match self.read_moment(value, None)? {
-                (Some(date), Some(time)) if time != Time::midnight() => Some(self.date_and_time(date, time)),
-                (Some(date), _) => Some(self.date(date)),
-                (None, time) => Some(self.time(time?)),
+        if (dated || value.contains(':')) && has_only("-./:+, TZAPMapmUhrгода") {
+            return match value::date(value, None, self.now) {
+                Some((date, Some(time))) => Some(self.date_and_time(date, time)),
+                Some((date, None)) => Some(self.date(date)),
+                None if dated => None,
+                None => self.words(value, ValueFormat::Time),
             };
         }
         let is_code = if has_only("") {
@@ -150,65 +185,18 @@ impl Sentence<'_> {
         } else {
             value.starts_with(['+', '0']) && has_only("+ ()-/")
         };
-        if is_code {
-            return self.words(value, ValueFormat::Spell);
-        }
-        // Any three letters pass for a currency, but `3 bed` is none.
-        let is_word = |it: &str| it.len() == 3 && it.bytes().all(|byte| byte.is_ascii_lowercase());
-        let worded = value.split(|it: char| !it.is_alphabetic()).any(is_word);
-        let is_reference =
-            value.chars().all(|it| it.is_ascii_digit() || it.is_ascii_uppercase() || it == '-');
-        match self.words(value, ValueFormat::Number) {
+        let is_reference = value.contains(|it: char| it.is_ascii_uppercase())
+            && value.chars().all(|it| it.is_ascii_digit() || it.is_ascii_uppercase() || it == '-');
+        match self.words(value, ValueFormat::Number).or_else(|| self.amount(value, None)) {
             None if is_reference => self.words(value, ValueFormat::Spell),
-            None if !worded => self.amount(value, None),
-            number => number,
+            _ if is_code => self.words(value, ValueFormat::Spell),
+            words => words,
         }
-    }
-
-    fn read_moment(self, value: &str, date_order: Option<DateOrder>) -> Option<(Option<Date>, Option<Time>)> {
-        let both = |it: DateTime| (Some(it.date()), Some(it.time()));
-        // A written offset is the customer's own. Midnight UTC is how programs write a date without a time.
-        if let Ok(written) = Pieces::parse(value)
-            && let (Some(time), Some(offset)) = (written.time(), written.to_numeric_offset())
-            && (offset.seconds() != 0 || time == Time::midnight())
-        {
-            return Some(both(written.date().to_datetime(time)));
-        }
-        Some(match moment("", value, Notation { date_order, decimal_mark: None }).ok()? {
-            Moment::Instant(at) => {
-                both(self.now.time_zone().to_datetime(jiff::Timestamp::from_millisecond(at.0).ok()?))
-            }
-            Moment::Local(local, _) => both(local),
-            Moment::Date(date) => (Some(date), None),
-            Moment::Time(time) => (None, Some(time)),
-        })
-    }
-
-    /// A mark before exactly three digits is read as the language writes it.
-    fn read_amount(self, value: &str) -> Option<WrittenAmount> {
-        let mark = match self.language {
-            Language::English | Language::AmericanEnglish => DecimalMark::Point,
-            Language::Russian if value.contains('.') && !value.contains(',') => DecimalMark::Point,
-            Language::German | Language::Russian => DecimalMark::Comma,
-        };
-        // Spreadsheets and JSON have binary fractions, such as 12.299999999999999.
-        let binary =
-            value.split_once('.').filter(|(_, fraction)| fraction.len() > 6).and(value.parse::<f64>().ok());
-        WrittenAmount::read(&binary.map_or_else(|| value.to_owned(), |it| format!("{it:.6}")), Some(mark))
-            .ok()
     }
 
     fn amount(self, value: &str, expected: Option<Currency>) -> Option<String> {
-        let amount = self.read_amount(value)?;
-        let currency = match amount.currency(expected).or_else(|_| amount.currency(None)) {
-            Err(AmountError::SeveralCurrencies(_, commonest)) => commonest,
-            found => found.ok()??,
-        };
-        Some(self.say(Value::Amount {
-            micros: amount.micros,
-            currency: currency.as_str(),
-            decimals: currency.decimals(),
-        }))
+        let value::Amount { micros, currency, decimals } = value::amount(value, expected, self.language)?;
+        Some(self.say(Value::Amount { micros, currency: currency.as_str(), decimals }))
     }
 
     fn date(self, date: Date) -> String {
@@ -325,6 +313,71 @@ mod tests {
                 ("{x}", "5 руб.", "пять рублей"),
             ],
         );
+    }
+
+    #[test]
+    fn a_small_number_is_no_unix_time() {
+        check(
+            "en",
+            &[
+                ("{x:time}", "14.30", "two thirty PM"),
+                ("{x:time}", "0930", "nine thirty AM"),
+                ("{x:time}", "2pm", "two PM"),
+                ("{x:time}", "0.75", "six PM"),
+                ("{x:time}", "0.604166667", "two thirty PM"),
+                ("{x:time}", "2599", "2599"),
+                ("{x:time}", "2027-03-26T00:00:00Z", "one AM"),
+                ("{x:date}", "26.03", "the twenty-sixth of March"),
+                ("{x:date}", "3 May", "the third of May"),
+                ("{x:date}", "01.02.65", "the first of February nineteen sixty-five"),
+                ("{x:date}", "1806062400", "the twenty-sixth of March"),
+                ("{x:date} {x:time}", "260327", "260327 260327"),
+                ("{x:date}", "2027", "2027"),
+                ("{x:date}", "26032027", "26032027"),
+            ],
+        );
+        check(
+            "de",
+            &[
+                ("am {x:date}", "Fr, 26.03.2027", "am sechsundzwanzigsten März"),
+                ("um {x} Uhr", "14:30 Uhr", "um vierzehn Uhr dreißig"),
+            ],
+        );
+        check(
+            "ru",
+            &[
+                ("{x:date}", "26 марта 2027", "двадцать шестого марта"),
+                ("{x}", "03.05.2027 г.", "третьего мая"),
+            ],
+        );
+    }
+
+    #[test]
+    fn an_amount_keeps_its_meaning_and_names_its_currency_once() {
+        check(
+            "en",
+            &[
+                ("{x:EUR}", "1.250 €", "one thousand two hundred and fifty euros"),
+                ("{x:JPY}", "-1.251", "minus one thousand two hundred and fifty-one yen"),
+                ("{x:EUR}", "1.799", "one point seven nine nine euros"),
+                ("{x:EUR}", "1,799", "one thousand seven hundred and ninety-nine euros"),
+                ("{x:USD}", ".50", "fifty cents"),
+                ("Pay ${x} now", "12.50", "Pay twelve dollars and fifty cents now"),
+                ("Pay ${x:CAD}", "2", "Pay two Canadian dollars"),
+                ("Pay ${x}", "later", "Pay $later"),
+                ("{x}", "2 BOX", "2 BOX"),
+                ("{x}", "10-12", "10-12"),
+            ],
+        );
+        check(
+            "de",
+            &[
+                ("{x:EUR} Euro.", "12,-", "zwölf Euro."),
+                ("{x} €", "2,50", "zwei Euro und fünfzig Cent"),
+                ("{x:EUR}", "1,5 Mio", "1,5 Mio"),
+            ],
+        );
+        check("ru", &[("Оплатите {x:RUB}", "1 000,00 RUR", "Оплатите одну тысячу рублей")]);
     }
 
     #[test]

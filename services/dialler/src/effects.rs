@@ -118,9 +118,9 @@ async fn place_call(port: &Port, permit: Permit, number: String, values: LeadVal
     };
     // A lead's values leave the dialler only for a call that may speak them.
     let speaks_values = mode == AttemptMode::Agentless
-        || port
-            .context()
-            .with_directory(|it, now| !it.personal_prompts(None, &campaign.prompts(), now).is_empty());
+        || port.context().with_directory(|it, now| {
+            it.text_prompts(None, &campaign.prompts(), now).iter().any(|it| it.is_personal())
+        });
     let request = DialLeadRequest {
         campaign_id: attempt.campaign_id.to_string(),
         lead_id: attempt.lead_id.to_string(),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_model::facts::PromptText;
+use trunkline_model::facts::{Placeholder, PromptText};
 use trunkline_model::vocabulary::StepAction;
 
 use crate::CampaignAt;
@@ -70,10 +70,14 @@ pub(crate) fn fills_notice(subject: CampaignAt<'_>, columns: &[String], cells: &
     let steps = flow.map(|it| it.steps.as_slice()).unwrap_or_default();
     let looks_up = steps.iter().any(|it| matches!(it.act, StepAction::Lookup { .. }));
     let asked = || steps.iter().filter(|it| matches!(it.act, StepAction::Digits { .. })).map(|it| &it.name);
-    let texts = directory.personal_prompts(flow, &campaign.prompts(), at);
+    let texts = directory.text_prompts(flow, &campaign.prompts(), at);
     let mut texts = texts.iter().filter_map(|it| PromptText::parse(&it.text).ok());
-    let texts_filled = looks_up
-        || texts.all(|text| text.placeholders().all(|it| filled().chain(asked()).any(|key| it.names(key))));
+    let given = |it: Placeholder<'_>| {
+        let mut row = columns.iter().zip(cells);
+        asked().any(|step| it.names(step))
+            || row.any(|(column, cell)| it.names(column) && it.format.admits(cell))
+    };
+    let texts_filled = looks_up || texts.all(|text| text.placeholders().all(given));
     texts_filled
         && written
             .all(|(_, (heading, _))| filled().any(|it| it.to_lowercase() == heading.trim().to_lowercase()))

@@ -306,8 +306,10 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
 pub(super) fn summary(fact: &DirectoryFact) -> String {
     // The single price is meaningless in a contract with several.
     let several = matches!(fact, DirectoryFact::ContractDefined(it) if it.tariff.is_some());
+    let spoken = matches!(fact, DirectoryFact::PromptDefined(it) if !it.text.is_empty());
     let shown: Vec<String> = fields(fact)
         .iter()
+        .filter(|field| !spoken || field.name == "text")
         .filter(|field| !field.secret && (!several || ["version", "prices"].contains(&field.name)))
         .take(2)
         .map(|field| format!("{} {}", field.name, field.value))

@@ -58,8 +58,8 @@ pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
 }
 
 impl Directory {
-    /// The text prompts with placeholders that a lead can hear: among `names`, and in its flow, in each language that the flow sets.
-    pub fn personal_prompts(&self, flow: Option<&Flow>, names: &[&str], at: Timestamp) -> Vec<&Prompt> {
+    /// The text prompts that a lead can hear: among `names`, and in its flow, in each language that the flow sets.
+    pub fn text_prompts(&self, flow: Option<&Flow>, names: &[&str], at: Timestamp) -> Vec<&Prompt> {
         let (mut all, mut folders) = (Vec::new(), vec![String::new()]);
         if let Some(flow) = flow {
             in_flow("", flow, &mut |_, name| all.push(name.to_owned()));
@@ -70,7 +70,7 @@ impl Directory {
         }
         all.extend(names.iter().map(|it| (*it).to_owned()));
         let names = all.iter().flat_map(|name| folders.iter().map(move |folder| format!("{folder}{name}")));
-        names.filter_map(|name| self.prompt(&name, at)).filter(|it| it.is_personal()).collect()
+        names.filter_map(|name| self.prompt(&name, at)).filter(|it| !it.text.is_empty()).collect()
     }
 }
 

@@ -13,7 +13,7 @@ const MONTHS: &str = "Januar Februar März April Mai Juni Juli August September 
 const WEEKDAYS: &str = "montag, dienstag, mittwoch, donnerstag, freitag, samstag, sonnabend, sonntag,";
 
 /// After these words the day of a date ends in "-ten".
-const OBLIQUE: &str = "am vom zum dem den ab seit bis beim von für";
+const OBLIQUE: &str = "am vom zum dem den ab seit bis beim von für vor nach";
 const DATIVE: &str = "von mit ab bei aus zu nach seit unter";
 const ACCUSATIVE: &str = "für um gegen ohne über auf";
 
@@ -52,7 +52,9 @@ impl Grammar for German {
             _ => below_thousand(day, "ein") + "s",
         };
         // The preposition of "am Montag, 26. März" stands before the weekday.
-        let skip = usize::from(self.sentence.preceded_by(WEEKDAYS));
+        let skip = usize::from(
+            self.sentence.preceded_by(WEEKDAYS) || self.sentence.preceded_by("spätestens einschließlich"),
+        );
         let ending = match self.sentence.preceded_by("der") {
             true => "te",
             false if self.sentence.preceded_at(skip, OBLIQUE) => "ten",

@@ -69,6 +69,11 @@ impl Language {
     }
 }
 
+/// Whether the currency of an ISO 4217 code has words here. Any other is spelt.
+pub fn has_currency(code: &str) -> bool {
+    currency::find(code).is_some()
+}
+
 /// The words of one language at one place in a sentence. Numbers have no sign.
 trait Grammar {
     const MINUS: &str;

@@ -39,6 +39,9 @@ const CYRILLIC_LETTERS: &str = "а бэ вэ гэ дэ е жэ зэ и и_кра
 
 const BEFORE_GENITIVE: &str =
     "до от с со из около более менее больше меньше после свыше без для вместо кроме";
+/// The words that usually stand before a sum in a notice, and take it as their object.
+const TRANSITIVE: &str =
+    "сумму оплатите оплатить внесите внести погасите погасить верните вернуть получите составляет составит";
 const BEFORE_ACCUSATIVE: &str = "на за в во через";
 
 /// A whole number in the masculine nominative: `одна тысяча двадцать два`.
@@ -85,8 +88,11 @@ impl Grammar for Russian {
     }
 
     fn date(&self, year: Option<u64>, month: u64, day: u64) -> String {
-        let endings =
-            [("на по за в во", ["ое", "ье"]), ("к ко", ["ому", "ьему"]), ("перед между", ["ым", "ьим"])];
+        let endings = [
+            ("на по за в во сегодня", ["ое", "ье"]),
+            ("к ко", ["ому", "ьему"]),
+            ("перед между", ["ым", "ьим"]),
+        ];
         let genitive = ["ого", "ьего"];
         let ending =
             endings.iter().find(|(words, _)| self.sentence.preceded_by(words)).map_or(genitive, |it| it.1);
@@ -131,7 +137,7 @@ impl Russian {
             || sentence.preceded_by("размере течение") && sentence.preceded_at(1, "в")
         {
             Case::Genitive
-        } else if sentence.preceded_by(BEFORE_ACCUSATIVE) {
+        } else if sentence.preceded_by(BEFORE_ACCUSATIVE) || sentence.preceded_by(TRANSITIVE) {
             Case::Accusative
         } else {
             Case::Nominative

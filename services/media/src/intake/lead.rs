@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{
     DestinationResolver, Input, LeadCall, PermitRefusal, PermitTerms, RING_MAX, serves,
 };
@@ -83,7 +84,11 @@ pub(crate) fn dial_lead(
     let admitted = node.campaigns.lock().admit(now, &permit.attempt_id, permit.expires_at, terms)?;
     if let (Some(trunk_id), Ok((_, start, call)), Some(writer)) = (admitted, prepared, writer) {
         let contact_id = permit.attempt_id.contact_id();
-        let prompts = personal_prompts(node, &call, now);
+        let prompts = text_prompts(&node.directory.read(), &call, now)
+            .into_iter()
+            .filter(|it| it.is_personal())
+            .cloned()
+            .collect();
         let route = LeadRoute {
             contact_id,
             trunk_id,
@@ -98,15 +103,10 @@ pub(crate) fn dial_lead(
     Ok(())
 }
 
-/// The text prompts with the lead's values that may follow its answer.
-fn personal_prompts(node: &Node, call: &PermittedCall, now: Timestamp) -> Vec<Prompt> {
-    let directory = node.directory.read();
+/// The text prompts that may follow the lead's answer.
+fn text_prompts<'a>(directory: &'a Directory, call: &PermittedCall, now: Timestamp) -> Vec<&'a Prompt> {
     let flow = call.flow_id.as_ref().and_then(|flow_id| directory.flow(flow_id, now));
-    directory
-        .personal_prompts(flow, &[&call.abandon_prompt, &call.machine_prompt], now)
-        .into_iter()
-        .cloned()
-        .collect()
+    directory.text_prompts(flow, &[&call.abandon_prompt, &call.machine_prompt], now)
 }
 
 /// Resolves a call in the directory. The error says what is wrong with it.
@@ -150,6 +150,10 @@ fn prepare(
             }
         }
         AttemptMode::Progressive | AttemptMode::Predictive => {}
+    }
+    // The lead would hear silence, and count as reached.
+    for prompt in text_prompts(&directory, call, now) {
+        node.fixed_texts.check(prompt, company.speech.values_synthesized)?;
     }
     if !(Millis(1)..=RING_MAX).contains(&call.ring_ms) {
         return Err(format!("the ring time is outside 1 to {} ms", RING_MAX.0));

@@ -121,9 +121,8 @@ pub(crate) async fn text_prompts(node: Arc<Node>, health: Component) {
     loop {
         let texts: Vec<Prompt> =
             node.directory.read().prompts(node.now()).filter(|it| !it.text.is_empty()).cloned().collect();
-        match node.fixed_texts.refresh(&texts).await {
-            Ok(()) => health.ready(),
-            Err(reason) => health.ready_with(reason),
+        if node.fixed_texts.refresh(&texts, |fault| health.ready_with(fault)).await {
+            health.ready();
         }
         let _ = tokio::time::timeout(TEXTS_REFRESHED_EVERY, node.prompts_changed.notified()).await;
     }

@@ -105,7 +105,7 @@ impl Rig {
         }
     }
 
-    async fn dial(&mut self, permit: DialLeadRequest) -> PermitRefusal {
+    pub async fn dial(&mut self, permit: DialLeadRequest) -> PermitRefusal {
         self.dialler.dial_lead(permit).await.unwrap().into_inner().refusal()
     }
 

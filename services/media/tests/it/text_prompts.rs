@@ -8,7 +8,7 @@ use trunkline_media::wire::{Codec, wav};
 use trunkline_media::{MediaConfig, TtsConfig, TtsEngine};
 use trunkline_media_api::v1::prompt_service_client::PromptServiceClient;
 use trunkline_media_api::v1::{
-    DialLeadRequest, LeadValue, PreviewPromptRequest, PreviewPromptResponse, SampleValue,
+    DialLeadRequest, LeadValue, PermitRefusal, PreviewPromptRequest, PreviewPromptResponse, SampleValue,
 };
 use trunkline_model::facts::*;
 use trunkline_model::samples;
@@ -208,12 +208,23 @@ async fn a_text_that_no_engine_speaks_is_skipped_and_named_in_the_health() {
     caller.accept(Method::Bye).await;
     assert_eq!(played_ms(&world.ended(1).await), [0]);
     let named = |(_, remark): &(String, String)| {
-        remark.starts_with("could not speak the prompt welcome: could not run espeak-ng")
+        remark.starts_with("espeak-ng fails for the prompt welcome: could not run espeak-ng")
     };
     until("the remark", || node.health.remarks().iter().any(named)).await;
     assert!(node.health.ready());
     assert_eq!(preview(&node, request("Hello")).await.unwrap_err().code(), tonic::Code::FailedPrecondition);
     node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_lead_is_called_for_a_notice_that_no_engine_speaks() {
+    let server = JsonServer::new().await;
+    let tts = served_by(TtsEngine::Piper, server.url("/synthesize"));
+    let (mut rig, permit) =
+        notice(TtsConfig { espeak_program: "/nonexistent/espeak-ng".into(), ..tts }, Vec::new()).await;
+    until("the remark", || rig.node.health.remarks().iter().any(|(name, _)| name == "media/tts")).await;
+    assert_eq!(rig.dial(permit).await, PermitRefusal::Invalid);
+    rig.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

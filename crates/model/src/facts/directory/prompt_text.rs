@@ -44,6 +44,10 @@ pub enum PromptTextError {
     Empty,
     #[error("the text has a control character")]
     Control,
+    #[error("SSML is not read, and its tags would be spoken: write plain text")]
+    Markup,
+    #[error("a placeholder of a prompt has single braces, as {{name}}")]
+    DoubleBraces,
     #[error("the brace at character {0} has no partner")]
     Brace(usize),
     #[error("the placeholder at character {0} has no name")]
@@ -66,6 +70,14 @@ impl<'a> PromptText<'a> {
         }
         if text.contains(|it: char| it.is_control() && !it.is_whitespace()) {
             return Err(PromptTextError::Control);
+        }
+        let is_tag =
+            |it: &str| it.starts_with(|it: char| it.is_ascii_alphabetic() || it == '/') && it.contains('>');
+        if text.split('<').skip(1).any(is_tag) {
+            return Err(PromptTextError::Markup);
+        }
+        if text.contains("{{") {
+            return Err(PromptTextError::DoubleBraces);
         }
         let (mut parts, mut rest) = (Vec::new(), text);
         while let Some(at) = rest.find(['{', '}']) {
@@ -107,6 +119,14 @@ impl Placeholder<'_> {
 }
 
 impl ValueFormat {
+    /// Whether a value can be of this format at all. A date or an amount has a digit, unlike `#N/A` or `open`.
+    pub fn admits(self, value: &str) -> bool {
+        match self {
+            Self::Auto | Self::Text | Self::Spell => value.contains(char::is_alphanumeric),
+            _ => value.contains(|it: char| it.is_ascii_digit()),
+        }
+    }
+
     fn parse(name: &str) -> Result<Self, PromptTextError> {
         Ok(match name.to_ascii_lowercase().as_str() {
             "text" => Self::Text,
@@ -139,7 +159,9 @@ mod tests {
         for (text, fault) in [
             ("Привет, {имя", PromptTextError::Brace(9)),
             ("a {b} c}", PromptTextError::Brace(8)),
-            ("{{name}}", PromptTextError::Brace(1)),
+            ("{a{name}", PromptTextError::Brace(1)),
+            ("{{name}}", PromptTextError::DoubleBraces),
+            ("Hi <break time='1s'/>", PromptTextError::Markup),
             ("on {:date}", PromptTextError::NoName(4)),
             ("{due:day}", PromptTextError::Format("day".to_owned())),
             (" … ", PromptTextError::Empty),

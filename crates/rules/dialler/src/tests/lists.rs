@@ -188,5 +188,8 @@ fn a_row_that_lacks_a_value_of_the_notice_is_reported() {
             "taken, taken value_missing"
         );
         assert_eq!(import(&mut world, "Name,Phone|Ute,#03", 9), "taken value_missing");
+        if prompt == "due" {
+            assert_eq!(import(&mut world, "Name,Phone,Open sum|Ida,#04,n/a", 9), "taken value_missing");
+        }
     }
 }
