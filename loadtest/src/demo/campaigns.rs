@@ -24,7 +24,7 @@ pub fn with_campaigns(document: &str) -> String {
 }
 
 /// Texts of the document, each with what goes before it.
-fn edits() -> [(&'static str, String); 5] {
+fn edits() -> [(&'static str, String); 6] {
     let rule_sets = "  rule_sets:
     # Without calling hours, so that the demo calls at any time. A centre in Germany starts from the preset de-sales.
     - id: rul_demo
@@ -53,7 +53,7 @@ fn edits() -> [(&'static str, String); 5] {
         mode: predictive
         caller_id: \"{CALLER_ID}\"
         ring: 15s
-        abandon_prompt: im-sorry
+        abandon_prompt: cygnus-sorry
         successes: [renewed]
         closes_on: [declined]
         retry: {{ busy: 5m, unanswered: 20m }}
@@ -65,7 +65,11 @@ fn edits() -> [(&'static str, String); 5] {
     let prices = "          - { name: attempts, measure: attempts, price: 0.04 EUR each }
           - { name: renewals, measure: lead_results, wrap_up_codes: [renewed], price: 18.00 EUR each }
 ";
+    let prompts = "prompts:
+  - { name: cygnus-sorry, title: Apology of Cygnus, text: \"Sorry, {name}. Cygnus will call again.\" }
+";
     [
+        ("companies:\n", prompts.to_owned()),
         ("  not_ready_reasons:\n", rule_sets.to_owned()),
         ("    retention: { personal: 90d", survey.to_owned()),
         ("    queues:\n      - id: que_cygnus-support\n", renewals),

@@ -104,6 +104,17 @@ export const STAFF_ROWS: RowTests = {
     await expect(page.getByRole('article').first()).toContainText(SAMPLE_TEXT);
   },
 
+  'hearing a text prompt': async (page) => {
+    await page.locator('h1').waitFor();
+    await openPage(page, 'Set-up', 'Prompts');
+    await page
+      .getByRole('main')
+      .getByRole('link', { name: /^Apology of Cygnus/ })
+      .click();
+    await button(page, 'Listen').click();
+    await expect(page.locator('.text-preview blockquote')).toHaveText('Sorry, name. Cygnus will call again.');
+  },
+
   "a webhook's deliveries": async (page) => {
     await openForAurora(page, 'Set-up', 'Integrations');
     await expect(page.getByRole('row', { name: /^Sample CRM failing/ })).toBeVisible();
