@@ -44,7 +44,7 @@ fn used(constant: &str, text: &str) -> bool {
 #[test]
 fn every_name_of_a_metric_a_span_and_an_attribute_is_used() {
     let mut text = String::new();
-    for folder in ["audio", "backup", "host", "keys", "log", "runtime", "sip", "stores", "webhooks"]
+    for folder in ["audio", "backup", "host", "keys", "log", "runtime", "sip", "stores", "tts", "webhooks"]
         .map(|it| format!("crates/{it}/src"))
     {
         sources(&root().join(folder), &mut text);
