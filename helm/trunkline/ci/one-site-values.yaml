@@ -20,6 +20,7 @@ settings:
     ring_ms: 500
     contact_count_max: 1000
     trunk_password_dir: /files/trunk-passwords
+    tts: {engine: piper, url: "http://piper.speech:5000/synthesize", voices: {en: en_US-ljspeech-medium}}
     recordings:
       place: s3://trunkline/recordings
       key_file: /files/trunkline-recordings/key
