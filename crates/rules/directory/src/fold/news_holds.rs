@@ -1,4 +1,4 @@
-//! The agents who get no contact of a company, because they have not confirmed its important news in time.
+//! Holds for overdue news: an agent gets no contact of a company until the agent confirms its important news.
 //!
 //! Channels reports the holds and renews them. They expire, so that an outage of channels, where agents confirm news, keeps no caller
 //! waiting for long. A snapshot drops expired records, so holds are no part of the state hash.

@@ -20,7 +20,7 @@ pub(crate) struct Pool {
     counts: [u32; Availability::COUNT],
     /// The contacts that seek an agent here and whose company has no share.
     pub seekers: BTreeSet<SeekOrder>,
-    /// Whether the directory has an agent who can serve them, signed in or not, held or not.
+    /// Whether any agent in the directory can serve them, signed in or not, held or not.
     pub able: bool,
     /// How many signed-in agents are missing here only because of unread news.
     pub held_count: u32,

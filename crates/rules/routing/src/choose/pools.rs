@@ -34,7 +34,7 @@ pub(crate) struct Pools {
     numbers: Index<AgentId, AgentNo>,
     pub(super) pools: Vec<Pool>,
     by_want: BTreeMap<GateNo, Index<Want, PoolNo>>,
-    /// The agents who are certified for each company, and those that it holds. It is set before the first pool is made.
+    /// Each company's certified agents, and those that it holds. It is set before the first pool is made.
     pub gates: Gates,
     /// The `change_count` of the directory from which the pools were built.
     pub change_count: u64,

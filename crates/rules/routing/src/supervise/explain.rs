@@ -372,7 +372,7 @@ impl Explanation<'_> {
             releases.extend(one_of(not_ready, "who can serve it becomes ready"));
             releases.extend(one_of(no_device, "who can serve it has a phone again"));
             releases.extend(one_of(away, "who can serve it signs in"));
-            releases.extend(one_of(self.held_count, "who can serve it confirms the overdue news"));
+            releases.extend(one_of(self.held_count, "with its skills confirms the overdue news"));
             let certified = format!("with its skills is certified for {}", self.waiting.company_id);
             releases.extend(one_of(self.uncertified_count, &certified));
         }

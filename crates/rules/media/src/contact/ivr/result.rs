@@ -67,7 +67,7 @@ impl IvrResult {
         }
     }
 
-    /// A caller who leaves its survey was served all the same.
+    /// A caller that leaves its survey was served all the same.
     pub fn cause(&self, cause: ContactEndCause) -> ContactEndCause {
         let left = matches!(cause, ContactEndCause::FlowedOut | ContactEndCause::LeftInFlow);
         if self.surveyed && left { ContactEndCause::Completed } else { cause }

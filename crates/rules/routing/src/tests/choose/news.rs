@@ -42,7 +42,7 @@ fn a_caller_waits_until_the_release_or_the_expiry_and_the_explanation_says_why()
         assert_eq!((it.why.as_str(), it.candidates[0].reason), ("unread_news", PassedOverReason::UnreadNews));
         assert_eq!(
             it.releases(),
-            ["an agent who can serve it signs in", "an agent who can serve it confirms the overdue news"]
+            ["an agent who can serve it signs in", "an agent with its skills confirms the overdue news"]
         );
         end(&mut bench);
         assert!(bench.told().contains("→ reserve agt_anna for ctc_c1"));

@@ -155,7 +155,7 @@ export function PromptField({
   const [open, setOpen] = useState<'player' | 'editor'>();
   const toggle = useRef<HTMLButtonElement>(null);
   const [typed, setTyped] = useState('');
-  // The form may change while a file is prompt.
+  // The form may change while a file is uploaded.
   const latest = useRef(bound);
   useEffect(() => {
     latest.current = bound;

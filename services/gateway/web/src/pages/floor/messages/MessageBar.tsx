@@ -17,7 +17,7 @@ const CONFIRMABLE_AFTER_MS = 700;
 export function MessageBar({ agentId }: { agentId: string }): ReactNode {
   const t = useText();
   const who = useSession();
-  // A person who works at another agent's desk cannot confirm that agent's messages. A key can.
+  // A user at another agent's desk cannot confirm that agent's messages. A key can.
   const enabled = may(who, 'handle') && (who.agentId === agentId || !who.expiresAtMs);
   const unread = useQuery({ ...agentMessagesQuery(agentId, 'unread'), enabled }).data ?? [];
   const [oldest, newest] = [unread[0], unread.at(-1)];

@@ -10,7 +10,7 @@ import { Late } from '../../../parts/Late';
 import { Failed } from '../../../parts/Why';
 import { ArticleText, isConflict } from '../ArticleText';
 
-/** A person who works at another agent's desk cannot confirm that agent's news. A key can. */
+/** A user at another agent's desk cannot confirm that agent's news. A key can. */
 export function useMayConfirm(agentId: string): boolean {
   const who = useSession();
   return who.agentId === agentId || !who.expiresAtMs;

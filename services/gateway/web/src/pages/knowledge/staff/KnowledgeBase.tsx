@@ -27,7 +27,7 @@ export function KnowledgeBase(): ReactNode {
   const { view: asked = 'articles', id = '', version } = useSearch({ from: ROUTE });
   const [reads, writes] = [useMay('knowledge'), useMay('writeKnowledge')];
   const { pendingCount = 0, approvalRequired } = useQuery(summaryQuery(company)).data ?? {};
-  // A reader who follows a writer's link gets the article, or the list.
+  // A writer's link gives a reader the article, or the list.
   const view = (writes ? VIEWS : VIEWS.slice(0, 4)).includes(asked) ? asked : 'articles';
   const editing = view === 'edit' || view === 'compose';
   if (!reads) return <Missing />;

@@ -1,1 +1,0 @@
-export{t as EarlierThread}from"./EarlierThread-CC1U_EOL.js";

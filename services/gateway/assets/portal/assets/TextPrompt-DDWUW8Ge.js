@@ -1,1 +1,0 @@
-export{n as TextEditor,i as TextPlayer}from"./TextPrompt-UVBk_1KM.js";
