@@ -1,22 +1,16 @@
 //! Turns a called party's audio into the frames of a [`GreetingAnalyser`]: quiet, voice or one tone.
 
-use std::collections::VecDeque;
 use std::time::Duration;
 
 use trunkline_media_rules::{GreetingAnalyser, GreetingEvent, LineSound};
 
 use super::dtmf::power;
+use super::voice::{LEVEL_MIN, NOISE_MARGIN, NoiseFloor};
 use crate::wire::g711::FRAME_LEN;
 
 /// How often [`GreetingDetector::tick`] is called.
 pub(super) const GREETING_TICK: Duration = Duration::from_millis(100);
 const FRAMES_PER_TICK: usize = 5;
-/// The lowest RMS level of a voice or a beep: about -41 dBm0.
-const LEVEL_MIN: f32 = 140.0;
-/// A voice lies this far above the noise: 8 dB.
-const NOISE_MARGIN: f32 = 2.5;
-/// The noise is the quietest of so many frames. Speech has a gap in each second.
-const NOISE_FRAME_COUNT: usize = 50;
 /// What is 18 dB weaker than a prompt of the last 600 ms may be its echo.
 const ECHO_LOSS: f32 = 8.0;
 const ECHO_TICK_COUNT: usize = 6;
@@ -29,7 +23,7 @@ const AFTER_TONE_FRAME_COUNT: u8 = 12;
 pub(super) struct GreetingDetector {
     analyser: GreetingAnalyser,
     frame: Vec<f32>,
-    levels: VecDeque<f32>,
+    noise: NoiseFloor,
     /// The level of the last tone, and the frames for which it is remembered.
     last_tone: (f32, u8),
     /// The highest level that the leg has played in each of the last ticks, newest first.
@@ -76,8 +70,7 @@ impl GreetingDetector {
     fn sound(&mut self) -> LineSound {
         let energy: f32 = self.frame.iter().map(|it| it * it).sum();
         let level = (energy / FRAME_LEN as f32).sqrt();
-        self.levels.truncate(NOISE_FRAME_COUNT - 1);
-        self.levels.push_front(level);
+        let above_noise = self.noise.exceeded_by(level);
         let goes_on = self.last_tone.1 > 0 && level * NOISE_MARGIN > self.last_tone.0;
         self.last_tone.1 = self.last_tone.1.saturating_sub(1);
         if level < LEVEL_MIN || self.played.iter().any(|it| level * ECHO_LOSS < *it) {
@@ -90,9 +83,7 @@ impl GreetingDetector {
                 self.last_tone = (level, AFTER_TONE_FRAME_COUNT);
                 LineSound::Tone(hz.round() as u32)
             }
-            None if goes_on || self.levels.iter().any(|noise| level > noise * NOISE_MARGIN) => {
-                LineSound::Voice
-            }
+            None if goes_on || above_noise => LineSound::Voice,
             None => LineSound::Quiet,
         }
     }

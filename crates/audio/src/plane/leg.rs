@@ -224,20 +224,20 @@ impl Leg {
         Received::Packet(Inbound { header, content, payload }, latched)
     }
 
-    pub(super) fn record(&mut self, now: Instant, packet: &Inbound, buffer: &Buffer) {
-        let (Some(tap), Content::Audio(codec), false) = (&self.tap, packet.content, self.muted) else {
-            return;
-        };
-        let audio = ReceivedAudio {
+    /// Gives the peer's audio to the recording and to the stream that the leg is connected to.
+    pub(super) fn tap_audio(&mut self, now: Instant, packet: &Inbound, buffer: &Buffer) {
+        let (Content::Audio(codec), false) = (packet.content, self.muted) else { return };
+        let audio = || ReceivedAudio {
             at: now,
             header: packet.header,
             codec,
             payload: buffer[packet.payload.clone()].into(),
         };
-        // When the recording is too slow, the packet is lost.
-        if let Err(TrySendError::Closed(_)) = tap.try_send(audio) {
-            self.tap = None;
+        if let Some(stream) = self.player.as_ref().and_then(Player::audio_stream) {
+            stream.receive(audio());
         }
+        // When the recording is too slow, the packet is lost.
+        self.tap.take_if(|tap| matches!(tap.try_send(audio()), Err(TrySendError::Closed(_))));
     }
 
     /// The DTMF digit whose press begins in this packet. In a bridge or a mixer, tones pass as audio and are not detected.

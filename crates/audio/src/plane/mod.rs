@@ -41,8 +41,10 @@ mod rtcp_session;
 mod shard;
 mod srtp_context;
 mod stats;
+mod stream;
 mod transport;
 mod uploads;
+mod voice;
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -62,7 +64,9 @@ use self::ports::Ports;
 pub use self::remote::RemoteMedia;
 use self::shard::{Command, Shard};
 pub use self::stats::LegStats;
+pub use self::stream::AudioStream;
 pub use self::uploads::Uploads;
+pub use self::voice::VoiceActivity;
 use crate::wire::Codec;
 use crate::wire::rtp::Header;
 
@@ -314,6 +318,14 @@ impl MediaPlane {
     pub async fn music(&self, leg: LegHandle, class: &str) -> Result<(), PlaneError> {
         let clips = self.0.library.music(class).await?;
         self.send(leg, Command::Music { leg, clips })
+    }
+
+    /// Connects the leg to a stream, instead of what the leg hears now. The next prompt, music or bridge ends that.
+    ///
+    /// # Errors
+    /// When the thread is busy.
+    pub fn stream(&self, leg: LegHandle, stream: AudioStream) -> Result<(), PlaneError> {
+        self.send(leg, Command::Stream { leg, stream })
     }
 
     /// Sends every packet of audio from the other side to `tap`, until the leg is freed or the channel closes.

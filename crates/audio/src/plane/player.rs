@@ -1,4 +1,4 @@
-//! Playback on a leg: a prompt once, or music in a loop, with one packet every 20 ms.
+//! Playback on a leg: a prompt once, music in a loop, or a stream, with one packet every 20 ms.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::oneshot::{self, error::TryRecvError};
 
 use super::library::Clip;
-use super::{LegHandle, PlaneEvent, PlayEnd};
+use super::{AudioStream, LegHandle, PlaneEvent, PlayEnd};
 use crate::wire::Codec;
 use crate::wire::g711::FRAME_LEN;
 
@@ -35,6 +35,10 @@ enum Source {
         silence: [u8; FRAME_LEN],
     },
     Music(MusicPosition),
+    Stream {
+        stream: AudioStream,
+        frame: [u8; FRAME_LEN],
+    },
 }
 
 /// A position in the music, which starts again after its last clip.
@@ -63,6 +67,14 @@ impl Player {
         Self { source: Source::Music(music), next_at: now, serial }
     }
 
+    pub(super) fn stream(now: Instant, serial: u64, stream: AudioStream) -> Self {
+        Self { source: Source::Stream { stream, frame: [0; FRAME_LEN] }, next_at: now, serial }
+    }
+
+    pub(super) fn audio_stream(&self) -> Option<&AudioStream> {
+        if let Source::Stream { stream, .. } = &self.source { Some(stream) } else { None }
+    }
+
     /// Resumes where the leg's last music stopped, if this is the same music.
     pub(super) fn resume_from(&mut self, stopped: &MusicPosition) {
         if let Source::Music(music) = &mut self.source
@@ -78,7 +90,7 @@ impl Player {
             Source::Music(MusicPosition { clips, clip, next }) => {
                 Some(MusicPosition { clips: Arc::clone(clips), clip: *clip, next: *next })
             }
-            Source::Prompt { .. } | Source::Pending { .. } => None,
+            Source::Prompt { .. } | Source::Pending { .. } | Source::Stream { .. } => None,
         }
     }
 
@@ -103,6 +115,10 @@ impl Player {
                 silence.fill(codec.silence());
                 &silence[..]
             }
+            Source::Stream { stream, frame } => {
+                *frame = stream.next_frame(now, codec);
+                &frame[..]
+            }
             Source::Prompt { clip, next, .. } => {
                 let frame = clip.frame(codec, *next)?;
                 *next += 1;
@@ -121,14 +137,14 @@ impl Player {
         Some(frame)
     }
 
-    /// The event that reports the end of a prompt. Music has none.
+    /// The event that reports the end of a prompt. Music and streams have none.
     pub(super) fn ended(self, leg: LegHandle, end: PlayEnd) -> Option<PlaneEvent> {
         let (prompt, played_ms) = match self.source {
             Source::Prompt { name, clip, next } => {
                 (name, (next as u64 * FRAME.as_millis() as u64).min(clip.length_ms()))
             }
             Source::Pending { name, .. } => (name, 0),
-            Source::Music(_) => return None,
+            Source::Music(_) | Source::Stream { .. } => return None,
         };
         Some(PlaneEvent::PlayEnded { leg, prompt, played_ms, end })
     }

@@ -22,7 +22,7 @@ use super::player::{FRAME, Player};
 use super::ports::Sockets;
 use super::stats::LegStats;
 use super::transport::{Port, Transport};
-use super::{LegHandle, PlaneError, PlaneEvent, ReceivedAudio, RemoteMedia};
+use super::{AudioStream, LegHandle, PlaneError, PlaneEvent, ReceivedAudio, RemoteMedia};
 use crate::wire::rtp::PACKET_LEN_MAX;
 
 const WAKE: Token = Token(0);
@@ -40,6 +40,7 @@ pub(super) enum Command {
     Play { leg: LegHandle, prompt: String, clip: Arc<Clip> },
     PlayPending { leg: LegHandle, prompt: String, clip: oneshot::Receiver<Arc<Clip>> },
     Music { leg: LegHandle, clips: Arc<[Arc<Clip>]> },
+    Stream { leg: LegHandle, stream: AudioStream },
     Tap { leg: LegHandle, tap: Option<mpsc::Sender<ReceivedAudio>> },
     Stop { leg: LegHandle },
     FeatureKeys { leg: LegHandle },
@@ -214,6 +215,9 @@ impl Worker {
             Command::Music { leg, clips } => {
                 self.set_player(now, leg, |serial| Player::music(now, serial, clips));
             }
+            Command::Stream { leg, stream } => {
+                self.set_player(now, leg, |serial| Player::stream(now, serial, stream));
+            }
             Command::Tap { leg, tap } => self.change(leg, |leg| leg.tap = tap),
             Command::FeatureKeys { leg } => self.change(leg, |leg| {
                 leg.feature_keys.get_or_insert_default();
@@ -369,7 +373,7 @@ impl Worker {
             if let Some(source) = latched {
                 self.pending.push_back(PlaneEvent::Latched { leg: leg.handle, source });
             }
-            leg.record(now, &packet, &self.buffer);
+            leg.tap_audio(now, &packet, &self.buffer);
             if let (Some(greeting), Content::Audio(codec)) = (&mut leg.greeting, packet.content) {
                 let samples = self.buffer[packet.payload.clone()].iter().map(|code| codec.decode(*code));
                 greeting.receive(samples, greeting_reporter(leg.handle, &mut self.pending));
