@@ -101,7 +101,7 @@ bench() {
     pacing)
         calls=$data/outbound-calls/bank_marketing_calls.csv
         [[ ! -f $calls ]] || set -- "$@" --talk-times "$calls" ;;
-    agents | chat | floor | fold | rate | reports | routing | transcripts) ;;
+    agents | bots | chat | floor | fold | rate | reports | routing | transcripts) ;;
     *) misused ;;
     esac
     need_cargo

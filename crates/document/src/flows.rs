@@ -2,7 +2,8 @@
 
 use serde_saphyr::Spanned;
 use trunkline_model::vocabulary::{
-    Asking, Destination, FlowStep, Millis, NumberOf, QueueId, RatingScale, StepAction, StepTarget, StepWay,
+    Asking, BotParameter, Destination, FlowStep, Millis, NumberOf, QueueId, RatingScale, StepAction,
+    StepTarget, StepWay, VoiceBot,
 };
 
 use super::lower::{Lower, unplaced};
@@ -47,6 +48,7 @@ impl Lower {
             priority,
             number,
             lookup,
+            bot,
             on,
             next,
             to,
@@ -69,9 +71,10 @@ impl Lower {
             of: self.word(at, "number", Some(it), &NumberOf::ALL, |it| it.as_str()),
         }));
         acts.extend(lookup.as_ref().map(|it| self.one(format!("{at}.lookup"), it, Self::lookup).wanted));
+        acts.extend(bot.as_ref().map(|it| self.one(format!("{at}.bot"), it, Self::bot).wanted));
         if acts.len() != 1 {
             let why =
-                "a step has one of say, menu, digits, rating, hours, language, priority, number, lookup";
+                "a step has one of say, menu, digits, rating, hours, language, priority, number, lookup, bot";
             self.problem(at.to_owned(), why);
         }
         let ways = self.all(&format!("{at}.on"), on, |it, at, node| StepWay {
@@ -145,5 +148,18 @@ impl Lower {
             url: self.text(at, "url", &node.url),
             wait_ms: self.span_or(at, "wait", node.wait.as_ref(), ANSWER_WITHIN),
         }
+    }
+
+    fn bot(&mut self, at: &str, node: &schema::Bot) -> StepAction {
+        let parameters = self.all(&format!("{at}.parameters"), &node.parameters, |it, at, node| {
+            BotParameter { name: it.text(at, "name", &node.name), value: it.text(at, "value", &node.value) }
+        });
+        StepAction::Bot(VoiceBot {
+            url: self.text(at, "url", &node.url),
+            parameters: unplaced(parameters),
+            silence_ms: self.span_or(at, "silence", node.silence.as_ref(), VoiceBot::SILENCE_DEFAULT),
+            limit_ms: self.span_or(at, "limit", node.limit.as_ref(), VoiceBot::LIMIT_DEFAULT),
+            close_answer: self.optional_text(at, "close_answer", node.close_answer.as_ref()),
+        })
     }
 }

@@ -101,6 +101,7 @@ impl Lower {
             language: it.optional_text(at, "language", node.language.as_ref()),
             phrases: unplaced(it.all(&format!("{at}.phrases"), &node.phrases, Self::phrase)),
             values_synthesized: node.synthesize_values,
+            bots_allowed: node.allow_bots,
         };
         node.speech
             .as_ref()

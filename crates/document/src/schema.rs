@@ -21,7 +21,7 @@ use super::keys::{NEEDED, NOTHING, parts};
 pub(super) use contract::{
     Band, Contract, Credit, Fee, Minimum, PARTS as CONTRACT_PARTS, Pay, Price, Surcharge,
 };
-pub(super) use flow::{Digits, FlowStep, Lookup, Menu, PARTS as FLOW_PARTS, Rating};
+pub(super) use flow::{Bot, Digits, FlowStep, Lookup, Menu, PARTS as FLOW_PARTS, Rating};
 pub(super) use oversight::{Exam, ExamQuestion, PARTS as OVERSIGHT_PARTS, Trial};
 pub(super) use parties::{Account, Address, Contact, Invoicing, PARTS as PARTY_PARTS, Seller};
 pub(super) use queue::{

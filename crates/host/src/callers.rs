@@ -268,6 +268,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.quality.v1.FigureService", &[
         (&[Gateway], &["GetQualityFigures", "ListFigureContacts", "ListContactReasons", "ChooseContactReason"]),
+        (&[Gateway], &["GetBotReport", "ListBotCalls"]),
         (&[Reporting], &["GetQualityTallies"]),
     ]),
     ("trunkline.quality.v1.KpiService", &[

@@ -1,4 +1,4 @@
-//! The HTTP client for outside servers: identity providers, buckets and CRM systems.
+//! The HTTP client for outside servers: identity providers, buckets, CRM systems and voice bots.
 //!
 //! Every request has a deadline and every response a size limit. Redirects are not followed: they would lead to a server that the
 //! operator did not name.
@@ -19,13 +19,16 @@ use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::connect::dns::Name;
 use hyper_util::client::legacy::{self, Client, ResponseFuture};
-use hyper_util::rt::TokioExecutor;
+use hyper_util::rt::{TokioExecutor, TokioIo};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::{ClientConfig, RootCertStore};
 use tower::util::BoxCloneSyncService;
 
 pub use self::retry_after::retry_after;
+
+/// A connection that has left HTTP.
+pub type Upgraded = TokioIo<hyper::upgrade::Upgraded>;
 
 type Resolver = BoxCloneSyncService<Name, std::vec::IntoIter<SocketAddr>, io::Error>;
 type AddressCheck = Arc<dyn Fn(IpAddr) -> io::Result<()> + Send + Sync>;
@@ -89,6 +92,8 @@ impl HttpClient {
         let resolver = tower::service_fn(move |name: Name| resolve(name, Arc::clone(&resolved)));
         let mut tcp = HttpConnector::new_with_resolver(Resolver::new(resolver));
         tcp.enforce_http(false);
+        // Nagle's algorithm would hold back the audio frames of an upgraded connection.
+        tcp.set_nodelay(true);
         #[expect(deprecated, reason = "the provider with newer algorithms needs a C++ build of minutes")]
         let provider = rustls::crypto::ring::default_provider();
         let tls = ClientConfig::builder_with_provider(Arc::new(provider))
@@ -154,6 +159,22 @@ impl HttpClient {
                 body.map_err(move |error| HttpError::Body { status, reason: error.to_string() }).boxed(),
             )
         }))
+    }
+
+    /// Sends a request for another protocol (RFC 9110 §7.8). The body is the connection if the server switches, and else `None`.
+    /// The caller sets the deadline.
+    ///
+    /// # Errors
+    /// When there is no response, or the connection breaks off behind it.
+    pub async fn upgrade(&self, request: Request<Bytes>) -> Result<Response<Option<Upgraded>>, HttpError> {
+        let mut response = self.begin(request)?.await?;
+        let status = response.status();
+        if status != StatusCode::SWITCHING_PROTOCOLS {
+            return Ok(response.map(|_| None));
+        }
+        let upgraded = hyper::upgrade::on(&mut response).await;
+        let upgraded = upgraded.map_err(|error| HttpError::Body { status, reason: error.to_string() })?;
+        Ok(response.map(|_| Some(TokioIo::new(upgraded))))
     }
 
     fn begin(&self, request: Request<Bytes>) -> Result<ResponseFuture, HttpError> {

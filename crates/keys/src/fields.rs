@@ -116,7 +116,8 @@ impl KeyStore {
         let Recorded { meta, fact } = recorded;
         let at = meta.occurred_at;
         let carried = match fact {
-            ContactFact::ContactQueueRequested { company_id, caller_digest, .. } => {
+            ContactFact::ContactQueueRequested { company_id, caller_digest, .. }
+            | ContactFact::BotStarted { company_id, caller_digest, .. } => {
                 *caller_digest = caller_digest.and_then(|digest| self.keyed_digest(company_id, digest, at));
                 return;
             }

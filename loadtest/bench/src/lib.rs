@@ -4,6 +4,7 @@
 #![cfg(any(test, feature = "program"))]
 
 mod backup;
+mod bots;
 mod call;
 mod campaign;
 mod chat;
@@ -94,6 +95,8 @@ enum Bench {
     Backup(backup::Options),
     /// Browser phones on one node: load, answer to audio, a long stream, and Opus under loss.
     Webrtc(webrtc::Options),
+    /// Calls with voice bots on one node: the time that audio takes each way.
+    Bots(bots::Options),
     /// Web chats on one node: the time to the other side. Lists of cases, searches and memory with a million messages.
     Chat(chat::Options),
     /// A predictive campaign against sipp: report and invoice beside a recount of sipp's logs, and answer to audio.
@@ -151,6 +154,7 @@ fn run(name: &str, bench: Bench, paths: &Paths) -> Result<ExitCode, AnyError> {
         Bench::Start(options) => interruptible(start::run(&options, paths, verdict))?,
         Bench::Backup(options) => interruptible(backup::run(&options, paths, verdict))?,
         Bench::Webrtc(options) => interruptible(webrtc::run(&options, paths, verdict))?,
+        Bench::Bots(options) => interruptible(bots::run(&options, paths, verdict))?,
         Bench::Chat(options) => interruptible(chat::run(&options, paths, verdict))?,
         Bench::Campaign(options) => interruptible(campaign::run(&options, paths, verdict))?,
         Bench::Leads(options) => interruptible(leads::run(&options, paths, verdict))?,

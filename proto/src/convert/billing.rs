@@ -11,7 +11,7 @@ use super::{DecodeError, Field};
 use crate::billing::v1 as wire;
 
 facts! {
-    BillingFact as billing_fact, body Billing, schema version 12 by version_of;
+    BillingFact as billing_fact, body Billing, schema version 13 by version_of;
     UsageRated {
         item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms,
         billed_ms, outage_ms, sliced, price, price_per_ms, causes | occurred_at as occurred_at_ms
@@ -66,8 +66,10 @@ facts! {
 /// Version 10: messages that did not arrive are free. A reader before it would charge them.
 /// Version 11: leads are reached by linked calls. A reader before it would charge those as attempts.
 /// Version 12: parties have Russian details, and acts are stored. A reader before it would drop the details from credit notes.
+/// Version 13: callers talk to voice bots. A reader before it does not know that activity.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
+        BillingFact::WorkMeasured { spans, .. } if spans.iter().any(|it| it.activity == Activity::Bot) => 13,
         BillingFact::DocumentFileStored { part, .. } if part.format == FileFormat::Act => 12,
         BillingFact::InvoiceIssued { document: Some(it), .. }
         | BillingFact::CreditNoteIssued { document: Some(it), .. }

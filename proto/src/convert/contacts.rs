@@ -1,8 +1,8 @@
 //! Converts the facts of the contacts log.
 
 use trunkline_model::facts::{
-    AbandonCause, About, AnsweredBy, AttemptMode, AttemptOutcome, CallFailure, CompletionResult, ContactFact,
-    FlowOutReason, LegQuality, MessageAuthor, OfferFailure, SipDialog,
+    AbandonCause, About, AnsweredBy, AttemptMode, AttemptOutcome, BotOutcome, CallFailure, CompletionResult,
+    ContactFact, FlowOutReason, LegQuality, MessageAuthor, OfferFailure, SipDialog,
 };
 use trunkline_model::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
 
@@ -11,7 +11,7 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 16 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 17 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
@@ -60,6 +60,8 @@ facts! {
     FlowEntered { contact_id, company_id, flow_id }
     ContactRated { contact_id, company_id, scale | rating as rating_number }
     FlowStepTaken { contact_id, company_id, flow_id, step, outcome, digits, language, failure }
+    BotStarted { contact_id, company_id, flow_id, step, queue_id, priority, caller_digest }
+    BotEnded { contact_id, outcome, talked_ms, failure }
     OutsideCalled { contact_id, company_id, leg_id, number }
     OutsideConnected { contact_id, company_id, queue_id, visit, leg_id, rang_ms, dialog }
     OutsideFailed { contact_id, leg_id, reason, rang_ms }
@@ -108,8 +110,10 @@ facts! {
 /// Version 14: answering machines are detected, and get messages. A reader before it does not know those facts.
 /// Version 15: contacts work on cases. A reader before it does not know that fact.
 /// Version 16: digital contacts are rated. A reader before it does not know those facts.
+/// Version 17: callers talk to voice bots. A reader before it does not know those facts.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::BotStarted { .. } | ContactFact::BotEnded { .. } => 17,
         ContactFact::RatingRequested { .. } | ContactFact::RatingGiven { .. } => 16,
         ContactFact::CaseWorkBegun { .. } => 15,
         ContactFact::AnswerClassified { .. }
@@ -242,6 +246,7 @@ values!(AttemptMode as wire::AttemptMode [Agentless, Preview, Progressive, Predi
 values!(AttemptOutcome as wire::AttemptOutcome [
     Busy, Unanswered, WrongNumber, Declined, Unwanted, Blocked, Failed, Cancelled
 ]);
+values!(BotOutcome as wire::BotOutcome [Resolved, HandedOver, ZeroOut, Silence, TimeLimit, Failed, HungUp]);
 values!(AnsweredBy as wire::AnsweredBy [Person, Machine, Unknown]);
 values!(AbandonCause as wire::AbandonCause [NoAgent, HungUp, AgentLost, NodeStopped]);
 

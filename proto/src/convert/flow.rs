@@ -1,6 +1,8 @@
 //! Converts the steps of flows.
 
-use trunkline_model::vocabulary::{Asking, FlowStep, NumberOf, RatingScale, StepAction, StepTarget, StepWay};
+use trunkline_model::vocabulary::{
+    Asking, BotParameter, FlowStep, NumberOf, RatingScale, StepAction, StepTarget, StepWay, VoiceBot,
+};
 
 use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
@@ -83,6 +85,16 @@ fn act(act: &StepAction) -> WireAct {
         StepAction::Lookup { url, wait_ms } => {
             WireAct::Lookup(wire::FlowLookup { url: url.clone(), wait_ms: wait_ms.0 })
         }
+        StepAction::Bot(VoiceBot { url, parameters, silence_ms, limit_ms, close_answer }) => {
+            let parameter = |BotParameter { name, value }| wire::BotParameter { name, value };
+            WireAct::Bot(wire::FlowBot {
+                url: url.clone(),
+                parameters: parameters.iter().cloned().map(parameter).collect(),
+                silence_ms: silence_ms.0,
+                limit_ms: limit_ms.0,
+                close_answer: close_answer.clone(),
+            })
+        }
     }
 }
 
@@ -108,6 +120,16 @@ fn read_act(act: WireAct) -> Result<StepAction, DecodeError> {
         WireAct::Number(of) => StepAction::Number { of: Field::from_wire(of, "FlowStep.number")? },
         WireAct::Lookup(it) => {
             StepAction::Lookup { url: it.url, wait_ms: Field::from_wire(it.wait_ms, "FlowLookup.wait_ms")? }
+        }
+        WireAct::Bot(it) => {
+            let parameter = |wire::BotParameter { name, value }| BotParameter { name, value };
+            StepAction::Bot(VoiceBot {
+                url: it.url,
+                parameters: it.parameters.into_iter().map(parameter).collect(),
+                silence_ms: Field::from_wire(it.silence_ms, "FlowBot.silence_ms")?,
+                limit_ms: Field::from_wire(it.limit_ms, "FlowBot.limit_ms")?,
+                close_answer: it.close_answer,
+            })
         }
     })
 }

@@ -70,10 +70,10 @@ repeated!(Credit);
 
 values!(Measure as wire::Measure [
     ContactTime, TeamTime, AutomatedTime, Contacts, Results, Messages, Passed, AgentMessages, CustomerMessages,
-    BotMessages, Conversations, OverflowCalls, Attempts, Leads, Reached, LeadResults
+    BotMessages, Conversations, OverflowCalls, Attempts, Leads, Reached, LeadResults, BotTime
 ]);
 values!(Activity as common::Activity [
-    Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy
+    Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy, Bot
 ]);
 since_ever!(Simultaneous as wire::Simultaneous: Shared, Each);
 since_ever!(PricedPer as wire::PricedPer: Contact, Segment);

@@ -120,6 +120,11 @@ pub(super) fn contact(fact: &Fact) -> String {
             let failure = if failure.is_empty() { String::new() } else { format!(" ({failure})") };
             format!("took step {step} of {}{outcome}{failure}{typed}{heard}", short(flow_id))
         }
+        Fact::BotStarted { step, .. } => format!("is connected to the bot of step {step}"),
+        Fact::BotEnded { outcome, talked_ms, failure, .. } => {
+            let failure = if failure.is_empty() { String::new() } else { format!(" ({failure})") };
+            format!("left the bot after {}: {}{failure}", seconds(*talked_ms), words(outcome.as_str()))
+        }
         Fact::OutsideCalled { number, .. } => format!("{number} is called"),
         Fact::OutsideConnected { queue_id, rang_ms, .. } => {
             format!("connected with an external number from {}, rang {}", short(queue_id), seconds(*rang_ms))

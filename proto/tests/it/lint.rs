@@ -75,6 +75,7 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.dialler.v1.FunnelStep.name", "a step, not a person"),
     ("trunkline.dialler.v1.ListColumn.name", "a heading, not a person"),
     ("trunkline.dialler.v1.NamedCount.name", "of what is counted"),
+    ("trunkline.directory.v1.BotParameter.name", "a parameter, not a person"),
     ("trunkline.directory.v1.FlowStep.name", "a step, not a person"),
     ("trunkline.directory.v1.Webhook.name", "an endpoint, not a person"),
     ("trunkline.billing.v1.InvoiceLine.name", "a line, not a person"),

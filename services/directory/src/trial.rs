@@ -2,7 +2,7 @@
 
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{
-    Answer, Contact, Customer, DestinationResolver, FlowQuery, IncomingCall, Input, Output, Plan,
+    Answer, BotEvent, Contact, Customer, DestinationResolver, FlowQuery, IncomingCall, Input, Output, Plan,
 };
 use trunkline_model::facts::{ContactFact, Flow};
 use trunkline_model::kernel::Engine;
@@ -125,6 +125,10 @@ impl<'a> Trial<'a> {
                         let Some(answer) = self.answer(&question) else { return Ok(()) };
                         answered = Some(Input::Answered { number, answer });
                     }
+                    Output::StartBot { number, bot } => {
+                        let Some(input) = self.talk_to_bot(number, &bot.url) else { return Ok(()) };
+                        answered = Some(input);
+                    }
                     output => {
                         if let Some(end) = end(&output) {
                             self.steps.push(end);
@@ -170,6 +174,23 @@ impl<'a> Trial<'a> {
         }
         self.now = self.contact.next_timeout().unwrap_or(self.now).max(self.now);
         Ok(Some(Input::Tick))
+    }
+
+    /// Plays a bot's conversation, and returns its last input; `None` when the replies have run out.
+    fn talk_to_bot(&mut self, number: u32, url: &str) -> Option<Input> {
+        let text = format!("{url} answers (0 for the caller's key, nothing for a failure)");
+        let answer = self.ask(step("bot", url, text))?.to_owned();
+        let event = |event| Input::Bot { number, event };
+        if answer.is_empty() {
+            return Some(event(BotEvent::Failed("no answer".to_owned())));
+        }
+        self.contact.handle(self.now, event(BotEvent::Connected));
+        if let Some(key) = answer.parse().ok().filter(|_| answer == "0") {
+            self.contact.handle(self.now, Input::Key(key));
+        }
+        self.contact
+            .handle(self.now, event(BotEvent::Result(Box::new(Customer { answer, ..Customer::default() }))));
+        Some(event(BotEvent::PlayedOut))
     }
 
     fn answer(&mut self, question: &FlowQuery) -> Option<Answer> {

@@ -51,11 +51,11 @@ pub struct MediaConfig {
     /// The directory with the passwords of the trunks' accounts. The password of a trunk is the text of the file with the
     /// trunk's id, such as `trk_carrier`. Empty when no carrier asks for one.
     pub trunk_password_dir: PathBuf,
-    /// The networks without public addresses that CRM lookups may reach, such as `10.1.0.0/16`. Public addresses are always
+    /// The networks without public addresses that CRM lookups and voice bots may reach, such as `10.1.0.0/16`. Public addresses are always
     /// allowed.
     pub lookup_networks: Vec<String>,
-    /// The directory with the tokens for CRM lookups, each in a file named `COMPANY_ID.HOST`, or `HOST` for all companies. Empty when
-    /// no CRM asks for one.
+    /// The directory with the tokens for CRM lookups and voice bots, each in a file named `COMPANY_ID.HOST`, or `HOST` for all
+    /// companies. Empty when no host asks for one.
     pub lookup_token_dir: PathBuf,
     /// How long a caller hears ringing before the answer, in ms. 0 to answer at once.
     pub ring_ms: i64,

@@ -13,6 +13,7 @@
 //! | `plane/` | the audio threads: relay, mixer, player, DTMF |
 //! | `sip/` | the SIP stack: messages, transactions, dialogs, transports |
 //! | `recording/` | recordings and voicemail, on disk and in a bucket |
+//! | `integration/` | companies' systems that flows call: CRM lookups and voice bots |
 //! | `node/` | what all calls share: the followed logs, the leased writer, the registries and the calls' inbox |
 //! | `registrar/` | agents' devices and their flows |
 //! | `webrtc/` | browsers, as SIP phones that their home node plays |
@@ -39,6 +40,7 @@ pub mod config;
 pub mod error;
 mod failover;
 mod intake;
+mod integration;
 mod leg;
 mod node;
 mod recording;

@@ -2,7 +2,8 @@
 
 use trunkline_model::facts::{Flow, Queue};
 use trunkline_model::vocabulary::{
-    Asking, Destination, Exit, ExitCause, FlowStep, Preset, SelectionStrategy, Step, StepAction, StepTarget,
+    Asking, BotParameter, Destination, Exit, ExitCause, FlowStep, Preset, SelectionStrategy, Step,
+    StepAction, StepTarget, VoiceBot,
 };
 
 use super::tree::{Map, Tree, span, texts};
@@ -184,6 +185,17 @@ fn action(step: &FlowStep) -> Map {
         StepAction::Number { of } => map.text("number", of.as_str()),
         StepAction::Lookup { url, wait_ms } => {
             map.part("lookup", Some(Map::default().text("url", url).span("wait", *wait_ms, 2_000)))
+        }
+        StepAction::Bot(it) => {
+            let parameter =
+                |it: &BotParameter| Map::default().text("name", &it.name).text("value", &it.value);
+            let bot = Map::default()
+                .text("url", &it.url)
+                .parts("parameters", it.parameters.iter().map(parameter))
+                .span("silence", it.silence_ms, VoiceBot::SILENCE_DEFAULT.0)
+                .span("limit", it.limit_ms, VoiceBot::LIMIT_DEFAULT.0)
+                .nonempty("close_answer", &it.close_answer);
+            map.part("bot", Some(bot))
         }
     }
 }

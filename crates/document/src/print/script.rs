@@ -59,4 +59,5 @@ pub(super) fn speech(it: &SpeechSettings) -> Map {
         .nonempty("language", &it.language)
         .parts("phrases", it.phrases.iter().map(phrase))
         .flag("synthesize_values", it.values_synthesized)
+        .flag("allow_bots", it.bots_allowed)
 }

@@ -6,7 +6,7 @@ use super::{Destination, DocumentSchema, Text};
 use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
-    /// A step of a flow. It has one of the keys from `say` to `lookup`.
+    /// A step of a flow. It has one of the keys from `say` to `bot`.
     FlowStep at "companies[].flows[].steps[]" {
         /// Its name, by which other steps lead to it.
         name: Text = NEEDED, "1 to 40 of a-z, A-Z, 0-9, `-`, `_`";
@@ -28,6 +28,8 @@ parts! {
         number: Option<Text> = NOTHING, "`caller`, `dialled` or `digits`";
         /// A CRM lookup of the caller. Its answer selects the branch.
         lookup: Option<Spanned<Lookup>> = NOTHING, "keys";
+        /// The caller talks to a voice bot. Its answer selects the branch.
+        bot: Option<Spanned<Bot>> = NOTHING, "keys";
         /// Where the caller goes, by the outcome of the step.
         on: Vec<Spanned<StepWay>> = NOTHING, "list";
         /// The step that follows otherwise. Without `next` and `to`, it is the next one of the list, and the flow's queue after
@@ -39,8 +41,8 @@ parts! {
 
     /// The branch for one outcome of a step. It has either `next` or `to`.
     StepWay at "companies[].flows[].steps[].on[]" {
-        /// The outcome: a key; `open`, `closed`; a number's prefix; a lookup's answer, or `failed`; `nothing` when no digits
-        /// were typed.
+        /// The outcome: a key; `open`, `closed`; a number's prefix; a lookup's answer, or `failed`; a bot's answer; `nothing`
+        /// when no digits were typed.
         is: Text = NEEDED, "text";
         /// The step that follows.
         next: Option<Text> = NOTHING, "name of a step";
@@ -92,5 +94,27 @@ parts! {
         url: Text = NEEDED, "`https://crm.example.net/callers`";
         /// The timeout of the lookup.
         wait: Option<Text> = "2s", "span, 200ms to 10s";
+    }
+
+    /// A voice bot, over Twilio's Media Streams protocol. The company must have `speech.allow_bots`.
+    Bot at "companies[].flows[].steps[].bot" {
+        /// The bot's WebSocket URL.
+        url: Text = NEEDED, "`wss://bots.example.net/orders`";
+        /// What the bot gets as `customParameters`, besides the data of the call.
+        parameters: Vec<Spanned<BotParameter>> = NOTHING, "list, at most 20";
+        /// After this much silence of both parties, the caller goes to the flow's queue.
+        silence: Option<Text> = "10s", "span, 3s to 1m";
+        /// After this time in all, the caller goes to the flow's queue.
+        limit: Option<Text> = "5m", "span, 10s to 30m";
+        /// The answer of a bot that closes the stream without a result. Without it, that is a failure.
+        close_answer: Option<Text> = NOTHING, "word, as `resolved`";
+    }
+
+    /// A custom parameter of a voice bot.
+    BotParameter at "companies[].flows[].steps[].bot.parameters[]" {
+        /// Its name.
+        name: Text = NEEDED, "1 to 40 of a-z, A-Z, 0-9, `-`, `_`";
+        /// Its value. It is stored in the clear, so it must not be a secret.
+        value: Text = NEEDED, "text, at most 500 characters";
     }
 }

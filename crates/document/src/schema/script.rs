@@ -67,6 +67,8 @@ parts! {
         phrases: Vec<Spanned<Phrase>> = NOTHING, "list, at most 100";
         /// Whether the company allows that its customers' values go to the operator's text-to-speech server. Otherwise espeak-ng speaks them.
         synthesize_values: bool = "false", "`true` or `false`";
+        /// Whether the company allows that its callers' audio and numbers go to the voice bots of its flows.
+        allow_bots: bool = "false", "`true` or `false`";
     }
 
     /// A required or forbidden phrase.

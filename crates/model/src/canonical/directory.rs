@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 484840
+    checksum 722279
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -19,6 +19,8 @@ crate::canonical! {
         ApiInbox { url, text_length_max, files, window_ms }
         ApiKey { name, key_sha256, company_id, expires_at, previous_sha256, previous_until, kept }
         Asking { prompt, wait_ms, tries }
+        BotParameter { name, value }
+        VoiceBot { url, parameters, silence_ms, limit_ms, close_answer }
         Band { above_ms, above_count, price, flat }
         BankAccount { holder, number, bic; bank, correspondent } + {
             "bank": (!bank.is_empty()).then_some(bank),
@@ -172,8 +174,9 @@ crate::canonical! {
             "default_alphabet": (*default_alphabet != SmsAlphabet::Gsm).then_some(default_alphabet)
         }
         SpecialDay { date, weekday }
-        SpeechSettings { transcribed, language, phrases; values_synthesized } + {
-            "values_synthesized": values_synthesized.then_some(true)
+        SpeechSettings { transcribed, language, phrases; values_synthesized, bots_allowed } + {
+            "values_synthesized": values_synthesized.then_some(true),
+            "bots_allowed": bots_allowed.then_some(true)
         }
         StaffGroup {
             staff_group_id, name, queues, teams, calendar_id, service_level_basis_points, occupancy_max_basis_points,
@@ -220,7 +223,7 @@ crate::canonical! {
         WrapUpCode { code, meaning }
     }
     choices {
-        Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy }
+        Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy, Bot }
         AlertKind { LongWait, QueueStopped, InboxFailing, ServiceLevel, CertificationsEnding, Unreachable, LongBreak }
         AnswerKind { Yes, No, Scale, Choice }
         ApprovalScope { Scripts, Hours, WrapUpCodes, Forms, Approvals, Articles }
@@ -266,7 +269,7 @@ crate::canonical! {
         LimitedEvent { Attempts, Conversations, Messages, Refusals }
         Measure {
             ContactTime, TeamTime, AutomatedTime, Contacts, Results, Messages, Passed, AgentMessages, CustomerMessages,
-            BotMessages, Conversations, OverflowCalls, Attempts, Leads, Reached, LeadResults
+            BotMessages, Conversations, OverflowCalls, Attempts, Leads, Reached, LeadResults, BotTime
         }
         MinimumPeriod { Month, Quarter }
         NumberOf { Caller, Dialled, Digits }
@@ -285,7 +288,7 @@ crate::canonical! {
         SmsAlphabet { Gsm, Ascii, Latin1 }
         StepAction {
             Say { prompt }, Menu(it), Digits { asking, count_min, count_max, secret }, Rating { asking, scale },
-            Hours { calendar_id }, Language { language }, Priority { by }, Number { of }, Lookup { url, wait_ms }
+            Hours { calendar_id }, Language { language }, Priority { by }, Number { of }, Lookup { url, wait_ms }, Bot(it)
         }
         StepTarget { Step(it), To(it) }
         TermMetric {

@@ -1,10 +1,12 @@
 //! The facts of the contacts log, which media and channels write.
 
 mod attempt;
+mod bot;
 mod causes;
 mod completion;
 
 pub use self::attempt::*;
+pub use self::bot::*;
 pub use self::causes::*;
 pub use self::completion::*;
 use super::{DeliveryStatus, LogFact, SipDialog};
@@ -259,6 +261,26 @@ facts! {
             /// The language of the caller's prompts from here on. Empty when unchanged.
             language: String,
             /// Why a CRM lookup failed. Empty for every other outcome.
+            failure: String,
+        },
+        /// A flow step calls a voice bot. Exactly one `BotEnded` follows.
+        BotStarted {
+            contact_id: ContactId,
+            company_id: CompanyId,
+            flow_id: Option<FlowId>,
+            step: String,
+            /// The queue that gets the caller if the bot or the media node fails.
+            queue_id: QueueId,
+            /// The caller's priority in that queue.
+            priority: i32,
+            caller_digest: Option<CallerDigest>,
+        },
+        BotEnded {
+            contact_id: ContactId,
+            outcome: BotOutcome,
+            /// How long caller and bot were connected.
+            talked_ms: Millis,
+            /// Why the bot failed. Empty for every other outcome.
             failure: String,
         },
         /// An external number is called for the contact, which has left its queue.

@@ -183,11 +183,13 @@ pub enum Measure {
     Reached,
     /// Leads with a certain wrap-up code, each once for that code.
     LeadResults,
+    /// The time that callers talked to voice bots.
+    BotTime,
 }
 
 impl Measure {
     /// Every measure, in declaration order.
-    pub const ALL: [Measure; 16] = [
+    pub const ALL: [Measure; 17] = [
         Self::ContactTime,
         Self::TeamTime,
         Self::AutomatedTime,
@@ -204,6 +206,7 @@ impl Measure {
         Self::Leads,
         Self::Reached,
         Self::LeadResults,
+        Self::BotTime,
     ];
 
     pub const fn as_str(self) -> &'static str {
@@ -224,12 +227,13 @@ impl Measure {
             Self::Leads => "leads",
             Self::Reached => "reached",
             Self::LeadResults => "lead_results",
+            Self::BotTime => "bot_time",
         }
     }
 
     /// Whether it is measured in milliseconds; else in pieces.
     pub const fn timed(self) -> bool {
-        matches!(self, Self::ContactTime | Self::TeamTime | Self::AutomatedTime)
+        matches!(self, Self::ContactTime | Self::TeamTime | Self::AutomatedTime | Self::BotTime)
     }
 
     /// Whether it is counted from the messages of threads, and not from agents' work.
@@ -258,10 +262,12 @@ impl Measure {
                             | Activity::Outside
                             | Activity::Overflow
                             | Activity::StandBy
+                            | Activity::Bot
                     )
                 })
                 .collect(),
             Self::AutomatedTime => vec![Activity::Automated],
+            Self::BotTime => vec![Activity::Bot],
             Self::OverflowCalls => vec![Activity::Overflow],
             _ => Vec::new(),
         }
@@ -292,11 +298,13 @@ pub enum Activity {
     Overflow,
     /// The agent waited on an open line for a campaign's next call. In a session this time is idle.
     StandBy,
+    /// The caller talked to a voice bot.
+    Bot,
 }
 
 impl Activity {
     /// Every activity, in declaration order.
-    pub const ALL: [Activity; 12] = [
+    pub const ALL: [Activity; 13] = [
         Self::Ring,
         Self::Talk,
         Self::Hold,
@@ -309,6 +317,7 @@ impl Activity {
         Self::Paused,
         Self::Overflow,
         Self::StandBy,
+        Self::Bot,
     ];
 
     pub const fn as_str(self) -> &'static str {
@@ -325,6 +334,7 @@ impl Activity {
             Self::Paused => "paused",
             Self::Overflow => "overflow",
             Self::StandBy => "stand_by",
+            Self::Bot => "bot",
         }
     }
 }

@@ -59,6 +59,63 @@ pub enum StepAction {
     Number { of: NumberOf },
     /// A CRM lookup supplies the outcome, which is [`StepAction::FAILED`] when it does not answer in time.
     Lookup { url: String, wait_ms: Millis },
+    /// The caller talks to a voice bot, whose answer is the outcome. Without one, the caller goes to the flow's queue.
+    Bot(VoiceBot),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct VoiceBot {
+    /// The bot's WebSocket URL.
+    pub url: String,
+    pub parameters: Vec<BotParameter>,
+    /// How long both parties may be silent.
+    pub silence_ms: Millis,
+    /// How long the conversation may last.
+    pub limit_ms: Millis,
+    /// The answer of a bot that closes the stream without a result. Empty if that is a failure.
+    pub close_answer: String,
+}
+
+/// One of the `customParameters` that a bot gets at the start of a stream.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct BotParameter {
+    pub name: String,
+    pub value: String,
+}
+
+impl VoiceBot {
+    /// The answer by which a bot says that the caller needs no agent.
+    pub const RESOLVED: &'static str = "resolved";
+    pub const SILENCE_DEFAULT: Millis = Millis::from_secs(10);
+    pub const LIMIT_DEFAULT: Millis = Millis::from_secs(300);
+    /// The parameters that media sets for each call.
+    pub const CALL_PARAMETERS: [&'static str; 5] =
+        ["contact_id", "company_id", "caller", "dialled", "language"];
+
+    /// A bot with the default limits.
+    pub fn at(url: impl Into<String>) -> Self {
+        Self {
+            url: url.into(),
+            parameters: Vec::new(),
+            silence_ms: Self::SILENCE_DEFAULT,
+            limit_ms: Self::LIMIT_DEFAULT,
+            close_answer: String::new(),
+        }
+    }
+}
+
+impl fmt::Display for VoiceBot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (silence, limit) = (self.silence_ms.0 / 1_000, self.limit_ms.0 / 1_000);
+        write!(f, "bot {} (silence {silence} s, limit {limit} s", self.url)?;
+        for BotParameter { name, value } in &self.parameters {
+            write!(f, ", {name} = {value}")?;
+        }
+        if !self.close_answer.is_empty() {
+            write!(f, ", close → {}", self.close_answer)?;
+        }
+        f.write_str(")")
+    }
 }
 
 /// How the caller is prompted for DTMF digits.
@@ -214,6 +271,7 @@ impl fmt::Display for FlowStep {
             StepAction::Priority { by } => write!(f, "priority {by:+}")?,
             StepAction::Number { of } => write!(f, "number {}", of.as_str())?,
             StepAction::Lookup { url, .. } => write!(f, "lookup {url}")?,
+            StepAction::Bot(bot) => write!(f, "{bot}")?,
         }
         if let Some(Asking { wait_ms, tries, .. }) = self.act.asking() {
             write!(f, " ({} s, {tries} times)", wait_ms.0 / 1_000)?;

@@ -26,7 +26,8 @@ pub use channel::{CAPACITY_MAX, Channel, ChannelRule, Channels, ChannelsError};
 pub use country::{country, iban_holds, vat_id_fault};
 pub use dtmf::{Key, KeyError};
 pub use flow_step::{
-    Asking, DIGITS_MAX, FLOW_STEPS_MAX, FlowStep, NumberOf, RatingScale, StepAction, StepTarget, StepWay,
+    Asking, BotParameter, DIGITS_MAX, FLOW_STEPS_MAX, FlowStep, NumberOf, RatingScale, StepAction,
+    StepTarget, StepWay, VoiceBot,
 };
 pub use ids::*;
 pub use log::{Cell, Epoch, InputPosition, LogName, Position};

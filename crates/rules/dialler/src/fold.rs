@@ -427,10 +427,11 @@ pub(crate) fn note_contact_fact(it: &mut CallProgress, at: Timestamp, fact: &Con
                 (sip_status.unwrap_or(0), *rang_ms, *retry_after_ms);
         }
         ContactFact::AttemptAbandoned { .. } => it.abandoned = true,
-        ContactFact::PromptStarted { .. } | ContactFact::FlowStepTaken { .. } => {
-            it.flow_begun |= it.answered_at.is_some() && !it.opted_out
-        }
+        ContactFact::PromptStarted { .. }
+        | ContactFact::FlowStepTaken { .. }
+        | ContactFact::BotStarted { .. } => it.flow_begun |= it.answered_at.is_some() && !it.opted_out,
         ContactFact::PromptFinished { played_ms, .. } => it.audible = it.audible.max(Some(played_ms.0 > 0)),
+        ContactFact::BotEnded { talked_ms, .. } => it.audible = it.audible.max(Some(talked_ms.0 > 0)),
         ContactFact::MachineMessageRequested { agent_id: Some(_), .. } => it.message_requested_at = Some(at),
         ContactFact::OptOutHeard { .. } => it.opted_out = true,
         ContactFact::ContactQueueRequested { .. } => (it.queued, it.awaits_person) = (true, true),

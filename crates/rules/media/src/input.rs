@@ -1,5 +1,6 @@
 //! Everything that can happen to a contact, as the media service reports it.
 
+use crate::bot_event::BotEvent;
 use crate::campaign::{GreetingEvent, TrunkRefusal};
 use crate::failover::lost_call::LostCall;
 use crate::flow_query::Answer;
@@ -41,6 +42,11 @@ pub enum Input {
     Answered {
         number: u32,
         answer: Answer,
+    },
+    /// What happens on the stream that [`Output::StartBot`](crate::Output::StartBot) began with this number.
+    Bot {
+        number: u32,
+        event: BotEvent,
     },
     /// The latest prompt reached its end, was cut, or could not be played.
     PromptFinished {

@@ -25,6 +25,7 @@
 //! obeys.
 
 mod admission;
+mod bot_event;
 pub mod browser;
 mod campaign;
 mod contact;
@@ -50,6 +51,7 @@ mod speech;
 mod tests;
 
 pub use admission::{Admission, CallLoad, CallerIdentity, admit};
+pub use bot_event::{BOT_CONNECT_WITHIN, BOT_QUEUED_MAX, BotEvent};
 pub use campaign::{
     CampaignCalls, GreetingAnalyser, GreetingEvent, LineSound, PermitRefusal, PermitTerms, PoolAction,
     PoolState, RING_MAX, StandBy, TrunkRefusal, TrunkShare, spoken_value,

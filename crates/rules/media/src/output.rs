@@ -3,8 +3,8 @@
 use crate::flow_query::FlowQuery;
 use trunkline_model::facts::{ContactFact, FlowOutReason, ReleaseOutcome};
 use trunkline_model::vocabulary::{
-    AgentId, CompanyId, ContactEndCause, Destination, LegId, Millis, MonitorMode, OfferId, PhoneNumber,
-    Timestamp, TrunkId,
+    AgentId, CompanyId, ContactEndCause, Destination, Key, LegId, Millis, MonitorMode, OfferId, PhoneNumber,
+    Timestamp, TrunkId, VoiceBot,
 };
 
 /// Identifies a leg of a contact by its role.
@@ -115,6 +115,17 @@ pub enum Output {
         /// What the contact has to know.
         question: FlowQuery,
     },
+    /// Open a stream to a voice bot. Media reports [`Input::Bot`](crate::Input::Bot) with this number.
+    StartBot {
+        number: u32,
+        bot: Box<VoiceBot>,
+    },
+    /// Let the caller and the bot hear each other.
+    ConnectBot,
+    /// Pass a DTMF digit of the caller to the bot.
+    BotKey(Key),
+    /// End the stream, and with it the bot's audio.
+    StopBot,
     /// Play the caller's prompts in this language from now on.
     Language {
         /// Its code, as `de`.
@@ -232,6 +243,7 @@ impl Output {
                 | Self::Record { .. }
                 | Self::PauseRecording { paused: true }
                 | Self::EndRecording
+                | Self::StopBot
         )
     }
 }

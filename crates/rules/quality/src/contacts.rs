@@ -131,14 +131,26 @@ pub(crate) fn each_served(
     period: &Range<Timestamp>,
     mut each: impl FnMut(ContactSummary),
 ) {
-    let list = format!("served/{owner}");
-    let (mut from, to) = (dated(&list, period.start, ""), dated(&list, period.end, ""));
+    let served =
+        |(_, contact_id): (Timestamp, ContactId)| contact(rows, &contact_id).into_iter().for_each(&mut each);
+    each_during(rows, &format!("served/{owner}"), period, Clone::clone, served);
+}
+
+/// Calls `each` for the rows of a period in a long list of contacts, oldest first. `key` gives a row's time and contact.
+pub(crate) fn each_during<T: Saved>(
+    rows: &dyn Rows,
+    list: &str,
+    period: &Range<Timestamp>,
+    key: impl Fn(&T) -> (Timestamp, ContactId),
+    mut each: impl FnMut(T),
+) {
+    let (mut from, to) = (dated(list, period.start, ""), dated(list, period.end, ""));
     loop {
-        let page: Vec<(Timestamp, ContactId)> = between(rows, &from, &to, Order::Ascending, PAGE_LEN);
-        let Some((at, last)) = page.last() else { return };
+        let page: Vec<T> = between(rows, &from, &to, Order::Ascending, PAGE_LEN);
+        let Some((at, last)) = page.last().map(&key) else { return };
         // The smallest key after the last one.
-        from = format!("{}\0", dated(&list, *at, last.as_str()));
-        page.iter().filter_map(|(_, contact_id)| contact(rows, contact_id)).for_each(&mut each);
+        from = format!("{}\0", dated(list, at, last.as_str()));
+        page.into_iter().for_each(&mut each);
     }
 }
 

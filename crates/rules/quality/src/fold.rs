@@ -26,6 +26,7 @@ pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
 
 pub fn fold_contact(rows: &mut dyn RowsMut, recorded: &Recorded<ContactFact>) {
     contacts::fold(rows, recorded);
+    crate::bots::fold(rows, recorded);
     crate::speech::fold_contact(rows, recorded);
 }
 

@@ -3,6 +3,7 @@
 //! The state of a cell is a table of rows, folded from its quality, contacts and agents logs. A command is a function that reads
 //! the rows through a [`Decision`] and records facts in it.
 
+pub mod bots;
 mod contacts;
 mod decision;
 pub mod evaluations;

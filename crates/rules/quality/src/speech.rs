@@ -7,6 +7,7 @@ use trunkline_model::facts::{ContactFact, Recorded};
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut, between, end_of, read, write};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Party, Timestamp};
 
+use crate::bots::talks_to_bot;
 use crate::contacts::DAY;
 
 /// The `target` of an evaluation that a phrase has selected.
@@ -75,6 +76,11 @@ impl RecordingKey {
     /// Its timeline, once it has ended.
     pub fn timeline(&self, rows: &dyn Rows) -> Option<RecordingTimeline> {
         read(rows, &self.row("timeline"))
+    }
+
+    /// Whether the caller talks to a voice bot in it.
+    pub fn of_bot(&self, rows: &dyn Rows) -> bool {
+        read(rows, &self.row("bot")).unwrap_or(false)
     }
 
     /// Its result, once it is analysed or given up.
@@ -146,6 +152,9 @@ pub(crate) fn fold_contact(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Rec
             contact_id: contact_id.clone(),
             recording: *recording,
         };
+        if talks_to_bot(rows, contact_id) {
+            write(rows, &key.row("bot"), &true);
+        }
         let timeline =
             RecordingTimeline { started_at: at, ended_at: at, holds: Vec::new(), pauses: Vec::new() };
         return write(rows, &row(), &LiveRecording { key, timeline, held: (false, false, false) });

@@ -89,6 +89,7 @@ metrics! {
     FACTS_FOLDED "trunkline.host.facts.folded" "Facts folded, by service and log.";
     TTS_TEXTS "trunkline.media.tts.texts" "Texts given to a text-to-speech engine, by engine and outcome.";
     TTS_FALLBACKS "trunkline.media.tts.fallbacks" "Prompts that espeak-ng spoke because the text-to-speech server failed or was late.";
+    BOT_CONVERSATIONS "trunkline.media.bot.conversations" "Conversations with voice bots that have ended, by outcome.";
     // billing and reporting
     ITEMS_RATED "trunkline.billing.items.rated" "Items rated.";
     ITEMS_UNRATED "trunkline.billing.items.unrated" "Pieces of work without a price, by reason.";

@@ -7,11 +7,12 @@ use crate::{behind, named, none, statements};
 const FILE_COUNT_MAX: usize = 20;
 
 /// Media's folders. Each imports only folders before it. The overview in its `lib.rs` has the same order.
-const MEDIA_LAYERS: [&str; 12] = [
+const MEDIA_LAYERS: [&str; 13] = [
     "wire",
     "plane",
     "sip",
     "recording",
+    "integration",
     "node",
     "registrar",
     "webrtc",

@@ -24,19 +24,26 @@ impl Field for SpeechSettings {
     type Wire = Option<wire::SpeechSettings>;
 
     fn to_wire(&self) -> Self::Wire {
-        let Self { transcribed, language, phrases, values_synthesized } = self;
+        let Self { transcribed, language, phrases, values_synthesized, bots_allowed } = self;
         (*self != Self::default()).then(|| wire::SpeechSettings {
             transcribed: *transcribed,
             language: language.clone(),
             phrases: phrases.to_wire(),
             values_synthesized: *values_synthesized,
+            bots_allowed: *bots_allowed,
         })
     }
 
     fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        let wire::SpeechSettings { transcribed, language, phrases, values_synthesized } =
+        let wire::SpeechSettings { transcribed, language, phrases, values_synthesized, bots_allowed } =
             wire.unwrap_or_default();
-        Ok(Self { transcribed, language, phrases: Field::from_wire(phrases, field)?, values_synthesized })
+        Ok(Self {
+            transcribed,
+            language,
+            phrases: Field::from_wire(phrases, field)?,
+            values_synthesized,
+            bots_allowed,
+        })
     }
 }
 

@@ -2,11 +2,12 @@
 
 use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{
-    AlertThresholds, ApprovalScope, DefinitionKind, DirectoryFact, PricedPer, Role, Tariff, Trunk, WrapUpMode,
+    Activity, AlertThresholds, ApprovalScope, DefinitionKind, DirectoryFact, Measure, Price, PricedPer, Role,
+    Tariff, Trunk, WrapUpMode,
 };
 use trunkline_model::vocabulary::{
-    AlertKind, Channel, LEVEL_MAX, Millis, QueuePlan, RecordingRule, Share, SkillLevel, Term, TermMetric,
-    Timestamp,
+    AlertKind, Channel, LEVEL_MAX, Millis, QueuePlan, RecordingRule, Share, SkillLevel, StepAction, Term,
+    TermMetric, Timestamp,
 };
 
 use super::{inbox, staffing};
@@ -54,6 +55,7 @@ use crate::convert::quality::has_choices_or_guidance;
 /// Version 32: mailboxes are signed in, and WhatsApp inboxes have a business account; an older directory would drop both.
 /// Version 33: companies approve articles and move with them, and agents are held for unread news; an older reader knows none of it.
 /// Version 34: prompts are texts, and companies allow their values on the text-to-speech server; an older reader would play nothing.
+/// Version 35: flows have voice bots, companies allow them, and contracts price their time; an older reader knows none of it.
 pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -62,7 +64,14 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let prices_messages = |it: &Tariff| it.prices.iter().any(|it| it.measure.of_threads());
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
+    let of_bots = |it: &Price| it.measure == Measure::BotTime || it.activities.contains(&Activity::Bot);
     match fact {
+        DirectoryFact::FlowDefined(it) if it.steps.iter().any(|it| matches!(it.act, StepAction::Bot(_))) => {
+            35
+        }
+        DirectoryFact::CompanyDefined(it) if it.speech.bots_allowed => 35,
+        DirectoryFact::ContractDefined(it) if it.tariff.iter().flat_map(|it| &it.prices).any(of_bots) => 35,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 35) => 35,
         DirectoryFact::PromptDefined(it) if !it.text.is_empty() => 34,
         DirectoryFact::CompanyDefined(it) if it.speech.values_synthesized => 34,
         DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 34) => 34,

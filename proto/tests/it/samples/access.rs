@@ -1,7 +1,7 @@
 //! Keys and people, as documents and the portal define them, and scripts.
 
 use trunkline_model::facts::{
-    ApiKey, Company, DefinitionKind, DirectoryFact, Person, PhraseRule, Role, Script, ScriptBranch,
+    ApiKey, Company, DefinitionKind, DirectoryFact, Flow, Person, PhraseRule, Role, Script, ScriptBranch,
     ScriptField, ScriptFieldKind, ScriptPage, SiteShare, SpeechSettings, WrapUpCode,
 };
 use trunkline_model::samples;
@@ -155,7 +155,24 @@ pub fn access() -> Vec<Sample<DirectoryFact>> {
                         queues: vec![id("que_aurora")],
                     }],
                     values_synthesized: false,
+                    bots_allowed: false,
                 },
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
+            "bot",
+            DirectoryFact::FlowDefined(Flow {
+                steps: vec![super::flows::bot_step()],
+                ..samples::flow("aurora")
+            }),
+            "flow flw_aurora of cmp_aurora defined: to que_aurora",
+        ),
+        (
+            "bots",
+            DirectoryFact::CompanyDefined(Company {
+                speech: SpeechSettings { bots_allowed: true, ..SpeechSettings::default() },
                 ..samples::company("aurora")
             }),
             "company cmp_aurora defined, answered within 20 s counts",

@@ -85,6 +85,25 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
             "work of 61.007 s measured for cmp_aurora",
         ),
         (
+            "bot",
+            BillingFact::WorkMeasured {
+                item_id: id("itm_l-01jnf9h3zqv7e0w1m2x4k5t6r8"),
+                company_id: id("cmp_aurora"),
+                contact_id: Some(id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8")),
+                agent_id: None,
+                session_id: None,
+                queue_id: Some(id("que_sales")),
+                wrap_up_code: String::new(),
+                spans: vec![WorkSpan::new(Activity::Bot, NOON, NOON + Millis(2_500))],
+                began_at: NOON,
+                ended_at: NOON + Millis(2_500),
+                causes: vec![id("evt_c-01jnf9h3zqv7e0w1m2x4k5t6r8-2")],
+                channel: Channel::Voice,
+                sliced: false,
+            },
+            "work of 2.500 s measured for cmp_aurora",
+        ),
+        (
             "bare",
             BillingFact::WorkMeasured {
                 item_id: id("itm_l-01jnf9h3zqv7e0w1m2x4k5t6r8"),

@@ -1,8 +1,9 @@
 //! Callers on their way through flows.
 
-use trunkline_model::facts::ContactFact;
+use trunkline_model::facts::{BotOutcome, ContactFact};
 use trunkline_model::vocabulary::{
-    Asking, ContactId, Destination, FlowStep, Millis, NumberOf, PhoneNumber, StepAction, StepTarget, StepWay,
+    Asking, BotParameter, CallerDigest, ContactId, Destination, FlowStep, Millis, NumberOf, PhoneNumber,
+    StepAction, StepTarget, StepWay, VoiceBot,
 };
 
 use super::{Sample, id};
@@ -92,6 +93,29 @@ pub fn flows() -> Vec<Sample<ContactFact>> {
         ),
         (
             "",
+            ContactFact::BotStarted {
+                contact_id: contact(),
+                company_id: id("cmp_aurora"),
+                flow_id: Some(id("flw_aurora")),
+                step: "assistant".to_owned(),
+                queue_id: id("que_sales"),
+                priority: -5,
+                caller_digest: CallerDigest::new(4_711),
+            },
+            "is connected to the bot of step assistant",
+        ),
+        (
+            "",
+            ContactFact::BotEnded {
+                contact_id: contact(),
+                outcome: BotOutcome::Failed,
+                talked_ms: Millis(12_500),
+                failure: "the bot answers no ping".to_owned(),
+            },
+            "left the bot after 12.500 s: failed (the bot answers no ping)",
+        ),
+        (
+            "",
             ContactFact::VoicemailBegun { contact_id: contact(), company_id: id("cmp_aurora") },
             "leaves a message",
         ),
@@ -127,4 +151,18 @@ pub fn flow_steps() -> Vec<FlowStep> {
         otherwise: StepTarget::To(Destination::Queue(id("que_aurora"))),
     };
     acts.into_iter().enumerate().map(step).collect()
+}
+
+pub fn bot_step() -> FlowStep {
+    let bot = VoiceBot {
+        parameters: vec![BotParameter { name: "persona".to_owned(), value: "aurora".to_owned() }],
+        close_answer: "resolved".to_owned(),
+        ..VoiceBot::at("wss://bots.example/orders")
+    };
+    FlowStep {
+        name: "assistant".to_owned(),
+        act: StepAction::Bot(bot),
+        ways: Vec::new(),
+        otherwise: StepTarget::To(Destination::end()),
+    }
 }

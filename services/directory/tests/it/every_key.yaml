@@ -200,6 +200,8 @@ companies:
           - { name: main, menu: { prompt: menu, wait: 8s, tries: 2 }, on: [{ is: 1, next: pin }, { is: 2, to: { queue: que_rest } }], to: { end: "" } }
           - { name: pin, digits: { prompt: pin, least: 4, most: 6, secret: true } }
           - { name: crm, lookup: { url: "https://crm.delphi.example/callers", wait: 1s } }
+          - name: assistant
+            bot: { url: "wss://bots.delphi.example/loans", parameters: [{ name: persona, value: pythia }], silence: 8s, limit: 3m, close_answer: agent }
           - { name: open, hours: cal_bank, on: [{ is: closed, to: { end: closed } }] }
       - { id: flw_survey, queue: que_rest, steps: [{ name: rate, rating: { scale: nps, prompt: thanks, wait: 9s, tries: 1 } }, { name: thanks, say: thanks, to: { end: "" } }] }
     numbers: [{ number: "+302105550100", flow: flw_main }]
@@ -250,6 +252,7 @@ companies:
     speech:
       transcribe: true
       synthesize_values: true
+      allow_bots: true
       language: el
       phrases:
         - { name: Promise, forbidden: true, texts: [I guarantee, no risk], queues: [que_loans] }

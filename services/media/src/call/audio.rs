@@ -3,7 +3,7 @@
 use tracing::warn;
 use trunkline_model::vocabulary::{Key, MonitorMode};
 
-use crate::plane::{Audience, DEFAULT_MUSIC, LegHandle, MediaPlane, PlaneError};
+use crate::plane::{Audience, AudioStream, DEFAULT_MUSIC, LegHandle, MediaPlane, PlaneError};
 use crate::recording::Recording;
 
 pub(super) struct Audio {
@@ -12,6 +12,8 @@ pub(super) struct Audio {
     conversation: Vec<LegHandle>,
     /// Legs that talk without the caller.
     consultation: Vec<LegHandle>,
+    /// The caller's leg, while it talks to a voice bot.
+    bot: Option<(LegHandle, AudioStream)>,
     supervisors: Vec<(LegHandle, MonitorMode)>,
     recording: Option<ActiveRecording>,
 }
@@ -36,6 +38,7 @@ impl Audio {
             plane,
             conversation: Vec::new(),
             consultation: Vec::new(),
+            bot: None,
             supervisors: Vec::new(),
             recording: None,
         }
@@ -61,6 +64,21 @@ impl Audio {
         log_refusal(self.plane.unbridge(caller), "unbridge");
         self.conversation.clear();
         self.update();
+    }
+
+    pub fn connect_bot(&mut self, caller: LegHandle, stream: AudioStream) {
+        self.bot = Some((caller, stream.clone()));
+        self.capture();
+        log_refusal(self.plane.stream(caller, stream), "connect a voice bot");
+    }
+
+    /// The caller hears silence until its next prompt or music.
+    pub fn disconnect_bot(&mut self) {
+        if let Some((_, stream)) = self.bot.take() {
+            stream.clear();
+            stream.record(None);
+            self.capture();
+        }
     }
 
     /// Plays music to a leg. For the caller, that interrupts the conversation.
@@ -143,15 +161,20 @@ impl Audio {
         let Some(active) = &mut self.recording else { return };
         let barging =
             self.supervisors.iter().filter(|(_, mode)| *mode == MonitorMode::ToBoth).map(|(leg, _)| leg);
-        let runs = !active.paused && !self.conversation.is_empty();
-        let legs = self.conversation.iter().chain(barging).copied().filter(|_| runs).collect();
+        let with_bot = self.bot.as_ref().map(|(caller, _)| caller);
+        let caller = with_bot.or(self.conversation.first());
+        let runs = !active.paused && caller.is_some();
+        if let Some((_, stream)) = &self.bot {
+            stream.record(runs.then(|| active.recording.others.clone()));
+        }
+        let legs =
+            with_bot.into_iter().chain(&self.conversation).chain(barging).copied().filter(|_| runs).collect();
         let before = std::mem::replace(&mut active.captured, legs);
         for leg in before.iter().filter(|leg| !active.captured.contains(leg)) {
             log_refusal(self.plane.untap(*leg), "stop recording a leg");
         }
         for leg in active.captured.iter().filter(|leg| !before.contains(leg)) {
-            let caller = self.conversation.first() == Some(leg);
-            let track = if caller { &active.recording.caller } else { &active.recording.others };
+            let track = if caller == Some(leg) { &active.recording.caller } else { &active.recording.others };
             log_refusal(self.plane.tap(*leg, track.clone()), "record a leg");
         }
     }

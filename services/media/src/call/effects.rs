@@ -53,6 +53,18 @@ impl ContactTask {
             }
             Output::Play { prompt } => self.play(&prompt).await,
             Output::Ask { number, question } => self.ask(number, question),
+            Output::StartBot { number, bot } => self.start_bot(number, *bot),
+            Output::ConnectBot => {
+                if let (Some(caller), Some(bot)) = (self.caller(), &self.bot) {
+                    self.audio.connect_bot(caller, bot.audio.clone());
+                }
+            }
+            // A bot that is so far behind loses the digit.
+            Output::BotKey(key) => drop(self.bot.as_ref().map(|bot| bot.keys.try_send(key))),
+            Output::StopBot => {
+                self.audio.disconnect_bot();
+                self.bot = None;
+            }
             Output::Language { language } => self.language = language,
             Output::Note { text } => self.caller_id.note = text,
             Output::ResolveExit { visit, reason, to } => self.again.push_back(match self.node.resolve_destination(&to, self.shown_number()) {

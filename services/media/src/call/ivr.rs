@@ -8,7 +8,7 @@ use trunkline_media_rules::{Answer, FlowQuery, Input, place, spoken_value, wait}
 use trunkline_model::vocabulary::{Millis, Spoken, spoken};
 
 use super::ContactTask;
-use crate::node::crm_lookup::LookupRequest;
+use crate::integration::crm_lookup::{self, LookupRequest};
 use crate::node::inbox::CallMessage;
 use crate::plane::PlaneError;
 
@@ -41,7 +41,7 @@ impl ContactTask {
                 };
                 let (node, contact) = (Arc::clone(&self.node), self.outbox.clone());
                 tokio::spawn(async move {
-                    let answer = node.customers.ask(&url, wait_ms, &asked).await;
+                    let answer = crm_lookup::ask(&node.company_hosts, &url, wait_ms, &asked).await;
                     let told = |reason: &String| {
                         warn!(contact_id = asked.contact_id, reason, "a CRM lookup failed");
                     };

@@ -38,6 +38,7 @@ impl ContactTask {
             CallMessage::Answered { number, answer } => {
                 self.turn(now, Input::Answered { number, answer }).await?
             }
+            CallMessage::Bot { number, event } => self.turn(now, Input::Bot { number, event }).await?,
             CallMessage::PhoneUnreachable(offer_id) => self.phone_unreachable(now, offer_id).await?,
             CallMessage::Lead(signal) => self.turn(now, Input::Lead(signal)).await?,
             CallMessage::Greeting(event) => {

@@ -6,6 +6,7 @@
 //! call between colleagues, and `open_lines.rs` holds the lines of agents that stand by for campaigns.
 
 mod audio;
+mod bot;
 pub(crate) mod campaign;
 mod control;
 mod dtmf;
@@ -47,6 +48,7 @@ use self::dtmf::DtmfInput;
 use self::fact_stream::FactStream;
 use self::reservation::{InheritedReservation, Reservations};
 use self::trace::Trace;
+use crate::integration::bot::BotLink;
 use crate::leg::{Leg, LegMeasurement, Legs};
 use crate::node::agent_calls::{CallPublisher, CallSnapshot};
 use crate::node::gate::CallPermit;
@@ -158,6 +160,7 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         play_count: 0,
         renderings: Vec::new(),
         recording: None,
+        bot: None,
         trace,
         again: VecDeque::new(),
         last_at: at,
@@ -215,6 +218,7 @@ struct ContactTask {
     /// The audio of text prompts with this customer's values, newest first.
     renderings: Vec<Arc<Rendering>>,
     recording: Option<VoicemailRecording>,
+    bot: Option<BotLink>,
     trace: Trace,
     /// Inputs that came from the contact's own effects. The engine takes them before the next message.
     again: VecDeque<Input>,
@@ -252,6 +256,7 @@ impl ContactTask {
             self.legs.hang_up_all(HangUpCause::Ended(ContactEndCause::MediaLost)).await;
             self.node.remove_contact(&self.stream.contact_id);
         }
+        self.bot = None;
         if let Some(link) = self.campaign.take() {
             self.inbox.close();
             while let Some(message) = self.inbox.recv().await {

@@ -6,8 +6,8 @@ use std::fmt;
 
 use tokio::sync::{mpsc, oneshot};
 use trunkline_media_rules::{
-    Answer, CallControl, CallRefusal, GreetingEvent, KeyCommand, LeadSignal, NextDestination, Offer, Target,
-    TrunkRefusal,
+    Answer, BotEvent, CallControl, CallRefusal, GreetingEvent, KeyCommand, LeadSignal, NextDestination,
+    Offer, Target, TrunkRefusal,
 };
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Key, Millis, OfferId, Timestamp};
@@ -102,6 +102,10 @@ pub(crate) enum CallMessage {
     Answered {
         number: u32,
         answer: Answer,
+    },
+    Bot {
+        number: u32,
+        event: BotEvent,
     },
     /// The caller has sent no audio for longer than `media_timeout_ms`.
     MediaTimeout,

@@ -5,7 +5,6 @@ pub(crate) mod agent_calls;
 pub(crate) mod availability;
 pub(crate) mod browsers;
 mod campaigns;
-pub(crate) mod crm_lookup;
 pub(crate) mod directory;
 pub(crate) mod follow;
 pub(crate) mod followed_state;
@@ -46,8 +45,8 @@ use trunkline_runtime_log::spool::{Spool, SpoolOptions};
 use trunkline_tts::{FixedTexts, Synthesizer};
 
 use crate::config::MediaConfig;
+use crate::integration::hosts::CompanyHosts;
 use crate::node::agent_calls::AgentCalls;
-use crate::node::crm_lookup::CrmLookup;
 use crate::node::inbox::CallMessage;
 use crate::node::references::References;
 use crate::node::registry::ContactRegistry;
@@ -114,7 +113,7 @@ pub(crate) struct Node {
     pub browsers: browsers::Browsers,
     pub sites: Mutex<Sites>,
     pub recordings: RecordingStore,
-    pub customers: CrmLookup,
+    pub company_hosts: CompanyHosts,
     pub synthesizer: Arc<Synthesizer>,
     pub fixed_texts: FixedTexts,
     /// Told when the directory log defines a prompt.
@@ -162,7 +161,7 @@ impl Node {
         Self {
             started_at: platform.clock.now(),
             spool: Spool::new(spool, &platform.telemetry),
-            customers: CrmLookup::new(allowed, config.lookup_token_dir.clone()),
+            company_hosts: CompanyHosts::new(allowed, config.lookup_token_dir.clone()),
             fixed_texts: FixedTexts::new(Arc::clone(&synthesizer)),
             synthesizer,
             prompts_changed: Notify::new(),
@@ -377,6 +376,10 @@ impl Node {
         match fact {
             ContactFact::ContactArrived { .. } => {
                 self.platform.telemetry.counter(names::CONTACTS_ARRIVED, &[]).inc();
+            }
+            ContactFact::BotEnded { outcome, .. } => {
+                let labels = [("outcome", outcome.as_str())];
+                self.platform.telemetry.counter(names::BOT_CONVERSATIONS, &labels).inc();
             }
             ContactFact::ContactEnded { cause, .. } => {
                 let labels = [("cause", cause.as_str())];

@@ -46,14 +46,14 @@ impl Talk {
 }
 
 /// A second node, which learns that the lease of the first one has run out.
-async fn next_node(world: &World) -> Node {
+pub async fn next_node(world: &World) -> Node {
     let next = world.start_as(&id("nod_next"), world.config()).await;
     world.lapse(&world.node_id).await;
     next
 }
 
 /// Answers the re-INVITE of the next node, and speaks to that node from then on.
-async fn go_along((ua, sound): &mut (Ua, Rtp), next: &Node) -> Message {
+pub async fn go_along((ua, sound): &mut (Ua, Rtp), next: &Node) -> Message {
     let again = ua.request(Method::Invite).await;
     ua.peer = next.sip;
     sound.to(&again);

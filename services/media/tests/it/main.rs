@@ -4,6 +4,7 @@
 mod support;
 
 mod announcements;
+mod bots;
 mod call_control;
 mod callback;
 mod calls;

@@ -88,7 +88,7 @@ impl Talk {
     }
 }
 
-async fn heard(node: &mut Node, company_id: &str, contact_id: &ContactId) -> Result<Vec<u8>, Code> {
+pub async fn heard(node: &mut Node, company_id: &str, contact_id: &ContactId) -> Result<Vec<u8>, Code> {
     let (company_id, contact_id) = (company_id.to_owned(), contact_id.to_string());
     let request = GetRecordingRequest { company_id, contact_id, recording: 1 };
     let mut parts = node.recordings.get_recording(request).await.map_err(|it| it.code())?.into_inner();
@@ -102,7 +102,7 @@ async fn heard(node: &mut Node, company_id: &str, contact_id: &ContactId) -> Res
 }
 
 /// For how many milliseconds a channel has a code.
-fn lasts(file: &[u8], channel: usize, code: u8) -> usize {
+pub fn lasts(file: &[u8], channel: usize, code: u8) -> usize {
     file[STEREO_HEADER_LEN..].chunks_exact(2).filter(|frame| frame[channel] == code).count() / 8
 }
 

@@ -19,6 +19,8 @@ use crate::port::Port;
 pub(super) struct Conversation {
     /// The agents who heard the customer, in the order in which they first did.
     pub agents: Vec<AgentPart>,
+    /// Whether the customer heard a voice bot instead.
+    pub with_bot: bool,
     pub holds: Vec<Span>,
     pub pauses: Vec<Span>,
 }
@@ -32,8 +34,9 @@ pub(super) struct AgentPart {
 impl Conversation {
     pub async fn read(port: &Port, key: &RecordingKey) -> Result<Self, Status> {
         let key = key.clone();
-        let (timeline, summary) =
-            port.read(move |rows| (key.timeline(rows), contact(rows, &key.contact_id))).await?;
+        let (timeline, with_bot, summary) = port
+            .read(move |rows| (key.timeline(rows), key.of_bot(rows), contact(rows, &key.contact_id)))
+            .await?;
         let timeline =
             timeline.ok_or_else(|| Status::not_found("the contacts log does not have the recording"))?;
         let ms = |at: Timestamp| at.max(timeline.started_at).min(timeline.ended_at).0 - timeline.started_at.0;
@@ -58,7 +61,7 @@ impl Conversation {
                 }
             }
         }
-        Ok(Self { agents, holds: spans(&timeline.holds), pauses: spans(&timeline.pauses) })
+        Ok(Self { agents, with_bot, holds: spans(&timeline.holds), pauses: spans(&timeline.pauses) })
     }
 
     fn measure(&self, audio: Audio<'_>) -> (Vec<SpeechPart>, SpeechAnalysis) {

@@ -20,7 +20,8 @@ pub(crate) async fn part(
     of: &Evaluation,
     recording: u32,
 ) -> Result<Option<OwnRecording>, Status> {
-    let Conversation { agents, holds, pauses } = match Conversation::read(port, &key(of, recording)).await {
+    let Conversation { agents, holds, pauses, .. } = match Conversation::read(port, &key(of, recording)).await
+    {
         Err(status) if status.code() == Code::NotFound => return Ok(None),
         read => read?,
     };

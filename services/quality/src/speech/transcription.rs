@@ -96,10 +96,16 @@ async fn listen(
         lines.extend(recogniser.lines(key, audio, piece, || allowed().map(|it| it.language)).await?);
     }
     let (phrases, model) = (allowed()?.phrases, config.model.clone());
-    blocking(move || Ok(assemble(model, lines, &conversation.agents, &phrases))).await
+    blocking(move || Ok(assemble(model, lines, &conversation, &phrases))).await
 }
 
-fn assemble(model: String, mut heard: Vec<Line>, agents: &[AgentPart], rules: &[PhraseRule]) -> Transcript {
+fn assemble(
+    model: String,
+    mut heard: Vec<Line>,
+    conversation: &Conversation,
+    rules: &[PhraseRule],
+) -> Transcript {
+    let agents = &conversation.agents;
     heard.sort_by_key(|it| it.span.from_ms);
     let masked = wire_spans(&mask_card_numbers(&mut heard));
     let line = |it: Line| {
@@ -115,6 +121,7 @@ fn assemble(model: String, mut heard: Vec<Line>, agents: &[AgentPart], rules: &[
             from_ms: it.span.from_ms,
             to_ms: it.span.to_ms,
             by_customer,
+            by_bot: conversation.with_bot && !by_customer,
             agent_id,
             text: it.text,
             phrases: Vec::new(),

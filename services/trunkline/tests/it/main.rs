@@ -1,6 +1,9 @@
 //! All integration tests of this crate, in one program.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
+#[allow(dead_code, reason = "media's own tests use the rest")]
+#[path = "../../../media/tests/it/support/bot.rs"]
+mod bot;
 #[path = "../../../../crates/exports/tests/it/peer.rs"]
 mod peer;
 #[allow(dead_code, reason = "media's own tests use the rest")]

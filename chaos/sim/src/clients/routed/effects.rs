@@ -107,6 +107,10 @@ impl Tenant<'_> {
             | Output::Consulting { .. }
             // No flow here has steps.
             | Output::Ask { .. }
+            | Output::StartBot { .. }
+            | Output::ConnectBot
+            | Output::BotKey(_)
+            | Output::StopBot
             | Output::Language { .. }
             | Output::Note { .. }
             | Output::OfferRefused { .. }

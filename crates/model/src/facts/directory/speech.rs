@@ -1,4 +1,4 @@
-//! A company's settings for speech analytics and text-to-speech.
+//! A company's settings for speech analytics, text-to-speech and voice bots.
 
 use crate::vocabulary::QueueId;
 
@@ -13,6 +13,8 @@ pub struct SpeechSettings {
     pub phrases: Vec<PhraseRule>,
     /// The company's consent: its customers' values may go to the operator's text-to-speech server.
     pub values_synthesized: bool,
+    /// The company's consent: its callers' audio may go to the voice bots of its flows.
+    pub bots_allowed: bool,
 }
 
 /// A required or forbidden phrase.

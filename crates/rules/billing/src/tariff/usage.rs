@@ -96,7 +96,7 @@ impl Usage {
             (UsageKind::Contact { served: true } | UsageKind::Written, Measure::ContactTime) => true,
             (
                 UsageKind::Contact { .. } | UsageKind::StandBy,
-                Measure::ContactTime | Measure::AutomatedTime | Measure::OverflowCalls,
+                Measure::ContactTime | Measure::AutomatedTime | Measure::BotTime | Measure::OverflowCalls,
             ) => self.spans.iter().any(|it| counts(&price.activities, it.activity, self.sliced)),
             (UsageKind::Contact { served }, Measure::Contacts | Measure::Results) => *served,
             (UsageKind::Written, Measure::Contacts | Measure::Results | Measure::Messages) => true,

@@ -40,7 +40,9 @@ fn ledger() -> Ledger {
         });
     }
     for (channel, set) in Channel::ALL.into_iter().zip([true, false, true, false]) {
-        let spans = Activity::ALL.map(|it| WorkSpan::new(it, occurred_at, occurred_at + measured_ms));
+        // The activities that existed when the digests were pinned.
+        let spans =
+            Activity::ALL[..12].iter().map(|it| WorkSpan::new(*it, occurred_at, occurred_at + measured_ms));
         facts.push(BillingFact::WorkMeasured {
             item_id: item(),
             company_id: company(),
@@ -49,7 +51,7 @@ fn ledger() -> Ledger {
             session_id: set.then(|| id("ses_1")),
             queue_id: set.then(|| id("que_orders")),
             wrap_up_code: AWKWARD_TEXT.to_owned(),
-            spans: spans.to_vec(),
+            spans: spans.collect(),
             began_at: occurred_at,
             ended_at: occurred_at + measured_ms,
             sliced: false,
@@ -183,9 +185,11 @@ fn the_digest_of_the_definitions_of_a_settled_month_is_pinned() {
     let hours = vec![SurchargeHours { weekday: 7, from_minute: 0, to_minute: 1440 }];
     let dates = vec!["1970-01-01".to_owned()];
     let tariff = Tariff {
-        prices: Measure::ALL
-            .map(|it| Price { bands: bands.clone(), ..Price::new("work", it, price) })
-            .to_vec(),
+        // The measures that existed when the digest was pinned.
+        prices: Measure::ALL[..16]
+            .iter()
+            .map(|it| Price { bands: bands.clone(), ..Price::new("work", *it, price) })
+            .collect(),
         fees: [Due::Monthly, Due::Once]
             .map(|due| Fee { name: name(), price, unit_count: 4, due, prorated: true })
             .to_vec(),

@@ -168,6 +168,43 @@ fn time_without_an_agent_costs_what_a_tariff_says_and_nothing_else() {
     }
 }
 
+#[test]
+fn bot_time_has_its_own_price_and_a_failed_conversation_is_free() {
+    use trunkline_model::facts::BotOutcome::{Failed, HandedOver, HungUp};
+
+    let call = trunkline_model::samples::call("bot");
+    let ended = |outcome, ms| ContactFact::BotEnded {
+        contact_id: call.contact_id.clone(),
+        outcome,
+        talked_ms: Millis(ms),
+        failure: String::new(),
+    };
+    let prompt = ContactFact::PromptFinished {
+        contact_id: call.contact_id.clone(),
+        prompt: "hello".to_owned(),
+        played_ms: Millis(5_000),
+    };
+    let story = [
+        (0, call.arrived()),
+        (5_000, prompt),
+        (36_000, ended(HandedOver, 30_000)),
+        (50_000, ended(Failed, 13_000)),
+        (61_000, ended(HungUp, 10_000)),
+        (61_000, call.ended(ContactEndCause::LeftInFlow)),
+    ];
+    let (mut pen, mut meter) = (FactRecorder::default(), Meter::default());
+    let work: Vec<_> =
+        story.into_iter().flat_map(|(at, fact)| meter.fold_contact(&pen.write(DAY + at, fact))).collect();
+    let prices =
+        [("bot", Measure::BotTime), ("menu", Measure::AutomatedTime), ("calls", Measure::ContactTime)];
+    let prices = prices.map(|(name, measure)| Price::new(name, measure, euros("0.60"))).to_vec();
+    let (terms, _) = paying(Tariff { prices, ..Tariff::default() });
+    let lines = invoice(&terms, &charge(&terms, work), &company(), month()).unwrap().lines;
+    let lines: Vec<_> =
+        lines.iter().map(|it| (it.line_id.as_str(), it.billed_ms.0, it.amount_micros)).collect();
+    assert_eq!(lines, [("ctr_aurora/1/bot", 40_000, 400_000), ("ctr_aurora/1/menu", 5_000, 50_000)]);
+}
+
 /// An agent signed in nine hours before the month ends, and out an hour after that.
 #[test]
 fn a_session_that_goes_on_counts_until_now_and_once() {

@@ -1,4 +1,4 @@
-//! A caller's time without an agent: announcements, recording a voicemail, or talking to an external number.
+//! A caller's time without an agent: announcements, recording a voicemail, or talking to a voice bot or an external number.
 
 use crate::work::{Work, item_id};
 use trunkline_model::facts::{Activity, ContactFact, FlowOutReason, Meta, Recorded, WorkSpan};
@@ -32,6 +32,13 @@ impl CallerTime {
             }
             ContactFact::PromptStarted { .. } | ContactFact::OutsideConnected { .. } => {
                 self.began = Some(Mark::of(&event.meta));
+            }
+            ContactFact::BotStarted { queue_id, .. } => {
+                self.queue_id = Some(queue_id.clone());
+                self.began = Some(Mark::of(&event.meta));
+            }
+            ContactFact::BotEnded { outcome, talked_ms, .. } if outcome.counts_time() => {
+                self.add(Activity::Bot, at - *talked_ms, &event.meta);
             }
             ContactFact::ConversationInterrupted { offer_id: None, since, .. }
                 if self.outages.last().is_none_or(|(_, to)| to.is_some()) =>
@@ -76,7 +83,10 @@ impl CallerTime {
     /// Cuts the outages out of the conversation that has ended `at`.
     fn cut_out_outages(&mut self, at: Timestamp) {
         let outages = std::mem::take(&mut self.outages);
-        let Some(mut rest) = self.spans.pop_if(|it| it.to == at && it.activity != Activity::Automated) else {
+        let Some(mut rest) = self
+            .spans
+            .pop_if(|it| it.to == at && !matches!(it.activity, Activity::Automated | Activity::Bot))
+        else {
             return;
         };
         let mut parts = Vec::new();

@@ -6,12 +6,14 @@ use super::Check;
 use trunkline_model::facts::Flow;
 use trunkline_model::vocabulary::{
     Asking, DIGITS_MAX, Destination, FLOW_STEPS_MAX, FlowStep, Key, Millis, PRIORITIES, StepAction,
-    StepTarget,
+    StepTarget, VoiceBot,
 };
 
 /// The longest step name, and the longest answer of a CRM lookup.
 const WORD_LEN_MAX: usize = 40;
 const URL_LEN_MAX: usize = 500;
+const PARAMETER_COUNT_MAX: usize = 20;
+const PARAMETER_LEN_MAX: usize = 500;
 
 impl Check<'_> {
     pub(super) fn flow_steps(&mut self, path: &str, flow: &Flow) {
@@ -32,7 +34,7 @@ impl Check<'_> {
             } else if steps[..index].iter().any(|it| it.name == step.name) {
                 self.problem(format!("{at}.name"), format!("step {} is defined twice", step.name));
             }
-            self.act(&at, step);
+            self.act(&at, flow, step);
             self.outcomes(&at, step);
             for (way, to) in step.all_ways() {
                 if let StepTarget::Step(name) = to
@@ -57,7 +59,7 @@ impl Check<'_> {
         }
     }
 
-    fn act(&mut self, at: &str, step: &FlowStep) {
+    fn act(&mut self, at: &str, flow: &Flow, step: &FlowStep) {
         match &step.act {
             StepAction::Say { prompt } if prompt.is_empty() => {
                 self.problem(format!("{at}.say"), "a step without a prompt says nothing");
@@ -91,15 +93,48 @@ impl Check<'_> {
             }
             StepAction::Number { .. } => {}
             StepAction::Lookup { url, wait_ms } => {
-                let rest = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
-                let plain = |it: &str| it.bytes().all(|b| b.is_ascii_graphic()) && !it.contains('@');
-                if !rest.is_some_and(|it| !it.is_empty() && !it.starts_with('/') && plain(it))
-                    || url.len() > URL_LEN_MAX
-                {
+                if !is_url(url, "http") {
                     let why = format!("`{url}` is no address: expected as https://crm.example.net/callers");
                     self.problem(format!("{at}.lookup.url"), why);
                 }
                 self.span(format!("{at}.lookup.wait"), *wait_ms, Millis(200), Millis(10_000));
+            }
+            StepAction::Bot(bot) => self.bot(&format!("{at}.bot"), flow, bot),
+        }
+    }
+
+    fn bot(&mut self, at: &str, flow: &Flow, bot: &VoiceBot) {
+        let company = self.wanted.companies.iter().find(|it| it.wanted.company_id == flow.company_id);
+        if company.is_some_and(|it| !it.wanted.speech.bots_allowed) {
+            let why = format!("{} has not consented to voice bots: set `speech.allow_bots`", flow.company_id);
+            self.problem(at.to_owned(), why);
+        }
+        if !is_url(&bot.url, "ws") {
+            let why = format!("`{}` is no WebSocket URL: expected as wss://bots.example.net/orders", bot.url);
+            self.problem(format!("{at}.url"), why);
+        }
+        self.span(format!("{at}.silence"), bot.silence_ms, Millis::from_secs(3), Millis::from_secs(60));
+        self.span(format!("{at}.limit"), bot.limit_ms, Millis::from_secs(10), Millis::from_secs(1_800));
+        let no_word = |text: &str| format!("`{text}` is not 1 to {WORD_LEN_MAX} of a-z, A-Z, 0-9, `-`, `_`");
+        if !bot.close_answer.is_empty() && !word(&bot.close_answer) {
+            self.problem(format!("{at}.close_answer"), no_word(&bot.close_answer));
+        }
+        if bot.parameters.len() > PARAMETER_COUNT_MAX {
+            let why = format!("a bot has at most {PARAMETER_COUNT_MAX} parameters");
+            return self.problem(format!("{at}.parameters"), why);
+        }
+        for (index, parameter) in bot.parameters.iter().enumerate() {
+            let (at, name) = (format!("{at}.parameters[{index}]"), parameter.name.as_str());
+            if !word(name) {
+                self.problem(format!("{at}.name"), no_word(name));
+            } else if VoiceBot::CALL_PARAMETERS.contains(&name) {
+                self.problem(format!("{at}.name"), format!("parameter {name} is set for each call"));
+            } else if bot.parameters[..index].iter().any(|it| it.name == name) {
+                self.problem(format!("{at}.name"), format!("{name} is listed twice"));
+            }
+            if parameter.value.chars().count() > PARAMETER_LEN_MAX {
+                let why = format!("a parameter's value has at most {PARAMETER_LEN_MAX} characters");
+                self.problem(format!("{at}.value"), why);
             }
         }
     }
@@ -139,6 +174,10 @@ impl Check<'_> {
                 }
                 StepAction::Number { .. } => (beginning(when), "how a number begins, as +4930"),
                 StepAction::Lookup { .. } => (word(when), "a word that the program answers, or `failed`"),
+                StepAction::Bot(_) => (
+                    word(when) && when != StepAction::FAILED,
+                    "a word that the bot answers; a failure always leads to the flow's queue",
+                ),
                 StepAction::Say { .. } | StepAction::Language { .. } | StepAction::Priority { .. } => {
                     (false, "nothing here: this step has one way")
                 }
@@ -156,6 +195,8 @@ impl Check<'_> {
         let (mut seen, mut next) = (BTreeSet::from([first.name.as_str()]), vec![first]);
         let mut person = false;
         while let Some(step) = next.pop() {
+            // The caller can always leave a bot for the flow's queue.
+            person |= matches!(step.act, StepAction::Bot(_));
             for (_, way) in step.all_ways() {
                 match way {
                     StepTarget::To(to) => person |= leads_to_person(to),
@@ -201,6 +242,14 @@ impl Check<'_> {
             self.problem(format!("{path}.steps[{index}]"), why);
         }
     }
+}
+
+/// Whether `url` has a host, no credentials, and the scheme `scheme` or its form with TLS.
+fn is_url(url: &str, scheme: &str) -> bool {
+    let rest =
+        url.strip_prefix(scheme).and_then(|it| it.strip_prefix("s://").or_else(|| it.strip_prefix("://")));
+    let plain = |it: &str| it.bytes().all(|b| b.is_ascii_graphic()) && !it.contains('@');
+    rest.is_some_and(|it| !it.is_empty() && !it.starts_with('/') && plain(it)) && url.len() <= URL_LEN_MAX
 }
 
 fn word(text: &str) -> bool {

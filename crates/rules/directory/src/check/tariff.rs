@@ -95,6 +95,10 @@ impl Check<'_> {
                 "only contact_time counts stand_by; in team_time it is idle",
             );
         }
+        let of_bots = price.measure == Measure::BotTime;
+        if price.activities.iter().any(|it| (*it == Activity::Bot) != of_bots) {
+            self.problem(format!("{path}.counts"), "only bot_time counts bot, and it counts nothing else");
+        }
         let of_contacts = !matches!(price.measure, Measure::TeamTime | Measure::Passed);
         let restricted = !price.queues.is_empty() || !price.wrap_up_codes.is_empty();
         if restricted && !of_contacts {

@@ -101,6 +101,7 @@ pub(super) fn speech_text(it: &trunkline_model::facts::SpeechSettings) -> String
     let mut parts = vec![if it.transcribed { "transcribed" } else { "not transcribed" }.to_owned()];
     parts.extend((!it.language.is_empty()).then(|| format!("language {}", it.language)));
     parts.extend(it.values_synthesized.then(|| "values go to the text-to-speech server".to_owned()));
+    parts.extend(it.bots_allowed.then(|| "calls go to voice bots".to_owned()));
     for phrase in &it.phrases {
         let kind = if phrase.forbidden { "forbidden" } else { "required" };
         let queues: String = phrase.queues.iter().map(|it| format!(" in {it}")).collect();

@@ -151,6 +151,7 @@ fn a_phrase_has_words_and_queues_of_its_company() {
                 language: "English".to_owned(),
                 phrases: vec![phrase],
                 values_synthesized: false,
+                bots_allowed: false,
             };
         },
         expect![[r#"

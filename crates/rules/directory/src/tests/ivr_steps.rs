@@ -182,3 +182,46 @@ fn a_flow_that_no_caller_enters_may_say_a_notice_and_hang_up() {
         );
     }
 }
+
+#[test]
+fn a_bot_needs_consent_and_no_branch_can_replace_its_way_to_the_queue() {
+    let parameter = |name: &str| BotParameter { name: name.to_owned(), value: "aurora".to_owned() };
+    let end = || StepTarget::To(Destination::end());
+    check(
+        |it| {
+            let bot = VoiceBot {
+                parameters: ["persona", "caller", "persona", "two words"].map(parameter).to_vec(),
+                silence_ms: Millis(1_000),
+                limit_ms: Millis(3_600_000),
+                close_answer: "all done".to_owned(),
+                ..VoiceBot::at("https://bots.example/orders")
+            };
+            it.flows[0].wanted.steps = vec![step("bot", StepAction::Bot(bot), &[("failed", end())], end())];
+        },
+        expect![[r#"
+            companies[0].flows[0].steps[0].bot: cmp_aurora has not consented to voice bots: set `speech.allow_bots`
+            companies[0].flows[0].steps[0].bot.url: `https://bots.example/orders` is no WebSocket URL: expected as wss://bots.example.net/orders
+            companies[0].flows[0].steps[0].bot.silence: 1s is outside 3s to 1m
+            companies[0].flows[0].steps[0].bot.limit: 1h is outside 10s to 30m
+            companies[0].flows[0].steps[0].bot.close_answer: `all done` is not 1 to 40 of a-z, A-Z, 0-9, `-`, `_`
+            companies[0].flows[0].steps[0].bot.parameters[1].name: parameter caller is set for each call
+            companies[0].flows[0].steps[0].bot.parameters[2].name: persona is listed twice
+            companies[0].flows[0].steps[0].bot.parameters[3].name: `two words` is not 1 to 40 of a-z, A-Z, 0-9, `-`, `_`
+            companies[0].flows[0].steps[0].on[0].is: `failed` cannot come out of this step: expected a word that the bot answers; a failure always leads to the flow's queue
+        "#]],
+    );
+    check(
+        |it| {
+            it.companies[0].wanted.speech.bots_allowed = true;
+            let bot = VoiceBot {
+                parameters: vec![parameter("persona")],
+                ..VoiceBot::at("wss://bots.example/orders")
+            };
+            it.flows[0].wanted.steps = vec![step("bot", StepAction::Bot(bot), &[], end())];
+        },
+        expect![[r#"
+            Changed company cmp_aurora speech not transcribed → not transcribed, calls go to voice bots
+            Changed flow flw_aurora steps none → bot: bot wss://bots.example/orders (silence 10 s, limit 300 s, persona = aurora), then the end
+        "#]],
+    );
+}

@@ -471,15 +471,9 @@ impl Contact {
             AttemptMode::Agentless => ContactEndCause::LeftInFlow,
             _ => ContactEndCause::Abandoned,
         };
-        let cut = self.cut_prompt(now);
+        let cut = self.cut_prompt(now).into_iter().chain(self.interrupt_bot(now, cause));
         self.timers.cancel(&Timer::Step);
-        self.tell(
-            now,
-            service,
-            opt_out_prompt,
-            AfterPrompt::End(cause),
-            cut.into_iter().chain([heard]).collect(),
-        );
+        self.tell(now, service, opt_out_prompt, AfterPrompt::End(cause), cut.chain([heard]).collect());
         true
     }
 }

@@ -96,6 +96,7 @@ impl Contact {
         let Some(end) = self.defer_end_for_voicemail(end) else { return };
         self.drop_stand_by();
         let mut facts = self.stop_announcements(now);
+        facts.extend(self.interrupt_bot(now, end.cause));
         facts.extend(self.end_recording(now, RecordingEnd::Over));
         let Some(call) = &self.call else { return };
         let contact_id = call.contact_id.clone();

@@ -1,8 +1,11 @@
 //! The IVR: a caller hears prompts, chooses from DTMF menus and enters digits. The contact then goes to the flow's queue, or
 //! where a step leads. A survey may follow the conversation; it is a flow as well.
 
+mod bot;
 mod result;
 
+use self::bot::BotSession;
+pub(super) use self::bot::BotTimer;
 pub(super) use self::result::IvrResult;
 use self::result::Overrun;
 use super::callback::QueuePlace;
@@ -45,16 +48,34 @@ pub(super) struct IvrSession {
 #[derive(Debug)]
 enum IvrActivity {
     /// The caller hears the prompt of the step. For a step that asks, nothing is pressed yet.
-    Saying { prompt: String, since: Timestamp, tries: u32 },
+    Saying {
+        prompt: String,
+        since: Timestamp,
+        tries: u32,
+    },
     /// The caller is to press a key. `keys` is what it has pressed.
-    Listening { keys: String, tries: u32 },
+    Listening {
+        keys: String,
+        tries: u32,
+    },
     /// Waits for media to answer a lookup.
-    Resolving { number: u32 },
+    Resolving {
+        number: u32,
+    },
+    Bot(Box<BotSession>),
 }
 
 impl IvrSession {
     fn step(&self) -> Option<&FlowStep> {
         self.service.steps.get(self.step)
+    }
+
+    pub fn service(&self) -> &Service {
+        &self.service
+    }
+
+    pub fn has_bot(&self) -> bool {
+        matches!(self.doing, IvrActivity::Bot(_))
     }
 
     pub fn waits_for_key(&self) -> bool {
@@ -110,6 +131,7 @@ impl Contact {
             StepAction::Lookup { url, wait_ms } => {
                 self.ask(now, session, FlowQuery::Customer { url, wait_ms, digits }, wait_ms, facts);
             }
+            StepAction::Bot(bot) => self.start_bot(now, session, bot, facts),
             StepAction::Language { language } => {
                 call.ivr.language.clone_from(&language);
                 self.outputs.push_back(Output::Language { language });
@@ -274,8 +296,12 @@ impl Contact {
             Phase::Ivr(session) if collects => match &session.doing {
                 IvrActivity::Listening { keys, tries } => (keys.clone(), *tries),
                 IvrActivity::Saying { tries, .. } => (String::new(), *tries),
-                IvrActivity::Resolving { .. } => return true,
+                IvrActivity::Resolving { .. } | IvrActivity::Bot(_) => return true,
             },
+            Phase::Ivr(session) if session.has_bot() => {
+                self.bot_key(now, key);
+                return true;
+            }
             Phase::Ivr(_) | Phase::Prompting { then: AfterPrompt::Queue { .. }, .. } => {
                 if call.ivr.type_ahead.len() < TYPE_AHEAD_COUNT_MAX {
                     call.ivr.type_ahead.push_back(key);
@@ -392,20 +418,30 @@ impl Contact {
                 );
             }
             Answer::Customer(Err(reason)) => self.lookup_failed(now, session, reason),
-            Answer::Customer(Ok(Customer { answer, note, language, priority, values })) => {
-                let (Some(call), Some(step)) = (&mut self.call, session.step()) else { return };
-                call.ivr.set_values(&step.name, values);
-                call.ivr.priority = call.ivr.priority.saturating_add(priority);
-                if !note.is_empty() {
-                    call.ivr.notes.push(note);
-                }
-                if !language.is_empty() {
-                    call.ivr.language.clone_from(&language);
-                    self.outputs.push_back(Output::Language { language });
-                }
-                self.step_taken(now, session, &answer, "", Vec::new());
-            }
+            Answer::Customer(Ok(customer)) => self.customer_known(now, session, customer, Vec::new()),
         }
+    }
+
+    /// Applies the result of a CRM lookup or of a bot, after `facts`.
+    fn customer_known(
+        &mut self,
+        now: Timestamp,
+        session: IvrSession,
+        customer: Customer,
+        facts: Vec<ContactFact>,
+    ) {
+        let Customer { answer, note, language, priority, values } = customer;
+        let (Some(call), Some(step)) = (&mut self.call, session.step()) else { return };
+        call.ivr.set_values(&step.name, values);
+        call.ivr.priority = call.ivr.priority.saturating_add(priority);
+        if !note.is_empty() {
+            call.ivr.notes.push(note);
+        }
+        if !language.is_empty() {
+            call.ivr.language.clone_from(&language);
+            self.outputs.push_back(Output::Language { language });
+        }
+        self.step_taken(now, session, &answer, "", facts);
     }
 
     fn lookup_failed(&mut self, now: Timestamp, session: IvrSession, reason: String) {

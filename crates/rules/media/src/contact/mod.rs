@@ -36,7 +36,7 @@ pub use self::conversation::PAUSE_MAX;
 pub use self::exits::REFUSED;
 use self::external::Stage;
 pub use self::ivr::QUIET;
-use self::ivr::{IvrResult, IvrSession};
+use self::ivr::{BotTimer, IvrResult, IvrSession};
 use self::monitoring::Supervisor;
 pub use self::recording::RecordingRefusal;
 use self::recording::Recordings;
@@ -177,6 +177,7 @@ enum Timer {
     Reconnect,
     KeptRinging(AgentId),
     Step,
+    Bot(BotTimer),
     AgentWait,
     Greeting,
 }
@@ -210,6 +211,7 @@ impl Engine for Contact {
                 Timer::Reconnect => self.requeue_caller(now),
                 Timer::KeptRinging(agent_id) => self.outputs.push_back(Output::StopRinging(agent_id)),
                 Timer::Step => self.step_timed_out(now),
+                Timer::Bot(timer) => self.bot_timed_out(now, timer),
                 Timer::AgentWait => self.abandon(now),
                 Timer::Greeting => self.stop_waiting(now),
                 Timer::RingLimit if self.cancel_lead_call(now, CallFailure::Unanswered) => {}
@@ -274,6 +276,7 @@ impl Engine for Contact {
             }
             Input::PromptFinished { played_ms } => self.prompt_finished(now, played_ms),
             Input::Answered { number, answer } => self.answered(now, number, answer),
+            Input::Bot { number, event } => self.bot_event(now, number, event),
             Input::Offer(offer) => self.offer(now, *offer),
             Input::CancelOffer { offer_id } => self.cancel_offer(now, &offer_id),
             Input::Leave { visit, reason, to } => self.leave(now, visit, reason, to),
@@ -353,7 +356,8 @@ impl Contact {
             | Timer::ConsultationLimit
             | Timer::Reconnect
             | Timer::KeptRinging(_)
-            | Timer::Step => true,
+            | Timer::Step
+            | Timer::Bot(_) => true,
             Timer::WaitLimit => offered,
             Timer::Answer
             | Timer::Announcement

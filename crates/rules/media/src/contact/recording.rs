@@ -86,6 +86,14 @@ impl Contact {
         }
     }
 
+    /// The caller has begun to talk to a voice bot: applies the rule of the flow's queue. No agent is there to ask for a recording.
+    pub(super) fn record_bot(&mut self, now: Timestamp) {
+        if matches!(&self.phase, Phase::Ivr(session) if session.service().queue.recording == RecordingRule::Always)
+        {
+            self.begin_recording(now, Party::System, self.recordings.paused);
+        }
+    }
+
     /// Begins the next recording, paused if the last one was.
     pub(super) fn continue_recording(&mut self, now: Timestamp) {
         match self.recording_rule() {
@@ -111,16 +119,17 @@ impl Contact {
     }
 
     fn begin_recording(&mut self, now: Timestamp, by: Party, paused: bool) {
-        let (Phase::Talking { place, .. }, Some(call), None) =
-            (&self.phase, &self.call, self.recordings.live)
-        else {
-            return;
+        let service = match &self.phase {
+            Phase::Talking { place, .. } => &place.service,
+            Phase::Ivr(session) => session.service(),
+            _ => return,
         };
-        let (company_id, recording) = (place.service.company_id.clone(), self.recordings.count + 1);
+        let (Some(call), None) = (&self.call, self.recordings.live) else { return };
+        let (company_id, recording) = (service.company_id.clone(), self.recordings.count + 1);
         let started = ContactFact::RecordingStarted {
             contact_id: call.contact_id.clone(),
             company_id: company_id.clone(),
-            queue_id: place.service.queue.queue_id.clone(),
+            queue_id: service.queue.queue_id.clone(),
             recording,
             by,
         };

@@ -65,6 +65,7 @@ impl ContactLegs {
             ContactFact::ContactQueueRequested { visit, priority, .. } => {
                 (self.visit_count, self.priority) = (*visit, *priority);
             }
+            ContactFact::BotStarted { priority, .. } => self.priority = *priority,
             ContactFact::ConsultationRequested { visit, .. } => self.visit_count = *visit,
             ContactFact::FlowStepTaken { language, .. } if !language.is_empty() => {
                 self.language.clone_from(language);

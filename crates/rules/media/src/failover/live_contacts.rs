@@ -7,7 +7,7 @@ use super::contact_legs::ContactLegs;
 use crate::input::Voicemail;
 use trunkline_directory_rules::Directory;
 use trunkline_model::contact::PersonalMap;
-use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason, Recorded};
+use trunkline_model::facts::{About, BotOutcome, CallFailure, ContactFact, FlowOutReason, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
     AgentId, Cell, Channel, CompanyId, ContactEndCause, ContactId, EventId, FlowId, LegId, Millis, NodeId,
@@ -33,6 +33,8 @@ pub struct LiveContact {
     pub(super) flow_id: Option<FlowId>,
     /// The prompt that is playing, and when it began.
     pub(super) prompt: Option<(String, Timestamp)>,
+    /// The queue for a caller that talks to a voice bot, and when the bot was called.
+    pub(super) bot: Option<(QueueId, Timestamp)>,
     pub(super) visit: Option<Visit>,
     /// The queue and the number of the last visit that is over.
     left: Option<(QueueId, u32)>,
@@ -223,6 +225,14 @@ impl LiveContact {
                 reason: RecordingEnd::MediaLost,
             });
         }
+        if let Some((_, since)) = &self.bot {
+            facts.push(ContactFact::BotEnded {
+                contact_id: contact_id.clone(),
+                outcome: BotOutcome::Failed,
+                talked_ms: at.since(*since),
+                failure: "the media node was lost".to_owned(),
+            });
+        }
         for talk in &self.talks {
             facts.push(ContactFact::ContactDisconnected {
                 contact_id: contact_id.clone(),
@@ -322,6 +332,7 @@ impl Projection for LiveContacts {
                     dialled: dialled.clone(),
                     flow_id: flow_id.clone(),
                     prompt: None,
+                    bot: None,
                     visit: None,
                     left: None,
                     enqueued_at: None,
@@ -446,6 +457,8 @@ impl Projection for LiveContacts {
                 live.prompt = Some((prompt.clone(), meta.occurred_at));
             }
             ContactFact::PromptFinished { .. } => live.prompt = None,
+            ContactFact::BotStarted { queue_id, .. } => live.bot = Some((queue_id.clone(), meta.occurred_at)),
+            ContactFact::BotEnded { .. } => live.bot = None,
             ContactFact::ContactFlowedOut { queue_id, visit, .. } => {
                 live.visit = None;
                 live.left = Some((queue_id.clone(), *visit));
@@ -487,7 +500,7 @@ impl Projection for LiveContacts {
 trunkline_model::saved_records! {
     LiveContacts { 0 }
     LiveContact {
-        cell, company_id, last_sequence, last_event_id, last_at, node_id, traceparent, dialled, flow_id, prompt, visit,
+        cell, company_id, last_sequence, last_event_id, last_at, node_id, traceparent, dialled, flow_id, prompt, bot, visit,
         left, enqueued_at, talks, consulting, calling, external, recording,
         kept, about, digital, lines
     }

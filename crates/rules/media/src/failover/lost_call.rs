@@ -105,14 +105,15 @@ impl LiveContact {
         if self.lines.leaves_message { self.lines.dialogs(now) } else { Vec::new() }
     }
 
-    /// The other side of a call that can go on, and the queue that the caller came from. A caller that is in a flow,
-    /// and one in a consultation, cannot go on.
+    /// The other side of a call that can go on, and the queue that the caller came from. A caller that talks to a bot goes to
+    /// the flow's queue. One in any other step of a flow, or in a consultation, cannot go on.
     fn other_side(&self, now: Timestamp) -> Option<(QueueId, OtherSide)> {
         if self.consulting.is_some() || self.calling.is_some() {
             return None;
         }
         match (&self.visit, self.talks.as_slice(), &self.external) {
             (Some(visit), [], None) => Some((visit.queue_id.clone(), OtherSide::Queue)),
+            (None, [], None) => self.bot.clone().map(|(queue_id, _)| (queue_id, OtherSide::Queue)),
             (None, [talk], None) => {
                 let leg_id = self.lines.agent_leg(&talk.offer_id)?.clone();
                 let agent = OtherSide::Agent {

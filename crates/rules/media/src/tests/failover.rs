@@ -4,7 +4,7 @@ use expect_test::{Expect, expect};
 use proptest::prelude::*;
 
 use crate::tests::properties::{Story, announcements, answered_at_once, exits, input};
-use crate::tests::{answered, granted, id, invited, line, offer, service};
+use crate::tests::{answered, bots, granted, id, invited, line, offer, service};
 use crate::*;
 use trunkline_model::facts::{ContactFact, FlowOutReason, SipDialog};
 use trunkline_model::kernel::{Engine, Projection, restored, saved};
@@ -283,6 +283,25 @@ fn a_caller_in_a_menu_is_let_go_and_one_that_leaves_a_message_keeps_its_node() {
         assert_eq!(fate == FailoverAction::Stays, stays, "{fate:?}");
         assert!(stays || matches!(fate, FailoverAction::Ends(_)), "{fate:?}");
     }
+}
+
+#[test]
+fn a_caller_that_talked_to_a_bot_goes_to_the_flow_s_queue() {
+    let mut lives = FailoverRun { answers: true, ..FailoverRun::default() };
+    let mut flow = bots::with_bot(bots::bot());
+    flow.queue.recording = RecordingRule::Always;
+    lives.give(0, invited(Plan::Serve(Box::new(flow.clone()))));
+    lives.give(100, bots::input("connected"));
+    let lost = lives.die(usize::MAX, &mut Story::default()).expect("a live contact");
+    let first = taken_over(&lost, flow, 3_100).expect("a call that can go on");
+    let lines: Vec<String> = lives.give(3_000, first).iter().map(line).collect();
+    expect![[r#"
+          > Resume(Caller)
+        @100 RecordingEnded {recording: 1, recorded_ms: 0ms, reason: MediaLost} + BotEnded {outcome: Failed, talked_ms: 100ms, failure: "the media node was lost"}
+        @3100 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @100, required_skills: [skl_sales], node_id: nod_2, keeps_place: true}
+          > Music {class: "default"}
+        @3100 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+    "#]].assert_eq(&(lines.join("\n") + "\n"));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use trunkline_model::kernel::{Engine, Rng};
 use trunkline_model::vocabulary::*;
 
 use crate::campaign::tests::lead_call;
-use crate::tests::{id, ivr, offer, offer_id, service};
+use crate::tests::{bots, id, ivr, offer, offer_id, service};
 use crate::*;
 
 /// A flow that says `notice` and hangs up.
@@ -83,6 +83,8 @@ fn word_of(fact: ContactFact) -> Option<String> {
         ContactFact::AnswerClassified { answered_by, .. } => format!("{answered_by:?}"),
         ContactFact::PromptStarted { prompt, .. } => prompt.to_uppercase(),
         ContactFact::MachineMessageLeft { .. } => "Left".to_owned(),
+        ContactFact::BotStarted { .. } => "Bot".to_owned(),
+        ContactFact::BotEnded { outcome, .. } => format!("{outcome:?}"),
         ContactFact::OptOutHeard { .. } => "OptOut".to_owned(),
         ContactFact::ContactConnected { .. } => "Connected".to_owned(),
         ContactFact::ContactEnded { .. } => "End".to_owned(),
@@ -118,6 +120,16 @@ fn a_notice_waits_for_the_greeting_and_begins_again_at_a_late_beep() {
         "person Person NOTICE played 9 OptOut End",
     ];
     check(AttemptMode::Agentless, &notice(), "", &stories);
+}
+
+#[test]
+fn a_lead_s_bot_is_not_restarted_by_a_beep_and_leaves_the_opt_out_key_working() {
+    check(
+        AttemptMode::Agentless,
+        &bots::with_bot(bots::bot()),
+        "",
+        &["person Person Bot beep 9 HungUp OptOut End"],
+    );
 }
 
 #[test]

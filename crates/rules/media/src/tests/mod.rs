@@ -1,6 +1,7 @@
 //! Scripts of inputs, and the text of what comes out.
 
 mod announcements;
+mod bots;
 mod callbacks;
 mod consultation;
 mod control;

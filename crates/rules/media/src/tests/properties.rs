@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use crate::tests::{invited, offer, offer_id, service};
+use crate::tests::{bots, invited, offer, offer_id, service};
 use crate::*;
 use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason};
 use trunkline_model::kernel::{Engine, Projection, restored, saved};
@@ -199,6 +199,8 @@ pub(crate) fn input() -> impl Strategy<Value = Input> {
         3 => desk_input(),
         2 => (n.clone(), any::<bool>()).prop_map(|(n, may_return)| Input::DeviceLost { offer_id: offer_id(n), may_return }),
         1 => Just(Input::RecordingCut),
+        2 => (1u32..3).prop_map(|visit| leave(visit, NextDestination::Flow(Box::new(bots::with_bot(bots::bot()))))),
+        3 => prop::sample::select(&["connected", "bot", "agent", "played", "broken"][..]).prop_map(bots::input),
         2 => n.prop_map(|n| Input::CancelOffer { offer_id: offer_id(n) }),
     ]
 }
@@ -216,6 +218,7 @@ pub(crate) struct Story {
     /// An external number rings (`false`) or talks to the caller (`true`).
     outside: Option<bool>,
     said: Option<String>,
+    with_bot: bool,
     /// Whether the caller left a message.
     message: bool,
     /// How many recordings there were, and whether the last one goes on.
@@ -234,7 +237,12 @@ impl Story {
         self.facts += 1;
         match fact {
             ContactFact::ContactQueueRequested { visit, .. } => {
-                assert!(!self.visit_open && self.talking.is_empty() && self.consulting.is_none());
+                assert!(
+                    !self.visit_open
+                        && self.talking.is_empty()
+                        && self.consulting.is_none()
+                        && !self.with_bot
+                );
                 self.visits += 1;
                 assert_eq!(*visit, self.visits);
                 self.visit_open = true;
@@ -279,7 +287,7 @@ impl Story {
                 assert!(self.visit_open || self.consulting == Some(false), "{fact:?}");
             }
             ContactFact::RecordingStarted { recording, .. } => {
-                assert!(!self.talking.is_empty() && !self.recordings.1, "{fact:?}");
+                assert!((self.with_bot || !self.talking.is_empty()) && !self.recordings.1, "{fact:?}");
                 self.recordings = (self.recordings.0 + 1, true);
                 assert_eq!(*recording, self.recordings.0);
             }
@@ -290,6 +298,17 @@ impl Story {
             ContactFact::RecordingEnded { recording, recorded_ms, .. } => {
                 assert_eq!((*recording, true), std::mem::replace(&mut self.recordings, (*recording, false)));
                 assert!(recorded_ms.0 >= 0);
+            }
+            ContactFact::BotStarted { .. } => {
+                assert!(
+                    !std::mem::replace(&mut self.with_bot, true) && !self.visit_open && self.said.is_none()
+                );
+            }
+            ContactFact::BotEnded { talked_ms, .. } => {
+                assert!(
+                    std::mem::take(&mut self.with_bot) && !self.recordings.1 && talked_ms.0 >= 0,
+                    "{fact:?}"
+                );
             }
             ContactFact::KeyPressed { .. } => assert!(self.visit_open, "{fact:?}"),
             ContactFact::CallbackPromised { .. } => assert!(!self.visit_open, "{fact:?}"),
@@ -314,7 +333,7 @@ impl Story {
                 assert!(played_ms.0 >= 0);
             }
             ContactFact::ContactEnded { .. } => {
-                assert_eq!(self.said, None, "ended with something open");
+                assert_eq!((&self.said, self.with_bot), (&None, false), "ended with something open");
                 assert!(!self.visit_open && self.talking.is_empty(), "ended with something open");
                 assert_eq!(self.consulting, None, "ended with something open");
                 assert_eq!(self.outside, None, "ended with something open");

@@ -1,5 +1,6 @@
 //! Tests of evaluations and figures, on a cell whose rows are in memory.
 
+mod bots;
 mod evaluations;
 mod figures;
 mod reviews;

@@ -4,6 +4,7 @@
 #![allow(dead_code, reason = "each test file uses its part")]
 
 pub mod agent_state;
+pub mod bot;
 pub mod carrier;
 pub mod centre;
 pub mod dns;

@@ -167,7 +167,7 @@ impl Rtp {
     }
 
     /// The packets that have arrived and were not read yet.
-    fn come(&self) -> impl Iterator<Item = Vec<u8>> {
+    pub fn come(&self) -> impl Iterator<Item = Vec<u8>> {
         let mut buffer = [0; 2_000];
         self.socket.set_nonblocking(true).unwrap();
         let packets: Vec<_> = std::iter::from_fn(|| {

@@ -172,6 +172,20 @@ impl FigureService for QualityApi {
         ))
     }
 
+    async fn get_bot_report(
+        &self,
+        request: Request<GetBotReportRequest>,
+    ) -> Result<Response<GetBotReportResponse>, Status> {
+        self.bot_report(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn list_bot_calls(
+        &self,
+        request: Request<ListBotCallsRequest>,
+    ) -> Result<Response<ListBotCallsResponse>, Status> {
+        self.bot_calls(request.into_inner()).await.map(Response::new)
+    }
+
     async fn get_quality_tallies(
         &self,
         request: Request<GetQualityTalliesRequest>,

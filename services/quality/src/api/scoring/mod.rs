@@ -1,5 +1,6 @@
 //! The services for evaluations, calibrations, figures and KPIs.
 
+mod bots;
 mod calibrations;
 mod evaluations;
 mod figures;

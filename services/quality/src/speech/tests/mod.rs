@@ -36,8 +36,13 @@ fn aurora() -> Company {
     };
     let phrases =
         vec![phrase("Thanks", false, "thank you for your patience"), phrase("Promise", true, "I guarantee")];
-    let speech =
-        SpeechSettings { transcribed: true, language: "en".to_owned(), phrases, values_synthesized: false };
+    let speech = SpeechSettings {
+        transcribed: true,
+        language: "en".to_owned(),
+        phrases,
+        values_synthesized: false,
+        bots_allowed: false,
+    };
     Company { speech, ..samples::company("aurora") }
 }
 

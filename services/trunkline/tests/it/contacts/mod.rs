@@ -1,5 +1,6 @@
 //! Calls and digital contacts through a whole process.
 
+mod bots;
 mod callback;
 mod campaigns;
 mod digital;

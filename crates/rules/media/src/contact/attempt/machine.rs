@@ -244,10 +244,11 @@ impl Contact {
         waits
     }
 
-    /// A flow has said its message when it first waits for a key, or sends the call on. After the latter it cannot begin again.
+    /// A flow has said its message when it first waits for a key, or sends the call on, also to a bot. After the latter it cannot begin again.
     pub(in crate::contact) fn follow_message(&mut self) {
         let in_flow = match &self.phase {
             Phase::Ivr(session) if session.waits_for_key() => true,
+            Phase::Ivr(session) if session.has_bot() => false,
             Phase::Prompting { then: AfterPrompt::Voicemail { .. } | AfterPrompt::Back { .. }, .. } => false,
             Phase::Ivr(_) | Phase::Prompting { .. } | Phase::AwaitingGreeting(_) => return,
             _ => false,

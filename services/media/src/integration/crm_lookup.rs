@@ -1,24 +1,20 @@
-//! CRM lookup: asks a company's system about a caller. The URL comes from the configuration document, which could thus make this
-//! node call any host near it (SSRF): addresses that are not public must be allowed by a setting of the node.
+//! CRM lookup: asks a company's system about a caller.
 
-use std::io;
-use std::net::IpAddr;
-use std::path::PathBuf;
-use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue};
+use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use http::{Request, Uri};
 use serde::Serialize;
 use serde_json::{Map, Value};
-use trunkline_https::{HttpClient, HttpError};
+use trunkline_https::HttpError;
 use trunkline_media_rules::Customer;
 use trunkline_model::vocabulary::Millis;
-use trunkline_runtime::network::{Network, is_public};
 use trunkline_runtime::{deadline, error_chain};
 
-const ANSWER_BYTES_MAX: usize = 16 << 10;
+use super::hosts::CompanyHosts;
+
+pub(super) const ANSWER_BYTES_MAX: usize = 16 << 10;
 /// The longest answer that can select a branch.
 const WORD_LEN_MAX: usize = 40;
 /// Objects under a longer path are skipped, because each of their values would repeat it.
@@ -35,89 +31,39 @@ pub(crate) struct LookupRequest {
     pub digits: Option<String>,
 }
 
-pub(crate) struct CrmLookup {
-    client: OnceLock<Result<HttpClient, String>>,
-    /// For a request that has a token and no TLS. It connects only to the allowed networks.
-    cleartext_client: OnceLock<Result<HttpClient, String>>,
-    allowed: Arc<[Network]>,
-    token_dir: PathBuf,
-}
-
-impl CrmLookup {
-    /// `allowed` are networks without public addresses that may be asked.
-    pub fn new(allowed: Vec<Network>, token_dir: PathBuf) -> Self {
-        Self {
-            client: OnceLock::new(),
-            cleartext_client: OnceLock::new(),
-            allowed: allowed.into(),
-            token_dir,
+/// # Errors
+/// Why the lookup failed, for the contact's story. It never quotes the response, which may hold personal data.
+pub(crate) async fn ask(
+    hosts: &CompanyHosts,
+    url: &str,
+    wait_ms: Millis,
+    asked: &LookupRequest,
+) -> Result<Customer, String> {
+    let uri: Uri = url.parse().map_err(|error| format!("the address cannot be read: {error}"))?;
+    let token = hosts.token(&asked.company_id, &uri).await?;
+    let client = hosts.client(&uri, token.is_some())?;
+    let body = serde_json::to_vec(asked).map_err(|error| error.to_string())?;
+    let mut request = Request::post(uri)
+        .header(CONTENT_TYPE, "application/json")
+        .body(Bytes::from(body))
+        .map_err(|error| error.to_string())?;
+    request.headers_mut().extend(token.map(|it| (AUTHORIZATION, it.bearer)));
+    let wait = Duration::from_millis(u64::try_from(wait_ms.0).unwrap_or(0));
+    // The client's own timeout would count a pause of this process against the CRM.
+    let answer = deadline::timeout(wait, client.send(request, Duration::MAX, ANSWER_BYTES_MAX)).await;
+    match answer.unwrap_or(Err(HttpError::TimedOut)) {
+        Ok(answer) if answer.status().is_success() => read(answer.body()),
+        Ok(answer) => Err(format!("the CRM answered {}", answer.status())),
+        Err(HttpError::Body { status, .. }) if !status.is_success() => {
+            Err(format!("the CRM answered {status}"))
         }
-    }
-
-    /// # Errors
-    /// Why the lookup failed, for the contact's story. It never quotes the response, which may hold personal data.
-    pub async fn ask(&self, url: &str, wait_ms: Millis, asked: &LookupRequest) -> Result<Customer, String> {
-        let uri: Uri = url.parse().map_err(|error| format!("the address cannot be read: {error}"))?;
-        let host = uri.host().unwrap_or_default().to_owned();
-        let body = serde_json::to_vec(asked).map_err(|error| error.to_string())?;
-        let mut request = Request::post(uri)
-            .header(CONTENT_TYPE, "application/json")
-            .body(Bytes::from(body))
-            .map_err(|error| error.to_string())?;
-        let token = self.token(&asked.company_id, &host).await?;
-        let cleartext_token = token.is_some() && request.uri().scheme_str() != Some("https");
-        let client = if cleartext_token { &self.cleartext_client } else { &self.client }.get_or_init(|| {
-            let allowed = Arc::clone(&self.allowed);
-            let admit = move |ip| may_connect(&allowed, ip, cleartext_token);
-            HttpClient::restricted(admit).map_err(|error| error.to_string())
-        });
-        let client = client.as_ref()?;
-        if let Some(token) = token {
-            request.headers_mut().insert(AUTHORIZATION, token);
-        }
-        let wait = Duration::from_millis(u64::try_from(wait_ms.0).unwrap_or(0));
-        // The client's own timeout would count a pause of this process against the CRM.
-        let answer = deadline::timeout(wait, client.send(request, Duration::MAX, ANSWER_BYTES_MAX)).await;
-        match answer.unwrap_or(Err(HttpError::TimedOut)) {
-            Ok(answer) if answer.status().is_success() => read(answer.body()),
-            Ok(answer) => Err(format!("the CRM answered {}", answer.status())),
-            Err(HttpError::Body { status, .. }) if !status.is_success() => {
-                Err(format!("the CRM answered {status}"))
-            }
-            Err(HttpError::TimedOut) => Err(format!("no answer within {} ms", wait_ms.0)),
-            Err(HttpError::Request(error)) => Err(error_chain(&error)),
-            Err(error) => Err(error.to_string()),
-        }
-    }
-
-    /// A company's own token for a host, or else the token that all companies use there.
-    async fn token(&self, company_id: &str, host: &str) -> Result<Option<HeaderValue>, String> {
-        // A host must not name another company's file.
-        let unsafe_name = host.contains(['/', '\\']) || host.starts_with('.') || host.starts_with("cmp_");
-        if self.token_dir.as_os_str().is_empty() || unsafe_name {
-            return Ok(None);
-        }
-        let read = match tokio::fs::read_to_string(self.token_dir.join(format!("{company_id}.{host}"))).await
-        {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                tokio::fs::read_to_string(self.token_dir.join(host)).await
-            }
-            own => own,
-        };
-        match read {
-            Ok(token) => {
-                let mut value = HeaderValue::try_from(format!("Bearer {}", token.trim()))
-                    .map_err(|_| format!("the token file of {host} holds no valid token"))?;
-                value.set_sensitive(true);
-                Ok(Some(value))
-            }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(format!("could not read the token file of {host}: {error}")),
-        }
+        Err(HttpError::TimedOut) => Err(format!("no answer within {} ms", wait_ms.0)),
+        Err(HttpError::Request(error)) => Err(error_chain(&error)),
+        Err(error) => Err(error.to_string()),
     }
 }
 
-/// Reads a response. A key that is `null` counts as absent, other keys are only spoken, and an empty body has no keys.
+/// Reads a response. An empty body has no keys.
 fn read(body: &[u8]) -> Result<Customer, String> {
     let body = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body).trim_ascii();
     let keys = match serde_json::from_slice(body) {
@@ -127,6 +73,11 @@ fn read(body: &[u8]) -> Result<Customer, String> {
         Ok(_) => return Err("the response is not a JSON object".to_owned()),
         Err(error) => return Err(format!("the response is not JSON: {error}")),
     };
+    customer(&keys)
+}
+
+/// Reads the keys of a response, or of a bot's result. A key that is `null` counts as absent, and unknown keys are only spoken.
+pub(super) fn customer(keys: &Map<String, Value>) -> Result<Customer, String> {
     let text = |key: &str| match keys.get(key) {
         None | Some(Value::Null) => Ok(String::new()),
         Some(Value::String(text)) => Ok(text.clone()),
@@ -161,7 +112,7 @@ fn read(body: &[u8]) -> Result<Customer, String> {
         note: text("note")?,
         language: word("language", 8)?,
         priority,
-        values: values("", &keys),
+        values: values("", keys),
     })
 }
 
@@ -187,21 +138,13 @@ fn values(prefix: &str, keys: &Map<String, Value>) -> Vec<(String, String)> {
     found
 }
 
-fn may_connect(allowed: &[Network], ip: IpAddr, cleartext_token: bool) -> io::Result<()> {
-    trunkline_runtime::rehearsal::check()?;
-    let reason = match is_public(ip) {
-        _ if allowed.iter().any(|network| network.contains(ip)) => return Ok(()),
-        true if !cleartext_token => return Ok(()),
-        true => format!("{ip} is a public address, and a token is sent there only over https"),
-        false => format!("{ip} is no public address, and media.lookup_networks does not name it"),
-    };
-    Err(io::Error::new(io::ErrorKind::PermissionDenied, reason))
-}
-
 #[cfg(test)]
 mod tests {
+    use std::path::PathBuf;
+
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpListener;
+    use trunkline_runtime::network::Network;
 
     use super::*;
 
@@ -241,8 +184,8 @@ mod tests {
         (format!("http://{address}/callers"), requests)
     }
 
-    fn customers(allowed: &[&str], token_dir: PathBuf) -> CrmLookup {
-        CrmLookup::new(allowed.iter().map(|it| Network::parse(it).unwrap()).collect(), token_dir)
+    fn customers(allowed: &[&str], token_dir: PathBuf) -> CompanyHosts {
+        CompanyHosts::new(allowed.iter().map(|it| Network::parse(it).unwrap()).collect(), token_dir)
     }
 
     #[tokio::test]
@@ -252,7 +195,7 @@ mod tests {
         let (url, mut requests) =
             program(r#"{"answer": "gold", "note": "a good customer", "priority": -5, "more": [1]}"#).await;
         let customers = customers(&["127.0.0.0/8"], dir.path().to_owned());
-        let customer = customers.ask(&url, Millis(5_000), &asked()).await.unwrap();
+        let customer = ask(&customers, &url, Millis(5_000), &asked()).await.unwrap();
         assert_eq!((customer.answer.as_str(), customer.priority), ("gold", -5));
         let request = requests.recv().await.unwrap();
         assert!(request.contains("authorization: Bearer secret\r\n"), "{request}");
@@ -260,17 +203,9 @@ mod tests {
         assert!(request.ends_with(told), "{request}");
         for (company, token) in [("cmp_other", "secret"), ("cmp_acme", "own")] {
             std::fs::write(dir.path().join(format!("{company}.127.0.0.1")), "own").unwrap();
-            customers.ask(&url, Millis(5_000), &asked()).await.unwrap();
+            ask(&customers, &url, Millis(5_000), &asked()).await.unwrap();
             assert!(requests.recv().await.unwrap().contains(&format!("Bearer {token}\r\n")), "{company}");
         }
-    }
-
-    #[test]
-    fn a_token_goes_without_tls_only_to_the_allowed_networks() {
-        let allowed = [Network::parse("10.0.0.0/8").unwrap()];
-        let connects =
-            |ip: &str, cleartext_token| may_connect(&allowed, ip.parse().unwrap(), cleartext_token).is_ok();
-        assert!(connects("10.0.0.1", true) && connects("8.8.8.8", false) && !connects("8.8.8.8", true));
     }
 
     #[tokio::test]
@@ -279,7 +214,7 @@ mod tests {
         let port = url.split([':', '/']).nth(4).unwrap().to_owned();
         let closed = customers(&["10.0.0.0/8"], PathBuf::new());
         for host in ["127.0.0.1", "localhost", "[::1]", "[::ffff:127.0.0.1]"] {
-            let refused = closed.ask(&format!("http://{host}:{port}/"), Millis(5_000), &asked()).await;
+            let refused = ask(&closed, &format!("http://{host}:{port}/"), Millis(5_000), &asked()).await;
             assert!(refused.unwrap_err().contains("is no public address"), "{host}");
         }
         assert!(requests.try_recv().is_err());
@@ -350,7 +285,7 @@ mod tests {
             stream
         };
         let question = asked();
-        let (found, _stream) = tokio::join!(customers.ask(&url, Millis(3_000), &question), answers);
+        let (found, _stream) = tokio::join!(ask(&customers, &url, Millis(3_000), &question), answers);
         assert_eq!(found.unwrap().answer, "gold");
     }
 
@@ -359,6 +294,9 @@ mod tests {
         let customers = customers(&["127.0.0.0/8"], PathBuf::new());
         let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}/", silent.local_addr().unwrap());
-        assert_eq!(customers.ask(&url, Millis(50), &asked()).await, Err("no answer within 50 ms".to_owned()));
+        assert_eq!(
+            ask(&customers, &url, Millis(50), &asked()).await,
+            Err("no answer within 50 ms".to_owned())
+        );
     }
 }
