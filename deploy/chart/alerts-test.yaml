@@ -420,6 +420,21 @@ tests:
     exp_samples:
     - {labels: '{alertname="TrunklineTextToSpeechFails"}', value: 1}
 
+- name: voice bots fail now and then, and later often
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_media_bot_conversations_total{namespace="t", outcome="resolved"}', values: '0+9x160'}
+  - {series: 'trunkline_media_bot_conversations_total{namespace="t", outcome="failed"}', values: '0+1x80 89+9x79'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 20m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 35m
+    exp_samples:
+    - {labels: '{alertname="TrunklineBotsFailing"}', value: 1}
+
 - name: calls are refused before they have a contact
   interval: 15s
   input_series:

@@ -226,6 +226,11 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations: {summary: "{{ $labels.engine }} fails to speak prompts in {{ $labels.namespace }}"}
+  - alert: TrunklineBotsFailing
+    expr: sum by (namespace) (increase(trunkline_media_bot_conversations_total{outcome="failed"}[5m])) > 0.2 * sum by (namespace) (increase(trunkline_media_bot_conversations_total[5m]))
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "More than a fifth of the conversations with voice bots in {{ $labels.namespace }} fail"}
   - alert: TrunklineWebhookBehind
     expr: max by (namespace, webhook) (trunkline_webhooks_delay_seconds) > 3600
     for: 5m
