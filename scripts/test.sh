@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # `./dev test [--extended | --long [--small]] [STEP…]`: runs the steps and ends with a table. Sourced by ./dev, whose functions it uses.
 
-all_steps=(format build scripts dependencies tests schemas portal chart browser smoke chaos package install)
+all_steps=(format build scripts dependencies tests schemas portal chart browser bot smoke chaos package install)
 chosen=()
 # The one package whose Rust tests run; empty for all.
 package=
@@ -156,16 +156,16 @@ build_all() {
 }
 
 lint_scripts() {
-    local linters
+    local linters python=(chaos/rounds/peers services/quality/tests/peers examples/voice-bot)
     linters=$(target)/python-linters
     shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/{ready,release} \
         crates/connectors/tests/peers/ready crates/keys/tests/peers/ready crates/places/tests/peers/ready \
-        services/media/tests/peers/ready services/quality/tests/peers/ready helm/trunkline/files/*.sh || return
+        services/media/tests/peers/ready services/quality/tests/peers/ready examples/voice-bot/tests/ready helm/trunkline/files/*.sh || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
     "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
-    "$linters/bin/ruff" check --no-cache chaos/rounds/peers services/quality/tests/peers || return
-    # pjsua2 has no type annotations, and the libraries of the model converter are not installed here.
-    "$linters/bin/mypy" --cache-dir /dev/null --strict --ignore-missing-imports --allow-subclassing-any chaos/rounds/peers services/quality/tests/peers
+    "$linters/bin/ruff" check --no-cache "${python[@]}" || return
+    # pjsua2 has no type annotations, and the libraries of the model converter and of the example bot are not installed here.
+    "$linters/bin/mypy" --cache-dir /dev/null --strict --ignore-missing-imports --allow-subclassing-any "${python[@]}"
 }
 lint_schemas() { (cd proto && npm run --silent lint && npm run --silent breaking); }
 
@@ -282,6 +282,16 @@ run_browser() {
     fi
 }
 
+run_bot() {
+    has_micromamba || { skip_step 'example bot' 'needs micromamba, to install whisper.cpp' && return; }
+    local python whisper piper
+    need_venv
+    python=$(examples/voice-bot/tests/ready) || stop "no Pipecat for the example bot"
+    whisper=$(services/quality/tests/peers/ready) || stop "no speech-to-text server for the example bot"
+    piper=$(services/media/tests/peers/ready) || stop "no Piper for the example bot"
+    step 'example bot' closing_line "$python" -B examples/voice-bot/tests/calls.py "$(target)/debug/trunkline" "$whisper" "$piper" "$(target)/example-bot"
+}
+
 # One smoke run; its output is kept for the comparison.
 smoke() { "$(target)/debug/trunkline-loadtest" smoke --dir "$(target)/smoke-$1" --log "$@" | tee "$(target)/smoke-$1.out"; }
 compare() { "$(target)/debug/trunkline-loadtest" compare "$(target)/smoke-embedded.out" "$(target)/smoke-kafka.out"; }
@@ -337,7 +347,7 @@ run_steps() {
     if wanted format short; then step 'format' no_tests cargo fmt --all -- --check; fi
     if [[ $lengths != short ]] || wanted chaos; then need_kafka; fi
     lint_while_building
-    for name in build tests chart browser smoke chaos package; do
+    for name in build tests chart browser bot smoke chaos package; do
         wanted "$name" short extended long || continue
         need_calls
         step 'build' no_tests build_all
@@ -363,6 +373,7 @@ run_steps() {
     if wanted chart short; then collect 'chart' one_test; fi
     # These follow each other: smoke runs and chaos compare times, some of them to milliseconds.
     if wanted browser short extended; then run_browser; fi
+    if wanted bot extended; then run_bot; fi
     if wanted smoke extended; then run_smoke; fi
     if wanted chaos extended long; then run_chaos; fi
     if wanted package long; then run_package; fi
