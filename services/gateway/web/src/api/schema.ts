@@ -2402,6 +2402,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/bots": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the results of the calls with a voice bot that ended in a month.
+         * @description Returns the results of the calls with a voice bot that ended in a month.
+         */
+        get: operations["GetBotReport"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/bots/calls": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the calls behind that report.
+         * @description Lists the calls behind that report.
+         */
+        get: operations["ListBotCalls"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/calibrations": {
         parameters: {
             query?: never;
@@ -8224,7 +8264,7 @@ export interface components {
         };
         "trunkline.billing.v1.CountedSpan": {
             /** @enum {string} */
-            activity: "ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_OVERFLOW";
+            activity: "ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_BOT" | "ACTIVITY_OVERFLOW";
             /** Format: int64 */
             fromMs: string;
             /** Format: int64 */
@@ -8479,7 +8519,7 @@ export interface components {
             lineId?: string;
         };
         "trunkline.billing.v1.LineDetails": {
-            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_OVERFLOW")[];
+            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_BOT" | "ACTIVITY_OVERFLOW")[];
             /** Format: int32 */
             addedBasisPoints: number;
             /** Format: uint64 */
@@ -13231,7 +13271,7 @@ export interface components {
             prefixes: string[];
         };
         "trunkline.directory.v1.Price": {
-            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_OVERFLOW")[];
+            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_BOT" | "ACTIVITY_OVERFLOW")[];
             /** Format: int64 */
             afterMs: string;
             /** @enum {string} */
@@ -13246,7 +13286,7 @@ export interface components {
             /** Format: int64 */
             lengthMsMax: string;
             /** @enum {string} */
-            measure: "MEASURE_UNSPECIFIED" | "MEASURE_CONTACT_TIME" | "MEASURE_TEAM_TIME" | "MEASURE_AUTOMATED_TIME" | "MEASURE_CONTACTS" | "MEASURE_RESULTS" | "MEASURE_MESSAGES" | "MEASURE_PASSED" | "MEASURE_AGENT_MESSAGES" | "MEASURE_CUSTOMER_MESSAGES" | "MEASURE_BOT_MESSAGES" | "MEASURE_CONVERSATIONS" | "MEASURE_ATTEMPTS" | "MEASURE_LEADS" | "MEASURE_REACHED" | "MEASURE_LEAD_RESULTS" | "MEASURE_OVERFLOW_CALLS";
+            measure: "MEASURE_UNSPECIFIED" | "MEASURE_CONTACT_TIME" | "MEASURE_TEAM_TIME" | "MEASURE_AUTOMATED_TIME" | "MEASURE_CONTACTS" | "MEASURE_RESULTS" | "MEASURE_MESSAGES" | "MEASURE_PASSED" | "MEASURE_AGENT_MESSAGES" | "MEASURE_CUSTOMER_MESSAGES" | "MEASURE_BOT_MESSAGES" | "MEASURE_CONVERSATIONS" | "MEASURE_ATTEMPTS" | "MEASURE_LEADS" | "MEASURE_REACHED" | "MEASURE_LEAD_RESULTS" | "MEASURE_BOT_TIME" | "MEASURE_OVERFLOW_CALLS";
             name: string;
             passedBasisPoints: number;
             perCount: number;
@@ -14618,6 +14658,32 @@ export interface components {
             /** @description The agent's number in the personnel records. */
             staffNumber: string;
         };
+        "trunkline.quality.v1.BotCall": {
+            /** Format: int64 */
+            botMs: string;
+            contactId: string;
+            /** Format: int64 */
+            endedAtMs: string;
+            failure: string;
+            flowId: string;
+            result: string;
+        };
+        "trunkline.quality.v1.BotFigures": {
+            /** Format: int64 */
+            botMs: string;
+            /** Format: uint64 */
+            callCount: string;
+            containedBasisPoints: number;
+            flowId: string;
+            results: components["schemas"]["trunkline.quality.v1.BotResultCount"][];
+            /** Format: uint64 */
+            settledCount: string;
+        };
+        "trunkline.quality.v1.BotResultCount": {
+            /** Format: uint64 */
+            callCount: string;
+            result: string;
+        };
         /** @description One contact that several people score. */
         "trunkline.quality.v1.Calibration": {
             /** @description The agent, `agt_…`. */
@@ -15048,6 +15114,11 @@ export interface components {
             /** @description The evaluation. */
             evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
         };
+        "trunkline.quality.v1.GetBotReportResponse": {
+            flows: components["schemas"]["trunkline.quality.v1.BotFigures"][];
+            month: string;
+            total?: components["schemas"]["trunkline.quality.v1.BotFigures"];
+        };
         /** @description The result. */
         "trunkline.quality.v1.GetCalibrationResponse": {
             /** @description The calibration. */
@@ -15253,6 +15324,10 @@ export interface components {
             /** @description The bonuses. A month has them from the ninth day of the next one. */
             bonuses: components["schemas"]["trunkline.quality.v1.Bonus"][];
             /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+        };
+        "trunkline.quality.v1.ListBotCallsResponse": {
+            calls: components["schemas"]["trunkline.quality.v1.BotCall"][];
             nextPageToken: string;
         };
         /** @description The result. */
@@ -15761,6 +15836,8 @@ export interface components {
         "trunkline.quality.v1.TranscriptLine": {
             /** @description The agent who was connected, `agt_…`; empty for the customer, and when there was none. */
             agentId: string;
+            /** @description Whether a voice bot spoke. */
+            byBot: boolean;
             /** @description Whether the customer spoke. Otherwise an agent did, or another party that the customer heard. */
             byCustomer: boolean;
             /**
@@ -23686,6 +23763,74 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.billing.v1.GetWorkBalanceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetBotReport: {
+        parameters: {
+            query?: {
+                month?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetBotReportResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListBotCalls: {
+        parameters: {
+            query?: {
+                flowId?: string;
+                month?: string;
+                pageSize?: number;
+                pageToken?: string;
+                result?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListBotCallsResponse"];
                 };
             };
             /** @description What went wrong. */

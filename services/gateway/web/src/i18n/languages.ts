@@ -2,6 +2,7 @@
 
 import type { MessageFormatElement } from 'react-intl';
 
+import type bots from './bots/en.json';
 import type cases from './cases/en.json';
 import type changes from './changes/en.json';
 import type contacts from './contacts/en.json';
@@ -51,6 +52,7 @@ export type MessageId =
   | keyof typeof contacts
   | keyof typeof credentials
   | keyof typeof forms
+  | keyof typeof bots
   | keyof typeof cases
   | keyof typeof changes
   | keyof typeof search

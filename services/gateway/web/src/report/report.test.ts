@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 
 import { asSheet } from './copy';
 import { billingMonths, counted, phases } from './contacts/seconds';
-import { story } from './contacts/story';
+import { resolvedByBot, story } from './contacts/story';
 import { tallyOf } from './figures/tally';
 
 test('figures of a report are a tally too, and every call has one outcome', () => {
@@ -87,6 +87,13 @@ test('after a transfer the conversation goes on during the first agent’s wrap-
   expect(drawn(transfer, 999_000)).toEqual(['talking 0-10', 'hold 10-30', 'talking 30-90']);
 });
 
+test('the time with a voice bot is a phase of its own, which ends with the call at the latest', () => {
+  const begun = [fact('ContactArrived', 0), fact('BotStarted', 2)];
+  const resolved = [...begun, fact('BotEnded', 14), fact('ContactEnded', 16)];
+  expect(drawn(resolved, 999_000)).toEqual(['greeting 0-2', 'bot 2-14', 'greeting 14-16']);
+  expect(drawn([...begun, fact('ContactEnded', 9), fact('BotEnded', 9)], 999_000).at(-1)).toBe('bot 2-9');
+});
+
 test('a scheduled callback is drawn from when it is due', () => {
   const scheduled = [fact('ContactArrived', 0), fact('CallbackPromised', 0)];
   expect(drawn(scheduled, 999_000)).toEqual([]);
@@ -134,6 +141,22 @@ test('a story tells each verdict of answering machine detection, and omits one t
   );
   const sentences = story(facts, INBOUND, []).map((it) => it.id);
   expect(sentences).toEqual(['story.detectedPerson', 'story.detectedMachine', 'story.detectedSilence']);
+});
+
+test.each([
+  ['resolved', 'story.botResolved', undefined],
+  ['zero out', 'story.botZeroOut', undefined],
+  ['failed (no connection: refused (os error 111))', 'story.botFailed', 'no connection: refused (os error 111)'],
+  ['something new', 'fact.BotEnded', undefined],
+])('a story tells the end of a bot’s conversation: %s', (end, id, failure) => {
+  const ended = fact('BotEnded', 12, { text: `left the bot after 12.0 s: ${end}` });
+  expect(story([ended], INBOUND, [])).toEqual([{ fact: ended, id, failure }]);
+});
+
+test('a call that goes on to a queue is not resolved by its bot', () => {
+  const ended = fact('BotEnded', 12, { text: 'left the bot after 12.0 s: resolved' });
+  expect(resolvedByBot([ended, fact('ContactEnded', 14)])).toBe(true);
+  expect(resolvedByBot([ended, fact('ContactQueueRequested', 12)])).toBe(false);
 });
 
 test('a story tells a consultation and transfer apart from a takeover', () => {

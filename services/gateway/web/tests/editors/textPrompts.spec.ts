@@ -94,7 +94,7 @@ test('a recording replaces a text, and a text the recording', async ({ cluster, 
 test('a client consents that its values go to the text-to-speech server', async ({ cluster, signIn }) => {
   const page = await signIn('administrator', '/setup/clients');
   await page.getByRole('link', { name: /Helio Mobile/ }).click();
-  await page.getByText('Speech analytics and text-to-speech').click();
+  await page.getByText('Speech analytics, text-to-speech and voice bots').click();
   await page.getByLabel('values to go to the text-to-speech server').check();
   await button(page, /^Review/).click();
   await apply(page);

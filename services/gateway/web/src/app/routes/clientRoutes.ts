@@ -91,7 +91,7 @@ const speech = createRoute({
 const quality = createRoute({
   getParentRoute: () => company,
   path: '/quality',
-  validateSearch: values('month', 'figure', 'reason', 'agent'),
+  validateSearch: values('month', 'figure', 'reason', 'agent', 'bot', 'flow'),
   component: lazyRouteComponent(() => import('../../pages/quality/ClientQuality'), 'ClientQuality'),
 });
 const evaluation = createRoute({

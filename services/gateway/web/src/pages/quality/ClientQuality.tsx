@@ -19,6 +19,7 @@ import { sortedByName } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Rows } from '../../parts/Rows';
+import { BotReport } from './bots/BotReport';
 import { Contests } from './Contests';
 import { EvaluationLink, Evaluations } from './Evaluations';
 import { useShare } from './hooks';
@@ -28,7 +29,7 @@ const PAGE = '/$company/quality';
 /** Stands in the address for the contacts without a reason. No topic begins with a slash. */
 const NO_REASON = '/';
 
-/** A client's month: the figures, each with the contacts behind it, and the evaluations. */
+/** A client's month: the figures, each with the contacts behind it, the voice bots and the evaluations. */
 export function ClientQuality(): ReactNode {
   const t = useText();
   useTitle(t('nav.quality'));
@@ -49,6 +50,7 @@ export function ClientQuality(): ReactNode {
       {(search.figure || search.reason) && (
         <Behind company={company} month={month} metric={search.figure ?? ''} reason={search.reason ?? ''} />
       )}
+      <BotReport company={company} month={month} />
       {read.data && <Breakdowns company={company} of={read.data} />}
       {list.data && (
         <Evaluations

@@ -34,10 +34,17 @@ export function Story({ company, contact, facts, counted }: Props): ReactNode {
                 <FactDetails of={fact} parties={Object.values(names(fact))} />
               </li>
             ))
-          : story(facts, contact, counted).map(({ fact, id, charge }) => (
+          : story(facts, contact, counted).map(({ fact, id, failure, charge }) => (
               <li key={fact.eventId}>
                 <span className="quiet">{clock(fact.occurredAtMs)}</span>
-                <span>{t(id, names(fact))}</span>
+                <span>
+                  {t(id, names(fact))}
+                  {failure && (
+                    <>
+                      : <ServerText of={failure} />
+                    </>
+                  )}
+                </span>
                 <span className="money">{charge && t(charge)}</span>
               </li>
             ))}

@@ -2,7 +2,7 @@
 
 import type { Fact, InvoiceLine, Item } from '../../api/queries';
 
-export type Kind = 'greeting' | 'waiting' | 'talking' | 'hold' | 'after';
+export type Kind = 'greeting' | 'bot' | 'waiting' | 'talking' | 'hold' | 'after';
 
 export interface Span {
   from: number;
@@ -16,6 +16,7 @@ export interface Phase extends Span {
 /** What the caller does from a fact on; `null` while the caller is off the line. */
 const CALLER: Record<string, Kind | null> = {
   ContactArrived: 'greeting',
+  BotStarted: 'bot',
   ContactQueueRequested: 'waiting',
   ContactConnected: 'talking',
   ContactJoined: 'talking',
@@ -37,6 +38,7 @@ export function phases(facts: Fact[], now: number): Phase[] {
   facts.forEach((fact, index) => {
     const next = CALLER[fact.name];
     if (next !== undefined) caller = next;
+    if (fact.name === 'BotEnded' && caller === 'bot') caller = 'greeting';
     if (fact.name === 'WrapUpStarted') wrapUpCount++;
     if (fact.name === 'WrapUpEnded') wrapUpCount--;
     const kind = caller ?? (wrapUpCount > 0 ? 'after' : null);

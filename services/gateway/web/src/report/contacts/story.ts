@@ -7,6 +7,7 @@ import { CLOCK_SKEW_MS, type Span } from './seconds';
 const SENTENCES: Record<string, MessageId> = {
   CaseWorkBegun: 'story.caseWork',
   PromptStarted: 'story.prompt',
+  BotStarted: 'story.botStarted',
   ContactQueued: 'story.queued',
   OfferMade: 'story.offered',
   OfferDeclined: 'story.declined',
@@ -51,6 +52,30 @@ const VERDICTS: Record<string, MessageId> = {
   unknown: 'story.detectedSilence',
 };
 
+const BOT_OUTCOMES: Record<string, MessageId> = {
+  resolved: 'story.botResolved',
+  'handed over': 'story.botHandedOver',
+  'zero out': 'story.botZeroOut',
+  silence: 'story.botSilence',
+  'time limit': 'story.botTimeLimit',
+  failed: 'story.botFailed',
+  'hung up': 'story.botHungUp',
+};
+
+/** Only the text of BotEnded has its outcome and failure. */
+function botEndOf({ text }: Fact): { outcome: string; failure: string | undefined } {
+  const [, outcome = '', failure] = /: ([a-z ]+)(?: \((.*)\))?$/s.exec(text) ?? [];
+  return { outcome, failure };
+}
+
+const FLOW_RESULTS = new Set(['BotEnded', 'ContactQueueRequested', 'OutsideCalled', 'VoicemailLeft']);
+
+/** Whether a voice bot resolved the call, and the flow sent it to no queue, number or voicemail afterwards. */
+export function resolvedByBot(facts: Fact[]): boolean {
+  const last = facts.findLast((it) => FLOW_RESULTS.has(it.name));
+  return last?.name === 'BotEnded' && botEndOf(last).outcome === 'resolved';
+}
+
 /** An outbound call and a takeover reuse the facts of callbacks and consultations, which would mislead as sentences. */
 const NOT_OF_OUTBOUND = new Set(['ContactArrived', 'ContactQueued', 'CallbackPromised', 'CallbackBegun']);
 const NOT_OF_TAKEOVER = new Set(['ConsultationBegan', 'ConsultationEnded', 'ContactTransferred']);
@@ -68,6 +93,8 @@ function sentenceOf(fact: Fact, { channel, origin }: Kind): MessageId | undefine
       return channel === 'voice' && origin === 'inbound' ? 'story.arrived' : 'story.opened';
     case 'AnswerClassified':
       return VERDICTS[fact.text.split(' ').at(-1) ?? ''];
+    case 'BotEnded':
+      return BOT_OUTCOMES[botEndOf(fact).outcome] ?? 'fact.BotEnded';
     case 'ConsultationRequested':
       return fact.takenOver ? 'story.takesOver' : 'story.consults';
     case 'ContactJoined':
@@ -83,12 +110,14 @@ function sentenceOf(fact: Fact, { channel, origin }: Kind): MessageId | undefine
 export interface Sentence {
   fact: Fact;
   id: MessageId;
+  /** Why a bot failed, as the server words it. */
+  failure?: string;
   /** What happens to the charge at this moment. */
   charge?: MessageId;
 }
 
 /** The facts at which counted time can begin or end. */
-const BOUNDS = /^(Contact(Connected|Joined|Disconnected|Ended)|Leg|WrapUp|Consultation[BE]|OutsideC|Prompt)/;
+const BOUNDS = /^(Contact(Connected|Joined|Disconnected|Ended)|Leg|WrapUp|Consultation[BE]|OutsideC|Prompt|Bot)/;
 
 /** `counted` are the seconds that a price counts, in order. */
 export function story(facts: Fact[], contact: Kind, counted: Span[]): Sentence[] {
@@ -97,7 +126,7 @@ export function story(facts: Fact[], contact: Kind, counted: Span[]): Sentence[]
   const sentences = facts.flatMap((fact): Sentence[] => {
     const standsIn = !routed && fact.name === 'ContactQueueRequested';
     const id = sentenceOf(standsIn ? { ...fact, name: 'ContactQueued' } : fact, contact);
-    return id ? [{ fact, id }] : [];
+    return id ? [{ fact, id, failure: id === 'story.botFailed' ? botEndOf(fact).failure : undefined }] : [];
   });
   const mark = (at: number, charge: MessageId) => {
     const distance = (it: Sentence) => Math.abs(Number(it.fact.occurredAtMs) - at);

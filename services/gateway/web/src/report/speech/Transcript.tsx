@@ -136,7 +136,7 @@ export function Said({ companyId, of, words, current, found, onSeek, children }:
       {of.byCustomer ? (
         <span className="quiet">{t('speech.customer')}</span>
       ) : (
-        <b>{name(of.agentId) || t('speech.other')}</b>
+        <b>{of.byBot ? t('speech.bot') : name(of.agentId) || t('speech.other')}</b>
       )}
       <p>
         <Highlighted text={of.text} words={words} />

@@ -39,6 +39,8 @@ const RULE_KEYS = ['from', 'to', 'subject', 'text', 'language', 'tags'];
 /** The key whose label and kind of value `inner` has below `outer`. */
 function keyWithin(outer: string, inner: string): string {
   if (outer === 'rules' && RULE_KEYS.includes(inner)) return `rule_${inner}`;
+  if (outer === 'steps' && inner === 'bot') return 'voice_bot';
+  if (outer === 'voice_bot' && (inner === 'silence' || inner === 'limit')) return `bot_${inner}`;
   return outer === 'sms' && inner === 'account' ? 'user' : inner;
 }
 
@@ -63,6 +65,7 @@ const TEXTS = new Set([
   'question',
   'shortcut',
   'sender_name',
+  'value',
   ...RULE_KEYS.map((it) => `rule_${it}`),
 ]);
 

@@ -1,4 +1,4 @@
-/** A company's settings for speech analytics and text-to-speech. */
+/** A company's settings for speech analytics, text-to-speech and voice bots. */
 
 import type { ReactNode } from 'react';
 
@@ -15,6 +15,7 @@ export function SpeechFields(): ReactNode {
       <Part at="speech">
         <div className="whole">
           <TickField k="synthesize_values" />
+          <TickField k="allow_bots" />
           <TickField k="transcribe" />
         </div>
         <TextField k="language" placeholder="en" />

@@ -19,6 +19,7 @@ const HANDSET =
 const KEYPAD = 'M4 4h.1M8 4h.1M12 4h.1M4 8h.1M8 8h.1M12 8h.1M4 12h.1M8 12h.1M12 12h.1';
 const LINES = 'M2.5 4h11M2.5 8h11M2.5 12h7';
 const ARROW = 'M2 12.5V10a4 4 0 0 1 4-4h8M10.5 2.5 14 6l-3.5 3.5';
+const ROBOT = 'M2.5 5.5h11v8h-11zM8 5.5v-3M6 9v1M10 9v1';
 const ICONS: Record<string, string> = {
   say: SPEAKER,
   hours: CLOCK,
@@ -26,6 +27,7 @@ const ICONS: Record<string, string> = {
   digits: KEYPAD,
   rating: KEYPAD,
   number: HANDSET,
+  bot: ROBOT,
 };
 
 interface Look {
@@ -112,6 +114,7 @@ function useLooks(flow: Item): { look: (node: FlowNode) => Look; way: (node: Flo
       case 'jump':
         return { icon: ARROW, title: t('setup.flow.goTo', { name: textOf(part.next) }), detail: '', pending: false };
       case 'destination':
+      case 'fallback':
         return { ...destination(part), pending: step < 0 && pending };
       default: {
         const action = actionOf(part);
@@ -123,7 +126,8 @@ function useLooks(flow: Item): { look: (node: FlowNode) => Look; way: (node: Flo
       }
     }
   };
-  const way = ({ when = '' }: FlowNode, parent?: FlowNode) => {
+  const way = ({ kind, when = '' }: FlowNode, parent?: FlowNode) => {
+    if (kind === 'fallback') return t('setup.flow.botFallback');
     if (!parent?.part.menu || parent.kind !== 'step' || !when) return words.option(when);
     return when === 'otherwise' ? t('setup.flow.noKey') : t('setup.flow.key', { key: when });
   };

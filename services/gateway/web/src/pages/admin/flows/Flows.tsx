@@ -64,6 +64,7 @@ function Flow({ of }: { of: Item }): ReactNode {
     hours: { hours: items('calendar')[0]?.key ?? '', on: [{ is: 'closed', to: { end: '' } }] },
     number: { number: 'caller' },
     lookup: { lookup: { url: '' } },
+    bot: { bot: { url: '' }, on: [{ is: 'resolved', to: { end: '' } }] },
     language: { language: 'en' },
     priority: { priority: -1 },
   };

@@ -3,6 +3,7 @@
 import type { ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
+import { useSetup } from '../changes/context';
 import { partsOf, textOf, type Fields } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { DestinationField } from '../fields/Destination';
@@ -104,6 +105,7 @@ export function StepFields({ index, steps, store, removed }: Props): ReactNode {
         <StepName rename={(name) => name && !names.includes(name) && store(renamed(steps, index, name))} />
         <ActionFields action={action} />
       </div>
+      {action === 'bot' && <BotParameters />}
       {branches && (
         <Rows
           k="on"
@@ -117,7 +119,9 @@ export function StepFields({ index, steps, store, removed }: Props): ReactNode {
                 <SelectField k="is" label={t('setup.flow.keyLabel')} options={KEYS.map((it) => [it, it])} />
               )}
               {action === 'hours' && <WordField k="is" of="open closed" required />}
-              {action !== 'menu' && action !== 'hours' && <TextField k="is" required />}
+              {action !== 'menu' && action !== 'hours' && (
+                <TextField k="is" label={action === 'bot' ? t('setup.flow.botAnswer') : undefined} required />
+              )}
               <DestinationField k="to" steps={names} />
             </>
           )}
@@ -176,6 +180,8 @@ function ActionFields({ action }: { action: string }): ReactNode {
           <SpanField k="wait" fallback={2} />
         </Part>
       );
+    case 'bot':
+      return <BotFields />;
     default:
       return (
         <Part at={action}>
@@ -189,4 +195,44 @@ function ActionFields({ action }: { action: string }): ReactNode {
         </Part>
       );
   }
+}
+
+function BotFields(): ReactNode {
+  const t = useText();
+  const { label } = useWords();
+  const queue = useSetup().name(textOf(usePlace().item.value.queue));
+  return (
+    <Part at="bot">
+      <div className="whole">
+        <OwnProblems />
+      </div>
+      <TextField k="url" type="url" placeholder="wss://bots.example.net/orders" required wide />
+      <SpanField k="silence" label={label('bot_silence')} fallback={10} />
+      <SpanField k="limit" label={label('bot_limit')} unit="minutes" fallback={5} />
+      <p className="whole small quiet">{t('setup.flow.botNote', { queue })}</p>
+      <TextField k="close_answer" placeholder={t('setup.flow.botCloseFails')} wide />
+    </Part>
+  );
+}
+
+function BotParameters(): ReactNode {
+  const t = useText();
+  return (
+    <Part at="bot">
+      <Rows
+        k="parameters"
+        note={t('setup.flow.noSecrets')}
+        add={t('setup.flow.addParameter')}
+        blank={{ name: '', value: '' }}
+        countMax={20}
+      >
+        {() => (
+          <>
+            <TextField k="name" required />
+            <TextField k="value" required />
+          </>
+        )}
+      </Rows>
+    </Part>
+  );
 }

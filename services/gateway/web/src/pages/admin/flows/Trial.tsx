@@ -11,7 +11,7 @@ import { Findings } from '../changes/Differences';
 import { wire, type Item } from '../changes/edits';
 import { Player } from '../prompts/PromptField';
 
-const QUESTIONS = new Set(['menu', 'digits', 'lookup']);
+const QUESTIONS = new Set(['menu', 'digits', 'lookup', 'bot']);
 
 /** Takes a simulated caller through the pending flow. The server plays the call anew after each reply. */
 export function Trial({ flow }: { flow: Item }): ReactNode {
@@ -92,7 +92,7 @@ export function Trial({ flow }: { flow: Item }): ReactNode {
           )}
           {question !== 'menu' && <button type="submit">{t('setup.trial.reply')}</button>}
           <button type="button" onClick={() => reply('')}>
-            {t('setup.trial.silent')}
+            {t(question === 'bot' ? 'setup.trial.botFails' : 'setup.trial.silent')}
           </button>
         </form>
       )}

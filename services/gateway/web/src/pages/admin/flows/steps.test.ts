@@ -35,6 +35,18 @@ test('adding, removing and renaming a step keeps every way whole', () => {
   expect(ways(renamed(steps, 0, 'hi'))).toBe('hi>main main>que_b|hi|que_a');
 });
 
+test('a bot step keeps its keys, and always has a way to the flow’s queue', () => {
+  const bot = { url: 'wss://bots.example.net', parameters: [{ name: 'a', value: 'b' }], limit: '2m' };
+  const on = [{ is: 'resolved', to: { end: '' } }];
+  const withBot = { queue: 'que_a', steps: [{ name: 'assistant', bot, on, to: { queue: 'que_b' } }] };
+  expect(compact(explicit(withBot), withBot)).toEqual(withBot.steps);
+  expect(treesOf(withBot)[0].children[0].children.map((it) => [it.when ?? it.kind, it.part])).toEqual([
+    ['resolved', { end: '' }],
+    ['otherwise', { queue: 'que_b' }],
+    ['fallback', { queue: 'que_a' }],
+  ]);
+});
+
 test('a loop ends in a jump, a lost step is shown too, and no two nodes overlap', () => {
   const placed = layOut(treesOf({ ...flow, steps: [...steps, { name: 'lost', say: 'x' }] }));
   expect(placed.map((it) => it.node.kind).join(' ')).toBe(

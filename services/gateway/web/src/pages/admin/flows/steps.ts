@@ -10,6 +10,7 @@ export const ACTIONS = [
   'hours',
   'number',
   'lookup',
+  'bot',
   'language',
   'priority',
 ] as const;
@@ -77,7 +78,8 @@ export function renamed(steps: Fields[], index: number, name: string): Fields[] 
 
 export interface FlowNode {
   id: string;
-  kind: 'call' | 'calendar' | 'greeting' | 'closed' | 'step' | 'jump' | 'destination';
+  /** A `fallback` is the flow's queue below a bot, which no branch can change. */
+  kind: 'call' | 'calendar' | 'greeting' | 'closed' | 'step' | 'jump' | 'destination' | 'fallback';
   /** The result that leads here, as `1` or `closed`; `otherwise` for all other results. */
   when?: string;
   /** The step, or the destination. */
@@ -114,6 +116,7 @@ export function treesOf(flow: Fields): FlowNode[] {
     seen.add(index);
     const ways = partsOf(step.on).map((it, on) => follow(it, { step: index, on }, textOf(it.is)));
     const own = { step: index, on: -1 };
+    const fallback = { ...plain('fallback', []), id: `fallback ${index}`, part: { queue: flow.queue }, way: own };
     return {
       id: `step ${index}`,
       kind: 'step',
@@ -121,7 +124,11 @@ export function treesOf(flow: Fields): FlowNode[] {
       part: step,
       step: index,
       way: own,
-      children: [...ways, follow(step, own, ways.length > 0 ? 'otherwise' : undefined)],
+      children: [
+        ...ways,
+        follow(step, own, ways.length > 0 ? 'otherwise' : undefined),
+        ...(step.bot && flow.queue ? [fallback] : []),
+      ],
     };
   };
   let top = follow(implied(steps, -1, flow), start);

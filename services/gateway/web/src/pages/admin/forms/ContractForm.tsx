@@ -32,6 +32,7 @@ const OF_CONTACTS = [
   'contact_time',
   'team_time',
   'automated_time',
+  'bot_time',
   'contacts',
   'results',
   'messages',
@@ -236,7 +237,7 @@ function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] 
       )}
       {!passed && (
         <More keys="counts first_increment short free queues bands">
-          {timed && (
+          {timed && of.measure !== 'bot_time' && (
             <ChipsField
               k="counts"
               options={ACTIVITIES.map((it) => [it, option(it)])}

@@ -20,6 +20,7 @@ const MEASURES: Record<Price['measure'], MessageId | null> = {
   MEASURE_CONTACT_TIME: 'price.contactTime',
   MEASURE_TEAM_TIME: 'price.teamTime',
   MEASURE_AUTOMATED_TIME: 'price.automatedTime',
+  MEASURE_BOT_TIME: 'price.botTime',
   MEASURE_CONTACTS: 'price.contacts',
   MEASURE_RESULTS: 'price.results',
   MEASURE_MESSAGES: 'price.messages',

@@ -13,7 +13,7 @@ import { useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { marksOf, waveformOf, type Mark as Span } from '../../../report/recordings/waveform';
 import { Transcript } from '../../../report/speech/Transcript';
-import { speakersOf } from './speakers';
+import { isOfBot, speakersOf } from './speakers';
 
 const BAR_COUNT = 240;
 const RATES = [1, 1.5, 2];
@@ -63,14 +63,16 @@ const bars = (peaks: number[], middle: number) =>
 
 /** A call's recordings: both channels with holds, pauses and the evaluator's marks, and the transcript below. */
 export function Player({ company, contact, agentId, recordingCount, ...props }: Props): ReactNode {
-  const name = useNames(company);
+  const [t, name] = [useText(), useNames(company)];
   const story = useQuery(contactQuery(company, contact));
   if (story.isPending) return <Late of={story} />;
   const facts = story.data?.facts ?? [];
   const [speakers, starts] = [speakersOf(facts), facts.filter((it) => it.name === 'RecordingStarted')];
   const tracks = Array.from({ length: recordingCount }, (_, index): Track => ({
     number: index + 1,
-    names: [...new Set(speakers[index]?.map((it) => name(it.agentId)))].join(', '),
+    names:
+      [...new Set(speakers[index]?.map((it) => name(it.agentId)))].join(', ') ||
+      (isOfBot(facts, index) ? t('speech.bot') : ''),
     ownFromMs: speakers[index]?.find((it) => it.agentId === agentId)?.fromMs,
     spans: (lengthMs) => (starts[index] ? marksOf(facts, starts[index], lengthMs) : []),
   }));

@@ -30,3 +30,10 @@ export function speakersOf(facts: StoryFact[]): Speaker[][] {
       .map(({ agentId, atMs }) => ({ agentId, fromMs: Math.max(0, atMs - startMs) })),
   );
 }
+
+/** Whether a voice bot is heard in the recording with this index: its conversation ends before the next recording starts. */
+export function isOfBot(facts: StoryFact[], recording: number): boolean {
+  const bounds = facts.filter((it) => it.name === 'RecordingStarted' || it.name === 'BotEnded');
+  const start = bounds.filter((it) => it.name === 'RecordingStarted')[recording];
+  return start !== undefined && bounds[bounds.indexOf(start) + 1]?.name === 'BotEnded';
+}

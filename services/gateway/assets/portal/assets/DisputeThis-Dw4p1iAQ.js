@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-D0VHPrp0.js";
