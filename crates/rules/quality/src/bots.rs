@@ -12,7 +12,8 @@ use crate::contacts::{DAY, contact, dated, each_during};
 /// A resolved call is contained unless its caller rings again within this time.
 const REPEAT_WINDOW: Millis = DAY;
 
-/// A call with at least one bot step. The last step decides its flow and its result.
+/// A call with at least one bot step. The last one before any agent decides its flow and its result. A bot behind an agent,
+/// as in a survey, only adds its time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BotCall {
     pub contact_id: ContactId,
@@ -23,15 +24,16 @@ pub struct BotCall {
     /// Why the bot failed. Empty for every other outcome.
     pub failure: String,
     company_id: CompanyId,
-    /// `None` while the caller talks to the bot.
+    /// `None` until a bot before any agent has ended.
     outcome: Option<BotOutcome>,
+    talking: bool,
     caller: Option<CallerDigest>,
     repeated: bool,
     sequence: u64,
 }
 
 trunkline_model::saved_records! {
-    BotCall { contact_id, flow_id, ended_at, bot_ms, failure, company_id, outcome, caller, repeated, sequence }
+    BotCall { contact_id, flow_id, ended_at, bot_ms, failure, company_id, outcome, talking, caller, repeated, sequence }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -72,14 +74,15 @@ impl BotResult {
 }
 
 impl BotCall {
-    pub fn result(&self, now: Timestamp) -> BotResult {
-        match self.outcome.unwrap_or(BotOutcome::Failed) {
+    /// `None` for a call whose bots all followed an agent.
+    pub fn result(&self, now: Timestamp) -> Option<BotResult> {
+        Some(match self.outcome? {
             BotOutcome::Resolved if self.caller.is_none() => BotResult::Anonymous,
             BotOutcome::Resolved if self.repeated => BotResult::Repeated,
             BotOutcome::Resolved if self.settled(now) => BotResult::Contained,
             BotOutcome::Resolved => BotResult::Pending,
             outcome => BotResult::Unresolved(outcome),
-        }
+        })
     }
 
     fn settled(&self, now: Timestamp) -> bool {
@@ -102,13 +105,13 @@ pub struct BotFigures {
 
 impl BotFigures {
     pub fn add(&mut self, call: &BotCall, now: Timestamp) {
-        let result = call.result(now);
+        self.bot_ms = self.bot_ms + call.bot_ms;
+        let Some(result) = call.result(now) else { return };
         BotResult::ALL
             .iter()
             .zip(&mut self.counts)
             .for_each(|(it, count)| *count += u64::from(*it == result));
         self.settled_count += u64::from(call.settled(now));
-        self.bot_ms = self.bot_ms + call.bot_ms;
     }
 
     /// The containment rate, rounded half up. `None` without a settled call.
@@ -136,7 +139,7 @@ pub fn each_call(
 
 /// Whether the contact's caller talks to a bot now.
 pub(crate) fn talks_to_bot(rows: &dyn Rows, contact_id: &ContactId) -> bool {
-    read::<BotCall>(rows, &live_row(contact_id)).is_some_and(|it| it.outcome.is_none())
+    read::<BotCall>(rows, &live_row(contact_id)).is_some_and(|it| it.talking)
 }
 
 fn live_row(contact_id: &ContactId) -> String {
@@ -157,25 +160,33 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
     }
     let live = |rows: &dyn Rows| read::<BotCall>(rows, &live_row(contact_id));
     let new = |rows: &dyn Rows| live(rows).filter(|it| it.sequence < meta.sequence);
+    let served = |rows: &dyn Rows| contact(rows, contact_id).is_some_and(|it| it.history.served());
     let call = match fact {
         ContactFact::BotStarted { company_id, flow_id, caller_digest, .. } => {
-            let before = live(rows);
-            before.as_ref().is_none_or(|it| it.sequence < meta.sequence).then(|| BotCall {
+            let call = live(rows).unwrap_or_else(|| BotCall {
                 contact_id: contact_id.clone(),
                 flow_id: flow_id.clone(),
                 ended_at: at,
-                bot_ms: before.map_or(Millis::ZERO, |it| it.bot_ms),
+                bot_ms: Millis::ZERO,
                 failure: String::new(),
                 company_id: company_id.clone(),
                 outcome: None,
+                talking: false,
                 caller: *caller_digest,
                 repeated: false,
                 sequence: 0,
-            })
+            });
+            let flow_id = if served(rows) { call.flow_id.clone() } else { flow_id.clone() };
+            (call.sequence < meta.sequence).then_some(BotCall { flow_id, talking: true, ..call })
         }
         ContactFact::BotEnded { outcome, talked_ms, failure, .. } => new(rows).map(|it| {
             let bot_ms = if outcome.counts_time() { it.bot_ms + *talked_ms } else { it.bot_ms };
-            BotCall { outcome: Some(*outcome), bot_ms, failure: failure.clone(), ..it }
+            let call = BotCall { bot_ms, talking: false, ..it };
+            if served(rows) {
+                call
+            } else {
+                BotCall { outcome: Some(*outcome), failure: failure.clone(), ..call }
+            }
         }),
         // The flow has sent the caller on, whatever the bot said.
         ContactFact::ContactQueueRequested { .. }

@@ -46,6 +46,7 @@ fn facts(call: &Call, story: &str) -> Vec<ContactFact> {
             }]
         }
         "queue" => vec![call.requested()],
+        "agent" => vec![call.requested(), call.connected()],
         other => panic!("{other}"),
     };
     story.split(' ').flat_map(part).collect()
@@ -66,7 +67,7 @@ fn report(calls: &[(i64, u64, &str)]) -> (String, BotFigures) {
     }
     let (now, mut results, mut figures) = (Timestamp(100 * HOUR), Vec::new(), BotFigures::default());
     each_call(&rows, &samples::call("any").company_id, &(Timestamp(0)..now), |call| {
-        results.push(call.result(now).as_str());
+        results.extend(call.result(now).map(|it| it.as_str()));
         figures.add(&call, now);
     });
     (results.join(" "), figures)
@@ -88,6 +89,9 @@ fn a_call_is_contained_if_it_was_resolved_and_its_caller_did_not_ring_again_with
         (&[(1, 7, "resolved queue")], "handed_over"),
         (&[(1, 7, "handed_over resolved")], "contained"),
         (&[(1, 7, "resolved failed queue")], "failed"),
+        (&[(1, 7, "queue resolved")], "contained"),
+        (&[(1, 7, "failed agent resolved")], "failed"),
+        (&[(1, 7, "agent resolved")], ""),
     ] {
         assert_eq!(report(calls).0, expected, "{calls:?}");
     }
@@ -106,6 +110,10 @@ fn the_rate_leaves_the_last_day_out_and_the_time_leaves_failures_out() {
     assert_eq!(
         (figures.settled_count, figures.contained_basis_points(), figures.bot_ms),
         (3, Some(6_667), Millis(5_000))
+    );
+    assert_eq!(
+        report(&[(1, 1, "agent resolved")]).1,
+        BotFigures { bot_ms: Millis(1_000), ..BotFigures::default() }
     );
     assert_eq!(report(&calls[3..]).1.contained_basis_points(), None);
 }

@@ -52,7 +52,7 @@ impl QualityApi {
             let (key, mut calls) =
                 (|it: &api::BotCall| Reverse((it.ended_at_ms, it.contact_id.clone())), VecDeque::new());
             each_call(rows, &company_id, &month.period, |call| {
-                let result = call.result(now);
+                let Some(result) = call.result(now) else { return };
                 if wanted.is_some_and(|it| it != result) || flow_id.is_some() && flow_id != call.flow_id {
                     return;
                 }
