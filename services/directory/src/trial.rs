@@ -33,7 +33,7 @@ pub struct TrialStep {
 impl TrialStep {
     /// Whether it needs a reply: DTMF digits, or the answer of a CRM lookup.
     pub fn asks(&self) -> bool {
-        matches!(self.kind, "menu" | "digits" | "lookup")
+        matches!(self.kind, "menu" | "digits" | "lookup" | "bot")
     }
 }
 

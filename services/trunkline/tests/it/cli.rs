@@ -323,6 +323,19 @@ fn a_flow_is_tried_without_a_phone() {
     assert_eq!(stdout.matches("hears vm-options").count(), 3, "{stdout}");
     let (code, _, stderr) = tried(&["--flow", "flw_gone"], "");
     assert_eq!((code, stderr.as_str()), (Some(64), "trunkline: the document has no such flow\n"));
+
+    let bot = "bot: { url: 'wss://bots.example/' }, on: [{ is: resolved, to: { end: '' } }] }";
+    let document = std::fs::read_to_string(&file).unwrap().replacen("priority: -50 }", bot, 1);
+    let consent = "    name: Aurora Travel GmbH\n    speech: { allow_bots: true }\n";
+    std::fs::write(&file, document.replacen("    name: Aurora Travel GmbH\n", consent, 1)).unwrap();
+    for (answer, queued) in [("resolved", false), ("billing", true), ("0", true), ("", true)] {
+        let (code, stdout, stderr) = tried(&[], &format!("1\n4711#\n{answer}\n"));
+        assert!(
+            code == Some(0) && stdout.contains(&format!("nothing for a failure): {answer}\n")),
+            "{stdout}{stderr}"
+        );
+        assert_eq!(stdout.ends_with("waits in que_aurora-bookings, priority 0\n"), queued, "{stdout}");
+    }
 }
 
 /// The fake engine writes out its input, so that the test can read it.

@@ -13782,7 +13782,7 @@ export interface components {
         /** @description Something that happens to a simulated caller. */
         "trunkline.directory.v1.TrialEvent": {
             /**
-             * @description One of `prompt`, `language`, `note`, `open`, `closed`, `unreachable`, the questions `menu`, `digits` and `lookup`, `reply`,
+             * @description One of `prompt`, `language`, `note`, `open`, `closed`, `unreachable`, the questions `menu`, `digits`, `lookup` and `bot`, `reply`,
              *     and the ends `queue`, `callback`, `external`, `voicemail` and `hangup`.
              */
             kind: string;
