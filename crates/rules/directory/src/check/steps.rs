@@ -12,6 +12,8 @@ use trunkline_model::vocabulary::{
 /// The longest step name, and the longest answer of a CRM lookup.
 const WORD_LEN_MAX: usize = 40;
 const URL_LEN_MAX: usize = 500;
+/// The words by which an author would try to send those callers elsewhere that always go from a bot to the queue.
+const BOT_ESCAPES: [&str; 5] = ["0", "zero_out", "silence", "time_limit", "failed"];
 const PARAMETER_COUNT_MAX: usize = 20;
 const PARAMETER_LEN_MAX: usize = 500;
 
@@ -109,7 +111,13 @@ impl Check<'_> {
             let why = format!("{} has not consented to voice bots: set `speech.allow_bots`", flow.company_id);
             self.problem(at.to_owned(), why);
         }
-        if !is_url(&bot.url, "ws") {
+        let authority = bot.url.split(['/', '?']).nth(2).unwrap_or_default();
+        let port = authority.rsplit_once(':').map(|(_, port)| port).filter(|it| !it.ends_with(']'));
+        // Braces would be placeholders, which a URL does not have.
+        if !is_url(&bot.url, "ws")
+            || port.is_some_and(|it| it.parse::<u16>().is_err())
+            || bot.url.contains('{')
+        {
             let why = format!("`{}` is no WebSocket URL: expected as wss://bots.example.net/orders", bot.url);
             self.problem(format!("{at}.url"), why);
         }
@@ -175,8 +183,8 @@ impl Check<'_> {
                 StepAction::Number { .. } => (beginning(when), "how a number begins, as +4930"),
                 StepAction::Lookup { .. } => (word(when), "a word that the program answers, or `failed`"),
                 StepAction::Bot(_) => (
-                    word(when) && when != StepAction::FAILED,
-                    "a word that the bot answers; a failure always leads to the flow's queue",
+                    word(when) && !BOT_ESCAPES.contains(&when),
+                    "a word that the bot answers; 0, silence, the time limit and a failure always lead to the flow's queue",
                 ),
                 StepAction::Say { .. } | StepAction::Language { .. } | StepAction::Priority { .. } => {
                     (false, "nothing here: this step has one way")

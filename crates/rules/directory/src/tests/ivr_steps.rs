@@ -194,20 +194,20 @@ fn a_bot_needs_consent_and_no_branch_can_replace_its_way_to_the_queue() {
                 silence_ms: Millis(1_000),
                 limit_ms: Millis(3_600_000),
                 close_answer: "all done".to_owned(),
-                ..VoiceBot::at("https://bots.example/orders")
+                ..VoiceBot::at("wss://bots.example:99999/orders")
             };
             it.flows[0].wanted.steps = vec![step("bot", StepAction::Bot(bot), &[("failed", end())], end())];
         },
         expect![[r#"
             companies[0].flows[0].steps[0].bot: cmp_aurora has not consented to voice bots: set `speech.allow_bots`
-            companies[0].flows[0].steps[0].bot.url: `https://bots.example/orders` is no WebSocket URL: expected as wss://bots.example.net/orders
+            companies[0].flows[0].steps[0].bot.url: `wss://bots.example:99999/orders` is no WebSocket URL: expected as wss://bots.example.net/orders
             companies[0].flows[0].steps[0].bot.silence: 1s is outside 3s to 1m
             companies[0].flows[0].steps[0].bot.limit: 1h is outside 10s to 30m
             companies[0].flows[0].steps[0].bot.close_answer: `all done` is not 1 to 40 of a-z, A-Z, 0-9, `-`, `_`
             companies[0].flows[0].steps[0].bot.parameters[1].name: parameter caller is set for each call
             companies[0].flows[0].steps[0].bot.parameters[2].name: persona is listed twice
             companies[0].flows[0].steps[0].bot.parameters[3].name: `two words` is not 1 to 40 of a-z, A-Z, 0-9, `-`, `_`
-            companies[0].flows[0].steps[0].on[0].is: `failed` cannot come out of this step: expected a word that the bot answers; a failure always leads to the flow's queue
+            companies[0].flows[0].steps[0].on[0].is: `failed` cannot come out of this step: expected a word that the bot answers; 0, silence, the time limit and a failure always lead to the flow's queue
         "#]],
     );
     check(
