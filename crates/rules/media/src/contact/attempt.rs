@@ -438,8 +438,8 @@ impl Contact {
     /// Takes the opt-out key while the lead hears the flow, a queue or a message, except as one of several digits. Returns
     /// whether it was that key.
     pub(super) fn opt_out(&mut self, now: Timestamp, key: Key) -> bool {
-        let in_digits =
-            self.collecting_step().is_some_and(|step| matches!(step.act, StepAction::Digits { .. }));
+        let in_digits = self.types_for_bot()
+            || self.collecting_step().is_some_and(|step| matches!(step.act, StepAction::Digits { .. }));
         let Some(attempt) = self
             .attempt
             .as_mut()

@@ -118,7 +118,8 @@ impl Contact {
             | StepAction::Rating { asking: collect, .. } => {
                 // A caller who has typed the answer ahead does not hear the question. A stray key costs no try.
                 let menu = session.step().is_some_and(|it| matches!(it.act, StepAction::Menu(_)));
-                let leads = |key: &Key| step.ways.iter().any(|way| way.when == key.as_str());
+                let leads =
+                    |(key, _): &(Key, Timestamp)| step.ways.iter().any(|way| way.when == key.as_str());
                 if menu && !call.ivr.type_ahead.front().is_some_and(leads) {
                     call.ivr.type_ahead.clear();
                 }
@@ -274,7 +275,7 @@ impl Contact {
     /// Gives the digits that were typed ahead to the steps that ask for them. They never reach a queue's exit keys.
     pub(super) fn replay_type_ahead(&mut self, now: Timestamp) {
         while self.collects_digits()
-            && let Some(key) = self.call.as_mut().and_then(|call| call.ivr.type_ahead.pop_front())
+            && let Some((key, _)) = self.call.as_mut().and_then(|call| call.ivr.type_ahead.pop_front())
         {
             self.step_key(now, key);
         }
@@ -304,7 +305,7 @@ impl Contact {
             }
             Phase::Ivr(_) | Phase::Prompting { then: AfterPrompt::Queue { .. }, .. } => {
                 if call.ivr.type_ahead.len() < TYPE_AHEAD_COUNT_MAX {
-                    call.ivr.type_ahead.push_back(key);
+                    call.ivr.type_ahead.push_back((key, now));
                 }
                 return true;
             }
@@ -333,7 +334,7 @@ impl Contact {
                         .type_ahead
                         .front()
                         .copied()
-                        .is_some_and(|next| call.ivr.overruns(now, next))
+                        .is_some_and(|(next, _)| call.ivr.overruns(now, next))
                     {
                         call.ivr.type_ahead.pop_front();
                     }

@@ -120,6 +120,7 @@ fn only_the_bot_s_answer_follows_the_flow() {
             ("connected bot 9s caller 9s caller 9s caller", "30 failed the bot said nothing for 30 s, queue"),
             ("connected bot 3s bye", "3 hung_up, end"),
             ("connected bot resolved 1s bye", "1 resolved, end"),
+            ("connected bot resolved 3s drain", "3 failed the media node stopped, end"),
             ("connected bot 3s drain", "3 failed the media node stopped, end"),
         ],
     );
@@ -129,7 +130,8 @@ fn only_the_bot_s_answer_follows_the_flow() {
         &limited,
         &[
             ("1s connected bot 8s bot", "13 time_limit, queue"),
-            ("connected bot 9s bot closed 5s played", "14 resolved, end"),
+            ("connected bot 6s bot closed 5s played", "11 resolved, end"),
+            ("connected bot 6s agent", "12 time_limit, summary, queue"),
             ("connected closed played", "0 failed the bot closed the stream without having spoken, queue"),
         ],
     );
@@ -155,6 +157,7 @@ fn zeros_alone_lead_to_the_queue() {
         &greeted,
         &[
             ("0 5s greeted", "5 zero_out, queue"),
+            ("5 3s 0 3s 5 greeted", "6 zero_out, queue"),
             ("4 0 greeted connected bot resolved played", "0 resolved, end"),
         ],
     );

@@ -128,7 +128,7 @@ fn a_lead_s_bot_is_not_restarted_by_a_beep_and_leaves_the_opt_out_key_working() 
         AttemptMode::Agentless,
         &bots::with_bot(bots::bot()),
         "",
-        &["person Person Bot beep 9 HungUp OptOut End"],
+        &["person Person Bot beep 9 HungUp OptOut End", "person Person Bot 1 9 bye HungUp End"],
     );
 }
 

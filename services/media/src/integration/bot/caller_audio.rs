@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use crate::plane::ReceivedAudio;
+use crate::plane::{ReceivedAudio, VoiceActivity};
 use crate::wire::Codec;
 use crate::wire::g711::FRAME_LEN;
 
@@ -21,11 +21,13 @@ pub(super) struct CallerAudio {
     /// The SSRC and sequence number of the newest packet.
     newest: Option<(u32, u16)>,
     fill_at: Instant,
+    /// It gets no filled frames: beside their silence, the line's noise would pass for speech.
+    activity: VoiceActivity,
 }
 
 impl CallerAudio {
     pub fn new(now: Instant) -> Self {
-        Self { rest: Vec::new(), newest: None, fill_at: now + JITTER_MAX }
+        Self { rest: Vec::new(), newest: None, fill_at: now + JITTER_MAX, activity: VoiceActivity::default() }
     }
 
     /// The frames that a packet completes. They do not wait for a jitter buffer, because a bot needs no steady pace.
@@ -42,7 +44,13 @@ impl CallerAudio {
         let frames = self.rest.as_chunks::<FRAME_LEN>().0.to_vec();
         self.rest.drain(..frames.len() * FRAME_LEN);
         self.fill_at = (self.fill_at + FRAME * frames.len() as u32).min(now + JITTER_MAX);
+        frames.iter().for_each(|frame| self.activity.hear(frame));
         frames
+    }
+
+    /// Whether the caller has spoken since the last call.
+    pub fn take_speech(&mut self) -> bool {
+        self.activity.take()
     }
 
     /// When [`CallerAudio::fill`] is due.
@@ -98,6 +106,23 @@ mod tests {
                 }
             })
             .collect()
+    }
+
+    #[test]
+    fn steady_noise_is_no_speech_after_a_gap() {
+        let now = Instant::now();
+        let mut caller = CallerAudio::new(now);
+        let speech = [0..60, 60..70].map(|sequences| {
+            for sequence in sequences {
+                let header = Header { marker: false, payload_type: 0, sequence, timestamp: 0, ssrc: 7 };
+                let payload = vec![Codec::Pcmu.encode(800); FRAME_LEN].into();
+                caller
+                    .receive(now, &ReceivedAudio { at: now.into_std(), header, codec: Codec::Pcmu, payload });
+            }
+            caller.fill(now);
+            caller.take_speech()
+        });
+        assert_eq!(speech, [true, false], "only the beginning of the noise counts");
     }
 
     #[test]

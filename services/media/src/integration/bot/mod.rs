@@ -25,7 +25,7 @@ use self::handshake::Socket;
 pub(crate) use self::protocol::BotCall;
 use self::protocol::{BotMessage, Encoder, MESSAGE_BYTES_MAX};
 use super::hosts::CompanyHosts;
-use crate::plane::{AudioStream, ReceivedAudio, VoiceActivity};
+use crate::plane::{AudioStream, ReceivedAudio};
 
 /// How often speech and the latest note are reported.
 const REPORT_EVERY: Duration = Duration::from_millis(250);
@@ -82,7 +82,6 @@ impl BotStream {
             stream: self,
             encoder: Encoder::new(call),
             caller: CallerAudio::new(Instant::now()),
-            activity: VoiceActivity::default(),
             marks: VecDeque::new(),
             note: None,
             report_count: 0,
@@ -114,8 +113,6 @@ struct Conversation<'a> {
     stream: BotStream,
     encoder: Encoder<'a>,
     caller: CallerAudio,
-    /// The caller's.
-    activity: VoiceActivity,
     /// The marks that wait, each with its position in the audio.
     marks: VecDeque<(u64, String)>,
     /// The latest note, until it is reported.
@@ -149,11 +146,11 @@ impl Conversation<'_> {
                 },
                 Some(packet) = self.stream.received.recv() => {
                     let frames = self.caller.receive(Instant::now(), &packet);
-                    frames.iter().map(|frame| self.media(frame)).collect()
+                    frames.iter().map(|frame| self.encoder.media(frame)).collect()
                 }
                 () = tokio::time::sleep_until(self.caller.fill_at()) => {
                     let frame = self.caller.fill(Instant::now());
-                    vec![self.media(&frame)]
+                    vec![self.encoder.media(&frame)]
                 }
                 Some(()) = OptionFuture::from(mark) => self.next_mark().into_iter().collect(),
                 _ = ticks.tick() => self.tick(report).await?.into_iter().collect(),
@@ -183,11 +180,6 @@ impl Conversation<'_> {
         deadline::timeout(REPORT_EVERY, read).await.ok()?
     }
 
-    fn media(&mut self, frame: &[u8]) -> Message {
-        self.activity.hear(frame);
-        self.encoder.media(frame)
-    }
-
     fn next_mark(&mut self) -> Option<Message> {
         self.marks.pop_front().map(|(_, name)| self.encoder.mark(&name))
     }
@@ -199,7 +191,7 @@ impl Conversation<'_> {
     ) -> Result<Option<Message>, String> {
         self.allowance = (self.allowance + MESSAGES_PER_REPORT).min(BURST_COUNT_MAX);
         let events = [
-            self.activity.take().then_some(BotEvent::CallerSpoke),
+            self.caller.take_speech().then_some(BotEvent::CallerSpoke),
             self.stream.audio.take_speech().then_some(BotEvent::BotSpoke),
             self.note.take().map(BotEvent::Note),
         ];

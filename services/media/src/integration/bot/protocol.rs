@@ -113,7 +113,7 @@ impl BotMessage {
         };
         match event {
             "media" => ANY_PADDING
-                .decode(field("payload")?)
+                .decode(field("payload")?.replace(['\r', '\n'], ""))
                 .map(Self::Media)
                 .map_err(|_| "the bot's `media.payload` is not base64".to_owned()),
             "mark" if field("name")?.len() > MARK_LEN_MAX => {
@@ -155,7 +155,7 @@ mod tests {
                 r#"{"event": "media", "streamSid": "MZ1", "media": {"payload": "/38="}}"#,
                 Ok(BotMessage::Media(vec![255, 127])),
             ),
-            (r#"{"event": "media", "media": {"payload": "/38"}}"#, Ok(BotMessage::Media(vec![255, 127]))),
+            (r#"{"event": "media", "media": {"payload": "/3\n8\n"}}"#, Ok(BotMessage::Media(vec![255, 127]))),
             (r#"{"event": "mark", "mark": {"name": "end"}}"#, Ok(BotMessage::Mark("end".to_owned()))),
             (r#"{"event": "clear"}"#, Ok(BotMessage::Clear)),
             (r#"{"event": "note", "note": {"text": "Anna"}}"#, Ok(BotMessage::Note("Anna".to_owned()))),

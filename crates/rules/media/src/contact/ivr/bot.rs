@@ -26,8 +26,8 @@ pub(in crate::contact) enum BotTimer {
 }
 
 impl BotTimer {
-    /// The timers that watch a bot until it is done.
-    const CONVERSATION: [Self; 4] = [Self::Connect, Self::Silence, Self::Reply, Self::Limit];
+    const ALL: [Self; 6] =
+        [Self::Connect, Self::Silence, Self::Reply, Self::Limit, Self::Keys, Self::Playout];
 }
 
 #[derive(Debug)]
@@ -86,8 +86,9 @@ impl Contact {
             caller_digest: call.caller_digest,
         });
         // Other digits that were typed ahead may be part of a secret, so the bot gets none of them.
-        let typed = std::mem::take(&mut call.ivr.type_ahead);
-        let zeroed_out = !typed.is_empty() && typed.iter().all(|key| key.as_str() == "0");
+        let typed = Vec::from(std::mem::take(&mut call.ivr.type_ahead));
+        let mut inputs = typed.chunk_by(|(_, before), (_, at)| at.since(*before) < INTER_DIGIT_TIME);
+        let zeroed_out = inputs.any(|input| input.iter().all(|(key, _)| key.as_str() == "0"));
         session.doing = IvrActivity::Bot(Box::new(BotSession {
             number,
             bot: bot.clone(),
@@ -147,6 +148,11 @@ impl Contact {
         }
     }
 
+    /// Whether the caller's next key continues an input for a bot.
+    pub(in crate::contact) fn types_for_bot(&mut self) -> bool {
+        self.bot().is_some_and(|it| it.only_zeros.is_some())
+    }
+
     pub(super) fn bot_key(&mut self, now: Timestamp, key: Key) {
         let Some(session) = self.bot() else { return };
         session.only_zeros = Some(session.only_zeros.unwrap_or(true) && key.as_str() == "0");
@@ -166,6 +172,7 @@ impl Contact {
             BotTimer::Keys if session.only_zeros.take() == Some(true) => (BotOutcome::ZeroOut, String::new()),
             BotTimer::Keys => return,
             BotTimer::Playout => return self.finish_bot(now),
+            BotTimer::Limit if matches!(session.done, Some(Err(_))) => return self.finish_bot(now),
             BotTimer::Connect => failed(format!("no connection within {} ms", BOT_CONNECT_WITHIN.0)),
             BotTimer::Silence | BotTimer::Reply | BotTimer::Limit if !session.has_spoken => {
                 failed("the bot said nothing".to_owned())
@@ -181,7 +188,7 @@ impl Contact {
     fn play_bot_out(&mut self, now: Timestamp, done: Result<Customer, String>) {
         let Some(session) = self.bot() else { return };
         session.done = Some(done);
-        for timer in BotTimer::CONVERSATION {
+        for timer in [BotTimer::Silence, BotTimer::Reply] {
             self.timers.cancel(&Timer::Bot(timer));
         }
         self.timers.set(Timer::Bot(BotTimer::Playout), now + BOT_QUEUED_MAX + ANSWER_WITHIN);
@@ -219,9 +226,9 @@ impl Contact {
     ) -> Vec<ContactFact> {
         let Some(session) = self.bot() else { return Vec::new() };
         let (outcome, failure) = match (session.outcome(), cause) {
+            (_, ContactEndCause::Drained) => (BotOutcome::Failed, "the media node stopped".to_owned()),
             // A caller that hangs up on the goodbye was served, unless it had asked for an agent.
             (Some(done), _) if session.only_zeros != Some(true) => done,
-            (_, ContactEndCause::Drained) => (BotOutcome::Failed, "the media node stopped".to_owned()),
             _ => (BotOutcome::HungUp, String::new()),
         };
         self.end_bot(now, outcome, failure)
@@ -240,7 +247,7 @@ impl Contact {
         let talked_ms = bot.connected_at.map_or(Millis::ZERO, |at| now.since(at));
         let ended =
             ContactFact::BotEnded { contact_id: call.contact_id.clone(), outcome, talked_ms, failure };
-        for timer in BotTimer::CONVERSATION.into_iter().chain([BotTimer::Keys, BotTimer::Playout]) {
+        for timer in BotTimer::ALL {
             self.timers.cancel(&Timer::Bot(timer));
         }
         self.outputs.push_back(Output::StopBot);

@@ -8,6 +8,7 @@ use trunkline_model::vocabulary::{ContactEndCause, Key, NumberOf, PRIORITIES, Ph
 
 /// The maximum length of the note that agents see about a caller, in characters.
 const NOTE_LEN_MAX: usize = 200;
+const SEPARATOR: &str = "; ";
 
 /// The data that IVR steps have collected for a contact.
 #[derive(Debug, Default)]
@@ -27,8 +28,8 @@ pub(in crate::contact) struct IvrResult {
     pub(super) dialled: Option<PhoneNumber>,
     /// Whether the caller's agent has hung up, and a survey follows.
     pub(super) surveyed: bool,
-    /// Digits that the caller pressed while no step asked (RFC 4730 §3.5).
-    pub(super) type_ahead: VecDeque<Key>,
+    /// Digits that the caller pressed while no step asked (RFC 4730 §3.5), each with its time.
+    pub(super) type_ahead: VecDeque<(Key, Timestamp)>,
     /// Set when an input ended at its maximum length, while the caller may still be typing it.
     pub(super) overrun: Option<Overrun>,
     /// What text prompts may speak, by the step that gave it, oldest first.
@@ -103,11 +104,34 @@ impl IvrResult {
         self.values.iter().rev().flat_map(|(_, values)| values)
     }
 
-    /// Takes the note for agents; returns it only once.
+    /// Takes the note for agents; returns it only once. If it is too long, its longest parts are cut, so that none is lost whole.
     pub(super) fn note(&mut self) -> Option<String> {
-        let note = std::mem::take(&mut self.notes).join("; ");
+        let notes = std::mem::take(&mut self.notes);
+        let lens: Vec<usize> = notes.iter().map(|it| it.chars().count()).collect();
+        let fits = |len_max: &usize| {
+            lens.iter().map(|len| len.min(len_max) + SEPARATOR.len()).sum::<usize>()
+                <= NOTE_LEN_MAX + SEPARATOR.len()
+        };
+        let len_max = (1..=NOTE_LEN_MAX).rev().find(fits).unwrap_or(1);
+        let note = notes
+            .iter()
+            .map(|it| it.chars().take(len_max).collect::<String>())
+            .collect::<Vec<_>>()
+            .join(SEPARATOR);
         let plain = |it: char| if it.is_control() { ' ' } else { it };
         let note: String = note.chars().map(plain).take(NOTE_LEN_MAX).collect();
         (!note.is_empty()).then_some(note)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_note_does_not_push_the_others_out() {
+        let notes = vec!["order: 4711".to_owned(), "é".repeat(300), "wants a refund".to_owned()];
+        let note = IvrResult { notes, ..IvrResult::default() }.note();
+        assert_eq!(note, Some(format!("order: 4711; {}; wants a refund", "é".repeat(171))));
     }
 }
