@@ -10,8 +10,18 @@ const SOURCE_EXTENSIONS: &[&str] =
     &["rs", "proto", "ts", "tsx", "js", "py", "sh", "toml", "yaml", "tpl", "txt", "json", "service"];
 
 /// Inline code that begins with one of these is a path from the root of the repository.
-const TOP_FOLDERS: &[&str] =
-    &["chaos/", "crates/", "deploy/", "docs/", "helm/", "loadtest/", "proto/", "scripts/", "services/"];
+const TOP_FOLDERS: &[&str] = &[
+    "chaos/",
+    "crates/",
+    "deploy/",
+    "docs/",
+    "examples/",
+    "helm/",
+    "loadtest/",
+    "proto/",
+    "scripts/",
+    "services/",
+];
 
 #[test]
 fn every_link_leads_to_a_file_and_its_heading() {
