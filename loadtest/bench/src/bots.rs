@@ -126,8 +126,9 @@ fn document(bot: SocketAddr) -> String {
 companies:
   - id: cmp_bench
     name: Bench
+    service_level_threshold: 20s
     speech: {{ allow_bots: true }}
-    queues: [{{ id: que_bench, name: Bench, recording: always }}]
+    queues: [{{ id: que_bench, name: Bench, offer_timeout: 20s, recording: always }}]
     flows: [{{ id: flw_bench, queue: que_bench, steps: [{{ name: bot, bot: {{ url: 'ws://{bot}/', silence: 1m, limit: 30m }} }}] }}]
     numbers: [{{ number: '{NUMBER}', flow: flw_bench }}]
 "
